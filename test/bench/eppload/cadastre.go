@@ -28,35 +28,25 @@ const (
 
 // cadastreLoad is a running cluster and the sessions on it.
 type cadastreLoad struct {
+	system   string
 	info     *devcluster.Info
 	leader   string
 	sessions map[string][]*connection // by node
 	created  atomic.Int64
 }
 
-// loadCadastre measures a fresh Cadastre cluster.
-func loadCadastre(ctx context.Context, o *options) (results []result, err error) {
-	err = load.WithCluster(ctx, o.bin, func(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info) error {
-		l := &cadastreLoad{info: info, sessions: map[string][]*connection{}}
-		defer l.close()
-		if err := l.prepare(ctx, c, o); err != nil {
-			return err
-		}
-		for _, n := range o.concurrency {
-			r, err := l.measureCreates(ctx, n, o)
-			if err != nil {
-				return fmt.Errorf("creates of %d sessions: %w", n, err)
+// startCadastre returns the starter of a fresh cluster of the program.
+func startCadastre(name, bin string) starter {
+	return func(ctx context.Context, o *options, use func(system) error) error {
+		return load.WithCluster(ctx, bin, func(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info) error {
+			l := &cadastreLoad{system: name, info: info, sessions: map[string][]*connection{}}
+			defer l.close()
+			if err := l.prepare(ctx, c, o); err != nil {
+				return err
 			}
-			results = append(results, r)
-		}
-		if o.reads == 0 {
-			return nil
-		}
-		reads, err := l.measureReads(ctx, o)
-		results = append(results, reads...)
-		return err
-	})
-	return results, err
+			return use(l)
+		})
+	}
 }
 
 func (l *cadastreLoad) prepare(ctx context.Context, c *devcluster.Cluster, o *options) error {
@@ -111,9 +101,9 @@ func (l *cadastreLoad) close() {
 	}
 }
 
-// measureCreates registers domains through all nodes. Callers that are fewer than the nodes
+// measureWrites registers domains through all nodes. Callers that are fewer than the nodes
 // change the node with each call, as the Go client of etcd does.
-func (l *cadastreLoad) measureCreates(ctx context.Context, n int, o *options) (result, error) {
+func (l *cadastreLoad) measureWrites(ctx context.Context, n int, o *options) (result, error) {
 	callers := make([]func() error, n)
 	for i := range callers {
 		frame, err := newNumbered(newFrame(&eppxml.DomainCreate{
@@ -131,13 +121,13 @@ func (l *cadastreLoad) measureCreates(ctx context.Context, n int, o *options) (r
 			return expect(l.sessions[node][i/len(l.info.Nodes)], frame.with(int(l.created.Add(1))))
 		}
 	}
-	return measure(ctx, "create", callers, l.info.Nodes, o)
+	return l.measure(ctx, "create", callers, o)
 }
 
 // measureReads asks the followers for domains that exist.
 func (l *cadastreLoad) measureReads(ctx context.Context, o *options) ([]result, error) {
 	if l.created.Load() == 0 {
-		if _, err := l.measureCreates(ctx, min(o.reads, len(l.info.Nodes)), &options{measured: warmUp}); err != nil {
+		if _, err := l.measureWrites(ctx, min(o.reads, len(l.info.Nodes)), &options{measured: warmUp}); err != nil {
 			return nil, err
 		}
 	}
@@ -169,7 +159,7 @@ func (l *cadastreLoad) measureReads(ctx context.Context, o *options) ([]result, 
 				return expect(session, frame.with(next+1))
 			}
 		}
-		r, err := measure(ctx, read.operation, callers, l.info.Nodes, o)
+		r, err := l.measure(ctx, read.operation, callers, o)
 		if err != nil {
 			return nil, fmt.Errorf("%s of %d sessions: %w", read.operation, len(followers), err)
 		}

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,12 +14,15 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// warmUp is how long each load runs before it is measured.
-const warmUp = 2 * time.Second
+// warmUp is how long each load runs before it is measured: long enough for batches to find their
+// size, and for what the turn before has left to do.
+const warmUp = 400 * time.Millisecond
 
 // options are the flags.
 type options struct {
 	bin, etcd, etcdLoad string
+	beside              []string
+	plain               bool
 	runs                int
 	measured            time.Duration
 	concurrency         []int
@@ -27,28 +31,37 @@ type options struct {
 	profile             profiler
 }
 
+// system is a running cluster that can be loaded.
+type system interface {
+	measureWrites(ctx context.Context, callers int, o *options) (result, error)
+}
+
+// starter starts a system, calls use and stops the system.
+type starter func(ctx context.Context, o *options, use func(system) error) error
+
 // Run is the subcommand "epp"; args are its flags.
 func Run(ctx context.Context, args []string) error {
 	o, err := parseOptions(args)
 	if err != nil {
 		return err
 	}
+	starters := []starter{startCadastre(systemCadastre, o.bin)}
+	for _, bin := range o.beside {
+		starters = append(starters, startCadastre(bin, bin))
+	}
+	if o.etcd != "" {
+		starters = append(starters, startEtcd(systemEtcdTLS))
+	}
+	if o.etcd != "" && o.plain {
+		starters = append(starters, startEtcd(systemEtcd))
+	}
 	var all []result
-	for i := range o.runs {
-		systems := []func(context.Context, *options) ([]result, error){loadCadastre, loadEtcd, loadEtcdTLS}
-		if o.etcd == "" {
-			systems = systems[:1]
-		}
-		for _, system := range systems {
-			results, err := system(ctx, o)
-			if err != nil {
-				return fmt.Errorf("run %d: %w", i+1, err)
-			}
-			for _, r := range results {
-				fmt.Fprintf(os.Stderr, "run %d: %s\n", i+1, r.line())
-			}
-			all = append(all, results...)
-		}
+	err = withSystems(ctx, o, starters, nil, func(systems []system) (err error) {
+		all, err = takeTurns(ctx, o, systems)
+		return err
+	})
+	if err != nil {
+		return err
 	}
 	report := summarize(all)
 	if o.asJSON {
@@ -57,22 +70,67 @@ func Run(ctx context.Context, args []string) error {
 	return report.print(os.Stdout)
 }
 
+// withSystems starts further systems beside the running ones and calls use with all of them.
+func withSystems(ctx context.Context, o *options, starters []starter, running []system, use func([]system) error) error {
+	if len(starters) == 0 {
+		return use(running)
+	}
+	return starters[0](ctx, o, func(s system) error { return withSystems(ctx, o, starters[1:], append(running, s), use) })
+}
+
+// takeTurns loads one system after the other with each number of callers, in the opposite order
+// in every second run. The first system is the Cadastre cluster whose reads are measured.
+func takeTurns(ctx context.Context, o *options, systems []system) (all []result, err error) {
+	reader, _ := systems[0].(*cadastreLoad)
+	for run := 1; run <= o.runs; run++ {
+		keep := func(results ...result) {
+			for _, r := range results {
+				fmt.Fprintf(os.Stderr, "run %d: %s\n", run, r.line())
+			}
+			all = append(all, results...)
+		}
+		for _, n := range o.concurrency {
+			for _, s := range systems {
+				r, err := s.measureWrites(ctx, n, o)
+				if err != nil {
+					return nil, fmt.Errorf("run %d, writes of %d callers: %w", run, n, err)
+				}
+				keep(r)
+			}
+		}
+		if o.reads > 0 {
+			reads, err := reader.measureReads(ctx, o)
+			if err != nil {
+				return nil, fmt.Errorf("run %d: %w", run, err)
+			}
+			keep(reads...)
+		}
+		slices.Reverse(systems)
+	}
+	return all, nil
+}
+
 func parseOptions(args []string) (*options, error) {
 	o := &options{}
 	flags := flag.NewFlagSet("epp", flag.ExitOnError)
 	flags.StringVar(&o.bin, "bin", "bin/cadastre", "the program")
 	flags.StringVar(&o.etcd, "etcd", "etcd", "the etcd server to compare with; empty: none")
 	flags.StringVar(&o.etcdLoad, "etcdload", "test/bench/etcdload", "the folder of the load generator for etcd")
-	flags.IntVar(&o.runs, "runs", 3, "how many times each is measured, in turns; medians are reported")
+	flags.IntVar(&o.runs, "runs", 8, "how many turns each system has with each load; medians are reported")
+	flags.BoolVar(&o.plain, "plain", false, "also compare with etcd without TLS")
+	flags.Func("beside", "another build of the program to compare with; may be repeated", func(bin string) error {
+		o.beside = append(o.beside, bin)
+		return nil
+	})
 	flags.IntVar(&o.reads, "reads", 64, "sessions on the followers that check and ask for domains; 0: no reads")
 	flags.BoolVar(&o.asJSON, "json", false, "print JSON")
-	flags.StringVar(&o.profile.dir, "profile", "", "a folder for a CPU profile of each node under each load; empty: none")
-	seconds := flags.Int("seconds", 10, "how long each load is measured")
+	flags.StringVar(&o.profile.dir, "profile", "", "a folder for a CPU profile of each node in the last turn of each load; empty: none")
+	seconds := flags.Float64("seconds", 1.5, "how long each turn is measured")
 	concurrency := flags.String("concurrency", "1,64,512", "how many callers at a time, a list; 0 leaves the writes out")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return nil, err
 	}
-	o.measured = time.Duration(*seconds) * time.Second
+	o.measured = time.Duration(*seconds * float64(time.Second))
 	for text := range strings.SplitSeq(*concurrency, ",") {
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 0 {
@@ -83,7 +141,7 @@ func parseOptions(args []string) (*options, error) {
 		}
 	}
 	if o.runs < 1 || *seconds < 1 {
-		return nil, fmt.Errorf("-runs %d, -seconds %d: want at least 1", o.runs, *seconds)
+		return nil, fmt.Errorf("-runs %d, -seconds %g: want at least 1", o.runs, *seconds)
 	}
 	return o, nil
 }

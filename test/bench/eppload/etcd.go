@@ -36,37 +36,37 @@ type etcdCluster struct {
 	nodes     []*exec.Cmd
 	logs      []*bytes.Buffer
 	endpoints []string
+	generator string // the program that makes the load
+	turns     int
 }
 
-func loadEtcd(ctx context.Context, o *options) ([]result, error) {
-	return loadEtcdAs(ctx, systemEtcd, o)
+// startEtcd returns the starter of a fresh etcd cluster.
+func startEtcd(name string) starter {
+	return func(ctx context.Context, o *options, use func(system) error) error {
+		return withEtcd(ctx, name, o, use)
+	}
 }
 
-func loadEtcdTLS(ctx context.Context, o *options) ([]result, error) {
-	return loadEtcdAs(ctx, systemEtcdTLS, o)
-}
-
-// loadEtcdAs measures a fresh etcd cluster.
-func loadEtcdAs(ctx context.Context, system string, o *options) (results []result, err error) {
+func withEtcd(ctx context.Context, name string, o *options, use func(system) error) (err error) {
 	dir, err := os.MkdirTemp("", "etcd-bench-")
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	generator := filepath.Join(dir, "etcdload")
 	build := exec.CommandContext(ctx, "go", "build", "-o", generator, ".")
 	build.Dir = o.etcdLoad
 	if out, err := build.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("build the load generator for etcd: %w: %s", err, out)
+		return fmt.Errorf("build the load generator for etcd: %w: %s", err, out)
 	}
-	c := &etcdCluster{system: system}
-	if system == systemEtcdTLS {
+	c := &etcdCluster{system: name, generator: generator}
+	if name == systemEtcdTLS {
 		if c.tls, err = makeCertificates(ctx, o.bin, dir); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	if err := c.start(o.etcd, dir); err != nil {
-		return nil, err
+		return err
 	}
 	defer func() {
 		stopErr := c.stop()
@@ -75,14 +75,7 @@ func loadEtcdAs(ctx context.Context, system string, o *options) (results []resul
 		}
 		err = errors.Join(err, stopErr)
 	}()
-	for _, n := range o.concurrency {
-		r, err := c.measurePuts(ctx, generator, n, o)
-		if err != nil {
-			return nil, fmt.Errorf("puts of %d callers: %w", n, err)
-		}
-		results = append(results, r)
-	}
-	return results, nil
+	return use(c)
 }
 
 // makeCertificates has an authority of Cadastre issue one certificate for all nodes and clients, and returns its folder.
@@ -152,15 +145,16 @@ func freePorts(count int) ([]int, error) {
 	return ports, nil
 }
 
-// measurePuts runs the load generator, which says when its window begins and ends.
-func (c *etcdCluster) measurePuts(ctx context.Context, generator string, n int, o *options) (r result, err error) {
+// measureWrites runs the load generator, which says when its window begins and ends.
+func (c *etcdCluster) measureWrites(ctx context.Context, n int, o *options) (r result, err error) {
+	c.turns++ // every put is of a new key, as every create is of a new name
 	arguments := []string{"-endpoints", strings.Join(c.endpoints, ","), "-concurrency", strconv.Itoa(n),
-		"-warmup", warmUp.String(), "-measured", o.measured.String()}
+		"-warmup", warmUp.String(), "-measured", o.measured.String(), "-prefix", fmt.Sprintf("l%03d-", c.turns)}
 	if c.tls != "" {
 		ca, cert, key := c.files()
 		arguments = append(arguments, "-ca", ca, "-cert", cert, "-key", key)
 	}
-	command := exec.CommandContext(ctx, generator, arguments...)
+	command := exec.CommandContext(ctx, c.generator, arguments...)
 	var complaints bytes.Buffer
 	command.Stderr = &complaints
 	out, err := command.StdoutPipe()

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"cadastre/internal/devcluster"
 	"cadastre/test/bench/load"
 )
 
@@ -65,9 +65,9 @@ func (w *window) fill(r *result, operations int) {
 
 // measure runs every caller in a loop, each call after the answer to the one before, and
 // samples those answered within the measured time.
-func measure(ctx context.Context, name string, callers []func() error, nodes []devcluster.Node, o *options) (r result, err error) {
+func (l *cadastreLoad) measure(ctx context.Context, name string, callers []func() error, o *options) (r result, err error) {
 	w := &window{load: []int{os.Getpid()}}
-	for _, node := range nodes {
+	for _, node := range l.info.Nodes {
 		w.nodes = append(w.nodes, node.PID)
 	}
 	var sampling, done atomic.Bool
@@ -86,7 +86,7 @@ func measure(ctx context.Context, name string, callers []func() error, nodes []d
 		})
 	}
 	load.Pause(ctx, warmUp)
-	endProfile := o.profile.start(ctx, fmt.Sprintf("%s-%d", name, len(callers)), nodes, o.measured)
+	endProfile := o.profile.start(ctx, fmt.Sprintf("%s-%s-%d", filepath.Base(l.system), name, len(callers)), l.info.Nodes, o.measured)
 	err = w.begin()
 	began := time.Now()
 	sampling.Store(true)
@@ -104,7 +104,7 @@ func measure(ctx context.Context, name string, callers []func() error, nodes []d
 		all = append(all, s...)
 	}
 	r = result{
-		System: systemCadastre, Operation: name,
+		System: l.system, Operation: name,
 		Concurrency: len(callers), PerSecond: float64(len(all)) / took.Seconds(),
 		P50Micros: micros(all.Quantile(0.5)), P99Micros: micros(all.Quantile(0.99)),
 	}

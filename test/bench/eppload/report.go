@@ -16,7 +16,7 @@ type report struct {
 	Results    []result     `json:"results"`
 }
 
-// comparison sets creates beside puts of the same concurrency.
+// comparison sets creates beside the writes of another system with the same concurrency.
 type comparison struct {
 	System      string `json:"system"`
 	Concurrency int    `json:"concurrency"`
@@ -24,6 +24,11 @@ type comparison struct {
 	// create for that of a put; lower is better. Both are medians over the runs.
 	Throughput    float64 `json:"throughput_ratio"`
 	MedianLatency float64 `json:"median_latency_ratio"`
+	// LowestThroughput and HighestThroughput are the extremes of the runs.
+	LowestThroughput  float64 `json:"lowest_throughput_ratio"`
+	HighestThroughput float64 `json:"highest_throughput_ratio"`
+	// NodesCPU is the nodes' CPU time for a create, divided by that for the other's write.
+	NodesCPU float64 `json:"nodes_cpu_ratio"`
 }
 
 // summarize takes the median of each figure over the runs.
@@ -83,17 +88,21 @@ func (r *report) compare() {
 		return runs
 	}
 	for _, m := range r.Medians {
-		if m.Operation != "put" {
+		if m.System == systemCadastre {
 			continue
 		}
-		creates, puts := of(systemCadastre, "create", m.Concurrency), of(m.System, "put", m.Concurrency)
-		var throughput, latency []float64
+		creates, puts := of(systemCadastre, "create", m.Concurrency), of(m.System, m.Operation, m.Concurrency)
+		var throughput, latency, cpu []float64
 		for i := range min(len(creates), len(puts)) {
 			throughput = append(throughput, creates[i].PerSecond/puts[i].PerSecond)
 			latency = append(latency, creates[i].P50Micros/puts[i].P50Micros)
+			cpu = append(cpu, creates[i].NodesCPUMicros/puts[i].NodesCPUMicros)
 		}
 		if len(throughput) > 0 {
-			r.Comparison = append(r.Comparison, comparison{System: m.System, Concurrency: m.Concurrency, Throughput: median(throughput), MedianLatency: median(latency)})
+			r.Comparison = append(r.Comparison, comparison{
+				System: m.System, Concurrency: m.Concurrency, Throughput: median(throughput), MedianLatency: median(latency),
+				LowestThroughput: slices.Min(throughput), HighestThroughput: slices.Max(throughput), NodesCPU: median(cpu),
+			})
 		}
 	}
 }
@@ -124,8 +133,8 @@ func (r *report) print(out io.Writer) error {
 		return err
 	}
 	for _, c := range r.Comparison {
-		if _, err := fmt.Fprintf(out, "%d callers: a create for each put of %s in throughput %.2f, in median latency %.2f\n",
-			c.Concurrency, c.System, c.Throughput, c.MedianLatency); err != nil {
+		if _, err := fmt.Fprintf(out, "%d callers, creates ÷ writes of %s: throughput %.2f (%.2f to %.2f), median latency %.2f, nodes' CPU time %.2f\n",
+			c.Concurrency, c.System, c.Throughput, c.LowestThroughput, c.HighestThroughput, c.MedianLatency, c.NodesCPU); err != nil {
 			return err
 		}
 	}

@@ -40,6 +40,7 @@ func run() error {
 	concurrency := flag.Int("concurrency", 1, "how many callers at a time")
 	connections := flag.Int("connections", 1, "how many clients share the callers, each with a connection to every node")
 	octets := flag.Int("octets", 512, "length of a value")
+	prefix := flag.String("prefix", "load-", "what every key begins with")
 	warmUp := flag.Duration("warmup", 2*time.Second, "how long the load runs before it is measured")
 	measured := flag.Duration("measured", 10*time.Second, "how long it is measured")
 	files := transport.TLSInfo{}
@@ -74,7 +75,7 @@ func run() error {
 	put := func(caller int) error {
 		ctx, cancel := context.WithTimeout(context.Background(), putTimeout)
 		defer cancel()
-		_, err := clients[caller%len(clients)].Put(ctx, fmt.Sprintf("load-%09d.example", counter.Add(1)), string(value))
+		_, err := clients[caller%len(clients)].Put(ctx, fmt.Sprintf("%s%09d.example", *prefix, counter.Add(1)), string(value))
 		return err
 	}
 	return measure(*concurrency, *warmUp, *measured, put)
