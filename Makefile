@@ -222,13 +222,22 @@ bench-retention: build ## Latency of creates while retention walks over a millio
 bench-failover: build ## Kill the leader under load ten times and measure the time to the next create.
 	$(BENCH) failover -bin $(BIN) $(ARGS)
 
+.PHONY: bench-planet
+bench-planet: build ## Distant nodes beside etcd (Debian: etcd-server), then both on one machine; ten minutes, needs root on Linux.
+	$(BENCH) planet -bin $(BIN) $(ARGS)
+
 .PHONY: soak-kill
-soak-kill: build ## Kill -9 and restart of random nodes under full load, SOAK_TIME long; needs root on Linux.
+soak-kill: build ## Kills and power cuts of random nodes under full load, SOAK_TIME long; needs root on Linux.
 	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -kills $(ARGS)
 
 .PHONY: soak-faults
 soak-faults: build ## All faults of processes, networks and disks at random under load, SOAK_TIME long; needs root on Linux.
 	nice -n 10 $(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) $(ARGS)
+
+.PHONY: soak-planet
+soak-planet: build ## Both soaks on nodes across the planet that lose 1 % of their packets, SOAK_TIME each; needs root on Linux.
+	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -layout planet -loss 0.01 -kills $(ARGS)
+	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -layout planet -loss 0.01 $(ARGS)
 
 .PHONY: test-escrow
 test-escrow: ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs; six minutes, mostly waiting.

@@ -39,6 +39,7 @@ var subcommands = []subcommand{
 	{"join", join.Run, "backups and the join of a node while registrars write"},
 	{"list", list.Run, "time and memory of listing all names, on a filled cluster"},
 	{"night", runNight, "operational failures on the manual's cluster; needs root"},
+	{"planet", runPlanet, "commands, publication and failover of distant nodes, beside etcd; needs root"},
 	{"publish", publish.Run, "time from a create until all nodes serve it"},
 	{"retention", retention.Run, "latency of creates while retention walks over a million contacts"},
 	{"sign", sign.Run, "the first signing of a large zone, then single publications"},

@@ -5,9 +5,11 @@ import (
 
 	"cadastre/test/bench/dns"
 	"cadastre/test/bench/night"
+	"cadastre/test/bench/planet"
 	"cadastre/test/bench/soak"
 )
 
-func runDNS(ctx context.Context, args []string) error   { return dns.Run(ctx, args) }
-func runNight(ctx context.Context, args []string) error { return night.Run(ctx, args) }
-func runSoak(ctx context.Context, args []string) error  { return soak.Run(ctx, args) }
+func runDNS(ctx context.Context, args []string) error    { return dns.Run(ctx, args) }
+func runNight(ctx context.Context, args []string) error  { return night.Run(ctx, args) }
+func runPlanet(ctx context.Context, args []string) error { return planet.Run(ctx, args) }
+func runSoak(ctx context.Context, args []string) error   { return soak.Run(ctx, args) }

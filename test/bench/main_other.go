@@ -7,9 +7,10 @@ import (
 	"fmt"
 )
 
-func runDNS(context.Context, []string) error   { return skip("dns") }
-func runNight(context.Context, []string) error { return skip("night") }
-func runSoak(context.Context, []string) error  { return skip("soak") }
+func runDNS(context.Context, []string) error    { return skip("dns") }
+func runNight(context.Context, []string) error  { return skip("night") }
+func runPlanet(context.Context, []string) error { return skip("planet") }
+func runSoak(context.Context, []string) error   { return skip("soak") }
 
 func skip(name string) error {
 	fmt.Printf("SKIPPED: bench %s needs Linux\n", name)

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -30,13 +31,20 @@ const (
 // Config says what to run.
 type Config struct {
 	// Binary is the program, Dir an empty folder for everything.
-	Binary, Dir      string
-	Voters, Replicas int
+	Binary, Dir string
+	Layout
+	// Loss is the fraction of packets that the layout's links lose.
+	Loss float64
+	// MoreTLDs are there beside "example". Signed says whether the zones are signed.
+	MoreTLDs []string
+	Signed   bool
+	// ReplicasWait leaves it to the caller to Join the replicas.
+	ReplicasWait bool
 	// DiskBytes gives each node's data a file system of its own of this size; 0 does not.
 	DiskBytes int64
 }
 
-// Cluster is a running cluster. Its methods are for one goroutine.
+// Cluster is a running cluster. Cut, Heal and AddProgram must not run beside other methods.
 type Cluster struct {
 	cfg   Config
 	net   *network
@@ -63,6 +71,9 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 	if c.net, err = newNetwork(); err != nil {
 		return nil, err
 	}
+	if len(cfg.Links) > 0 {
+		c.net.router = newRouter(cfg.Layout, cfg.Loss)
+	}
 	defer func() {
 		if err != nil {
 			err = errors.Join(fmt.Errorf("%w\n%s", err, c.Logs()), c.Close())
@@ -74,12 +85,29 @@ func Start(ctx context.Context, cfg Config) (_ *Cluster, err error) {
 	if err := c.makeCluster(ctx); err != nil {
 		return nil, err
 	}
-	for _, n := range c.info.Nodes {
+	for _, n := range c.firstNodes() {
 		if err := c.WaitReady(ctx, n.ID); err != nil {
 			return nil, err
 		}
 	}
 	return c, c.waitVotes(ctx)
+}
+
+// firstNodes returns the nodes that Start starts.
+func (c *Cluster) firstNodes() []devcluster.Node {
+	if c.cfg.ReplicasWait {
+		return c.info.Nodes[:c.cfg.Voters]
+	}
+	return c.info.Nodes
+}
+
+// Address returns the node's IP address.
+func (c *Cluster) Address(id string) string { return c.net.address(id) }
+
+// AddProgram prepares another program in the namespace of a node. StartNode, Kill and the like
+// know it by its name.
+func (c *Cluster) AddProgram(name, id string, command ...string) {
+	c.nodes[name] = &process{log: c.path(name + ".log"), start: c.net.within(id, command...)}
 }
 
 // Info says where everything is.
@@ -88,9 +116,19 @@ func (c *Cluster) Info() *devcluster.Info { return c.info }
 // Run runs the program with the arguments and returns its standard output; an exit status
 // other than 0 is an error.
 func (c *Cluster) Run(ctx context.Context, args ...string) (string, error) {
-	r, err := devcluster.Run(ctx, c.cfg.Binary, args...)
+	return output(ctx, append([]string{c.cfg.Binary}, args...))
+}
+
+// RunAt is Run with a node's own program in its namespace, as far from the others as that is.
+func (c *Cluster) RunAt(ctx context.Context, id string, args ...string) (string, error) {
+	start := c.nodes[id].start
+	return output(ctx, slices.Concat(start[:slices.Index(start, "server")], args))
+}
+
+func output(ctx context.Context, command []string) (string, error) {
+	r, err := devcluster.Run(ctx, command[0], command[1:]...)
 	if err == nil && r.Code != 0 {
-		err = fmt.Errorf("cadastre %q: exit status %d: %s%s", args, r.Code, r.Stdout, r.Stderr)
+		err = fmt.Errorf("%q: exit status %d: %s%s", command, r.Code, r.Stdout, r.Stderr)
 	}
 	return r.Stdout, err
 }
@@ -177,6 +215,31 @@ func (c *Cluster) Kill(id string) error {
 		return err
 	}
 	return c.AwaitEnd(id, stopTimeout)
+}
+
+// CutPower kills the nodes at the same moment, and their disks lose all that was not synced.
+func (c *Cluster) CutPower(ids ...string) error {
+	var errs []error
+	for _, id := range ids {
+		errs = append(errs, c.Signal(id, syscall.SIGKILL))
+	}
+	for _, id := range ids {
+		errs = append(errs, c.nodes[id].disk.losePower())
+	}
+	for _, id := range ids {
+		errs = append(errs, c.AwaitEnd(id, stopTimeout), c.nodes[id].disk.remount())
+	}
+	return errors.Join(errs...)
+}
+
+// Upgrade stops the node in good order and starts it with another program.
+func (c *Cluster) Upgrade(id, binary string) error {
+	if err := errors.Join(c.Signal(id, syscall.SIGTERM), c.AwaitEnd(id, stopTimeout)); err != nil {
+		return err
+	}
+	p := c.nodes[id]
+	p.start[slices.Index(p.start, "server")-1] = binary
+	return c.StartNode(id)
 }
 
 // AwaitEnd waits until the node's process has ended.

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -29,7 +30,7 @@ func newDisk(mount string, bytes int64) (_ *disk, err error) {
 	if err := unix.Mount("tmpfs", d.backing, "tmpfs", 0, fmt.Sprintf("size=%d,mode=0700", bytes)); err != nil {
 		return nil, fmt.Errorf("%w: no memory file system: %w", ErrNoMeans, err)
 	}
-	image := filepath.Join(d.backing, "image")
+	image := d.image()
 	err = errors.Join(os.WriteFile(image, nil, 0o600), os.Truncate(image, bytes))
 	if err == nil {
 		err = tool("mkfs.ext4", "-q", "-F", "-E", "lazy_itable_init=1", image)
@@ -78,6 +79,29 @@ func (d *disk) exhaust() error {
 	}
 	return nil
 }
+
+// losePower stops the file system at once, so that what was not synced never reaches the disk.
+func (d *disk) losePower() error {
+	// EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH: neither data nor the journal is written.
+	const shutdown, withoutFlush = 0x8004587d, 2
+	root, err := os.Open(d.mount)
+	if err != nil {
+		return err
+	}
+	return errors.Join(unix.IoctlSetPointerInt(int(root.Fd()), shutdown, withoutFlush), root.Close(), d.thaw())
+}
+
+// remount brings the file system back after losePower, when nothing uses it any more.
+func (d *disk) remount() error {
+	// A child of this process that is just being started may still have the root open.
+	err := eventually(context.Background(), commandTimeout, "unmount "+d.mount, func(context.Context) error { return tool("umount", d.mount) })
+	if err != nil {
+		return err
+	}
+	return tool("mount", "-o", "loop", d.image(), d.mount)
+}
+
+func (d *disk) image() string { return filepath.Join(d.backing, "image") }
 
 func (d *disk) filler() string { return filepath.Join(d.backing, "filler") }
 

@@ -3,6 +3,8 @@ package faults
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -19,7 +21,7 @@ const testDiskBytes = 512 << 20
 // TestStoryDisksAndPauses hangs and breaks the file systems of real processes, and stops processes
 // for a while, all under load.
 func TestStoryDisksAndPauses(t *testing.T) {
-	c := startCluster(t, Config{Voters: 3, Replicas: 1, DiskBytes: testDiskBytes})
+	c := startCluster(t, Config{Layout: Layout{Voters: 3, Replicas: 1}, DiskBytes: testDiskBytes})
 	r, stop := work(t, c)
 	t.Run("the leader is stopped and goes on", func(t *testing.T) { pausedLeader(t, c, r) })
 	t.Run("a follower is stopped and goes on", func(t *testing.T) { pausedFollower(t, c, r) })
@@ -121,4 +123,24 @@ func requireOneLine(t *testing.T, c *Cluster, id, cause string) {
 		return
 	}
 	t.Logf("its last word: %s", found[0])
+}
+
+func TestPowerCutLosesWhatWasNotSynced(t *testing.T) {
+	mount := filepath.Join(t.TempDir(), "disk")
+	must(t, os.Mkdir(mount, 0o700))
+	d, err := newDisk(mount, 16<<20)
+	if errors.Is(err, ErrNoMeans) {
+		t.Skipf("SKIPPED: %v", err)
+	}
+	must(t, err)
+	defer func() { must(t, d.close()) }()
+	f, err := os.Create(filepath.Join(mount, "file"))
+	must(t, err)
+	_, err = f.WriteString("synced")
+	must(t, errors.Join(err, f.Sync()))
+	_, err = f.WriteString(" and more")
+	must(t, errors.Join(err, f.Close(), d.losePower(), d.remount()))
+	if content, err := os.ReadFile(f.Name()); err != nil || string(content) != "synced" {
+		t.Errorf("after the power cut: %q, %v", content, err)
+	}
 }

@@ -21,7 +21,7 @@ const (
 	createPrice    = 10_00
 )
 
-// policy is that of the one TLD.
+// policy is that of the TLD "example". Other TLDs have the same with their own name.
 const policy = `name = "example"
 roid_suffix = "EXAMPLE"
 currency = "EUR"
@@ -35,6 +35,7 @@ auto_renew = true
 add_grace_days = 5
 redemption_days = 30
 pending_delete_days = 5
+min_name_servers = 1
 max_name_servers = 13
 max_contacts = 10
 apex_ttl_seconds = 86400
@@ -63,7 +64,7 @@ func (c *Cluster) makeFiles(ctx context.Context) error {
 		{"ca", "registrar", registrarID, "--dir", c.path("ca"), "--out", c.path("registrar")},
 	}
 	c.info = &devcluster.Info{
-		TLDs: []string{"example"}, CA: c.path("certs", "ca.crt"), Clock: "system",
+		TLDs: append([]string{"example"}, c.cfg.MoreTLDs...), CA: c.path("certs", "ca.crt"), Clock: "system",
 		Registrars: []devcluster.Registrar{{
 			ID: registrarID, Password: registrarPassword,
 			Files: devcluster.Files{Cert: c.path("registrar", registrarID+".crt"), Key: c.path("registrar", registrarID+".key")},
@@ -78,16 +79,24 @@ func (c *Cluster) makeFiles(ctx context.Context) error {
 		if err := c.addNode(id, role); err != nil {
 			return err
 		}
-		steps = append(steps, []string{"ca", "node", id, "--dir", c.path("ca"), "--host", c.net.address(id), "--out", c.path(id)})
+		steps = append(steps, []string{"ca", "node", id, "--dir", c.path("ca"), "--host", c.net.address(id), "--out", c.path(id)},
+			[]string{"key", "new-seal", c.path(id, "seal.key")})
 	}
 	for _, step := range steps {
 		if _, err := c.Run(ctx, step...); err != nil {
 			return err
 		}
 	}
-	return errors.Join(
-		os.WriteFile(c.path("example.toml"), []byte(policy), 0o600),
-		os.WriteFile(c.path("password"), []byte(registrarPassword), 0o600))
+	for _, tld := range c.info.TLDs {
+		text := strings.NewReplacer("example", tld, "EXAMPLE", strings.ToUpper(tld)).Replace(policy)
+		if c.cfg.Signed {
+			text += "[signing]\ndenial = \"nsec3\"\nopt_out = true\n"
+		}
+		if err := os.WriteFile(c.path(tld+".toml"), []byte(text), 0o600); err != nil {
+			return err
+		}
+	}
+	return os.WriteFile(c.path("password"), []byte(registrarPassword), 0o600)
 }
 
 func (c *Cluster) addNode(id, role string) error {
@@ -130,6 +139,10 @@ listen = "IP:700"
 [dns]
 listen = ["IP:53"]
 workers = 1
+[dns.rate_limit]
+per_second = -1
+[keys]
+seal_file = "seal.key"
 [whois]
 listen = "IP:43"
 [metrics]
@@ -157,16 +170,19 @@ func (c *Cluster) makeCluster(ctx context.Context) error {
 		return err
 	}
 	op := []string{"--dev", c.cfg.Dir, "--node", first.ID}
-	for _, step := range [][]string{
-		{"tld", "apply", "-f", c.path("example.toml"), "--yes"},
-		{"registrar", "create", registrarID, "--name", "Registrar A", "--email", "a@registrar.invalid", "--epp-cert", c.info.Registrars[0].Cert,
-			"--password-file", c.path("password"), "--tld", "example", "--deposit", openingDeposit},
-	} {
+	var steps [][]string
+	registrar := []string{"registrar", "create", registrarID, "--name", "Registrar A", "--email", "a@registrar.invalid",
+		"--epp-cert", c.info.Registrars[0].Cert, "--password-file", c.path("password"), "--deposit", openingDeposit}
+	for _, tld := range c.info.TLDs {
+		steps = append(steps, []string{"tld", "apply", "-f", c.path(tld + ".toml"), "--yes"})
+		registrar = append(registrar, "--tld", tld)
+	}
+	for _, step := range append(steps, registrar) {
 		if _, err := c.Run(ctx, append(step, op...)...); err != nil {
 			return err
 		}
 	}
-	for _, n := range c.info.Nodes[1:] {
+	for _, n := range c.firstNodes()[1:] {
 		if err := c.Join(ctx, n.ID, first.ID); err != nil {
 			return err
 		}
@@ -194,8 +210,9 @@ func (c *Cluster) Join(ctx context.Context, id, peer string) error {
 	if err := json.Unmarshal([]byte(out), &answer); err != nil {
 		return fmt.Errorf("read the token: %w", err)
 	}
-	join := c.net.within(id, c.cfg.Binary, "cluster", "join", "--config", node.Config, "--peer", from.Admin, "--token", answer.Token)
-	if err := tool(join...); err != nil {
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	defer cancel()
+	if _, err := c.RunAt(ctx, id, "cluster", "join", "--config", node.Config, "--peer", from.Admin, "--token", answer.Token); err != nil {
 		return err
 	}
 	return c.StartNode(id)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
+	"net/netip"
 	"os"
 	"os/exec"
 	"strconv"
@@ -19,8 +21,13 @@ const commandTimeout = 20 * time.Second
 // word, as with a broken link.
 const lostLink = "02:00:00:00:00:ff"
 
-// network is a bridge with one network namespace for each node.
+// subnetTries is how often a free subnet is looked for, among 25,000.
+const subnetTries = 5
+
+// network is a bridge with one network namespace for each node. With a router, the nodes reach
+// each other through that, and only the caller through the bridge, without delay.
 type network struct {
+	router  *router // nil: none
 	bridge  string
 	subnet  string // the first three octets
 	holders map[string]holder
@@ -60,17 +67,22 @@ func newNetwork() (*network, error) {
 	if err := requireTools("ip", "nsenter", "sleep"); err != nil {
 		return nil, err
 	}
-	pid := os.Getpid()
-	n := &network{
-		bridge: fmt.Sprintf("cf%d", pid), subnet: fmt.Sprintf("10.%d.%d", 128+pid%100, pid/100%250),
-		holders: make(map[string]holder), hosts: make(map[string]int),
+	n := &network{holders: make(map[string]holder), hosts: make(map[string]int)}
+	var err error
+	// The bridge is named after its subnet, so that no two networks get the same.
+	for range subnetTries {
+		second, third := 128+rand.IntN(100), rand.IntN(250)
+		n.bridge, n.subnet = fmt.Sprintf("cf%d-%d", second, third), fmt.Sprintf("10.%d.%d", second, third)
+		if err = tool("ip", "link", "add", n.bridge, "type", "bridge"); err == nil {
+			break
+		}
 	}
-	err := tool("ip", "link", "add", n.bridge, "type", "bridge")
-	if err == nil {
-		err = errors.Join(
-			tool("ip", "addr", "add", n.subnet+".254/24", "dev", n.bridge),
-			tool("ip", "link", "set", n.bridge, "up"))
+	if err != nil {
+		return nil, fmt.Errorf("%w: no bridge: %w", ErrNoMeans, err)
 	}
+	err = errors.Join(
+		tool("ip", "addr", "add", n.subnet+".254/24", "dev", n.bridge),
+		tool("ip", "link", "set", n.bridge, "up"))
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("%w: no bridge: %w", ErrNoMeans, err), n.close())
 	}
@@ -88,13 +100,24 @@ func (n *network) add(id string) error {
 	}
 	n.holders[id], n.hosts[id] = holder{command.Process, ended}, host
 	pid, outside := strconv.Itoa(command.Process.Pid), fmt.Sprintf("%sv%d", n.bridge, host)
-	for _, step := range [][]string{
+	steps := [][]string{
 		{"ip", "link", "add", outside, "type", "veth", "peer", "name", "eth0", "netns", pid},
 		{"ip", "link", "set", outside, "master", n.bridge, "up"},
 		n.within(id, "ip", "addr", "add", n.address(id)+"/24", "dev", "eth0"),
 		n.within(id, "ip", "link", "set", "eth0", "up"),
 		n.within(id, "ip", "link", "set", "lo", "up"),
-	} {
+	}
+	if n.router != nil {
+		device := fmt.Sprintf("%sw%d", n.bridge, host)
+		if err := n.router.attach(id, device, netip.MustParseAddr(n.address(id))); err != nil {
+			return fmt.Errorf("%w: %w", ErrNoMeans, err)
+		}
+		// The nodes are in the lower half of the subnet, and the caller is in the upper.
+		steps = append(steps, []string{"ip", "link", "set", device, "netns", pid},
+			n.within(id, "ip", "link", "set", device, "txqueuelen", "5000", "up"),
+			n.within(id, "ip", "route", "add", n.subnet+".0/25", "dev", device, "src", n.address(id), "congctl", "cubic"))
+	}
+	for _, step := range steps {
 		if err := tool(step...); err != nil {
 			return fmt.Errorf("%w: %w", ErrNoMeans, err)
 		}
@@ -111,21 +134,32 @@ func (n *network) within(id string, args ...string) []string {
 
 // cut makes everything that one node sends to another disappear.
 func (n *network) cut(from, to string) error {
+	if n.router != nil {
+		n.router.setCut(from, to, true)
+		return nil
+	}
 	return tool(n.within(from, "ip", "neigh", "replace", n.address(to), "lladdr", lostLink, "dev", "eth0", "nud", "permanent")...)
 }
 
 // mend ends what cut began.
 func (n *network) mend(from, to string) error {
+	if n.router != nil {
+		n.router.setCut(from, to, false)
+		return nil
+	}
 	return tool(n.within(from, "ip", "neigh", "del", n.address(to), "dev", "eth0")...)
 }
 
 // close removes everything; the links go with their namespaces.
-func (n *network) close() error {
+func (n *network) close() (err error) {
+	if n.router != nil {
+		err = n.router.close()
+	}
 	for _, holder := range n.holders {
 		_ = holder.process.Kill() // it sleeps
 		<-holder.ended
 	}
-	return tool("ip", "link", "del", n.bridge)
+	return errors.Join(err, tool("ip", "link", "del", n.bridge))
 }
 
 // move gives a node another address in the place of its own.

@@ -82,6 +82,17 @@ func (c *Cluster) Leader(ctx context.Context, within time.Duration, except strin
 	return leader, err
 }
 
+// Lead hands leadership to the voter, unless it leads.
+func (c *Cluster) Lead(ctx context.Context, id string) error {
+	return eventually(ctx, readyTimeout, id+" leads", func(ctx context.Context) error {
+		if leads, err := c.Metric(ctx, id, "cadastre_raft_is_leader"); err != nil || leads == 1 {
+			return err
+		}
+		_, err := c.Run(ctx, "cluster", "transfer-leader", id, "--dev", c.cfg.Dir, "--node", id)
+		return errors.Join(errors.New("it does not"), err)
+	})
+}
+
 // waitVotes waits until autopilot has given all voters their votes.
 func (c *Cluster) waitVotes(ctx context.Context) error {
 	return eventually(ctx, readyTimeout, "the votes", func(ctx context.Context) error {

@@ -16,7 +16,7 @@ import (
 
 // TestStoryPartitions cuts links between real processes, each in its own network namespace.
 func TestStoryPartitions(t *testing.T) {
-	c := startCluster(t, Config{Voters: 3, Replicas: 1})
+	c := startCluster(t, Config{Layout: Layout{Voters: 3, Replicas: 1}})
 	r, stop := work(t, c)
 	t.Run("a leader that only replicas see", func(t *testing.T) { leaderWithReplicasOnly(t, c, r) })
 	t.Run("one-way: a leader that hears nothing", func(t *testing.T) { oneWay(t, c, r, false) })

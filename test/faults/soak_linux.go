@@ -21,10 +21,10 @@ const (
 	recoverTimeout = 2 * time.Minute
 	// endTimeout is within which a node with a broken disk must have ended.
 	endTimeout = 90 * time.Second
-	// powerCutEvery is in how many rounds every node is killed at once, on average.
+	// powerCutEvery is in how many rounds every node loses power at once, on average.
 	powerCutEvery = 12
-	// soakPace keeps the load moderate: what is proved needs faults more than commands.
-	soakPace = 15 * time.Millisecond
+	// minHistoryPace leaves most of the processor to the creates.
+	minHistoryPace = 30 * time.Millisecond
 )
 
 // Soak mixes all faults at random for the duration, under load, and reports to out. The seed
@@ -34,8 +34,12 @@ type Soak struct {
 	Duration time.Duration
 	Seed     uint64
 	Out      io.Writer
-	// OnlyKills leaves out the faults of networks and disks, and has the registrar work without pause.
+	// OnlyKills leaves out all faults but kills and power cuts.
 	OnlyKills bool
+	// Pace is the pause between two commands of a session.
+	Pace time.Duration
+	// UpgradeTo is a program that replaces that of one node after the other; "": none.
+	UpgradeTo string
 
 	registrar *load.Registrar
 	random    *rand.Rand
@@ -58,11 +62,15 @@ func (s *Soak) faults() []fault {
 	c := s.Cluster
 	heal := func(context.Context) error { return c.Heal() }
 	kill := fault{"kill", s.kill, 2 * time.Second, 0}
+	powerCut := fault{"power cut", s.cutPower, 2 * time.Second, 0}
 	if s.OnlyKills {
-		return []fault{kill}
+		return []fault{kill, powerCut}
 	}
 	return []fault{
 		kill,
+		powerCut,
+		{"power cut before a sync", s.cutPowerBeforeSync, 2 * time.Second, 0},
+		{"handover away from", s.handOver, time.Second, 0},
 		{"pause", s.stop, 6 * time.Second, 0},
 		{"cut off from voters", func(_ context.Context, id string) (func(context.Context) error, error) {
 			return heal, c.CutBoth(id, c.Others(id, false)...)
@@ -99,9 +107,8 @@ func (s *Soak) Run(ctx context.Context) error {
 	}
 	s.registrar = load.NewRegistrar(s.Cluster.Info())
 	s.registrar.Host = load.HostName
-	if !s.OnlyKills {
-		s.registrar.Pace = soakPace
-	}
+	s.registrar.Pace = s.Pace
+	history, stopHistory := recordHistory(s.registrar, s.Cluster.Info(), max(s.Pace, minHistoryPace))
 	working, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var workers sync.WaitGroup
 	for i, n := range s.Cluster.Info().Nodes {
@@ -112,7 +119,12 @@ func (s *Soak) Run(ctx context.Context) error {
 	}
 	err := s.rounds(ctx)
 	stop()
+	stopHistory()
 	workers.Wait()
+	if err != nil {
+		return err
+	}
+	checked, err := history.check(s.Cluster.Info().Nodes)
 	if err != nil {
 		return err
 	}
@@ -125,9 +137,10 @@ func (s *Soak) Run(ctx context.Context) error {
 state hash %s on every node at index %d
 %d attempts without an answer, each settled by asking again elsewhere: %d of them had been done
 %d linearizable reads, none stale; longest wait for a definite answer %s; longest recovery %s
+%s
 `, s.summary(), v.Acknowledged, len(s.Cluster.Info().Nodes), v.Charged, v.StateHash, v.AppliedIndex,
 		s.registrar.Unknown.Load(), s.registrar.DoneInSilence.Load(), s.registrar.Reads.Load(),
-		s.registrar.Slowest().Round(time.Millisecond), s.slowest.Round(time.Millisecond))
+		s.registrar.Slowest().Round(time.Millisecond), s.slowest.Round(time.Millisecond), checked)
 	return err
 }
 
@@ -141,8 +154,15 @@ func (s *Soak) summary() string {
 }
 
 func (s *Soak) rounds(ctx context.Context) error {
-	deadline := time.Now().Add(s.Duration)
-	for round := 1; time.Now().Before(deadline); round++ {
+	began, nodes, upgraded := time.Now(), s.Cluster.Info().Nodes, 0
+	for round := 1; time.Since(began) < s.Duration || s.UpgradeTo != "" && upgraded < len(nodes); round++ {
+		// Each mix of programs gets the same share of the time, and at least one round.
+		if s.UpgradeTo != "" && upgraded < len(nodes) && time.Since(began) >= s.Duration*time.Duration(upgraded)/time.Duration(len(nodes)) {
+			if err := s.upgrade(ctx, nodes[upgraded].ID); err != nil {
+				return fmt.Errorf("upgrade %s: %w", nodes[upgraded].ID, err)
+			}
+			upgraded++
+		}
 		if err := s.round(ctx, round); err != nil {
 			return fmt.Errorf("round %d: %w", round, err)
 		}
@@ -151,6 +171,15 @@ func (s *Soak) rounds(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+func (s *Soak) upgrade(ctx context.Context, id string) error {
+	if err := s.Cluster.Upgrade(id, s.UpgradeTo); err != nil {
+		return err
+	}
+	_, _ = fmt.Fprintf(s.Out, "%s is upgraded\n", id) // only a report
+	_, err := s.recovered(ctx)
+	return err
 }
 
 // round injects one fault, half of the time a second one on another node beside it, ends them
@@ -162,7 +191,7 @@ func (s *Soak) round(ctx context.Context, round int) error {
 	if s.random.IntN(powerCutEvery) == 0 {
 		names = []string{"power cut everywhere"}
 		s.counts[names[0]]++
-		err = s.powerCut(ctx)
+		err = s.cutAllPower()
 	} else {
 		names, err = s.mix(ctx)
 	}
@@ -205,16 +234,39 @@ func (s *Soak) mix(ctx context.Context) (names []string, err error) {
 	return names, nil
 }
 
-// powerCut kills every node at once and starts them again.
-func (s *Soak) powerCut(ctx context.Context) error {
-	var errs []error
-	for _, n := range s.Cluster.Info().Nodes {
-		errs = append(errs, s.Cluster.Signal(n.ID, syscall.SIGKILL))
+// cutAllPower cuts the power of every node at once and starts them again.
+func (s *Soak) cutAllPower() error {
+	all := s.Cluster.Others("", true)
+	errs := []error{s.Cluster.CutPower(all...)}
+	for _, id := range all {
+		errs = append(errs, s.Cluster.StartNode(id))
 	}
-	for _, n := range s.Cluster.Info().Nodes {
-		errs = append(errs, s.Cluster.Kill(n.ID), s.Cluster.StartNode(n.ID))
+	return errors.Join(errs...)
+}
+
+func (s *Soak) cutPower(_ context.Context, id string) (func(context.Context) error, error) {
+	return func(context.Context) error { return s.Cluster.StartNode(id) }, s.Cluster.CutPower(id)
+}
+
+// cutPowerBeforeSync lets the node's writes hang for a moment first, so that it loses entries that
+// the others may already have.
+func (s *Soak) cutPowerBeforeSync(ctx context.Context, id string) (func(context.Context) error, error) {
+	const longestHang = 600 * time.Millisecond
+	if err := s.Cluster.Freeze(id); err != nil {
+		return nil, err
 	}
-	return errors.Join(append(errs, ctx.Err())...)
+	_ = pause.For(ctx, time.Duration(s.random.Int64N(int64(longestHang)))) // the caller looks at ctx
+	return s.cutPower(ctx, id)
+}
+
+// handOver asks for another voter to lead. The round's other fault may make that fail.
+func (s *Soak) handOver(ctx context.Context, id string) (func(context.Context) error, error) {
+	const patience = 5 * time.Second
+	voters := s.Cluster.Others(id, false)
+	asking, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	_ = s.Cluster.Lead(asking, voters[s.random.IntN(len(voters))])
+	return func(context.Context) error { return nil }, nil
 }
 
 // flap cuts and mends the links of a node several times.

@@ -43,5 +43,13 @@ func poll(ctx context.Context, complaint string, condition func() (bool, error))
 	}
 }
 
+// Until waits until try succeeds, and returns the complaint with its last error if that takes too long.
+func Until(ctx context.Context, complaint string, try func() error) error {
+	return poll(ctx, complaint, func() (bool, error) {
+		err := try()
+		return err == nil, err
+	})
+}
+
 // Pause waits for d or until ctx is done.
 func Pause(ctx context.Context, d time.Duration) { _ = pause.For(ctx, d) } // callers look at ctx

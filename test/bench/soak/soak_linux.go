@@ -13,35 +13,63 @@ import (
 	"cadastre/test/faults"
 )
 
+const (
+	// moderatePace keeps the load moderate: what is proved needs faults more than commands.
+	moderatePace = 15 * time.Millisecond
+	// The disks are in memory. They have room for ten minutes of each load.
+	diskBytes, fullLoadDiskBytes = 768 << 20, 2 << 30
+)
+
 // Run is the subcommand "soak"; args are its flags.
 func Run(ctx context.Context, args []string) (err error) {
 	flags := flag.NewFlagSet("soak", flag.ExitOnError)
 	bin := flags.String("bin", "bin/cadastre", "the program")
 	duration := flags.Duration("time", 10*time.Minute, "how long faults are injected")
 	seed := flags.Uint64("seed", uint64(time.Now().UnixNano()), "of the choice of faults")
-	kills := flags.Bool("kills", false, "only kill nodes, one, two or all at once, under full load")
+	kills := flags.Bool("kills", false, "only kill nodes and cut their power, one, two or all at once, under full load")
+	pace := flags.Duration("pace", -1, "the pause between two commands of a session; negative: 15ms, and none with -kills")
+	layout := flags.String("layout", "local", "where the nodes are: local, region or planet")
+	loss := flags.Float64("loss", 0, "the fraction of packets that are lost in a region or on the planet, such as 0.01")
+	from := flags.String("from", "", "an earlier program: the cluster begins with it, and is upgraded node by node during the faults")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
 	}
-	binary, err := filepath.Abs(*bin)
-	if err != nil {
+	cfg := faults.Config{Loss: *loss, DiskBytes: diskBytes, Signed: true}
+	soak := &faults.Soak{Duration: *duration, Seed: *seed, Out: os.Stdout, OnlyKills: *kills, Pace: max(*pace, 0)}
+	if *kills {
+		cfg.DiskBytes = fullLoadDiskBytes
+	} else if *pace < 0 {
+		soak.Pace = moderatePace
+	}
+	if cfg.Layout, err = faults.NamedLayout(*layout); err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp("", "cadastre-soak-")
-	if err != nil {
+	if *loss < 0 || *loss >= 1 || *loss > 0 && len(cfg.Links) == 0 {
+		return fmt.Errorf("-loss %v: want a fraction below 1, and the layout region or planet", *loss)
+	}
+	if cfg.Binary, err = filepath.Abs(*bin); err != nil {
+		return err
+	}
+	if *from != "" {
+		soak.UpgradeTo = cfg.Binary
+		if cfg.Binary, err = filepath.Abs(*from); err != nil {
+			return err
+		}
+	}
+	return run(ctx, cfg, soak)
+}
+
+func run(ctx context.Context, cfg faults.Config, soak *faults.Soak) (err error) {
+	if cfg.Dir, err = os.MkdirTemp("", "cadastre-soak-"); err != nil {
 		return err
 	}
 	defer func() {
 		if err == nil {
-			err = os.RemoveAll(dir)
+			err = os.RemoveAll(cfg.Dir)
 		} else {
-			_, _ = fmt.Fprintf(os.Stderr, "the logs are kept in %s\n", dir)
+			_, _ = fmt.Fprintf(os.Stderr, "the logs are kept in %s\n", cfg.Dir)
 		}
 	}()
-	cfg := faults.Config{Binary: binary, Dir: dir, Voters: 3, Replicas: 1}
-	if !*kills {
-		cfg.DiskBytes = 768 << 20
-	}
 	c, err := faults.Start(ctx, cfg)
 	if errors.Is(err, faults.ErrNoMeans) {
 		fmt.Printf("SKIPPED: %v\n", err)
@@ -51,7 +79,7 @@ func Run(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
-	fmt.Printf("seed %d\n", *seed)
-	soak := &faults.Soak{Cluster: c, Duration: *duration, Seed: *seed, Out: os.Stdout, OnlyKills: *kills}
+	fmt.Printf("seed %d\n", soak.Seed)
+	soak.Cluster = c
 	return soak.Run(ctx)
 }
