@@ -263,7 +263,7 @@ func TestEDNSCompliance(t *testing.T) {
 				t.Errorf("OPT %s", opt)
 			}
 			for _, o := range opt.Option {
-				if c := o.Option(); c != optionNSID && c != optionCookie {
+				if c := o.Option(); c != optionNSID && c != optionCookie && c != optionExpire {
 					t.Errorf("option %d comes back", c)
 				}
 			}

@@ -1,7 +1,9 @@
 package dnsedge
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -17,19 +19,46 @@ func (s *Server) Unfit(now time.Time) []string {
 		return []string{"no zone is served"}
 	}
 	var reasons []string
-	if s.behind.Load() {
+	if s.followFailure() != nil {
 		reasons = append(reasons, "the published zones cannot be followed")
 	}
 	for _, z := range view.zones {
-		switch end, err := s.cfg.Source.FirstExpiry(z.tld); {
-		case err != nil:
-			reasons = append(reasons, fmt.Sprintf("the signatures of %s cannot be looked at: %v", z.tld, err))
-		case end.IsZero():
-		case !end.After(now):
-			reasons = append(reasons, fmt.Sprintf("signatures of %s have ended, the first at %s; they are being renewed if there is a leader", z.tld, end.UTC().Format(time.RFC3339)))
-		case end.Sub(now) < expiryMargin:
-			reasons = append(reasons, fmt.Sprintf("the first signature of %s ends at %s", z.tld, end.UTC().Format(time.RFC3339)))
-		}
+		reasons = append(reasons, s.signatureProblems(z, now)...)
 	}
 	return reasons
+}
+
+// UnfitFor is Unfit for one zone: problems of the others do not count.
+func (s *Server) UnfitFor(tld string, now time.Time) []string {
+	view := s.view.Load()
+	if view == nil || view.Zone(tld) == nil {
+		return []string{fmt.Sprintf("the zone %s is not served", tld)}
+	}
+	reasons := s.signatureProblems(view.Zone(tld), now)
+	err := s.followFailure()
+	if some, isOfSome := errors.AsType[*zonesBehindError](err); err != nil && (!isOfSome || slices.Contains(some.tlds, tld)) {
+		reasons = append(reasons, fmt.Sprintf("the published zone %s cannot be followed", tld))
+	}
+	return reasons
+}
+
+// followFailure returns the error of the last attempt to follow the source, if that failed.
+func (s *Server) followFailure() error {
+	if err := s.lastFollow.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+func (s *Server) signatureProblems(z *Zone, now time.Time) []string {
+	switch end, err := s.cfg.Source.FirstExpiry(z.tld); {
+	case err != nil:
+		return []string{fmt.Sprintf("the signatures of %s cannot be looked at: %v", z.tld, err)}
+	case end.IsZero():
+	case !end.After(now):
+		return []string{fmt.Sprintf("signatures of %s have ended, the first at %s; they are being renewed if there is a leader", z.tld, end.UTC().Format(time.RFC3339))}
+	case end.Sub(now) < expiryMargin:
+		return []string{fmt.Sprintf("the first signature of %s ends at %s", z.tld, end.UTC().Format(time.RFC3339))}
+	}
+	return nil
 }

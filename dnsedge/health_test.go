@@ -54,3 +54,28 @@ func TestUnfitWhileAnySignatureHasEnded(t *testing.T) {
 		t.Errorf("a month after %d signature has ended: %v", stale, got)
 	}
 }
+
+func TestUnfitForOneZone(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	source := newMemSource()
+	s := serve(t, source, nil)
+	plain := ownersOf(t, parseRRs(t, "test. 60 IN SOA a.test. b.test. 1 1 1 1 1\ntest. 60 IN NS a.example.\n"))
+	source.publish("example", 7, ownersOf(t, signZone(t, "example.", signing{}, parseRRs(t, signedZoneText))))
+	source.publish("test", 1, plain)
+	early, late := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2037, 1, 2, 0, 0, 0, 0, time.UTC)
+	wants := func(tld string, now time.Time, what string) {
+		t.Helper()
+		eventually(t, tld+": "+what, func() bool {
+			got := strings.Join(s.UnfitFor(tld, now), "; ")
+			return (what == "") == (got == "") && strings.Contains(got, what)
+		})
+	}
+	wants("example", late, "signatures of example have ended")
+	wants("test", late, "")
+	wants("other", late, "the zone other is not served")
+	source.publish("test", 2, []Owner{{Name: "test", RRs: []byte("no record")}})
+	wants("test", early, "cannot be followed")
+	wants("example", early, "")
+	source.change(func() { source.broken = errors.New("gone") })
+	wants("example", early, "cannot be followed")
+}

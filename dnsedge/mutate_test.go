@@ -235,7 +235,7 @@ func (m *mutator) opt() {
 	m.query = append(m.query, 0, 0, byte(typeOPT), byte(size>>8), byte(size), 0, version, byte(r.IntN(2)<<7), byte(r.IntN(2)), 0, 0)
 	at := len(m.query)
 	for range r.IntN(5) {
-		code := [...]uint16{optionNSID, optionCookie, optionCookie, optionKeepalive, optionPadding, optionZoneVersion, optionEDE, 8, 9, 100, 65001}[r.IntN(11)]
+		code := [...]uint16{optionNSID, optionCookie, optionCookie, optionKeepalive, optionPadding, optionZoneVersion, optionEDE, 8, optionExpire, 100, 65001}[r.IntN(11)]
 		n := 0
 		switch {
 		case code == optionCookie:

@@ -12,6 +12,7 @@ import (
 // EDNS options, IANA registry.
 const (
 	optionNSID        uint16 = 3
+	optionExpire      uint16 = 9
 	optionCookie      uint16 = 10
 	optionKeepalive   uint16 = 11
 	optionPadding     uint16 = 12
@@ -31,6 +32,7 @@ const (
 	optionHead     = 4
 	maxIdentity    = 64  // octets of what a server says of itself
 	paddingBlock   = 468 // RFC 8467 section 4.1
+	expireLen      = 4   // seconds
 	zoneVersionLen = 6   // label count, type, serial
 )
 
@@ -77,8 +79,8 @@ const maxCookieSecrets = 3
 
 // options is what the EDNS options of a query ask for.
 type options struct {
-	nsid, keepalive, padding, zoneVersion bool
-	cookie                                []byte // client's and server's, of a valid length; aliases the query
+	nsid, keepalive, padding, zoneVersion, expire bool
+	cookie                                        []byte // client's and server's, of a valid length; aliases the query
 }
 
 // parse reads the options. It returns false for what their specifications call a format error.
@@ -95,6 +97,8 @@ func (o *options) parse(rdata []byte) bool {
 		switch code {
 		case optionNSID:
 			o.nsid = true
+		case optionExpire:
+			o.expire = true
 		case optionPadding:
 			o.padding = true
 		case optionKeepalive:
@@ -126,6 +130,9 @@ func (r *Responder) room(o *options, from *Client) int {
 	if o.nsid && r.identity.NSID != "" {
 		n += optionHead + len(r.identity.NSID)
 	}
+	if o.expire {
+		n += optionHead + expireLen
+	}
 	if o.zoneVersion {
 		n += optionHead + zoneVersionLen
 	}
@@ -153,6 +160,10 @@ func (m *message) options(r *Responder, q *question, from *Client, ede uint16, l
 	if o.nsid && r.identity.NSID != "" {
 		m.out = appendOption(m.out, optionNSID, len(r.identity.NSID))
 		m.out = append(m.out, r.identity.NSID...)
+	}
+	if o.expire && m.zone != nil && q.qtype == typeSOA && m.apexLabel == 0 { // every node is a primary (RFC 7314 section 3.1)
+		m.out = appendOption(m.out, optionExpire, expireLen)
+		m.out = binary.BigEndian.AppendUint32(m.out, m.zone.expire)
 	}
 	if o.zoneVersion && m.zone != nil {
 		m.out = appendOption(m.out, optionZoneVersion, zoneVersionLen)

@@ -64,7 +64,7 @@ type Server struct {
 	refreshFailures atomic.Uint64
 	loads           atomic.Uint64
 	loadNanos       atomic.Int64
-	behind          atomic.Bool // the last attempt to follow the source failed
+	lastFollow      atomic.Pointer[error] // how the last attempt to follow the source ended
 }
 
 // New checks the configuration. It opens and starts nothing.
@@ -253,7 +253,7 @@ func (s *Server) refresh(ctx context.Context, lastRetry time.Duration) time.Dura
 		s.loadNanos.Add(int64(time.Since(began)))
 	}
 	s.recordSerials()
-	s.behind.Store(err != nil)
+	s.lastFollow.Store(&err)
 	if err == nil || ctx.Err() != nil {
 		return 0
 	}

@@ -35,6 +35,15 @@ type Source interface {
 	FirstExpiry(tld string) (time.Time, error)
 }
 
+// zonesBehindError says which zones a refresh has left behind. The others are up to date.
+type zonesBehindError struct {
+	tlds []string
+	err  error
+}
+
+func (e *zonesBehindError) Error() string { return e.err.Error() }
+func (e *zonesBehindError) Unwrap() error { return e.err }
+
 // refresh returns the view brought up to what the source publishes. A zone that cannot be brought up stays as it was
 // (and is not served if it never was); the errors of all such zones are joined.
 func refresh(ctx context.Context, source Source, view *View) (*View, error) {
@@ -42,7 +51,7 @@ func refresh(ctx context.Context, source Source, view *View) (*View, error) {
 	if err != nil {
 		return view, fmt.Errorf("list published zones: %w", err)
 	}
-	var errs []error
+	var behind zonesBehindError
 	published := make(map[string]bool, len(states))
 	for _, state := range states {
 		published[state.TLD] = true
@@ -52,7 +61,7 @@ func refresh(ctx context.Context, source Source, view *View) (*View, error) {
 		}
 		next, err := follow(ctx, source, zone, state.TLD)
 		if err != nil {
-			errs = append(errs, err)
+			behind.tlds, behind.err = append(behind.tlds, state.TLD), errors.Join(behind.err, err)
 			continue
 		}
 		view = view.with(next)
@@ -62,7 +71,10 @@ func refresh(ctx context.Context, source Source, view *View) (*View, error) {
 			view = view.without(zone.tld)
 		}
 	}
-	return view, errors.Join(errs...)
+	if behind.err != nil {
+		return view, &behind
+	}
+	return view, nil
 }
 
 // follow brings one zone up to date: by the journal if that reaches and fits, else by loading it anew.

@@ -3,6 +3,7 @@ package dnsedge
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/miekg/dns"
 )
@@ -64,8 +65,22 @@ func (s *recordStream) message() *dns.Msg {
 		m.Question = nil
 	} else {
 		addOPT(m, s.request)
+		addExpire(m, s.request)
 	}
 	return m
+}
+
+// addExpire answers the EXPIRE option in the first message of a transfer, which begins with the SOA
+// (RFC 7314 section 3.1).
+func addExpire(first, request *dns.Msg) {
+	asked := request.IsEdns0()
+	if asked == nil || !slices.ContainsFunc(asked.Option, func(o dns.EDNS0) bool { return o.Option() == optionExpire }) {
+		return
+	}
+	if soa, is := first.Answer[0].(*dns.SOA); is {
+		opt := first.IsEdns0()
+		opt.Option = append(opt.Option, &dns.EDNS0_EXPIRE{Code: optionExpire, Expire: soa.Expire})
+	}
 }
 
 func (s *recordStream) flush() error {

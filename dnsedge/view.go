@@ -27,6 +27,7 @@ type Zone struct {
 	labels int        // of the apex
 	number zoneNumber // 0 until a server serves it
 	serial uint32
+	expire uint32 // the SOA's EXPIRE field
 	negTTL uint32 // of the SOA in negative answers: min(TTL, MINIMUM), RFC 2308 section 3
 	soa    records
 	// The apex' records, and the signatures among them.
@@ -174,6 +175,7 @@ func (z *Zone) readApex() error {
 	}
 	numbers := rdata[len(rdata)-soaNumbers:]
 	z.serial = binary.BigEndian.Uint32(numbers)
+	z.expire = binary.BigEndian.Uint32(numbers[soaNumbers-8:])
 	z.negTTL = min(ttl, binary.BigEndian.Uint32(numbers[soaNumbers-4:]))
 	z.readDenial(apex)
 	z.signedSOA = z.makeTemplate((*message).fillSOA)

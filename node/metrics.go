@@ -303,6 +303,7 @@ func (c *nodeCollector) collectDNS(out chan<- prometheus.Metric) {
 	gauge(c.dnsTCPConns, float64(stats.TCPConns))
 	counter(c.dnsTCPRejected, stats.TCPRejected)
 	c.dnsVolume.collect(out, &stats)
+	gauge(c.dnsVolume.drained, boolValue(c.node.cfg.isDrained()))
 	c.transfers.collect(out, &stats.Transfers, c.node.dns.Secondaries())
 	counter(c.dnsOverflow, stats.UDPOverflow)
 	counter(c.dnsRateLimited, stats.RateLimited)
@@ -362,9 +363,7 @@ func (n *node) serveMetrics(ctx context.Context) error {
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) { writeHealth(w, nil) })
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, r *http.Request) { writeHealth(w, n.readiness(r.Context())) })
 	if n.dns != nil {
-		mux.HandleFunc("GET /dnsz", func(w http.ResponseWriter, _ *http.Request) {
-			writeHealth(w, append(n.dns.Unfit(time.Now()), n.tooOld(time.Now())...))
-		})
+		mux.HandleFunc("GET /dnsz", n.serveDNSHealth)
 	}
 	n.cfg.Metrics.handleProfiles(mux)
 	server := &http.Server{

@@ -10,6 +10,7 @@ import (
 type dnsDescs struct {
 	queries, responses, querySize, replySize *prometheus.Desc
 	sources, load, octets, tapSent, tapLost  *prometheus.Desc
+	drained                                  *prometheus.Desc
 }
 
 func newDNSDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *dnsDescs {
@@ -21,6 +22,7 @@ func newDNSDescs(desc func(name, help string, labels ...string) *prometheus.Desc
 		sources:   desc("dns_sources", "Estimated number of distinct sources of DNS queries, for today so far and for yesterday (UTC).", "kind", "day"),
 		load:      desc("dns_zone_load_seconds", "Time from the notice of a zone update until the name server serves it."),
 		octets:    desc("dns_zone_octets", "Bytes of memory that the records of a zone use.", "tld"),
+		drained:   desc("dns_drained", "1 from `cadastre node drain` until `cadastre node undrain`, else 0."),
 		tapSent:   desc("dns_tap_sent_total", "Copies of DNS messages given to the dnstap collector."),
 		tapLost:   desc("dns_tap_dropped_total", "Copies of DNS messages dropped because the dnstap collector is away or slow."),
 	}

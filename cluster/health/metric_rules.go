@@ -93,6 +93,8 @@ var metricRules = []metricRule{
 		about: "{tld}", text: "signatures should have been renewed more than a day ago", command: "cadastre key list {tld}"},
 	{alert: "CadastreZoneStale", urgency: Soon, series: []string{"cadastre_dns_zone_behind"}, by: []string{"tld"}, op: "==", limit: 1, hold: 2 * time.Minute,
 		text: "serves an old version of {tld}", command: "read its log"},
+	{alert: "CadastreNodeDrained", urgency: Note, series: []string{"cadastre_dns_drained"}, op: "==", limit: 1,
+		text: "is drained, so resolvers are led to other nodes", command: "on its machine: cadastre node undrain --config /etc/cadastre/node.toml"},
 	{alert: "CadastreZoneRefreshFails", urgency: Soon, series: []string{"cadastre_dns_refresh_failures_total"}, measure: increase, window: 10 * time.Minute, op: ">", limit: 0,
 		text: "failed to load zone updates within the last ten minutes", command: "read its log, and restart it if the failures continue"},
 	{alert: "CadastreDNSServerFailures", urgency: Soon, series: []string{`cadastre_dns_rcodes_total{rcode="2"}`}, measure: perSecond, window: 5 * time.Minute, op: ">", limit: 1, hold: 5 * time.Minute,

@@ -46,6 +46,10 @@ stage:
 	find docs -type f | while read -r file; do install -Dm 644 $$file $(DESTDIR)$(PREFIX)/share/doc/cadastre/$$file || exit; done
 	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/cadastre deploy/prometheus/cadastre.rules.yml deploy/grafana/cadastre.json
 	install -Dm 755 -t $(DESTDIR)$(PREFIX)/share/cadastre deploy/package/prepare.sh
+	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/cadastre/bird deploy/bird/bird.conf
+	install -Dm 755 -t $(DESTDIR)$(PREFIX)/share/cadastre/bird deploy/bird/anycast-check
+	sed 's#/usr/share/#$(PREFIX)/share/#' deploy/bird/cadastre-anycast.service > $(DESTDIR)$(PREFIX)/share/cadastre/bird/cadastre-anycast.service
+	chmod 644 $(DESTDIR)$(PREFIX)/share/cadastre/bird/cadastre-anycast.service
 	install -d $(DESTDIR)$(PREFIX)/lib/systemd/system
 	sed 's#/usr/bin/cadastre#$(PREFIX)/bin/cadastre#' deploy/systemd/cadastre.service > $(DESTDIR)$(PREFIX)/lib/systemd/system/cadastre.service
 	chmod 644 $(DESTDIR)$(PREFIX)/lib/systemd/system/cadastre.service

@@ -91,6 +91,13 @@ groups:
           summary: "{{ $labels.instance }} serves an old serial of .{{ $labels.tld }}"
           description: "Other nodes serve a newer zone. Run `cadastre status` to see whether the node lags behind, and read its log."
 
+      - alert: CadastreNodeDrained
+        expr: cadastre_dns_drained == 1
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }} is drained"
+          description: "Its /dnsz fails on purpose, so resolvers are led to other nodes. When the work on it is done, run `cadastre node undrain` on its machine."
+
       - alert: CadastreZoneRefreshFails
         expr: increase(cadastre_dns_refresh_failures_total[10m]) > 0
         labels: {severity: warning}

@@ -46,6 +46,7 @@ func TestCheckerOfHistories(t *testing.T) {
 // TestStoryLinearizable records the answers of all nodes, some tens of milliseconds apart, while
 // the leader is cut off, stopped, replaced and without power.
 func TestStoryLinearizable(t *testing.T) {
+	t.Parallel()
 	layout, err := NamedLayout("region")
 	must(t, err)
 	layout.Replicas = 1

@@ -15,11 +15,11 @@ import (
 func NewNodeCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "node",
-		Short:   "Verify or repair the data of a stopped node",
-		Long:    "Works on the files of a stopped node.",
+		Short:   "Drain a node, or verify or repair its data",
+		Long:    "Works on the files of the node on this machine. Except for drain and undrain, the node must be stopped.",
 		Example: "  cadastre node verify --config n1.toml",
 	}
-	cmd.AddCommand(newNodeVerifyCommand(a), newNodeRebuildCommand(a), newNodeSkipEntryCommand(a))
+	cmd.AddCommand(newNodeDrainCommand(a), newNodeUndrainCommand(a), newNodeVerifyCommand(a), newNodeRebuildCommand(a), newNodeSkipEntryCommand(a))
 	return cmd
 }
 

@@ -1,0 +1,66 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"cadastre/internal/durable"
+	"cadastre/registry"
+)
+
+// drainedFile marks a node from which resolvers are to be led away. As a file, the mark needs
+// neither a running node nor a majority, and outlasts restarts and rebuilds.
+func (c *Config) drainedFile() string { return filepath.Join(c.DataDir, "DRAINED") }
+
+func (c *Config) isDrained() bool {
+	_, err := os.Stat(c.drainedFile())
+	return err == nil
+}
+
+// SetDrained makes the node's /dnsz fail, or ends that, whether or not the node runs. It reports
+// whether that was a change.
+func SetDrained(cfg *Config, drained bool) (changed bool, err error) {
+	if _, err := os.Stat(cfg.storeDir()); errors.Is(err, fs.ErrNotExist) {
+		return false, fmt.Errorf("%s holds no data of node %s: run this on the node's own machine", cfg.DataDir, cfg.NodeID)
+	} else if err != nil {
+		return false, fmt.Errorf("look into the data directory: %w", err)
+	}
+	switch {
+	case cfg.isDrained() == drained:
+		return false, nil
+	case !drained:
+		err = errors.Join(os.Remove(cfg.drainedFile()), durable.SyncDir(cfg.DataDir))
+	case len(cfg.DNS.Listen) == 0 || cfg.Metrics.Listen == "":
+		return false, fmt.Errorf(`node %s has no /dnsz that could fail: that needs "dns.listen" and "metrics.listen"`, cfg.NodeID)
+	default:
+		err = durable.WriteFile(cfg.drainedFile(), []byte("This node's /dnsz fails until you run: cadastre node undrain\n"), 0o644)
+	}
+	return err == nil, err
+}
+
+// serveDNSHealth answers /dnsz, for all zones or for the one that the parameter "zone" names.
+func (n *node) serveDNSHealth(w http.ResponseWriter, r *http.Request) {
+	now := time.Now()
+	var reasons []string
+	if zones, isNamed := r.URL.Query()["zone"]; !isNamed {
+		reasons = n.dns.Unfit(now)
+	} else {
+		for _, text := range zones {
+			zone, err := registry.ParseDomainName(text)
+			if err != nil {
+				http.Error(w, "the parameter zone needs the name of a TLD: "+err.Error(), http.StatusBadRequest)
+				return
+			}
+			reasons = append(reasons, n.dns.UnfitFor(string(zone), now)...)
+		}
+	}
+	if n.cfg.isDrained() {
+		reasons = append(reasons, "the node is drained; cadastre node undrain ends that")
+	}
+	writeHealth(w, append(reasons, n.tooOld(now)...))
+}
