@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -78,7 +77,7 @@ func Run(ctx context.Context, args []string) error {
 		return err
 	}
 	fmt.Println("\none machine:")
-	return eppload.Run(ctx, []string{"-bin", o.bin, "-etcd", o.etcd, "-runs", strconv.Itoa(o.runs), "-reads", "0"})
+	return eppload.Run(ctx, []string{"-bin", o.bin, "-etcd", o.etcd, "-reads", "0"})
 }
 
 // sideBySide runs the parts at the same time, and returns their rows in their order.
