@@ -8,6 +8,7 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -145,6 +146,11 @@ func registrarMessage(tx *store.ReadTx, r *registry.Registrar) *clusterpb.Regist
 		CreatedAtMs: cluster.UnixMilli(r.CreatedAt), UpdatedAtMs: cluster.UnixMilli(r.UpdatedAt), LowBalanceMinor: r.LowBalanceMinor,
 		PinsCertificates: r.PinsCertificates,
 		ThinTlds:         names(r.ThinTLDs), QueryRate: r.QueryRate, TransformRate: r.TransformRate, ChangeLimit: r.ChangeLimit, NoAutomation: r.NoAutomation,
+	}
+	for _, a := range r.OtherAccounts {
+		out.OtherAccounts = append(out.OtherAccounts, &fsmpb.Account{
+			Currency: a.Currency, CreditLimitMinor: a.CreditLimitMinor, BalanceMinor: tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency),
+		})
 	}
 	out.Public = fsm.PublicToProto(&r.Public)
 	for _, source := range r.Sources {

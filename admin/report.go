@@ -79,7 +79,7 @@ func (s *Service) ReportSend(ctx context.Context, req *clusterpb.ReportRequest) 
 }
 
 func (s *Service) reportRequest(ctx context.Context, req *clusterpb.ReportRequest) (r *report.Request, summary *clusterpb.ReportSummary, err error) {
-	r = &report.Request{Dir: s.escrow.Dir}
+	r = &report.Request{Dir: s.escrow.Dir, Currency: req.GetCurrency()}
 	r.Kind, err = report.ParseKind(req.GetKind())
 	if err == nil && req.GetTld() != "" {
 		r.TLD, err = registry.ParseDomainName(req.GetTld())

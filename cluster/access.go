@@ -122,6 +122,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_WaitSettled_FullMethodName,
 	clusterpb.Admin_StateHash_FullMethodName,
 	clusterpb.Admin_Ledger_FullMethodName,
+	clusterpb.Admin_Billing_FullMethodName,
 	clusterpb.Admin_ReportShow_FullMethodName,
 	clusterpb.Admin_History_FullMethodName,
 	clusterpb.Admin_Features_FullMethodName,

@@ -27,6 +27,7 @@ func peopleMethods() map[string][]registry.PersonRole {
 		clusterpb.Admin_TestDelegation_FullMethodName: names,
 		clusterpb.Admin_ZoneHealth_FullMethodName:     names,
 		clusterpb.Admin_Ledger_FullMethodName:         {registry.BillingRole, registry.ManagerRole},
+		clusterpb.Admin_Billing_FullMethodName:        {registry.BillingRole, registry.ManagerRole},
 		clusterpb.Admin_ReportShow_FullMethodName:     {registry.BillingRole, registry.ManagerRole},
 	}
 }
@@ -94,6 +95,9 @@ func confine(registrar registry.RegistrarID, request any) error {
 	case *clusterpb.ReportRequest: // only statements may name a registrar
 		requested = r.GetRegistrarId()
 	case *clusterpb.ZoneHealthRequest:
+		r.RegistrarId = cmp.Or(r.GetRegistrarId(), requested)
+		requested = r.GetRegistrarId()
+	case *clusterpb.BillingRequest:
 		r.RegistrarId = cmp.Or(r.GetRegistrarId(), requested)
 		requested = r.GetRegistrarId()
 	case *clusterpb.LedgerRequest:

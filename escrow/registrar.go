@@ -83,7 +83,12 @@ func (c *content) registrar(r *registry.Registrar) {
 		w.extra("abuse_email", p.AbuseEmail)
 		w.extra("abuse_phone", p.AbusePhone)
 		w.extra("rdap_base_url", p.RDAPBaseURL)
-		w.extra("currency", r.Currency)
+		account, found := r.Account(c.tld.Policy.Currency) // a rebuilt registry needs the one that pays for this TLD
+		if !found {
+			account.Currency = r.Currency
+		}
+		w.extra("currency", account.Currency)
+		c.notHeld.count("registrars' billing details and accounts in further currencies", r.Billing != nil || len(r.OtherAccounts) > 0)
 		c.notHeld.count("registrars' opt-outs from automatic updates", r.NoAutomation)
 	}
 	w.close("registrar")

@@ -158,6 +158,7 @@ func court(t *testing.T, before string) *world {
 	steps = append(steps, "system session_open "+sessionJSON("operator", "token", registry.LoginByCertificate, "certificate", ""))
 	steps = append(steps, "operator tld_put @tld.json {"+allAutomation+"}", `system ds_follow {"name": "user.example", "digest": "USERDIGEST", "node": "n1", "ds": `+dsOfKey(1)+`}`)
 	steps = append(steps, keySteps()...)
+	steps = append(steps, `operator billing_settings {"no_invoices": true}`)
 	if before != "" {
 		steps = append(steps, "operator "+before)
 	}
@@ -166,6 +167,7 @@ func court(t *testing.T, before string) *world {
 			t.Fatalf("%s: %s", step, answer)
 		}
 	}
+	w.apply(asOffline(w.command("operator", "numbers_raise", `{}`))) // so that there are invoices to resume
 	return w
 }
 

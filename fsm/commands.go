@@ -37,6 +37,7 @@ const (
 	forPolicy  senders = 1 << 9
 	// forAnyStaff: what is sent says itself which role it takes.
 	forAnyStaff senders = 1 << 10
+	forFinance  senders = 1 << 13
 )
 
 // commandRow is the row of a command in the table of commands. It is zero for an unknown one.
@@ -133,6 +134,12 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"maintenance_create": row(4, fromOperator, (*checker).maintenanceCreate, (*applier).maintenanceCreate),
 	"maintenance_update": row(4, fromOperator, (*checker).maintenanceUpdate, (*applier).maintenanceUpdate),
 	"maintenance_cancel": row(4, fromOperator, (*checker).maintenanceCancel, (*applier).maintenanceCancel),
+
+	// Bookkeeping.
+	"billing_book":     row(6, fromOperator|forFinance, (*checker).billingBook, (*applier).billingBook),
+	"billing_settings": row(6, fromOperator|forFinance, (*checker).billingSettings, (*applier).billingSettings),
+	"billing_close":    row(6, fromOperator|forFinance, (*checker).billingClose, (*applier).billingClose),
+	"billing_resume":   row(6, fromOperator|forFinance, (*checker).billingResume, (*applier).billingResume),
 
 	// TLDs, their lists, launches and zones.
 	"tld_put":                   row(4, fromOperator|forPolicy, (*checker).tldPut, (*applier).tldPut),

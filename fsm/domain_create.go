@@ -25,7 +25,7 @@ func (r *applier) domainCreate(c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
 		return r.createPending(o, c)
 	}
 	tld, domain := o.tld, o.domain
-	row := r.charge(tld, o.registrar.ID, store.LedgerCreate, domain.Name, o.years, o.price)
+	row := r.charge(tld, o.registrar.ID, store.LedgerCreate, domain, o.years, o.price)
 	domain.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
 	r.countAdd(domain)
 	r.spendToken(o.token, domain.Name)

@@ -42,7 +42,7 @@ func (r *applier) domainImport(c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	if c.GetCharged() {
-		row := r.charge(o.tld, o.registrar.ID, store.LedgerCreate, name, o.years, o.price)
+		row := r.charge(o.tld, o.registrar.ID, store.LedgerCreate, o.domain, o.years, o.price)
 		o.domain.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, o.tld.Policy.AddGraceDays), ChargeRow: row}}
 	}
 	r.setDelegation(nil, o.domain)

@@ -66,7 +66,7 @@ func graceDays(tld *registry.TLD, kind registry.GraceKind) uint32 {
 // renew charges the sponsor for further years and returns the new version of the domain.
 func (r *applier) renew(tld *registry.TLD, d *registry.Domain, until time.Time, years uint32, priceMinor int64) *registry.Domain {
 	next := *d
-	row := r.charge(tld, d.Sponsor, store.LedgerRenew, d.Name, years, priceMinor)
+	row := r.charge(tld, d.Sponsor, store.LedgerRenew, d, years, priceMinor)
 	r.extendTerm(tld, &next, extension{until: until, years: years, row: row, grace: registry.GraceRenew, at: r.now})
 	return &next
 }

@@ -31,7 +31,7 @@ func (r *applier) domainRestoreRequest(c *fsmpb.DomainRestoreRequest) (*fsmpb.Re
 	if err := r.requirePayment(tld, registrar, &prices, c.GetFee(), price+r.restoreRenewalMinor(tld, domain, r.now)); err != nil {
 		return nil, err
 	}
-	r.charge(tld, registrar.ID, store.LedgerRestore, domain.Name, 0, price)
+	r.charge(tld, registrar.ID, store.LedgerRestore, domain, 0, price)
 	next := *domain
 	next.Phase = registry.PhasePendingRestore
 	next.RedemptionEndsAt, next.RestoreRequestedAt = domain.PhaseEndsAt, r.now
@@ -103,7 +103,7 @@ func (r *applier) domainRestoreReport(c *fsmpb.DomainRestoreReport) (*fsmpb.Resu
 	var renewal *extension
 	if !domain.ExpiresAt.After(expiredBy) {
 		price = r.restoreRenewalMinor(tld, domain, domain.RestoreRequestedAt)
-		r.charge(tld, domain.Sponsor, store.LedgerRenew, domain.Name, restoreRenewYears, price)
+		r.charge(tld, domain.Sponsor, store.LedgerRenew, domain, restoreRenewYears, price)
 		renewal = &extension{until: policy.AddYears(domain.ExpiresAt, restoreRenewYears)}
 	}
 	next := r.restored(tld, domain, renewal)

@@ -31,7 +31,7 @@ func (r *applier) completeDomainTransfer(tld *registry.TLD, d *registry.Domain, 
 	before := r.undoneTerm(d.ExpiresAt, voided)
 	expiresAt := policy.CapTerm(at, d.ExpiresAt, policy.TransferExpiry(d.ExpiresAt, d.Transfer.PeriodYears, voidedYears))
 	reserved := r.releaseReserved(d.Transfer)
-	row := r.post(store.LedgerRow{
+	row := r.postSale(d, before, store.LedgerRow{
 		Kind: store.LedgerTransfer, From: store.RegistrarAccount(d.Transfer.Requester), To: store.AccountRevenue,
 		AmountMinor: reserved.AmountMinor, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Transfer.PeriodYears, At: r.now,
 	})

@@ -156,7 +156,7 @@ func (r *applier) allocate(a *registry.Application) error {
 		return err
 	}
 	reserved := r.releaseRow(a.ReservedRow)
-	row := r.post(store.LedgerRow{
+	row := r.postSale(&domain, r.now, store.LedgerRow{
 		Kind: store.LedgerCreate, From: store.RegistrarAccount(domain.Sponsor), To: store.AccountRevenue,
 		AmountMinor: reserved.AmountMinor, Currency: reserved.Currency, Object: string(domain.Name), Years: a.PeriodYears, At: r.now,
 	})

@@ -8,6 +8,7 @@ import (
 // watchedBalance is how the balance of a registrar stood before the command.
 type watchedBalance struct {
 	registrar registry.RegistrarID
+	currency  string
 	wasLow    bool
 }
 
@@ -16,7 +17,7 @@ type watchedBalance struct {
 func (r *applier) post(row store.LedgerRow) uint64 {
 	for _, account := range []store.Account{row.From, row.To} {
 		if id, is := account.Registrar(); is {
-			r.watchBalance(id)
+			r.watchBalance(id, row.Currency)
 		}
 	}
 	return r.tx.PostLedger(row)
@@ -24,20 +25,21 @@ func (r *applier) post(row store.LedgerRow) uint64 {
 
 // watchBalance remembers how the registrar's balance stands, once for each command: what
 // matters is where it is when the command is done, not on the way.
-func (r *applier) watchBalance(id registry.RegistrarID) {
+func (r *applier) watchBalance(id registry.RegistrarID, currency string) {
 	for _, w := range r.watched {
-		if w.registrar == id {
+		if w.registrar == id && w.currency == currency {
 			return
 		}
 	}
 	registrar, found := r.tx.Registrar(id)
 	// To a registrar that is being made nothing has fallen.
-	wasLow := !found || isLow(r.tx, registrar)
-	r.watched = append(r.watched, watchedBalance{registrar: id, wasLow: wasLow})
+	wasLow := !found || isLow(r.tx, registrar, currency)
+	r.watched = append(r.watched, watchedBalance{registrar: id, currency: currency, wasLow: wasLow})
 }
 
-func isLow(tx *store.Tx, registrar *registry.Registrar) bool {
-	return registrar.LowBalanceMinor > 0 && tx.BalanceMinor(store.RegistrarAccount(registrar.ID), registrar.Currency) < registrar.LowBalanceMinor
+func isLow(tx *store.Tx, registrar *registry.Registrar, currency string) bool {
+	account, _ := registrar.Account(currency)
+	return account.LowBalanceMinor > 0 && tx.BalanceMinor(store.RegistrarAccount(registrar.ID), currency) < account.LowBalanceMinor
 }
 
 // tellLowBalances puts a message into the queue of every registrar whose balance fell below
@@ -45,14 +47,15 @@ func isLow(tx *store.Tx, registrar *registry.Registrar) bool {
 func (r *applier) tellLowBalances() {
 	for _, w := range r.watched {
 		registrar, found := r.tx.Registrar(w.registrar)
-		if !found || w.wasLow || !isLow(r.tx, registrar) {
+		if !found || w.wasLow || !isLow(r.tx, registrar, w.currency) {
 			continue
 		}
+		account, _ := registrar.Account(w.currency)
 		r.notify(registry.PollMessage{
 			Registrar: registrar.ID, Kind: registry.PollLowBalance, Object: registry.KindRegistrar, Key: string(registrar.ID), ROID: registrar.ROID,
 			LowBalance: &registry.LowBalance{
-				BalanceMinor:   r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), registrar.Currency),
-				ThresholdMinor: registrar.LowBalanceMinor, CreditLimitMinor: registrar.CreditLimit, Currency: registrar.Currency,
+				BalanceMinor:   r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), w.currency),
+				ThresholdMinor: account.LowBalanceMinor, CreditLimitMinor: account.CreditLimitMinor, Currency: w.currency,
 			},
 		})
 	}

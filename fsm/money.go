@@ -27,10 +27,7 @@ func (r *applier) requirePayment(tld *registry.TLD, registrar *registry.Registra
 func (r *applier) settled(result *fsmpb.Result, tld *registry.TLD, chargedMinor int64, years uint32) {
 	result.ChargedMinor, result.Currency, result.PeriodYears = chargedMinor, tld.Policy.Currency, years
 	if registrar, found := r.tx.Registrar(r.registrarID()); found {
-		result.Account = &fsmpb.Account{
-			BalanceMinor:     r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), registrar.Currency),
-			CreditLimitMinor: registrar.CreditLimit, Currency: registrar.Currency,
-		}
+		result.Account = r.accountState(registrar, tld.Policy.Currency)
 	}
 }
 
@@ -51,26 +48,40 @@ func (r *applier) balance(tld *registry.TLD) int64 {
 
 // requireCredit says whether the registrar can pay the amount.
 func (r *applier) requireCredit(tld *registry.TLD, registrar *registry.Registrar, amountMinor int64) error {
-	if registrar.Currency != tld.Policy.Currency {
+	account, found := registrar.Account(tld.Policy.Currency)
+	if !found {
 		return refuse(registry.CodeBilling, "currency", registrar.Currency, "the registrar's account is not in %s, the currency of .%s", tld.Policy.Currency, tld.Name)
 	}
 	if amountMinor == 0 && r.has(registry.LevelFreeOfCharge) {
 		return nil // also of an account that renewals have overdrawn
 	}
-	balance := r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), registrar.Currency)
-	if balance+registrar.CreditLimit < amountMinor {
+	balance := r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), account.Currency)
+	if balance+account.CreditLimitMinor < amountMinor {
 		return refuse(registry.CodeBilling, "balance", registry.FormatMinorUnits(balance), "the account and its credit limit do not cover %s %s",
-			registry.FormatMinorUnits(amountMinor), registrar.Currency)
+			registry.FormatMinorUnits(amountMinor), account.Currency)
 	}
 	return nil
 }
 
-// charge moves the amount from the registrar to the registry and returns the ledger row.
-func (r *applier) charge(tld *registry.TLD, registrar registry.RegistrarID, kind store.LedgerKind, name registry.DomainName, years uint32, amountMinor int64) uint64 {
-	return r.post(store.LedgerRow{
+// charge moves the amount from the registrar to the registry and returns the ledger row. d is the
+// domain before the years are added to it.
+func (r *applier) charge(tld *registry.TLD, registrar registry.RegistrarID, kind store.LedgerKind, d *registry.Domain, years uint32, amountMinor int64) uint64 {
+	return r.postSale(d, d.ExpiresAt, store.LedgerRow{
 		Kind: kind, From: store.RegistrarAccount(registrar), To: store.AccountRevenue, AmountMinor: amountMinor,
-		Currency: tld.Policy.Currency, Object: string(name), Years: years, At: r.now,
+		Currency: tld.Policy.Currency, Object: string(d.Name), Years: years, At: r.now,
 	})
+}
+
+// postSale posts a charge for a domain with what bookkeepers need to know of it. termEnd is the
+// expiry from which a renewal or a transfer adds its years.
+func (r *applier) postSale(d *registry.Domain, termEnd time.Time, row store.LedgerRow) uint64 {
+	if r.has(registry.LevelBilling) {
+		row.Class = d.PriceClass
+		if row.Kind != store.LedgerCreate && row.Years > 0 {
+			row.PaysFrom = termEnd
+		}
+	}
+	return r.post(row)
 }
 
 // refundGraces undoes the charges of every grace period that still runs and returns the

@@ -21,6 +21,7 @@ func (r *applier) numbersRaise(c *fsmpb.NumbersRaise) (*fsmpb.Result, error) {
 	if !r.tx.RaiseNumbers(c.GetFloor(), r.now) {
 		return nil, refuse(registry.CodeConflict, "floor", fmt.Sprint(c.GetFloor()), "the ledger is being written in the same entry; send the command alone")
 	}
+	r.holdInvoices()
 	return ok(), nil
 }
 

@@ -51,8 +51,8 @@ func (r *applier) checkCurrencyChange(old, next *registry.TLD) error {
 		}
 	}
 	for _, registrar := range r.tx.Registrars() {
-		if registrar.Currency == old.Policy.Currency && slices.Contains(registrar.TLDs, old.Name) {
-			return refuse(registry.CodeAssociationForbids, "currency", next.Policy.Currency, "%s registers under .%s and has its account in %s", registrar.ID, old.Name, registrar.Currency)
+		if registrar.HasAccount(old.Policy.Currency) && slices.Contains(registrar.TLDs, old.Name) {
+			return refuse(registry.CodeAssociationForbids, "currency", next.Policy.Currency, "%s registers under .%s and has its account in %s", registrar.ID, old.Name, old.Policy.Currency)
 		}
 	}
 	return nil

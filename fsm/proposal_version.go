@@ -23,6 +23,9 @@ func baseVersion(tx *store.ReadTx, command *fsmpb.Command) string {
 	if tx.FeatureLevel() < registry.LevelProposalLife {
 		return versionAtLevel5(tx, command)
 	}
+	if version := billingVersion(tx, command); version != "" {
+		return version
+	}
 	subject := commandSubject(command)
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_PersonSet:
@@ -74,7 +77,7 @@ func identitiesNamedBy(tx *store.ReadTx, command *fsmpb.Command) string {
 // isPureDeposit reports whether the update only books money. That depends on who the registrar is,
 // and on nothing else about it.
 func isPureDeposit(c *fsmpb.RegistrarUpdate) bool {
-	return c.GetDepositMinor() != 0 && proto.Equal(c, &fsmpb.RegistrarUpdate{Id: c.GetId(), DepositMinor: c.DepositMinor})
+	return c.GetDepositMinor() != 0 && proto.Equal(c, &fsmpb.RegistrarUpdate{Id: c.GetId(), DepositMinor: c.DepositMinor, DepositReference: c.GetDepositReference(), AccountCurrency: c.GetAccountCurrency()})
 }
 
 // roidOfSubject returns the object that a command names, "" if there is none of the name. It

@@ -8,7 +8,6 @@ import (
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
 	"cadastre/registry/policy"
-	"cadastre/store"
 )
 
 // operatorROIDSuffix ends the ROIDs of objects that belong to no TLD.
@@ -29,7 +28,7 @@ func (r *applier) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 	if err != nil {
 		return nil, err
 	}
-	if err := r.requireCurrencyOf(c.GetCurrency(), tlds, nil); err != nil {
+	if err := r.requireCurrencyOf(&registry.Registrar{ID: id, Currency: c.GetCurrency()}, tlds, nil); err != nil {
 		return nil, err
 	}
 	thin, err := r.requireTLDs(c.GetThinTlds())
@@ -48,26 +47,14 @@ func (r *applier) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 		CreatedAt: r.now, UpdatedAt: r.now,
 	}
 	changePublic(&registrar.Public, c.GetPublic())
-	r.watchBalance(id)
+	r.watchBalance(id, registrar.Currency)
 	r.tx.PutRegistrar(registrar)
-	r.deposit(registrar, c.GetOpeningDepositMinor())
+	if _, err := r.bookPayment(registrar, "", c.GetOpeningDepositMinor(), "", ""); err != nil {
+		return nil, err
+	}
 	result := ok()
 	result.Roid, result.CreatedAtMs = string(roid), r.now.UnixMilli()
 	return result, nil
-}
-
-// deposit books money that the registrar paid in or, if negative, got back.
-func (r *applier) deposit(registrar *registry.Registrar, amountMinor int64) {
-	row := store.LedgerRow{
-		Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount(registrar.ID),
-		AmountMinor: amountMinor, Currency: registrar.Currency, At: r.now,
-	}
-	if amountMinor < 0 {
-		row.From, row.To, row.AmountMinor = row.To, row.From, -amountMinor
-	}
-	if amountMinor != 0 {
-		r.post(row)
-	}
 }
 
 // requireTLDs checks that every name is a TLD served here.

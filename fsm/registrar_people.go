@@ -68,7 +68,7 @@ func maySetOwn(p *registry.Person, c *fsmpb.RegistrarUpdate) bool {
 		case "id":
 		case "add_certificate_sha256", "remove_certificate_sha256", "add_sources", "remove_sources", "no_automation":
 			may = keepsNames(p)
-		case "low_balance_minor":
+		case "low_balance_minor", "account_currency":
 			may = p.Has(registry.BillingRole) || p.Has(registry.ManagerRole)
 		default:
 			may = false

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"cadastre/fsm/fsmpb"
@@ -31,8 +32,9 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	setIf(&next.URL, c.Url)
 	setIf(&next.IANAID, c.IanaId)
 	setIf(&next.PasswordHash, c.PasswordHash)
-	setIf(&next.CreditLimit, c.CreditLimitMinor)
-	setIf(&next.LowBalanceMinor, c.LowBalanceMinor)
+	if err := changeAccounts(&next, c); err != nil {
+		return nil, err
+	}
 	if c.State != nil {
 		next.State = registry.RegistrarState(c.GetState())
 	}
@@ -50,7 +52,7 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	if err := r.requireNotMoving(old.ID, added); err != nil {
 		return nil, err
 	}
-	if err := r.requireCurrencyOf(old.Currency, added, old.TLDs); err != nil {
+	if err := r.requireCurrencyOf(&next, added, old.TLDs); err != nil {
 		return nil, err
 	}
 	next.TLDs = changeTLDs(old.TLDs, added, c.GetRemoveTlds())
@@ -68,10 +70,11 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	setIf(&next.ChangeLimit, c.ChangeLimit)
 	setIf(&next.NoAutomation, c.NoAutomation)
 	next.UpdatedAt = r.now
-	r.watchBalance(next.ID)
+	r.watchBalance(next.ID, cmp.Or(c.GetAccountCurrency(), next.Currency))
 	r.tx.PutRegistrar(&next)
-	r.deposit(&next, c.GetDepositMinor())
-	return ok(), nil
+	r.retryClosing(next.ID)
+	_, err = r.bookPayment(&next, c.GetAccountCurrency(), c.GetDepositMinor(), c.GetDepositReference(), "")
+	return ok(), err
 }
 
 func setIf[T any](field, value *T) {

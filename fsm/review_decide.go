@@ -115,7 +115,7 @@ func (r *applier) grantCreate(tld *registry.TLD, d *registry.Domain) {
 	next := *d
 	next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingCreate)
 	next.CreatedAt, next.ExpiresAt = r.now, policy.AddYears(r.now, d.Pending.Years)
-	row := r.post(store.LedgerRow{
+	row := r.postSale(d, r.now, store.LedgerRow{
 		Kind: store.LedgerCreate, From: store.RegistrarAccount(d.Sponsor), To: store.AccountRevenue,
 		AmountMinor: reserved.AmountMinor, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Pending.Years, At: r.now,
 	})

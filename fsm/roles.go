@@ -102,6 +102,8 @@ func rolesFor(command *fsmpb.Command, from senders) []registry.PersonRole {
 		return nil
 	case from&forSupport != 0:
 		return []registry.PersonRole{registry.SupportRole}
+	case from&forFinance != 0:
+		return []registry.PersonRole{registry.FinanceRole}
 	case from&forPolicy != 0:
 		return []registry.PersonRole{registry.PolicyRole}
 	default:
@@ -117,7 +119,7 @@ func rolesForUpdate(c *fsmpb.RegistrarUpdate) []registry.PersonRole {
 	c.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
 		switch field.Name() {
 		case "id":
-		case "deposit_minor", "credit_limit_minor", "low_balance_minor":
+		case "deposit_minor", "credit_limit_minor", "low_balance_minor", "deposit_reference", "add_currencies", "account_currency", "billing":
 			money = true
 		default:
 			rest = true

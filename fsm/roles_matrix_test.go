@@ -38,7 +38,7 @@ func dutyOf(a *attempt) registry.PersonRole {
 		"launch_application_decide", "retention_set", "registrar_create", "registrar_update", "registrar_move",
 	}
 	switch {
-	case strings.Contains(a.body, "deposit_minor") && a.verb == "registrar_update":
+	case strings.Contains(a.body, "deposit_minor") && a.verb == "registrar_update", strings.HasPrefix(a.verb, "billing_"):
 		return registry.FinanceRole
 	case slices.Contains(support, a.verb):
 		return registry.SupportRole

@@ -158,6 +158,9 @@ func approvalGroups(command *fsmpb.Command, rules *registry.ApprovalRules) []reg
 const maxListRows = 250
 
 func otherApprovalGroup(command *fsmpb.Command, rules *registry.ApprovalRules) registry.ApprovalGroup {
+	if group := billingGroup(command, rules); group != 0 {
+		return group
+	}
 	rows := 0
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_DomainServerTransfer, *fsmpb.Command_DomainServerDelete, *fsmpb.Command_DomainServerSet,

@@ -83,6 +83,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	more = r.forget() || more
 	more = r.tx.CarryOnNameCounts(tickNameLimit, r.repairPrices) || more
 	more = r.carryOnChecks() || more
+	more = r.carryOnClosing() || more
 	purged := r.tx.PurgeResults(r.tx.LeaderNow().Add(-resultWindow), tickPurgeLimit)
 	r.tx.PurgeJoinTokens(r.tx.LeaderNow().Add(-24*time.Hour), tickTokensLimit)
 	failures := r.tx.PurgeAuthFailures(r.tx.LeaderNow().Add(-policy.AuthFailureWindow), tickPurgeLimit)
@@ -153,7 +154,7 @@ func (r *applier) domainDue(due store.Due) error {
 func (r *applier) autoRenew(tld *registry.TLD, d *registry.Domain, at time.Time) {
 	next := *d
 	prices := policy.PricesOf(r.tx, tld, d, at)
-	row := r.charge(tld, d.Sponsor, store.LedgerAutoRen, d.Name, autoRenewYears, prices.RenewMinor(autoRenewYears))
+	row := r.charge(tld, d.Sponsor, store.LedgerAutoRen, d, autoRenewYears, prices.RenewMinor(autoRenewYears))
 	r.extendTerm(tld, &next, extension{
 		until: policy.AddYears(d.ExpiresAt, autoRenewYears), years: autoRenewYears, row: row, grace: registry.GraceAutoRenew, at: later(at, d.PeriodsAsOf),
 	})

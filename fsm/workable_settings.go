@@ -6,15 +6,16 @@ import (
 	"cadastre/registry"
 )
 
-// requireCurrencyOf refuses to accredit a registrar for a TLD in which its account could never pay.
-func (r *applier) requireCurrencyOf(currency string, tlds, had []registry.DomainName) error {
+// requireCurrencyOf refuses to accredit a registrar for a TLD in which none of its accounts could pay.
+func (r *applier) requireCurrencyOf(registrar *registry.Registrar, tlds, had []registry.DomainName) error {
 	if !r.has(registry.LevelWorkableSettings) {
 		return nil
 	}
 	for _, name := range tlds {
-		if tld, found := r.tx.TLD(name); found && tld.Policy.Currency != currency && !slices.Contains(had, name) {
+		if tld, found := r.tx.TLD(name); found && !registrar.HasAccount(tld.Policy.Currency) && !slices.Contains(had, name) {
 			return refuse(registry.CodeParameterPolicy, "tld", string(name),
-				"prices under this TLD are in %s, and the registrar's account is in %s; create another registrar with an account in %[1]s", tld.Policy.Currency, currency)
+				"prices under this TLD are in %s, and the registrar's account is in %s; open an account with: cadastre registrar set %[3]s --add-currency %[1]s --add-tld %[4]s",
+				tld.Policy.Currency, registrar.Currency, registrar.ID, name)
 		}
 	}
 	return nil

@@ -98,6 +98,9 @@ const (
 	LevelWholeDeposits uint32 = 6
 	// LevelLabelPatterns takes reserved labels with wildcards as patterns.
 	LevelLabelPatterns uint32 = 6
+	// LevelBilling records with a charge its price class and the term that it pays for, and lets
+	// ticks close months.
+	LevelBilling uint32 = 6
 	// LevelLongPlaces names a copied contact by a hash where its place in the log is too long for an
 	// id, as it can be after a restore.
 	LevelLongPlaces uint32 = 6

@@ -390,6 +390,10 @@ type Registrar struct {
 	CreditLimit int64 // minor units it may go below zero
 	// LowBalanceMinor is the balance below which the registrar is told so, 0 for never.
 	LowBalanceMinor int64
+	// OtherAccounts are those in further currencies; the three fields above are the main account's.
+	OtherAccounts []Account
+	// Billing is nil if it has no billing details of its own.
+	Billing *BillingDetails
 	// Public is what RDAP and WHOIS show of it.
 	Public    RegistrarPublic
 	CreatedAt time.Time

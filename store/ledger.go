@@ -18,6 +18,8 @@ const (
 	AccountBank    Account = "registry:bank"
 	// AccountReserved holds the prices of transfers that are pending.
 	AccountReserved Account = "registry:reserved"
+	// AccountTax holds the tax that invoices have charged.
+	AccountTax Account = "registry:tax"
 )
 
 // RegistrarAccount is the prepaid account of a registrar.
@@ -45,6 +47,12 @@ const (
 	LedgerRelease  LedgerKind = 9 // and given back then, before it is charged or not
 	// LedgerRecharge takes back a refund in the add grace period that was beyond the month's limit.
 	LedgerRecharge LedgerKind = 10
+	// What staff books beside payments.
+	LedgerFee      LedgerKind = 11
+	LedgerCredit   LedgerKind = 12
+	LedgerReversal LedgerKind = 13
+	// LedgerTax is the tax of an invoice, or that which a credit note gives back.
+	LedgerTax LedgerKind = 14
 )
 
 // String returns the kind as statements show it.
@@ -70,6 +78,14 @@ func (k LedgerKind) String() string {
 		return "release"
 	case LedgerRecharge:
 		return "recharge"
+	case LedgerFee:
+		return "fee"
+	case LedgerCredit:
+		return "credit"
+	case LedgerReversal:
+		return "reversal"
+	case LedgerTax:
+		return "tax"
 	default:
 		return fmt.Sprintf("kind %d", uint8(k))
 	}
@@ -87,6 +103,31 @@ type LedgerRow struct {
 	Undoes      uint64 // of a refund or recharge: the row that it undoes
 	At          time.Time
 	Index       uint64
+	// Class is the price class of a premium name, and PaysFrom where the term that a charge pays for
+	// begins, unless that is At. Both are recorded from registry.LevelBilling on.
+	Class    string
+	PaysFrom time.Time
+	// Reference is in no other row. Text is the reason of what staff booked.
+	Reference, Text string
+	// Invoice is the number of the document that tax or a credit note was booked for. Other charges
+	// are on the invoice of their month.
+	Invoice string
+}
+
+// Registrar returns the registrar whose account the row changes.
+func (r *LedgerRow) Registrar() (registry.RegistrarID, bool) {
+	if id, is := r.From.Registrar(); is {
+		return id, true
+	}
+	return r.To.Registrar()
+}
+
+// IsPayment reports whether the row is a payment, a payout, or the reversal of one.
+func (r *LedgerRow) IsPayment() bool { return r.From == AccountBank || r.To == AccountBank }
+
+// IsReversible reports whether staff booked the row, and no document was issued for it.
+func (r *LedgerRow) IsReversible() bool {
+	return r.Kind == LedgerDeposit || r.Kind == LedgerFee || r.Kind == LedgerCredit && r.Invoice == ""
 }
 
 // PostLedger appends the row, moves the balances and returns the row's number.
@@ -94,6 +135,7 @@ func (tx *Tx) PostLedger(r LedgerRow) uint64 {
 	r.Number = tx.nextNumber(counterLedger)
 	r.Index = tx.at.Index
 	tx.cache.packed.stagedLedger = append(tx.cache.packed.stagedLedger, r)
+	tx.indexLedgerRow(&r)
 	tx.moveBalance(r.From, r.Currency, -r.AmountMinor)
 	tx.moveBalance(r.To, r.Currency, r.AmountMinor)
 	return r.Number
@@ -110,6 +152,11 @@ func ledgerFields(f *fields, r *LedgerRow) {
 	number(f, 8, &r.Undoes)
 	f.time(9, &r.At)
 	number(f, 10, &r.Index)
+	text(f, 11, &r.Class)
+	f.time(12, &r.PaysFrom)
+	text(f, 13, &r.Reference)
+	text(f, 14, &r.Text)
+	text(f, 15, &r.Invoice)
 }
 
 func balanceKey(account Account, currency string) key {

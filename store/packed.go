@@ -259,7 +259,7 @@ const usualPostingOctets = 40
 func encodePostings(rows []LedgerRow) []byte {
 	shared := func(r *LedgerRow) LedgerRow {
 		common := *r
-		common.Number, common.Object, common.Undoes = 0, "", 0
+		common.Number, common.Object, common.Undoes, common.PaysFrom = 0, "", 0, time.Time{}
 		return common
 	}
 	f := fields{out: encoder{b: make([]byte, 0, (len(rows)+2)*usualPostingOctets)}}
@@ -270,7 +270,7 @@ func encodePostings(rows []LedgerRow) []byte {
 			common = next
 			message(&f, fieldPackedCommon, &common, true, ledgerFields)
 		}
-		own.Object, own.Undoes = r.Object, r.Undoes
+		own.Object, own.Undoes, own.PaysFrom = r.Object, r.Undoes, r.PaysFrom
 		message(&f, fieldPackedItem, &own, true, ledgerFields)
 	}
 	return f.out.b

@@ -60,6 +60,8 @@ func registrarFields(f *fields, r *registry.Registrar) {
 	f.time(13, &r.CreatedAt)
 	f.time(14, &r.UpdatedAt)
 	f.signed(20, &r.LowBalanceMinor)
+	messages(f, 840, &r.OtherAccounts, accountFields)
+	optional(f, 841, &r.Billing, billingDetailsFields)
 	f.networks(140, &r.Sources)
 	texts(f, 141, &r.ThinTLDs)
 	number(f, 142, &r.QueryRate)

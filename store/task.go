@@ -84,7 +84,7 @@ func (tx *ReadTx) HasWork() bool {
 			return true
 		}
 	}
-	if _, isDue := tx.dueRetentionWalk(); isDue {
+	if _, isDue := tx.dueRetentionWalk(); isDue || tx.hasBillingWork() {
 		return true
 	}
 	if _, found := tx.FirstRegistrarMove(); found {

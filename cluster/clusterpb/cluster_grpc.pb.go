@@ -1335,6 +1335,7 @@ const (
 	Admin_RaiseLevel_FullMethodName         = "/cadastre.cluster.v1.Admin/RaiseLevel"
 	Admin_DisclosureGrants_FullMethodName   = "/cadastre.cluster.v1.Admin/DisclosureGrants"
 	Admin_Disclosures_FullMethodName        = "/cadastre.cluster.v1.Admin/Disclosures"
+	Admin_Billing_FullMethodName            = "/cadastre.cluster.v1.Admin/Billing"
 	Admin_DataRequests_FullMethodName       = "/cadastre.cluster.v1.Admin/DataRequests"
 	Admin_ExportContact_FullMethodName      = "/cadastre.cluster.v1.Admin/ExportContact"
 	Admin_MaintenanceList_FullMethodName    = "/cadastre.cluster.v1.Admin/MaintenanceList"
@@ -1440,6 +1441,8 @@ type AdminClient interface {
 	// DisclosureGrants lists who may see personal data, and Disclosures who has seen which.
 	DisclosureGrants(ctx context.Context, in *DisclosureGrantsRequest, opts ...grpc.CallOption) (*DisclosureGrantsResponse, error)
 	Disclosures(ctx context.Context, in *DisclosuresRequest, opts ...grpc.CallOption) (*DisclosuresResponse, error)
+	// Billing reads invoices, closed months and the registry's details for them.
+	Billing(ctx context.Context, in *BillingRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReportChunk], error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error)
 	// ExportContact returns all that the registry holds about a contact, and records that.
@@ -1876,6 +1879,25 @@ func (c *adminClient) Disclosures(ctx context.Context, in *DisclosuresRequest, o
 	return out, nil
 }
 
+func (c *adminClient) Billing(ctx context.Context, in *BillingRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReportChunk], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[6], Admin_Billing_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[BillingRequest, ReportChunk]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Admin_BillingClient = grpc.ServerStreamingClient[ReportChunk]
+
 func (c *adminClient) DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(DataRequestsResponse)
@@ -2118,7 +2140,7 @@ func (c *adminClient) ZoneStatus(ctx context.Context, in *ZoneStatusRequest, opt
 
 func (c *adminClient) ZoneExport(ctx context.Context, in *ZoneExportRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ZoneExportChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[6], Admin_ZoneExport_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[7], Admin_ZoneExport_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2187,7 +2209,7 @@ func (c *adminClient) FindPeers(ctx context.Context, in *FindPeersRequest, opts 
 
 func (c *adminClient) ListObjects(ctx context.Context, in *ListObjectsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListObjectsChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[7], Admin_ListObjects_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[8], Admin_ListObjects_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2246,7 +2268,7 @@ func (c *adminClient) EscrowStatus(ctx context.Context, in *EscrowStatusRequest,
 
 func (c *adminClient) EscrowWrite(ctx context.Context, in *EscrowWriteRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[EscrowWriteChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[8], Admin_EscrowWrite_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[9], Admin_EscrowWrite_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2265,7 +2287,7 @@ type Admin_EscrowWriteClient = grpc.ServerStreamingClient[EscrowWriteChunk]
 
 func (c *adminClient) Check(ctx context.Context, in *CheckRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[9], Admin_Check_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[10], Admin_Check_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2314,7 +2336,7 @@ func (c *adminClient) Retention(ctx context.Context, in *RetentionRequest, opts 
 
 func (c *adminClient) InParts(ctx context.Context, in *InPartsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[AnswerPart], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[10], Admin_InParts_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[11], Admin_InParts_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2393,6 +2415,8 @@ type AdminServer interface {
 	// DisclosureGrants lists who may see personal data, and Disclosures who has seen which.
 	DisclosureGrants(context.Context, *DisclosureGrantsRequest) (*DisclosureGrantsResponse, error)
 	Disclosures(context.Context, *DisclosuresRequest) (*DisclosuresResponse, error)
+	// Billing reads invoices, closed months and the registry's details for them.
+	Billing(*BillingRequest, grpc.ServerStreamingServer[ReportChunk]) error
 	// DataRequests lists requests for withheld data.
 	DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error)
 	// ExportContact returns all that the registry holds about a contact, and records that.
@@ -2571,6 +2595,9 @@ func (UnimplementedAdminServer) DisclosureGrants(context.Context, *DisclosureGra
 }
 func (UnimplementedAdminServer) Disclosures(context.Context, *DisclosuresRequest) (*DisclosuresResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Disclosures not implemented")
+}
+func (UnimplementedAdminServer) Billing(*BillingRequest, grpc.ServerStreamingServer[ReportChunk]) error {
+	return status.Error(codes.Unimplemented, "method Billing not implemented")
 }
 func (UnimplementedAdminServer) DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method DataRequests not implemented")
@@ -3195,6 +3222,17 @@ func _Admin_Disclosures_Handler(srv interface{}, ctx context.Context, dec func(i
 	}
 	return interceptor(ctx, in, info, handler)
 }
+
+func _Admin_Billing_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(BillingRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(AdminServer).Billing(m, &grpc.GenericServerStream[BillingRequest, ReportChunk]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Admin_BillingServer = grpc.ServerStreamingServer[ReportChunk]
 
 func _Admin_DataRequests_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(DataRequestsRequest)
@@ -4172,6 +4210,11 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "Applications",
 			Handler:       _Admin_Applications_Handler,
+			ServerStreams: true,
+		},
+		{
+			StreamName:    "Billing",
+			Handler:       _Admin_Billing_Handler,
 			ServerStreams: true,
 		},
 		{

@@ -56,9 +56,15 @@ func firstCommands(tx *store.ReadTx, owner *registry.Registrar, password string)
 	hash := argon2id.New(password)
 	for i, id := range []registry.RegistrarID{owner.ID, partnerID(owner.ID)} {
 		commands = append(commands, &fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
-			Id: string(id), Name: string(id), Roid: "R" + strconv.Itoa(i), PasswordHash: hash, Tlds: tlds, ThinTlds: thin,
+			Id: string(id), Name: string(id), Roid: "R" + strconv.Itoa(i), PasswordHash: hash, ThinTlds: thin,
 			Currency: owner.Currency, OpeningDepositMinor: playMoneyMinor,
 		}}})
+		for _, a := range owner.OtherAccounts {
+			commands = append(commands, &fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{
+				Id: string(id), AddCurrencies: []string{a.Currency}, AccountCurrency: a.Currency, DepositMinor: new(int64(playMoneyMinor)),
+			}}})
+		}
+		commands = append(commands, &fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: string(id), AddTlds: tlds}}})
 	}
 	encoded := make([][]byte, len(commands))
 	for i, command := range commands {

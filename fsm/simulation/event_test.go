@@ -105,7 +105,7 @@ func (w *world) observe(tx *store.ReadTx, e *event) {
 	if e.verb == "delegation_report" { // it changes no object
 		w.readMessages(tx, e)
 	}
-	if len(e.objects) == 0 && e.verb != "tick" {
+	if len(e.objects) == 0 && e.verb != "tick" && !e.isBilling() {
 		return
 	}
 	e.domains = changesOf(e.was.domains, next.domains, func(d *registry.Domain) registry.ROID { return d.ROID })

@@ -86,7 +86,7 @@ func (b *books) money(e *event) {
 		}
 		for _, account := range []store.Account{row.From, row.To} {
 			id, is := account.Registrar()
-			b.require(e, !is || e.is.registrar(id).Currency == row.Currency, prices, "%s has money in %s", id, row.Currency)
+			b.require(e, !is || e.is.registrar(id).HasAccount(row.Currency), prices, "%s has money in %s", id, row.Currency)
 		}
 	}
 	if e.by == "" || e.approver != "" {
@@ -154,6 +154,9 @@ func (b *books) paid(e *event, row *store.LedgerRow) {
 	switch kind := row.Kind; {
 	case kind == store.LedgerDeposit:
 		b.require(e, e.staff != "", prices, "%q deposits by itself", e.by)
+	case kind == store.LedgerFee || kind == store.LedgerCredit || kind == store.LedgerReversal:
+		b.require(e, e.isBilling(), prices, "%s is booked by %s", kind, e.verb)
+	case kind == store.LedgerTax: // checkClosedMonths compares it with the invoice
 	case kind == store.LedgerRefund || kind == store.LedgerRecharge:
 		b.refunded(e, row)
 	case kind == store.LedgerRelease:

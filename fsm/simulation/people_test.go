@@ -57,7 +57,7 @@ func rolesFor(e *event, from sender) []registry.PersonRole {
 		return []registry.PersonRole{registry.PolicyRole, registry.FinanceRole}
 	case c == nil:
 		return []registry.PersonRole{from.role}
-	case c.DepositMinor != nil || c.LowBalanceMinor != nil:
+	case c.DepositMinor != nil || c.LowBalanceMinor != nil || c.Billing != nil:
 		return []registry.PersonRole{registry.FinanceRole}
 	default:
 		return []registry.PersonRole{registry.PolicyRole}
@@ -213,8 +213,10 @@ func groupOfCommand(e *event) registry.ApprovalGroup {
 	if slices.ContainsFunc(slices.Concat(c.GetReservedLoad().GetLabels(), c.GetReservedRemove().GetLabels()), registry.IsLabelPattern) {
 		rows = 250 // as many as any rule asks for
 	}
-	minor := c.GetRegistrarCreate().GetOpeningDepositMinor() + c.GetRegistrarUpdate().GetDepositMinor()
+	minor := c.GetRegistrarCreate().GetOpeningDepositMinor() + c.GetRegistrarUpdate().GetDepositMinor() + c.GetBillingBook().GetAmountMinor()
 	switch {
+	case e.isBilling() && minor == 0, c.GetRegistrarUpdate().GetBilling() != nil:
+		return registry.ApproveMoney
 	case e.does == "registrar_move" && !c.GetRegistrarMove().GetCheck(), e.does == "host_return", e.does == "contact_erase":
 		return registry.ApproveNames
 	case e.does == "tld_put", e.does == "tld_remove", e.does == "retention_set":

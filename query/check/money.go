@@ -92,6 +92,7 @@ func (c *checker) ledger() {
 		if last = row.Number; row.AmountMinor < 0 || row.Undoes >= row.Number {
 			c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "its amount is negative, or it undoes a later row")
 		}
+		c.bookedOnce(row)
 		sums[balanceKey{row.From, row.Currency}] -= row.AmountMinor
 		sums[balanceKey{row.To, row.Currency}] += row.AmountMinor
 		return c.next()
@@ -102,10 +103,7 @@ func (c *checker) ledger() {
 	c.tx.EachBalance(func(account store.Account, currency string, _ int64) {
 		sums[balanceKey{account, currency}] += 0 // so that a balance without rows is compared too
 	})
-	byName := func(a, b balanceKey) int {
-		return cmp.Or(cmp.Compare(a.account, b.account), cmp.Compare(a.currency, b.currency))
-	}
-	for _, k := range slices.SortedFunc(maps.Keys(sums), byName) {
+	for _, k := range slices.SortedFunc(maps.Keys(sums), compareAccounts) {
 		if balance := c.tx.BalanceMinor(k.account, k.currency); balance != sums[k] {
 			c.problem(WrongLedger, "account "+string(k.account), "its balance is %s, but its rows add up to %s", formatMoney(balance, k.currency), formatMoney(sums[k], k.currency))
 		}
@@ -113,4 +111,6 @@ func (c *checker) ledger() {
 	c.tx.EachUnindexedAccount(c.next, func(account store.Account) {
 		c.problem(WrongIndex, "account "+string(account), "the index of its rows differs from the ledger, so its statements are wrong")
 	})
+	c.closedMonths()
+	c.invoices()
 }

@@ -162,7 +162,7 @@ func (a *Account) add(row *store.LedgerRow) {
 	change, day, month := a.changeMinor(row), &a.Days[len(a.Days)-1], &a.Months[len(a.Months)-1]
 	a.Last, a.BalanceMinor = row.Number, a.BalanceMinor+change
 	day.ClosingMinor, month.ClosingMinor, month.Last = a.BalanceMinor, a.BalanceMinor, a.Last
-	if row.Kind != store.LedgerDeposit {
+	if !row.IsPayment() {
 		day.SpentMinor -= change
 	}
 	for len(month.ByKind) <= int(row.Kind) {

@@ -6,41 +6,11 @@ import (
 	"cadastre/registry"
 )
 
-const (
-	monthLayout = "2006-01"
-	// dueDays is how long after a month ICANN waits for its reports.
-	dueDays = 20
-)
-
-// Month is a calendar month in UTC, counted from January of the year 0.
-type Month int32
+// Month is the period of a report.
+type Month = registry.Month
 
 // MonthOf returns the month of an instant.
-func MonthOf(at time.Time) Month {
-	year, month, _ := at.UTC().Date()
-	return Month(year*12 + int(month) - 1)
-}
+func MonthOf(at time.Time) Month { return registry.MonthOf(at) }
 
 // ParseMonth reads a month such as 2027-03.
-func ParseMonth(text string) (Month, error) {
-	at, err := time.Parse(monthLayout, text)
-	if err != nil || at.Unix() < 0 {
-		return 0, refuse(registry.CodeParameterSyntax, "month", text, "a month is written as 2027-03")
-	}
-	return MonthOf(at), nil
-}
-
-// Add returns the month that many months later.
-func (m Month) Add(months int) Month { return m + Month(months) }
-
-// Begin returns its first instant.
-func (m Month) Begin() time.Time { return time.Date(0, time.Month(m+1), 1, 0, 0, 0, 0, time.UTC) }
-
-// End returns the first instant after it.
-func (m Month) End() time.Time { return m.Add(1).Begin() }
-
-// DueAt returns when its reports must be with ICANN.
-func (m Month) DueAt() time.Time { return m.End().AddDate(0, 0, dueDays) }
-
-// String returns the month as ParseMonth reads it.
-func (m Month) String() string { return m.Begin().Format(monthLayout) }
+func ParseMonth(text string) (Month, error) { return registry.ParseMonth(text) }

@@ -42,14 +42,20 @@ type Request struct {
 	Kind      Kind
 	TLD       registry.DomainName
 	Registrar registry.RegistrarID
-	Month     Month
+	// Currency selects the account of a statement; "" is the main one.
+	Currency string
+	Month    Month
 	// Dir is the directory for temporary files; "" means the system's.
 	Dir string
 }
 
 // FileName returns the name of the report, such as example-activity-202703.csv.
 func (r *Request) FileName() string {
-	return fmt.Sprintf("%s-%s-%s.csv", cmp.Or(string(r.TLD), string(r.Registrar)), r.Kind, r.Month.Begin().Format("200601"))
+	subject := cmp.Or(string(r.TLD), string(r.Registrar))
+	if r.Currency != "" {
+		subject += "-" + r.Currency
+	}
+	return fmt.Sprintf("%s-%s-%s.csv", subject, r.Kind, r.Month.Begin().Format("200601"))
 }
 
 // Check refuses a request that names anything but what its report is of. Who may see a report is
@@ -60,6 +66,8 @@ func (r *Request) Check() error {
 		return refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "this report covers one registrar and all TLDs: give --registrar and no --tld")
 	case r.Kind != AccountStatement && (r.TLD == "" || r.Registrar != ""):
 		return refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "this report covers one TLD and all registrars: give --tld and no --registrar")
+	case r.Kind != AccountStatement && r.Currency != "":
+		return refuse(registry.CodeParameterPolicy, "currency", r.Currency, "only a statement is for an account in one currency")
 	}
 	return nil
 }

@@ -46,8 +46,8 @@ func TestOctets(t *testing.T) {
 	w.pass(date("2026-03-02"))
 	w.must("system", "tick", "")
 	text, _ = w.write(report.Request{Kind: report.AccountStatement, Registrar: "reg-1", Month: february})
-	want = "number,at,kind,object,years,amount,balance,currency,undoes\r\n,2026-02-01T00:00:00.000Z,opening balance,,,,999979.98,EUR,\r\n" +
-		"5,2026-02-01T00:00:00.000Z,renew,a.example,1,-7.03,999972.95,EUR,\r\n,2026-03-01T00:00:00.000Z,closing balance,,,,999972.95,EUR,\r\n"
+	want = "number,at,kind,object,years,amount,balance,currency,undoes,reference,reason,invoice\r\n,2026-02-01T00:00:00.000Z,opening balance,,,,999979.98,EUR,,,,\r\n" +
+		"5,2026-02-01T00:00:00.000Z,renew,a.example,1,-7.03,999972.95,EUR,,,,\r\n,2026-03-01T00:00:00.000Z,closing balance,,,,999972.95,EUR,,,,\r\n"
 	if text != want {
 		t.Errorf("got\n%s\nwant\n%s", text, want)
 	}

@@ -27,15 +27,23 @@ type Statement struct {
 }
 
 // ReadStatement calls fn for the entries of a registrar's account from an instant on and before
-// another, the oldest first. A zero time is no bound.
-func ReadStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, from, to time.Time, fn func(*Entry) error) (s Statement, err error) {
+// another, the oldest first. A zero time is no bound, and an empty currency is that of the main account.
+func ReadStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, currency string, from, to time.Time, fn func(*Entry) error) (s Statement, err error) {
 	registrar, found := tx.Registrar(id)
 	if !found {
 		return s, refuse(registry.CodeObjectDoesNotExist, "registrar", string(id), "there is no such registrar")
 	}
+	terms, err := registrar.RequireAccount(currency)
+	if err != nil {
+		return s, err
+	}
 	account := store.RegistrarAccount(id)
-	s.Currency, s.BalanceMinor = registrar.Currency, tx.BalanceMinor(account, registrar.Currency)
-	tx.EachLedgerRow(account, func(row *store.LedgerRow) bool {
+	s.Currency, s.BalanceMinor = terms.Currency, tx.BalanceMinor(account, terms.Currency)
+	// The last month that was closed before the statement has the balance up to its last row.
+	closed, _ := tx.ClosedMonth(min(tx.Books().Closed, MonthOf(from).Add(-1)))
+	before, _ := tx.AccountMonth(id, s.Currency, closed.Month)
+	s.OpeningMinor, s.ClosingMinor = before.ClosingMinor, before.ClosingMinor
+	tx.AccountRowsAfter(account, closed.LastRow, func(row *store.LedgerRow) bool {
 		if err = ctx.Err(); err != nil || !to.IsZero() && !row.At.Before(to) {
 			return false
 		}
@@ -64,7 +72,7 @@ func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writ
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
 	balance := func(kind string, at time.Time, minor int64, currency string) []string {
-		return []string{"", at.UTC().Format(timeLayout), kind, "", "", "", registry.FormatMinorUnits(minor), currency, ""}
+		return []string{"", at.UTC().Format(timeLayout), kind, "", "", "", registry.FormatMinorUnits(minor), currency, "", "", "", ""}
 	}
 	isOpen := false
 	open := func(minor int64, currency string) error {
@@ -73,17 +81,18 @@ func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writ
 		}
 		isOpen = true
 		return out.WriteAll([][]string{
-			{"number", "at", "kind", "object", "years", "amount", "balance", "currency", "undoes"},
+			{"number", "at", "kind", "object", "years", "amount", "balance", "currency", "undoes", "reference", "reason", "invoice"},
 			balance("opening balance", r.Month.Begin(), minor, currency),
 		})
 	}
-	s, err := ReadStatement(ctx, tx, r.Registrar, r.Month.Begin(), r.Month.End(), func(e *Entry) error {
+	s, err := ReadStatement(ctx, tx, r.Registrar, r.Currency, r.Month.Begin(), r.Month.End(), func(e *Entry) error {
 		if err := open(e.BalanceMinor-e.ChangeMinor, e.Currency); err != nil {
 			return err
 		}
 		return out.Write([]string{
 			unlessZero(e.Number), e.At.UTC().Format(timeLayout), e.Kind.String(), listing.Inert(e.Object), unlessZero(uint64(e.Years)),
 			registry.FormatMinorUnits(e.ChangeMinor), registry.FormatMinorUnits(e.BalanceMinor), e.Currency, unlessZero(e.Undoes),
+			listing.Inert(e.Reference), listing.Inert(e.Text), e.Invoice,
 		})
 	})
 	if err != nil {

@@ -1,0 +1,185 @@
+package fsm
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// A month is closed by ticks. They first add its ledger rows up into lines, and then go through the
+// accounts: each gets its balances recorded and its invoice issued in one step. All progress is in
+// the state, so another leader goes on where the last one stopped.
+
+const (
+	// closeStepWork bounds one tick's share of a closing to a few milliseconds. Reading a ledger row
+	// or a line counts 1.
+	closeStepWork = 500
+	// closeUndoingWork is for looking up the charge that a row undoes.
+	closeUndoingWork = 4
+	// closeAccountWork is for the rows that closing an account reads and writes.
+	closeAccountWork = 20
+)
+
+// billingClose begins to close a month.
+func (r *applier) billingClose(c *fsmpb.BillingClose) (*fsmpb.Result, error) {
+	month, _ := registry.ParseMonth(c.GetMonth())
+	books := r.tx.Books()
+	wrong := func(code registry.Code, reason string, args ...any) (*fsmpb.Result, error) {
+		return nil, refuse(code, "month", c.GetMonth(), reason, args...)
+	}
+	_, isClosed := r.tx.ClosedMonth(month)
+	switch {
+	case books.SettingsRevision == 0:
+		return wrong(registry.CodeStatusProhibits, "set the registry's details first: cadastre billing settings -f FILE")
+	case isClosed:
+		return wrong(registry.CodeObjectExists, "the month is already closed")
+	case books.AwaitsResume():
+		return nil, errAwaitsResume()
+	case books.Closing != nil:
+		return wrong(registry.CodeStatusProhibits, "%s is still being closed; see: cadastre billing status", books.Closing.Month)
+	case r.now.Before(month.End()):
+		return wrong(registry.CodeParameterRange, "the month is not over until %s", formatTime(month.End()))
+	case books.Closed != 0 && month != books.Closed.Add(1):
+		return wrong(registry.CodeParameterRange, "months are closed in order, and the next one is %s", books.Closed.Add(1))
+	case books.Closed == 0 && books.FirstRecovered != 0 && month > books.FirstRecovered:
+		return wrong(registry.CodeParameterRange, "invoices were issued for %s before the restore; close that month first", books.FirstRecovered)
+	}
+	r.beginClosing(&books, month, r.actor.GetId())
+	r.tx.PutBooks(&books)
+	return ok(), nil
+}
+
+func (k *checker) billingClose(c *fsmpb.BillingClose) {
+	_, err := registry.ParseMonth(c.GetMonth())
+	k.require(err == nil, "month", c.GetMonth(), "a month is written as 2027-03")
+}
+
+func (r *applier) beginClosing(books *store.Books, month registry.Month, by string) {
+	books.Closing = &store.Closing{
+		ClosedMonth: store.ClosedMonth{Month: month, AfterRow: books.LastRow, LastRow: books.LastRow, By: by}, BegunIndex: r.tx.At().Index,
+	}
+}
+
+// carryOnClosing takes one step of closing a month, and reports whether another can follow at once.
+func (r *applier) carryOnClosing() (more bool) {
+	if !r.has(registry.LevelBilling) {
+		return false
+	}
+	books := r.tx.Books()
+	switch month := r.tx.MonthToClose(&books); {
+	case month != 0:
+		r.beginClosing(&books, month, "")
+	case !books.CanCarryOn():
+		return false
+	case books.Closing.BegunIndex == r.tx.At().Index:
+		return true
+	case !books.Closing.IsSummed:
+		r.sumLedger(books.Closing)
+	default:
+		r.closeAccounts(&books)
+	}
+	r.tx.PutBooks(&books)
+	return books.CanCarryOn() || r.tx.MonthToClose(&books) != 0
+}
+
+// sumLedger adds the next ledger rows to the lines of the month. Registry time never goes back, so
+// the month's rows end at the first one of a later month.
+func (r *applier) sumLedger(c *store.Closing) {
+	var lines []store.BillingLine
+	places, work := map[store.Product]int{}, 0
+	begin, end := c.Month.Begin(), c.Month.End()
+	c.IsSummed = true
+	r.tx.LedgerAfter(c.LastRow, func(row *store.LedgerRow) bool {
+		if !row.At.Before(end) {
+			return false
+		}
+		if work >= closeStepWork {
+			c.IsSummed = false
+			return false
+		}
+		if c.LastRow = row.Number; row.At.Before(begin) {
+			c.AfterRow = row.Number
+		}
+		if work++; row.Undoes != 0 {
+			work += closeUndoingWork
+		}
+		line, counts := r.tx.LineOf(row, c.Month)
+		if at, isKnown := places[line.Product]; isKnown {
+			lines[at].Quantity, lines[at].SumMinor = lines[at].Quantity+line.Quantity, lines[at].SumMinor+line.SumMinor
+		} else if counts {
+			places[line.Product], lines = len(lines), append(lines, line)
+		}
+		return true
+	})
+	for i := range lines {
+		r.tx.AddBillingLine(lines[i])
+	}
+}
+
+// closeAccounts closes the next accounts, and after the last one the month.
+func (r *applier) closeAccounts(books *store.Books) {
+	c, work := books.Closing, 0
+	settings, _ := r.tx.BillingSettings(books.SettingsRevision)
+	for a := &c.Account; work < closeStepWork; work += closeAccountWork {
+		if len(c.Line) == 0 {
+			id, currency, found := r.tx.AccountAfter(a.Registrar, a.Currency)
+			if !found {
+				c.ClosedAt = r.now
+				r.tx.PutClosedMonth(&c.ClosedMonth)
+				books.Closed, books.LastRow, books.Closing = c.Month, c.LastRow, nil
+				return
+			}
+			before, _ := r.tx.AccountMonth(id, currency, c.Month.Add(-1))
+			*a = store.AccountMonth{
+				Month: c.Month, Registrar: id, Currency: currency, OpeningMinor: before.ClosingMinor, ClosingMinor: before.ClosingMinor, PaidMinor: before.PaidMinor,
+			}
+		}
+		r.tx.AccountLinesAfter(c.Month, a.Registrar, a.Currency, c.Line, func(cursor []byte, line *store.BillingLine) bool {
+			a.Add(line)
+			c.Line, work = cursor, work+1
+			return work < closeStepWork
+		})
+		if work >= closeStepWork || !r.closeAccount(books, settings) {
+			return
+		}
+		c.Line = nil
+	}
+}
+
+// closeAccount records the account that is under way and issues its invoice. It reports false, and
+// writes nothing, if the invoice lacks details.
+func (r *applier) closeAccount(books *store.Books, settings *registry.BillingSettings) bool {
+	c, a := books.Closing, &books.Closing.Account
+	net, unbilled := a.ChargesMinor-a.RecoveredMinor, a.EarlierChargesMinor
+	registrar, found := r.tx.Registrar(a.Registrar)
+	switch {
+	case settings.NoInvoices || !found:
+		unbilled += net
+	case net == 0 && (a.Recovered != 0 || !a.HasCharges):
+		a.Invoice = a.Recovered
+	default:
+		details, missing := settings.DetailsOf(registrar)
+		if missing != "" {
+			c.WaitsFor = a.Registrar
+			return false
+		}
+		gross := net + details.Tax.On(net)
+		owed := r.tx.BilledMinor(a.Registrar, a.Currency) + unbilled + gross - a.PaidMinor
+		invoice := &store.Invoice{Registrar: a.Registrar, Currency: a.Currency, Month: c.Month, Details: details, NetMinor: net, DueMinor: max(0, min(gross, owed))}
+		r.issue(books, settings, invoice)
+		a.Invoice = invoice.Sequence
+		c.Invoices++
+	}
+	r.tx.AddBilled(a.Registrar, a.Currency, unbilled)
+	r.tx.PutAccountMonth(a)
+	c.Accounts++
+	return true
+}
+
+// retryClosing lets a closing that waits for the details of a registrar look at them again.
+func (r *applier) retryClosing(id registry.RegistrarID) {
+	if books := r.tx.Books(); books.Closing != nil && books.Closing.WaitsFor == id {
+		books.Closing.WaitsFor = ""
+		r.tx.PutBooks(&books)
+	}
+}

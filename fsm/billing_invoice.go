@@ -1,0 +1,206 @@
+package fsm
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// MaxRecoveredInvoices bounds one BillingResume; more take several.
+const MaxRecoveredInvoices = 2000
+
+func errAwaitsResume() error {
+	return refuse(registry.CodeStatusProhibits, "invoices", "",
+		"the registry was restored, and invoices issued after the backup may be missing; confirm the last number first: cadastre billing resume")
+}
+
+// nextInvoice returns the place in the sequence of the next document.
+func nextInvoice(books *store.Books, settings *registry.BillingSettings) uint64 {
+	if books.LastInvoice == 0 {
+		return max(1, settings.FirstNumber)
+	}
+	return books.LastInvoice + 1
+}
+
+// issue gives a document its number and its tax, and books the tax. The caller writes the books.
+func (r *applier) issue(books *store.Books, settings *registry.BillingSettings, invoice *store.Invoice) {
+	invoice.Sequence, invoice.IssuedAt, invoice.SettingsRevision = nextInvoice(books, settings), r.now, settings.Revision
+	invoice.Number, invoice.TaxMinor = settings.InvoiceNumber(invoice.Sequence, r.now), invoice.Details.Tax.On(invoice.NetMinor)
+	r.addInvoice(books, invoice)
+}
+
+// addInvoice is the only place where a number is taken.
+func (r *applier) addInvoice(books *store.Books, invoice *store.Invoice) {
+	books.LastInvoice = invoice.Sequence
+	r.tx.AddInvoice(invoice)
+	if invoice.TaxMinor != 0 {
+		r.postSigned(store.LedgerRow{
+			Kind: store.LedgerTax, From: store.RegistrarAccount(invoice.Registrar), To: store.AccountTax,
+			AmountMinor: invoice.TaxMinor, Currency: invoice.Currency, Invoice: invoice.Number, At: r.now,
+		})
+	}
+}
+
+// issueCreditNote corrects an invoice at that invoice's tax rate, and completes the row that books it.
+func (r *applier) issueCreditNote(registrar *registry.Registrar, c *fsmpb.BillingBook, row *store.LedgerRow) error {
+	books := r.tx.Books()
+	if books.IsHeld {
+		return errAwaitsResume()
+	}
+	invoice, found := r.tx.Invoice(c.GetInvoice())
+	if !found || invoice.Registrar != registrar.ID {
+		return refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetInvoice(), "the registrar has no such invoice; see: cadastre billing invoices --registrar %s", registrar.ID)
+	}
+	left := r.tx.CreditableMinor(invoice)
+	amount := cmp.Or(c.GetAmountMinor(), left)
+	if left <= 0 || amount > left || cmp.Or(c.GetCurrency(), invoice.Currency) != invoice.Currency {
+		return refuse(registry.CodeParameterRange, "amount", registry.FormatMinorUnits(amount),
+			"at most %s %s of this invoice can still be credited, without tax", registry.FormatMinorUnits(max(0, left)), invoice.Currency)
+	}
+	settings, _ := r.tx.BillingSettings(0) // there is an invoice, so there are settings
+	note := &store.Invoice{
+		Registrar: registrar.ID, Currency: invoice.Currency, Month: registry.MonthOf(r.now), Details: invoice.Details,
+		NetMinor: -amount, Corrects: invoice.Number, Text: c.GetText(),
+	}
+	today, missing := settings.DetailsOf(registrar)
+	note.Details.Party.Email = today.Party.Email
+	if invoice.IsRecovered { // its address was lost
+		note.Details.Party, note.Details.BuyerReference = today.Party, today.BuyerReference
+	}
+	if settings.NoInvoices || invoice.IsRecovered && missing != "" || settings.Seller.TaxNumber == "" && note.Details.Tax.Category != registry.TaxOutside {
+		return refuse(registry.CodeStatusProhibits, "invoice", invoice.Number, "no valid credit note can be issued without %s",
+			cmp.Or(missing, "settings that issue invoices and have the registry's tax number"))
+	}
+	r.issue(&books, settings, note)
+	r.tx.PutBooks(&books)
+	r.bookCreditNote(note, row)
+	return nil
+}
+
+func (r *applier) bookCreditNote(note *store.Invoice, row *store.LedgerRow) {
+	row.Kind, row.From, row.To, row.At = store.LedgerCredit, store.AccountRevenue, store.RegistrarAccount(note.Registrar), r.now
+	row.AmountMinor, row.Currency, row.Invoice, row.Text = -note.NetMinor, note.Currency, note.Number, note.Text
+	row.Number = r.post(*row)
+}
+
+// holdInvoices keeps a restored registry from issuing documents: the lost part of the log may have
+// given out their numbers.
+func (r *applier) holdInvoices() {
+	books := r.tx.Books()
+	books.IsHeld = true
+	r.tx.PutBooks(&books)
+}
+
+// billingResume takes in the documents that were issued after the backup, and lets the numbers go on
+// once all up to the last one are there.
+func (r *applier) billingResume(c *fsmpb.BillingResume) (*fsmpb.Result, error) {
+	books := r.tx.Books()
+	settings, found := r.tx.BillingSettings(0)
+	switch {
+	case !books.IsHeld:
+		return nil, refuse(registry.CodeStatusProhibits, "invoices", "", "invoices are not on hold; this is needed only after a restore")
+	case !found:
+		return nil, refuse(registry.CodeStatusProhibits, "settings", "", "set the registry's details for invoices first: cadastre billing settings -f FILE")
+	}
+	for _, lost := range c.GetInvoices() {
+		if next := nextInvoice(&books, settings); registry.InvoiceSequence(lost.GetNumber()) != next {
+			return nil, errInvoiceMissing(next)
+		}
+		if err := r.recoverInvoice(&books, settings, lost); err != nil {
+			return nil, err
+		}
+	}
+	switch next := nextInvoice(&books, settings); {
+	case c.GetLastNumber() < books.LastInvoice:
+		return nil, refuse(registry.CodeParameterRange, "last", fmt.Sprint(c.GetLastNumber()), "the registry knows documents up to number %d", books.LastInvoice)
+	case c.GetLastNumber() < next:
+		books.IsHeld = false
+	case len(c.GetInvoices()) < MaxRecoveredInvoices:
+		return nil, errInvoiceMissing(next)
+	}
+	r.tx.PutBooks(&books)
+	return ok(), nil
+}
+
+func errInvoiceMissing(sequence uint64) error {
+	return refuse(registry.CodeParameterMissing, "invoice", fmt.Sprint(sequence),
+		"this is the next number, and the restore lost it; supply its UBL file, or declare it void if nobody has the document")
+}
+
+// recoverInvoice enters a lost document again, with its tax. A month's invoice is taken off the one
+// that closing the month again would issue, so that nothing is billed twice.
+func (r *applier) recoverInvoice(books *store.Books, settings *registry.BillingSettings, c *fsmpb.RecoveredInvoice) error {
+	invoice := &store.Invoice{Sequence: registry.InvoiceSequence(c.GetNumber()), Number: c.GetNumber(), Month: registry.MonthOf(r.now), IssuedAt: r.now, IsRecovered: true}
+	if c.GetRegistrar() == "" {
+		r.addInvoice(books, invoice)
+		return nil
+	}
+	registrar, found := r.tx.Registrar(registry.RegistrarID(c.GetRegistrar()))
+	if !found || !registrar.HasAccount(c.GetCurrency()) {
+		return refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetNumber(), "it is to %s in %s, and there is no such account; create it again first", c.GetRegistrar(), c.GetCurrency())
+	}
+	invoice.Registrar, invoice.Currency, invoice.IssuedAt, invoice.SettingsRevision = registrar.ID, c.GetCurrency(), time.UnixMilli(c.GetIssuedAtMs()).UTC(), settings.Revision
+	invoice.NetMinor, invoice.TaxMinor, invoice.DueMinor, invoice.Corrects, invoice.Text = c.GetNetMinor(), c.GetTaxMinor(), c.GetDueMinor(), c.GetCorrects(), c.GetText()
+	invoice.Details = registry.BillingDetails{Tax: taxFromProto(c.GetTax()), TermsDays: c.GetTermsDays()}
+	if invoice.Corrects != "" {
+		r.addInvoice(books, invoice)
+		r.bookCreditNote(invoice, &store.LedgerRow{})
+		return nil
+	}
+	invoice.Month, _ = registry.ParseMonth(c.GetMonth())
+	if invoice.Month.End().After(r.now) {
+		return refuse(registry.CodeParameterRange, "invoice", c.GetNumber(), "it is for %s, which is not over", invoice.Month)
+	}
+	r.addInvoice(books, invoice)
+	r.deductRecovered(books, invoice)
+	return nil
+}
+
+// deductRecovered gives a recovered invoice a line in its month, or in the next one that its account
+// still has to close.
+func (r *applier) deductRecovered(books *store.Books, invoice *store.Invoice) {
+	month := max(invoice.Month, books.Closed.Add(1))
+	if c := books.Closing; c != nil {
+		month = max(month, c.Month)
+		// For the account that is under way, the new line comes after all that was read.
+		order := cmp.Or(cmp.Compare(invoice.Registrar, c.Account.Registrar), cmp.Compare(invoice.Currency, c.Account.Currency))
+		if month == c.Month && (order < 0 || order == 0 && len(c.Line) == 0) {
+			month = month.Add(1)
+		}
+		c.WaitsFor = ""
+	}
+	books.FirstRecovered = min(month, cmp.Or(books.FirstRecovered, month))
+	r.tx.OpenBalance(invoice.Registrar, invoice.Currency)
+	line := store.BillingLine{Quantity: -1, SumMinor: -invoice.NetMinor, Product: store.Product{
+		Month: month, Registrar: invoice.Registrar, Currency: invoice.Currency, Group: store.LinesRecovered,
+		UnitMinor: max(invoice.NetMinor, -invoice.NetMinor), Row: invoice.Sequence, Invoice: invoice.Number,
+	}}
+	if invoice.NetMinor < 0 {
+		line.Quantity = 1
+	}
+	r.tx.AddBillingLine(line)
+}
+
+func (k *checker) billingResume(c *fsmpb.BillingResume) {
+	k.count("invoices", len(c.GetInvoices()), MaxRecoveredInvoices)
+	for _, lost := range c.GetInvoices() {
+		number, net, gross := lost.GetNumber(), lost.GetNetMinor(), lost.GetNetMinor()+lost.GetTaxMinor()
+		k.require(isNumberText(number) && registry.InvoiceSequence(number) != 0, "invoice", number, "this is no number of an invoice")
+		if lost.GetRegistrar() == "" {
+			continue
+		}
+		_, notMonth := registry.ParseMonth(lost.GetMonth())
+		k.require(lost.GetCorrects() == "" && notMonth == nil || isNumberText(lost.GetCorrects()) && net < 0, "invoice", number, "it neither covers a month nor credits an invoice")
+		k.tax(lost.GetTax())
+		k.require(len(lost.GetCurrency()) == 3 && lost.GetTax().GetCategory() != "", "invoice", number, "it lacks a currency or a tax category")
+		k.require(net >= -maxBookedMinor && net <= maxBookedMinor && lost.GetTaxMinor() == taxFromProto(lost.GetTax()).On(net) &&
+			lost.GetDueMinor() >= 0 && lost.GetDueMinor() <= max(0, gross), "invoice", number, "its totals do not add up")
+		k.termsDays(lost.GetTermsDays())
+		k.optionalLine("text", lost.GetText())
+		k.timeInRange("issued", lost.GetIssuedAtMs())
+	}
+}

@@ -1,0 +1,151 @@
+package simulation_test
+
+import (
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// closedMonths: balances add up, every charge is on one invoice, and no number is missing or repeated.
+const closedMonths invariant = "closed months"
+
+func billingGenerators() []generator {
+	finance := byStaff(registry.FinanceRole)
+	return []generator{
+		{"billing_settings", "billing", 2, finance, func(g *dice) proto.Message {
+			return &fsmpb.BillingSettings{
+				Seller: &fsmpb.BillingParty{Name: "Registry", Country: "NL", TaxNumber: "NL1", RegistrationNumber: "1"}, Tax: &fsmpb.BillingTax{Category: "S", Rate: pick[uint32](g, 2100, 810)},
+				NumberPrefix: pick(g, "A-", "{year}-"), FirstNumber: 7, CloseOnDay: pick[uint32](g, 0, 0, 1, 5), NoInvoices: g.oneIn(10), TermsDays: 14,
+			}
+		}},
+		{"registrar_update", "billing", 4, finance, func(g *dice) proto.Message {
+			return &fsmpb.RegistrarUpdate{Id: string(g.by), AddCurrencies: some(g, 3, "CHF"), Billing: &fsmpb.BillingDetails{
+				Party: &fsmpb.BillingParty{Country: "DE", TaxNumber: "DE1"}, Tax: &fsmpb.BillingTax{Category: pick(g, "", "", "AE", "O")},
+			}}
+		}},
+		{"billing_book", "billing", 8, finance, (*dice).billingBook},
+		{"billing_close", "billing", 4, finance, func(g *dice) proto.Message {
+			month := registry.MonthOf(g.now).Add(-1 - g.IntN(2))
+			if closed := g.billingBooks().Closed; closed != 0 && !g.oneIn(8) {
+				month = closed.Add(1)
+			}
+			return &fsmpb.BillingClose{Month: month.String()}
+		}},
+		{"billing_resume", "billing", 3, finance, (*dice).billingResume},
+	}
+}
+
+func (g *dice) billingBooks() (books store.Books) {
+	g.w.view(func(tx *store.ReadTx) { books = tx.Books() })
+	return books
+}
+
+func (g *dice) billingBook() proto.Message {
+	c := &fsmpb.BillingBook{
+		Registrar: string(g.by), Kind: pick(g, fsm.BookPayment, fsm.BookFee, fsm.BookCredit, fsm.BookCredit, fsm.BookReversal), AmountMinor: int64(1 + g.IntN(3000)),
+		Currency: pick(g, "", "", "", "CHF"), Reference: pick(g, "", "R-1", "R-2", g.unique("R")), Text: "why",
+	}
+	g.w.view(func(tx *store.ReadTx) {
+		switch {
+		case c.GetKind() == fsm.BookReversal:
+			c.AmountMinor, c.Currency = 0, ""
+			tx.AccountRowsBefore(store.RegistrarAccount(g.by), tx.LedgerLength()+1, func(row *store.LedgerRow) bool {
+				c.Undoes = row.Number
+				return !row.IsReversible() && !g.oneIn(10)
+			})
+		case c.GetKind() == fsm.BookCredit && g.oneIn(2):
+			tx.InvoicesBack(g.by, func(i *store.Invoice) bool {
+				c.Invoice, c.Currency, c.AmountMinor = i.Number, "", pick[int64](g, 0, 33)
+				return g.oneIn(2)
+			})
+		}
+	})
+	return c
+}
+
+// billingResume now and then brings an invoice along that the state does not have, as after a restore.
+func (g *dice) billingResume() proto.Message {
+	c := &fsmpb.BillingResume{LastNumber: g.billingBooks().LastInvoice}
+	if g.oneIn(2) {
+		c.LastNumber = max(7, c.GetLastNumber()+1)
+		c.Invoices = []*fsmpb.RecoveredInvoice{{
+			Number: (&registry.BillingSettings{NumberPrefix: "A-"}).InvoiceNumber(c.GetLastNumber(), g.now), Registrar: pick(g, string(g.by), string(g.by), ""), Currency: "EUR",
+			Month: registry.MonthOf(g.now).Add(-1).String(), IssuedAtMs: g.now.UnixMilli(), Tax: &fsmpb.BillingTax{Category: "S", Rate: 1000}, NetMinor: 500, TaxMinor: 50,
+		}}
+	}
+	return c
+}
+
+func (e *event) isBilling() bool { return strings.HasPrefix(e.does, "billing_") }
+
+// accountOfMonth names the sums that checkClosedMonths keeps.
+type accountOfMonth struct {
+	id       registry.RegistrarID
+	currency string
+	month    registry.Month
+}
+
+// checkClosedMonths adds up the ledger by the times of its rows alone.
+func (w *world) checkClosedMonths(tx *store.ReadTx) {
+	require := func(holds bool, format string, args ...any) {
+		if !holds {
+			w.books.fail(closedMonths, "", format, args...)
+		}
+	}
+	moved, paid, charged := map[accountOfMonth]int64{}, map[accountOfMonth]int64{}, map[accountOfMonth]int64{}
+	onDocument, references := map[string]int64{}, map[string]bool{}
+	tx.LedgerAfter(0, func(row *store.LedgerRow) bool {
+		id, _ := row.Registrar()
+		k, change := accountOfMonth{id, row.Currency, registry.MonthOf(row.At)}, row.AmountMinor
+		if row.From == store.RegistrarAccount(id) {
+			change = -change
+		}
+		switch moved[k] += change; {
+		case row.Invoice != "":
+			onDocument[row.Invoice] -= change
+		case row.From == store.AccountBank || row.To == store.AccountBank:
+			paid[k] += change
+		case row.From == store.AccountRevenue || row.To == store.AccountRevenue:
+			charged[k] -= change
+		}
+		require(row.Reference == "" || !references[row.Reference], "the reference %s is booked twice", row.Reference)
+		references[row.Reference] = true
+		return true
+	})
+	invoiced, next := map[accountOfMonth]int64{}, tx.Books().LastInvoice
+	tx.InvoicesBack("", func(i *store.Invoice) bool {
+		require(registry.InvoiceSequence(i.Number) == next, "%s stands where number %d should", i.Number, next)
+		booked := i.TaxMinor
+		if next--; i.Corrects != "" {
+			booked += i.NetMinor
+		} else if !i.IsRecovered {
+			k := accountOfMonth{i.Registrar, i.Currency, i.Month}
+			_, isSecond := invoiced[k]
+			require(!isSecond, "%v has two invoices", k)
+			invoiced[k] = i.NetMinor
+		}
+		require(onDocument[i.Number] == booked, "the ledger has %d for %s, want %d", onDocument[i.Number], i.Number, booked)
+		require(i.DueMinor >= 0 && i.DueMinor <= max(0, i.GrossMinor()) && (i.NetMinor < 0 || tx.CreditableMinor(i) >= 0), "more than all of %s is due or credited", i.Number)
+		return true
+	})
+	require(next == 0 || next == 6, "the numbers up to %d are missing", next)
+	for k := range moved {
+		for _, closed := range tx.ClosedMonths() {
+			at, opening := accountOfMonth{k.id, k.currency, closed.Month}, int64(0)
+			for other, change := range moved {
+				if other.id == k.id && other.currency == k.currency && other.month < closed.Month {
+					opening += change
+				}
+			}
+			a, _ := tx.AccountMonth(k.id, k.currency, closed.Month)
+			require(a.OpeningMinor == opening && a.ClosingMinor == opening+moved[at] && a.PaymentsMinor == paid[at] && a.ChargesMinor == charged[at],
+				"%+v: the ledger opens at %d, moves %d, with payments of %d and charges of %d", a, opening, moved[at], paid[at], charged[at])
+			require(a.Invoice == 0 && closed.Invoices == 0 || invoiced[at]+a.RecoveredMinor == charged[at], "%v was charged %d and invoiced %d", at, charged[at], invoiced[at]+a.RecoveredMinor)
+		}
+	}
+}

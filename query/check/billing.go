@@ -1,0 +1,121 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// bookedOnce checks that what may be booked only once is on record as booked.
+func (c *checker) bookedOnce(row *store.LedgerRow) {
+	if row.Reference != "" {
+		if number, _ := c.tx.BookedReference(row.Reference); number != row.Number {
+			c.problem(WrongIndex, fmt.Sprint("ledger row ", row.Number), "its reference is not on record for it, so it could be booked again")
+		}
+	}
+	if row.Kind == store.LedgerReversal {
+		if number, _ := c.tx.ReversalOf(row.Undoes); number != row.Number {
+			c.problem(WrongIndex, fmt.Sprint("ledger row ", row.Number), "it is not on record as the reversal of row %d", row.Undoes)
+		}
+	}
+}
+
+// closedMonths adds up the ledger again, and compares that with what each closing recorded.
+func (c *checker) closedMonths() {
+	accounts := map[balanceKey]*store.AccountMonth{}
+	var last uint64
+	for _, closed := range c.tx.ClosedMonths() {
+		for _, a := range accounts {
+			*a = store.AccountMonth{OpeningMinor: a.ClosingMinor, ClosingMinor: a.ClosingMinor, PaidMinor: a.PaidMinor}
+		}
+		of := func(line *store.BillingLine) (*store.AccountMonth, balanceKey) {
+			k := balanceKey{store.RegistrarAccount(line.Registrar), line.Currency}
+			if accounts[k] == nil {
+				accounts[k] = &store.AccountMonth{}
+			}
+			return accounts[k], k
+		}
+		lines := map[balanceKey]int64{} // the charges of the stored lines
+		c.tx.LedgerAfter(last, func(row *store.LedgerRow) bool {
+			if row.At.Before(closed.Month.End()) != (row.Number <= closed.LastRow) {
+				c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "its time does not fit the end of the closed month %s", closed.Month)
+			}
+			if line, counts := c.tx.LineOf(row, closed.Month); counts && row.Number <= closed.LastRow {
+				a, _ := of(&line)
+				a.Add(&line)
+			}
+			return row.Number <= closed.LastRow && c.next()
+		})
+		c.tx.EachBillingLine(closed.Month, func(line *store.BillingLine) bool {
+			if a, k := of(line); line.Group == store.LinesRecovered {
+				a.Add(line)
+			} else if line.Group == store.LinesCharges {
+				lines[k] += line.Quantity * line.UnitMinor
+			}
+			return c.next()
+		})
+		for _, k := range slices.SortedFunc(maps.Keys(accounts), compareAccounts) {
+			if c.err == nil {
+				c.closedAccount(closed.Month, k, *accounts[k], lines[k])
+			}
+		}
+		last = closed.LastRow
+	}
+}
+
+func compareAccounts(a, b balanceKey) int {
+	return cmp.Or(cmp.Compare(a.account, b.account), cmp.Compare(a.currency, b.currency))
+}
+
+func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.AccountMonth, linesMinor int64) {
+	id, _ := k.account.Registrar()
+	object := fmt.Sprintf("account %s in %s", k.account, month)
+	have, _ := c.tx.AccountMonth(id, k.currency, month)
+	want.Month, want.Registrar, want.Currency, want.Invoice = month, id, k.currency, have.Invoice
+	if have != want || linesMinor != want.ChargesMinor {
+		c.problem(WrongLedger, object, "its recorded balances or lines differ from its ledger rows, which charge %s and end at %s",
+			formatMoney(want.ChargesMinor, k.currency), formatMoney(want.ClosingMinor, k.currency))
+	}
+	if have.Invoice == 0 {
+		return
+	}
+	invoiced := want.RecoveredMinor
+	invoice, found := c.tx.InvoiceAt(have.Invoice)
+	if found && !invoice.IsRecovered {
+		invoiced += invoice.NetMinor
+	}
+	if !found || invoice.Registrar != id || invoiced != want.ChargesMinor {
+		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", formatMoney(want.ChargesMinor, k.currency), formatMoney(invoiced, k.currency))
+	}
+}
+
+// invoices checks that no number is missing, and that the ledger has the tax of all documents.
+func (c *checker) invoices() {
+	next, tax := c.tx.Books().LastInvoice, map[string]int64{}
+	c.tx.InvoicesBack("", func(i *store.Invoice) bool {
+		object := "invoice " + i.Number
+		if i.Sequence != next || registry.InvoiceSequence(i.Number) != i.Sequence {
+			c.problem(WrongLedger, object, "the sequence of numbers wants %d in its place", next)
+		}
+		if i.TaxMinor != i.Details.Tax.On(i.NetMinor) {
+			c.problem(WrongLedger, object, "its tax does not follow from its net amount")
+		}
+		if !c.tx.IsInvoiceIndexed(i) {
+			c.problem(WrongIndex, object, "it is missing from the lists of its registrar or its month")
+		}
+		next, tax[i.Currency] = i.Sequence-1, tax[i.Currency]+i.TaxMinor
+		return c.next()
+	})
+	if settings, found := c.tx.BillingSettings(0); found && c.err == nil && next >= max(1, settings.FirstNumber) {
+		c.problem(WrongLedger, "invoices", "those up to number %d are missing", next)
+	}
+	for _, currency := range slices.Sorted(maps.Keys(tax)) {
+		if booked := c.tx.BalanceMinor(store.AccountTax, currency); booked != tax[currency] && c.err == nil {
+			c.problem(WrongLedger, "account "+string(store.AccountTax), "its balance is %s, but the invoices charge %s", formatMoney(booked, currency), formatMoney(tax[currency], currency))
+		}
+	}
+}

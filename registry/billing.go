@@ -1,0 +1,152 @@
+package registry
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Party is the seller or the buyer on an invoice.
+type Party struct {
+	Name                     string
+	Street                   []string
+	PostalCode, City, Region string
+	// Country is a code of ISO 3166-1.
+	Country string
+	// TaxNumber counts as a VAT identifier if it begins with the code of a country.
+	TaxNumber string
+	// RegistrationNumber is that in a register of companies.
+	RegistrationNumber string
+	Email              string
+	// ElectronicAddress is a scheme and an identifier, such as 0208:0123456749.
+	ElectronicAddress string
+}
+
+// HasVATNumber reports whether the tax number has the prefix that EN 16931 asks of a VAT identifier.
+func (p *Party) HasVATNumber() bool {
+	prefix := p.TaxNumber[:min(2, len(p.TaxNumber))]
+	return IsAssignedCountry(prefix) || prefix == "EL" || prefix == "XI"
+}
+
+// TaxCategory is a code of UNTDID 5305. Stored.
+type TaxCategory string
+
+// The categories.
+const (
+	TaxStandard      TaxCategory = "S"
+	TaxZeroRated     TaxCategory = "Z"
+	TaxExempt        TaxCategory = "E"
+	TaxReverseCharge TaxCategory = "AE"
+	TaxOutside       TaxCategory = "O"
+)
+
+// TaxCategories lists them.
+func TaxCategories() []TaxCategory {
+	return []TaxCategory{TaxStandard, TaxZeroRated, TaxExempt, TaxReverseCharge, TaxOutside}
+}
+
+// WholeTaxRate is a rate of 100 percent.
+const WholeTaxRate = 10000
+
+// Tax says how all that a registrar buys is taxed.
+type Tax struct {
+	Category TaxCategory
+	// Rate is in hundredths of a percent. Only TaxStandard has one.
+	Rate uint32
+	// Note says why no tax is charged.
+	Note string
+}
+
+// On returns the tax on a net amount, with half a minor unit rounded away from zero.
+func (t Tax) On(netMinor int64) int64 {
+	if netMinor < 0 {
+		return -t.On(-netMinor)
+	}
+	rate := int64(t.Rate)
+	return netMinor/WholeTaxRate*rate + (netMinor%WholeTaxRate*rate+WholeTaxRate/2)/WholeTaxRate
+}
+
+// BillingDetails are what invoices say of a registrar. What is left out comes from its record or
+// from the BillingSettings.
+type BillingDetails struct {
+	Party Party
+	Tax   Tax
+	// TermsDays is the time to pay an invoice.
+	TermsDays uint32
+	// BuyerReference is what the registrar wants quoted, such as an order number.
+	BuyerReference string
+}
+
+// BankAccount is where the registry receives one currency.
+type BankAccount struct {
+	Currency string
+	// IBAN may be another account number in countries that have none.
+	IBAN, BIC string
+}
+
+// BillingSettings are the registry's own details. Every revision is kept, because invoices name the
+// one that they were issued under.
+type BillingSettings struct {
+	Revision     uint64
+	Seller       Party
+	BankAccounts []BankAccount
+	// Tax and TermsDays hold for registrars that have none of their own.
+	Tax       Tax
+	TermsDays uint32
+	// NumberPrefix stands before the number of an invoice; YearMark in it becomes the year of issue.
+	NumberPrefix string
+	// FirstNumber is that of the first invoice.
+	FirstNumber uint64
+	// CloseOnDay is the day of the month on which the month before closes by itself; 0: never.
+	CloseOnDay uint32
+	// NoInvoices leaves invoices and tax to an accounting system.
+	NoInvoices bool
+	Footer     []string
+	// Logo is a PNG or JPEG file.
+	Logo []byte
+}
+
+// YearMark stands for the year in a NumberPrefix.
+const YearMark = "{year}"
+
+// InvoiceNumber returns the number that is printed for a place in the sequence.
+func (s *BillingSettings) InvoiceNumber(sequence uint64, issuedAt time.Time) string {
+	return strings.ReplaceAll(s.NumberPrefix, YearMark, strconv.Itoa(issuedAt.UTC().Year())) + fmt.Sprintf("%06d", sequence)
+}
+
+// InvoiceSequence returns the place in the sequence with which a number ends, 0 if there is none.
+func InvoiceSequence(number string) uint64 {
+	sequence, err := strconv.ParseUint(number[len(strings.TrimRight(number, "0123456789")):], 10, 63)
+	if err != nil {
+		return 0
+	}
+	return sequence
+}
+
+// DetailsOf returns all that an invoice to the registrar says of it. If an invoice would not be
+// valid with that, missing names what it lacks.
+func (s *BillingSettings) DetailsOf(r *Registrar) (d BillingDetails, missing string) {
+	if r.Billing != nil {
+		d = *r.Billing
+	}
+	p := &d.Party
+	if p.Country == "" {
+		p.Street, p.PostalCode, p.City, p.Region, p.Country = r.Public.Street, r.Public.PostalCode, r.Public.City, r.Public.StateProvince, r.Public.CountryCode
+	}
+	p.Name, p.Email = cmp.Or(p.Name, strings.Trim(r.Name, " "), string(r.ID)), cmp.Or(p.Email, r.Email)
+	d.TermsDays, d.BuyerReference = cmp.Or(d.TermsDays, s.TermsDays), cmp.Or(d.BuyerReference, string(r.ID))
+	if d.Tax.Category == "" {
+		d.Tax = s.Tax
+	}
+	switch {
+	case !IsAssignedCountry(p.Country):
+		missing = "a billing address"
+	case d.Tax.Category == TaxReverseCharge && p.TaxNumber == "" && p.RegistrationNumber == "":
+		missing = "the registrar's tax number, which reverse charge needs"
+	case d.Tax.Category != TaxOutside && s.Seller.TaxNumber == "":
+		missing = "the registry's own tax number, which every tax category but O needs"
+	}
+	return d, missing
+}

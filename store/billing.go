@@ -1,0 +1,225 @@
+package store
+
+import (
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"cadastre/registry"
+)
+
+// Tables of bookkeeping. None of their rows is ever deleted, and none holds data of a contact.
+const (
+	tableBillingSettings    table = 0xb4 // revision → the registry's own details
+	tableBookedReference    table = 0xb5 // reference of a booking → its ledger row
+	tableReversedRow        table = 0xb6 // ledger row → the row that reversed it
+	tableClosedMonth        table = 0xb7 // month → its ledger rows and invoices
+	tableAccountMonth       table = 0xb8 // registrar, currency, month → balances and sums
+	tableBillingLine        table = 0xb9 // month, registrar, currency, group, product → quantity and sum
+	tableInvoice            table = 0xba // place in the sequence → invoice or credit note
+	tableInvoiceByRegistrar table = 0xbb // registrar, place in the sequence
+	tableInvoiceByMonth     table = 0xbc // month, place in the sequence
+	tableBilled             table = 0xbd // registrar, currency → all that was billed so far
+)
+
+// metaBooks is the row of the Books.
+const metaBooks = "books"
+
+// Books says how far the registry's bookkeeping has come.
+type Books struct {
+	// SettingsRevision is that of the settings in force, 0 if there are none. IssuesInvoices and
+	// CloseOnDay repeat what ticks need of them.
+	SettingsRevision uint64
+	IssuesInvoices   bool
+	CloseOnDay       uint32
+	// AutoFrom is the first month that closes by itself, if none was closed before.
+	AutoFrom registry.Month
+	// Closed is the last closed month, and LastRow the last ledger row up to its end.
+	Closed  registry.Month
+	LastRow uint64
+	// LastInvoice is the last place in the sequence of invoices and credit notes that is taken.
+	LastInvoice uint64
+	// IsHeld is set from a restore until staff have said which invoices were issued after the backup.
+	IsHeld bool
+	// FirstRecovered is the earliest month of such an invoice.
+	FirstRecovered registry.Month
+	// Closing is nil unless a month is being closed.
+	Closing *Closing
+}
+
+// Closing is how far the closing of a month has come. It first adds up the ledger into lines, and
+// then closes one account after the other.
+type Closing struct {
+	ClosedMonth
+	// BegunIndex is the entry that began it, whose own ledger rows were not written by then.
+	BegunIndex uint64
+	IsSummed   bool
+	// Account is the last account that is closed, or the one that is under way if Line is set.
+	Account AccountMonth
+	// Line is the key of the last line that is in the sums of Account.
+	Line []byte
+	// WaitsFor is the registrar whose invoice lacks something.
+	WaitsFor registry.RegistrarID
+}
+
+// Books returns the state of the bookkeeping.
+func (tx *ReadTx) Books() Books {
+	value, found := tx.get(tableMeta.key().tail(metaBooks))
+	if !found {
+		return Books{}
+	}
+	return readValue("books", value, booksFields)
+}
+
+// PutBooks writes it.
+func (tx *Tx) PutBooks(b *Books) { tx.set(tableMeta.key().tail(metaBooks), writeRow(b, booksFields)) }
+
+// AwaitsResume reports whether no invoice may be issued, because a restore may have lost some.
+func (b *Books) AwaitsResume() bool { return b.IsHeld && b.IssuesInvoices }
+
+// MonthToClose returns the month that is due to close by itself, 0 if there is none.
+func (tx *ReadTx) MonthToClose(b *Books) registry.Month {
+	month := b.AutoFrom
+	if b.Closed != 0 {
+		month = b.Closed.Add(1)
+	} else if b.FirstRecovered != 0 {
+		month = min(month, b.FirstRecovered)
+	}
+	if b.CloseOnDay == 0 || b.Closing != nil || b.AwaitsResume() || tx.Now().Before(month.End().AddDate(0, 0, int(b.CloseOnDay)-1)) {
+		return 0
+	}
+	return month
+}
+
+// CanCarryOn reports whether a month is being closed and waits for nobody.
+func (b *Books) CanCarryOn() bool {
+	return b.Closing != nil && b.Closing.WaitsFor == "" && !b.AwaitsResume()
+}
+
+func (tx *ReadTx) hasBillingWork() bool {
+	books := tx.Books()
+	return books.CanCarryOn() || tx.MonthToClose(&books) != 0
+}
+
+// BillingSettings returns a revision of the settings; 0 stands for the one in force.
+func (tx *ReadTx) BillingSettings(revision uint64) (*registry.BillingSettings, bool) {
+	if revision == 0 {
+		revision = tx.Books().SettingsRevision
+	}
+	value, found := tx.get(tableBillingSettings.key().uint(revision))
+	if !found {
+		return nil, false
+	}
+	s := &registry.BillingSettings{}
+	readRow("billing settings", value, s, billingSettingsFields)
+	return s, true
+}
+
+// PutBillingSettings writes a new revision.
+func (tx *Tx) PutBillingSettings(s *registry.BillingSettings) {
+	tx.set(tableBillingSettings.key().uint(s.Revision), writeRow(s, billingSettingsFields))
+}
+
+// BookedReference returns the ledger row that was booked with a reference.
+func (tx *ReadTx) BookedReference(reference string) (row uint64, found bool) {
+	return tx.rowNumber(tableBookedReference.key().tail(reference))
+}
+
+// ReversalOf returns the ledger row that reversed another.
+func (tx *ReadTx) ReversalOf(number uint64) (row uint64, found bool) {
+	return tx.rowNumber(tableReversedRow.key().uint(number))
+}
+
+func (tx *ReadTx) rowNumber(k key) (uint64, bool) {
+	value, found := tx.get(k)
+	if !found {
+		return 0, false
+	}
+	return decodeUint("number of a ledger row", value), true
+}
+
+// indexLedgerRow records what may be booked only once.
+func (tx *Tx) indexLedgerRow(r *LedgerRow) {
+	if r.Reference != "" {
+		tx.set(tableBookedReference.key().tail(r.Reference), uintRow(r.Number))
+	}
+	if r.Kind == LedgerReversal {
+		tx.set(tableReversedRow.key().uint(r.Undoes), uintRow(r.Number))
+	}
+}
+
+func monthField(f *fields, num protowire.Number, v *registry.Month) {
+	n := uint32(*v)
+	number(f, num, &n)
+	if f.in != nil {
+		*v = registry.Month(n)
+	}
+}
+
+func booksFields(f *fields, b *Books) {
+	number(f, 1, &b.SettingsRevision)
+	f.flag(2, &b.IssuesInvoices)
+	number(f, 3, &b.CloseOnDay)
+	monthField(f, 4, &b.AutoFrom)
+	monthField(f, 5, &b.Closed)
+	number(f, 6, &b.LastRow)
+	number(f, 7, &b.LastInvoice)
+	f.flag(8, &b.IsHeld)
+	monthField(f, 9, &b.FirstRecovered)
+	optional(f, 10, &b.Closing, func(f *fields, c *Closing) {
+		message(f, 1, &c.ClosedMonth, true, closedMonthFields)
+		number(f, 2, &c.BegunIndex)
+		f.flag(3, &c.IsSummed)
+		message(f, 4, &c.Account, true, accountMonthFields)
+		f.bytes(5, &c.Line)
+		text(f, 6, &c.WaitsFor)
+	})
+}
+
+func billingSettingsFields(f *fields, s *registry.BillingSettings) {
+	number(f, 1, &s.Revision)
+	message(f, 2, &s.Seller, true, partyFields)
+	messages(f, 3, &s.BankAccounts, func(f *fields, a *registry.BankAccount) {
+		text(f, 1, &a.Currency)
+		text(f, 2, &a.IBAN)
+		text(f, 3, &a.BIC)
+	})
+	message(f, 4, &s.Tax, true, taxFields)
+	number(f, 5, &s.TermsDays)
+	text(f, 6, &s.NumberPrefix)
+	number(f, 7, &s.FirstNumber)
+	number(f, 8, &s.CloseOnDay)
+	f.flag(9, &s.NoInvoices)
+	texts(f, 10, &s.Footer)
+	f.bytes(11, &s.Logo)
+}
+
+func partyFields(f *fields, p *registry.Party) {
+	text(f, 1, &p.Name)
+	texts(f, 2, &p.Street)
+	text(f, 3, &p.PostalCode)
+	text(f, 4, &p.City)
+	text(f, 5, &p.Region)
+	text(f, 6, &p.Country)
+	text(f, 7, &p.TaxNumber)
+	text(f, 8, &p.RegistrationNumber)
+	text(f, 9, &p.Email)
+	text(f, 10, &p.ElectronicAddress)
+}
+
+func taxFields(f *fields, t *registry.Tax) {
+	text(f, 1, &t.Category)
+	number(f, 2, &t.Rate)
+	text(f, 3, &t.Note)
+}
+
+func billingDetailsFields(f *fields, d *registry.BillingDetails) {
+	message(f, 1, &d.Party, true, partyFields)
+	message(f, 2, &d.Tax, true, taxFields)
+	number(f, 3, &d.TermsDays)
+	text(f, 4, &d.BuyerReference)
+}
+
+func accountFields(f *fields, a *registry.Account) {
+	text(f, 1, &a.Currency)
+	f.signed(2, &a.CreditLimitMinor)
+	f.signed(3, &a.LowBalanceMinor)
+}

@@ -1,0 +1,319 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"strings"
+	"time"
+
+	"cadastre/registry"
+)
+
+// ClosedMonth is a month that is fixed for good. Its ledger rows are those after AfterRow, up to and
+// including LastRow.
+type ClosedMonth struct {
+	Month             registry.Month
+	AfterRow, LastRow uint64
+	ClosedAt          time.Time
+	// By is the operator who closed it, "" if it closed by itself.
+	By string
+	// Accounts and Invoices count the accounts that were closed and the documents that were issued.
+	Accounts, Invoices uint32
+}
+
+// AccountMonth is a closed month of one account:
+// closing = opening + payments - charges + credit notes - tax - reserved.
+type AccountMonth struct {
+	Month                      registry.Month
+	Registrar                  registry.RegistrarID
+	Currency                   string
+	OpeningMinor, ClosingMinor int64
+	PaymentsMinor              int64
+	// ChargesMinor is what the month's invoice covers: prices and fees, less refunds and credits.
+	ChargesMinor int64
+	// CreditNotesMinor is the net amount of the credit notes that corrected invoices in the month.
+	CreditNotesMinor int64
+	// TaxMinor is the tax that was booked in the month, mostly that of the invoice for the month before.
+	TaxMinor int64
+	// ReservedMinor is by how much the money set aside for pending requests grew.
+	ReservedMinor int64
+	// PaidMinor is the sum of all payments since the account was opened.
+	PaidMinor int64
+	// EarlierChargesMinor is, in the first closed month, the sum of the charges before it.
+	EarlierChargesMinor int64
+	// Recovered is the last invoice for the month that a restore had lost, and RecoveredMinor the
+	// net amount of all such invoices.
+	Recovered      uint64
+	RecoveredMinor int64
+	HasCharges     bool
+	// Invoice is the place in the sequence of the month's invoice, 0 if there is none.
+	Invoice uint64
+}
+
+// LineGroup says in which sum of an AccountMonth a line counts. Stored.
+type LineGroup uint8
+
+// The groups. Those of earlier rows exist only in the first closed month.
+const (
+	LinesEarlierPayments LineGroup = 1
+	LinesEarlierCharges  LineGroup = 2
+	LinesEarlierOther    LineGroup = 3
+	LinesPayments        LineGroup = 4
+	LinesReserved        LineGroup = 5
+	LinesTax             LineGroup = 6
+	LinesCreditNotes     LineGroup = 7
+	LinesCharges         LineGroup = 8
+	// LinesRecovered are no ledger rows: each takes a recovered invoice off the month's new one.
+	LinesRecovered LineGroup = 9
+)
+
+// Product is what the ledger rows of one line have in common.
+type Product struct {
+	Month     registry.Month
+	Registrar registry.RegistrarID
+	Currency  string
+	Group     LineGroup
+	TLD       registry.DomainName
+	// Operation is the kind of the charge. Undoing is set for rows that undo such a charge, or a refund of it.
+	Operation, Undoing LedgerKind
+	Years              uint32
+	Class              string
+	// UnitMinor is never negative.
+	UnitMinor int64
+	// ServiceFrom is the month in which the term that was paid for begins.
+	ServiceFrom registry.Month
+	// Row, Text and Invoice are set for what staff booked, which has a line for each row. Of
+	// LinesRecovered, Row is the invoice's place in the sequence.
+	Row           uint64
+	Text, Invoice string
+}
+
+// BillingLine is the sum of the ledger rows of one product.
+type BillingLine struct {
+	Product
+	// Quantity and SumMinor are positive for what the account paid, and negative for what it got.
+	Quantity, SumMinor int64
+}
+
+// LineOf returns the line that has only the row, for the month that is being closed. It reports
+// false for a row that touches no registrar's account.
+func (tx *ReadTx) LineOf(row *LedgerRow, month registry.Month) (BillingLine, bool) {
+	line, other := BillingLine{Quantity: 1}, row.To
+	id, isRegistrar := row.From.Registrar()
+	if !isRegistrar {
+		id, isRegistrar = row.To.Registrar()
+		line.Quantity, other = -1, row.From
+	}
+	line.Month, line.Registrar, line.Currency, line.SumMinor = month, id, row.Currency, line.Quantity*row.AmountMinor
+	switch isEarlier := row.At.Before(month.Begin()); {
+	case isEarlier && other == AccountBank:
+		line.Group = LinesEarlierPayments
+	case isEarlier && other == AccountRevenue && row.Invoice == "":
+		line.Group = LinesEarlierCharges
+	case isEarlier:
+		line.Group = LinesEarlierOther
+	case other == AccountBank:
+		line.Group = LinesPayments
+	case other == AccountReserved:
+		line.Group = LinesReserved
+	case other == AccountTax:
+		line.Group = LinesTax
+	default:
+		tx.describeCharge(row, &line.Product)
+	}
+	return line, isRegistrar
+}
+
+func (tx *ReadTx) describeCharge(row *LedgerRow, p *Product) {
+	charge := row
+	for charge.Undoes != 0 { // at most twice: a recharge undoes a refund
+		undone, found := tx.LedgerRow(charge.Undoes)
+		if !found || undone.Number >= charge.Number {
+			break
+		}
+		charge, p.Undoing = undone, row.Kind
+	}
+	p.Group, p.Operation, p.Years, p.Class, p.UnitMinor = LinesCharges, charge.Kind, charge.Years, charge.Class, row.AmountMinor
+	p.ServiceFrom = registry.MonthOf(cmp.Or(charge.PaysFrom, charge.At))
+	if _, tld, isName := strings.Cut(charge.Object, "."); isName {
+		p.TLD = registry.DomainName(tld)
+		return
+	}
+	p.Row, p.Text, p.Invoice, p.ServiceFrom = row.Number, row.Text, row.Invoice, p.Month
+	if row.Invoice != "" {
+		p.Group = LinesCreditNotes
+	}
+}
+
+func accountLinesKey(month registry.Month, id registry.RegistrarID, currency string) key {
+	return tableBillingLine.key().uint32(uint32(month)).str(string(id)).str(currency)
+}
+
+func (p *Product) key() key {
+	return accountLinesKey(p.Month, p.Registrar, p.Currency).bytes([]byte{byte(p.Group)}).uint(p.Row).str(string(p.TLD)).
+		bytes([]byte{byte(p.Operation), byte(p.Undoing)}).uint32(p.Years).str(p.Class).uint(uint64(p.UnitMinor)).uint32(uint32(p.ServiceFrom))
+}
+
+// AddBillingLine adds a quantity and a sum to those of the product.
+func (tx *Tx) AddBillingLine(line BillingLine) {
+	k := line.key()
+	if value, found := tx.get(k); found {
+		old := readValue("billing line", value, billingLineFields)
+		line.Quantity, line.SumMinor = line.Quantity+old.Quantity, line.SumMinor+old.SumMinor
+	}
+	tx.set(k, writeRow(&line, billingLineFields))
+}
+
+// EachBillingLine calls fn for the lines of a month, by registrar and currency, until it returns false.
+func (tx *ReadTx) EachBillingLine(month registry.Month, fn func(*BillingLine) bool) {
+	tx.scan(tableBillingLine.key().uint32(uint32(month)), nil, func(_, value []byte) bool {
+		line := readValue("billing line", value, billingLineFields)
+		return fn(&line)
+	})
+}
+
+// AccountLinesAfter is EachBillingLine for one account, from behind the line that has the cursor.
+// Lines that differ only in ServiceFrom follow each other.
+func (tx *ReadTx) AccountLinesAfter(month registry.Month, id registry.RegistrarID, currency string, after []byte, fn func(cursor []byte, line *BillingLine) bool) {
+	tx.scan(accountLinesKey(month, id, currency), append(accountLinesKey(month, id, currency).bytes(after), 0), func(rest, value []byte) bool {
+		line := readValue("billing line", value, billingLineFields)
+		return fn(bytes.Clone(rest), &line)
+	})
+}
+
+// Add counts a line in the sums.
+func (a *AccountMonth) Add(line *BillingLine) {
+	switch line.Group {
+	case LinesEarlierPayments:
+		a.OpeningMinor, a.PaidMinor = a.OpeningMinor-line.SumMinor, a.PaidMinor-line.SumMinor
+	case LinesEarlierCharges:
+		a.OpeningMinor, a.EarlierChargesMinor = a.OpeningMinor-line.SumMinor, a.EarlierChargesMinor+line.SumMinor
+	case LinesEarlierOther:
+		a.OpeningMinor -= line.SumMinor
+	case LinesPayments:
+		a.PaymentsMinor, a.PaidMinor = a.PaymentsMinor-line.SumMinor, a.PaidMinor-line.SumMinor
+	case LinesReserved:
+		a.ReservedMinor += line.SumMinor
+	case LinesTax:
+		a.TaxMinor += line.SumMinor
+	case LinesCreditNotes:
+		a.CreditNotesMinor -= line.SumMinor
+	case LinesCharges:
+		a.ChargesMinor, a.HasCharges = a.ChargesMinor+line.SumMinor, true
+	case LinesRecovered:
+		a.Recovered, a.RecoveredMinor = line.Row, a.RecoveredMinor-line.SumMinor
+	}
+	a.ClosingMinor = a.OpeningMinor + a.PaymentsMinor - a.ChargesMinor + a.CreditNotesMinor - a.TaxMinor - a.ReservedMinor
+}
+
+// AccountAfter returns the first account that has a balance after the given one, by registrar and
+// currency. An empty id asks for the first of all.
+func (tx *ReadTx) AccountAfter(id registry.RegistrarID, currency string) (next registry.RegistrarID, nextCurrency string, found bool) {
+	prefix := tableBalance.key().tail(string(RegistrarAccount("")))
+	tx.scan(prefix, append(balanceKey(RegistrarAccount(id), currency), 0), func(rest, _ []byte) bool {
+		name, code := cutKey("balance", rest)
+		next, nextCurrency, found = registry.RegistrarID(name), code, true
+		return false
+	})
+	return next, nextCurrency, found
+}
+
+// OpenBalance makes AccountAfter find an account that has no ledger rows yet.
+func (tx *Tx) OpenBalance(id registry.RegistrarID, currency string) {
+	tx.moveBalance(RegistrarAccount(id), currency, 0)
+}
+
+// AccountMonth returns a closed month of an account.
+func (tx *ReadTx) AccountMonth(id registry.RegistrarID, currency string, month registry.Month) (AccountMonth, bool) {
+	value, found := tx.get(tableAccountMonth.key().str(string(id)).str(currency).uint32(uint32(month)))
+	if !found {
+		return AccountMonth{}, false
+	}
+	return readValue("month of an account", value, accountMonthFields), true
+}
+
+// EachAccountMonth calls fn for the accounts that were closed in a month, by registrar and currency,
+// until it returns false.
+func (tx *ReadTx) EachAccountMonth(month registry.Month, fn func(*AccountMonth) bool) {
+	for id, currency, found := tx.AccountAfter("", ""); found; id, currency, found = tx.AccountAfter(id, currency) {
+		if a, isClosed := tx.AccountMonth(id, currency, month); isClosed && !fn(&a) {
+			return
+		}
+	}
+}
+
+// PutAccountMonth writes a closed month of an account.
+func (tx *Tx) PutAccountMonth(a *AccountMonth) {
+	tx.set(tableAccountMonth.key().str(string(a.Registrar)).str(a.Currency).uint32(uint32(a.Month)), writeRow(a, accountMonthFields))
+}
+
+// ClosedMonth returns a month whose closing is complete.
+func (tx *ReadTx) ClosedMonth(month registry.Month) (ClosedMonth, bool) {
+	value, found := tx.get(tableClosedMonth.key().uint32(uint32(month)))
+	if !found {
+		return ClosedMonth{}, false
+	}
+	return readValue("closed month", value, closedMonthFields), true
+}
+
+// ClosedMonths returns all of them, the oldest first.
+func (tx *ReadTx) ClosedMonths() (months []ClosedMonth) {
+	tx.scan(tableClosedMonth.key(), nil, func(_, value []byte) bool {
+		months = append(months, readValue("closed month", value, closedMonthFields))
+		return true
+	})
+	return months
+}
+
+// PutClosedMonth writes one.
+func (tx *Tx) PutClosedMonth(m *ClosedMonth) {
+	tx.set(tableClosedMonth.key().uint32(uint32(m.Month)), writeRow(m, closedMonthFields))
+}
+
+func closedMonthFields(f *fields, m *ClosedMonth) {
+	monthField(f, 1, &m.Month)
+	number(f, 2, &m.AfterRow)
+	number(f, 3, &m.LastRow)
+	f.time(4, &m.ClosedAt)
+	text(f, 5, &m.By)
+	number(f, 6, &m.Accounts)
+	number(f, 7, &m.Invoices)
+}
+
+func accountMonthFields(f *fields, a *AccountMonth) {
+	monthField(f, 1, &a.Month)
+	text(f, 2, &a.Registrar)
+	text(f, 3, &a.Currency)
+	f.signed(4, &a.OpeningMinor)
+	f.signed(5, &a.ClosingMinor)
+	f.signed(6, &a.PaymentsMinor)
+	f.signed(7, &a.ChargesMinor)
+	f.signed(8, &a.CreditNotesMinor)
+	f.signed(9, &a.TaxMinor)
+	f.signed(10, &a.ReservedMinor)
+	f.signed(11, &a.PaidMinor)
+	f.signed(12, &a.EarlierChargesMinor)
+	number(f, 13, &a.Recovered)
+	f.signed(14, &a.RecoveredMinor)
+	f.flag(15, &a.HasCharges)
+	number(f, 16, &a.Invoice)
+}
+
+func billingLineFields(f *fields, l *BillingLine) {
+	monthField(f, 1, &l.Month)
+	text(f, 2, &l.Registrar)
+	text(f, 3, &l.Currency)
+	number(f, 4, &l.Group)
+	text(f, 5, &l.TLD)
+	number(f, 6, &l.Operation)
+	number(f, 7, &l.Undoing)
+	number(f, 8, &l.Years)
+	text(f, 9, &l.Class)
+	f.signed(10, &l.UnitMinor)
+	monthField(f, 11, &l.ServiceFrom)
+	number(f, 12, &l.Row)
+	text(f, 13, &l.Text)
+	text(f, 14, &l.Invoice)
+	f.signed(15, &l.Quantity)
+	f.signed(16, &l.SumMinor)
+}

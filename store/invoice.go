@@ -1,0 +1,151 @@
+package store
+
+import (
+	"time"
+
+	"cadastre/registry"
+)
+
+// Invoice is an invoice or a credit note. It never changes. The lines of a month's invoice are the
+// BillingLines of its account in the groups LinesCharges and LinesRecovered.
+type Invoice struct {
+	// Sequence is its place among all invoices and credit notes, with which Number ends.
+	Sequence  uint64
+	Number    string
+	Registrar registry.RegistrarID
+	Currency  string
+	// Month is the one that it covers; for a correction, the one in which it was booked.
+	Month    registry.Month
+	IssuedAt time.Time
+	// SettingsRevision and Details are the two parties as they were at the time of issue.
+	SettingsRevision uint64
+	Details          registry.BillingDetails
+	// NetMinor and TaxMinor are negative for a credit note.
+	NetMinor, TaxMinor int64
+	// DueMinor is the part that the account's payments did not cover.
+	DueMinor int64
+	// Corrects is the number of the invoice that a credit note corrects, and Text says why.
+	Corrects, Text string
+	// IsRecovered is set if a restore lost the document and staff entered its totals again. Without
+	// a Registrar nothing is known of it but that its number was taken.
+	IsRecovered bool
+}
+
+// GrossMinor returns the total with tax.
+func (i *Invoice) GrossMinor() int64 { return i.NetMinor + i.TaxMinor }
+
+// DueAt returns the first instant of the last day to pay it.
+func (i *Invoice) DueAt() time.Time {
+	return i.IssuedAt.UTC().Truncate(24*time.Hour).AddDate(0, 0, int(i.Details.TermsDays))
+}
+
+func invoiceKeys(i *Invoice) []key {
+	return []key{
+		tableInvoiceByRegistrar.key().str(string(i.Registrar)).uint(i.Sequence),
+		tableInvoiceByMonth.key().uint32(uint32(i.Month)).uint(i.Sequence),
+	}
+}
+
+// AddInvoice writes a new document and adds its total to what its account was billed.
+func (tx *Tx) AddInvoice(i *Invoice) {
+	tx.set(tableInvoice.key().uint(i.Sequence), writeRow(i, invoiceFields))
+	tx.moveIndexes(nil, invoiceKeys(i))
+	tx.AddBilled(i.Registrar, i.Currency, i.GrossMinor())
+}
+
+// InvoiceAt returns the document at a place in the sequence.
+func (tx *ReadTx) InvoiceAt(sequence uint64) (*Invoice, bool) {
+	value, found := tx.get(tableInvoice.key().uint(sequence))
+	if !found {
+		return nil, false
+	}
+	return decodeInvoice(value), true
+}
+
+// Invoice returns the document that has the number.
+func (tx *ReadTx) Invoice(number string) (*Invoice, bool) {
+	if i, found := tx.InvoiceAt(registry.InvoiceSequence(number)); found && i.Number == number {
+		return i, true
+	}
+	return nil, false
+}
+
+// InvoicesBack calls fn for the documents of a registrar, or of all if id is empty, the newest first,
+// until it returns false.
+func (tx *ReadTx) InvoicesBack(id registry.RegistrarID, fn func(*Invoice) bool) {
+	if id == "" {
+		tx.scanBack(tableInvoice.key(), nil, func(_, value []byte) bool { return fn(decodeInvoice(value)) })
+		return
+	}
+	tx.scanBack(tableInvoiceByRegistrar.key().str(string(id)), nil, tx.indexedInvoices(fn))
+}
+
+// InvoicesOf calls fn for the documents of a month, by number, until it returns false.
+func (tx *ReadTx) InvoicesOf(month registry.Month, fn func(*Invoice) bool) {
+	tx.scan(tableInvoiceByMonth.key().uint32(uint32(month)), nil, tx.indexedInvoices(fn))
+}
+
+func (tx *ReadTx) indexedInvoices(fn func(*Invoice) bool) func(rest, _ []byte) bool {
+	return func(rest, _ []byte) bool {
+		i, found := tx.InvoiceAt(decodeUint("index of invoices", rest))
+		return !found || fn(i)
+	}
+}
+
+// IsInvoiceIndexed reports whether the document is found by its registrar and by its month.
+func (tx *ReadTx) IsInvoiceIndexed(i *Invoice) bool {
+	keys := invoiceKeys(i)
+	return tx.has(keys[0]) && tx.has(keys[1])
+}
+
+// CreditableMinor returns the part of an invoice's net amount that no credit note has corrected.
+func (tx *ReadTx) CreditableMinor(invoice *Invoice) int64 {
+	left := invoice.NetMinor
+	tx.InvoicesBack(invoice.Registrar, func(later *Invoice) bool {
+		if later.Corrects == invoice.Number {
+			left += later.NetMinor
+		}
+		return later.Sequence > invoice.Sequence
+	})
+	return left
+}
+
+// BilledMinor returns the total of all documents of an account, and of the charges in closed or
+// earlier months that are on none. The registrar owes that, less its payments.
+func (tx *ReadTx) BilledMinor(id registry.RegistrarID, currency string) int64 {
+	value, found := tx.get(tableBilled.key().str(string(id)).tail(currency))
+	if !found {
+		return 0
+	}
+	return int64(decodeUint("billed amount", value))
+}
+
+// AddBilled adds to it.
+func (tx *Tx) AddBilled(id registry.RegistrarID, currency string, minor int64) {
+	if minor != 0 {
+		tx.set(tableBilled.key().str(string(id)).tail(currency), uintRow(uint64(tx.BilledMinor(id, currency)+minor)))
+	}
+}
+
+func decodeInvoice(value []byte) *Invoice {
+	i := &Invoice{}
+	readRow("invoice", value, i, invoiceFields)
+	return i
+}
+
+func invoiceFields(f *fields, i *Invoice) {
+	number(f, 1, &i.Sequence)
+	text(f, 2, &i.Number)
+	text(f, 3, &i.Registrar)
+	text(f, 4, &i.Currency)
+	monthField(f, 5, &i.Month)
+	f.time(6, &i.IssuedAt)
+	number(f, 7, &i.SettingsRevision)
+	message(f, 8, &i.Details, true, billingDetailsFields)
+	f.signed(9, &i.NetMinor)
+	f.signed(10, &i.TaxMinor)
+	f.signed(11, &i.DueMinor)
+	text(f, 12, &i.Corrects)
+	text(f, 13, &i.Text)
+	f.flag(14, &i.IsRecovered)
+}
