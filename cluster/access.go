@@ -146,6 +146,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_Applications_FullMethodName,
 	clusterpb.Admin_ListRevoked_FullMethodName,
 	clusterpb.Admin_ListPeople_FullMethodName,
+	clusterpb.Admin_APITokens_FullMethodName,
 	clusterpb.Admin_ConsoleTicket_FullMethodName,
 	clusterpb.Admin_ListProposals_FullMethodName,
 	clusterpb.Admin_ListCases_FullMethodName,

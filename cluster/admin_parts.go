@@ -30,6 +30,7 @@ const (
 
 // listMethods are the calls that change nothing and answer with rows.
 var listMethods = []string{
+	clusterpb.Admin_APITokens_FullMethodName,
 	clusterpb.Admin_Audit_FullMethodName,
 	clusterpb.Admin_CaseNames_FullMethodName,
 	clusterpb.Admin_CountDomains_FullMethodName,

@@ -38,6 +38,16 @@ func (s *Server) LocalAdmin(caller LocalCaller) clusterpb.AdminClient {
 	return clusterpb.NewAdminClient(&localConn{LocalCaller: caller, server: s})
 }
 
+// AdmitLocal judges a call as LocalAdmin would, without making it. For a registrar's people it
+// narrows the request to what is that registrar's.
+func (s *Server) AdmitLocal(ctx context.Context, caller LocalCaller, method string, request any) error {
+	ctx, err := (&localConn{LocalCaller: caller, server: s}).admit(ctx, method)
+	if err != nil {
+		return err
+	}
+	return s.requireWithin(ctx, request)
+}
+
 // localConn is the grpc.ClientConnInterface of a LocalCaller.
 type localConn struct {
 	LocalCaller

@@ -20,6 +20,7 @@ func peopleMethods() map[string][]registry.PersonRole {
 	names := []registry.PersonRole{registry.TechnicalRole, registry.ManagerRole}
 	return map[string][]registry.PersonRole{
 		clusterpb.Admin_Execute_FullMethodName:        nil,
+		clusterpb.Admin_APITokens_FullMethodName:      nil,
 		clusterpb.Admin_ConsoleTicket_FullMethodName:  nil,
 		clusterpb.Admin_StateHash_FullMethodName:      nil, // by which programs see that a node answers
 		clusterpb.Admin_ListObjects_FullMethodName:    names,

@@ -59,6 +59,7 @@ var methodsOfOneTLD = []string{
 	clusterpb.Admin_Execute_FullMethodName, // judged where it is applied
 	clusterpb.Admin_ClockGet_FullMethodName,
 	clusterpb.Admin_ConsoleTicket_FullMethodName,
+	clusterpb.Admin_APITokens_FullMethodName, // shows the caller's
 	clusterpb.Admin_StateHash_FullMethodName,
 	clusterpb.Admin_ListTLDs_FullMethodName, // shows the caller's
 	clusterpb.Admin_GetTLD_FullMethodName,
@@ -102,7 +103,7 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	var subject string
 	switch r := request.(type) {
 	case *clusterpb.ExecuteRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
-		*clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
+		*clusterpb.APITokensRequest, *clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
 		return nil
 	case interface{ GetTld() string }:
 		subject = r.GetTld()

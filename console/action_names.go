@@ -28,6 +28,7 @@ func newActionNames() actionNames {
 		"person_set": "Person changed", "person_remove": "Person removed", "approval_rules": "Rules for approvals set",
 		"node_join": "Node joined", "node_update": "Node's address changed", "node_remove": "Node removed", "join_token_create": "Join token created",
 		"leader_transfer": "Leadership handed over", "node_certificate": "Node's certificate renewed",
+		"api_token_create": "API token created", "api_token_revoke": "API token revoked", "api_tokens_resume": "API tokens resumed",
 		"login_end": "Login ended", "passkey_add": "Passkey added", "passkey_remove": "Passkey removed", "object_import": "Imported",
 		"registrar_password": "Password changed", "registrar_move": "Moved with its registrar's names", "feature_level_raise": "Feature level raised",
 		"allocation_token_create": "Allocation token created", "allocation_token_revoke": "Allocation token revoked", "reserved_load": "Names reserved", "reserved_remove": "Reserved names released",

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cadastre/internal/prefixlimit"
+	"cadastre/internal/webserver"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -42,23 +43,10 @@ func withHeaders(next http.Handler) http.Handler {
 			h.Set("Strict-Transport-Security", "max-age=31536000")
 		}
 		if r.ContentLength != 0 {
-			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(transferTimeout)) // fails only if the connection has
+			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(webserver.TransferTimeout)) // fails only if the connection has
 		}
-		next.ServeHTTP(&answerWriter{ResponseWriter: w}, r)
+		next.ServeHTTP(&webserver.Writer{ResponseWriter: w}, r)
 	})
-}
-
-// answerWriter gives each write its time, however long a download is, and knows whether the answer
-// has begun.
-type answerWriter struct {
-	http.ResponseWriter
-	hasStarted bool
-}
-
-func (w *answerWriter) Write(p []byte) (int, error) {
-	w.hasStarted = true
-	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(transferTimeout)) // if that fails, so does the write
-	return w.ResponseWriter.Write(p)
 }
 
 // add has the route served.
@@ -115,7 +103,7 @@ func (s *Server) handler(r *route, answer func(*request) error) http.Handler {
 		err := req.serve(r, answer)
 		switch {
 		case err == nil:
-		case w.(*answerWriter).hasStarted:
+		case w.(*webserver.Writer).HasStarted:
 			s.cfg.Logger.Warn("download cut off", "route", in.Pattern, "error", err)
 			panic(http.ErrAbortHandler) // so that part of a file does not pass for the whole
 		default:
@@ -170,7 +158,7 @@ func (req *request) serve(r *route, answer func(*request) error) (err error) {
 
 func (req *request) serveStranger(r *route, answer func(*request) error) error {
 	if req.r.ContentLength != 0 {
-		client := prefixlimit.Client(clientAddr(req.r.RemoteAddr))
+		client := prefixlimit.Client(webserver.ClientAddr(req.r.RemoteAddr))
 		if !req.server.strangers.take(client) {
 			return errTooManyPages()
 		}

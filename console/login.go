@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/webserver"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -66,7 +67,7 @@ func logIn(method registry.LoginWay, prove func(*request) (*fsmpb.SessionOpen, e
 }
 
 func (req *request) admitLogin() error {
-	if isAllowed, _ := req.server.loginRate.Allow(clientAddr(req.r.RemoteAddr), 1, time.Now()); !isAllowed {
+	if isAllowed, _ := req.server.loginRate.Allow(webserver.ClientAddr(req.r.RemoteAddr), 1, time.Now()); !isAllowed {
 		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many logins come from your address. Try again in a minute"}
 	}
 	if req.isReadOnly {

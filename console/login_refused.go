@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/webserver"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -35,7 +36,7 @@ func (req *request) recordRefusal(method registry.LoginWay, open *fsmpb.SessionO
 	if !isRefusal || refused.Code != registry.CodeAuthentication && refused.Code != registry.CodeAuthorization {
 		return
 	}
-	s, client := req.server, clientAddr(req.r.RemoteAddr)
+	s, client := req.server, webserver.ClientAddr(req.r.RemoteAddr)
 	who := strings.Join(strings.FieldsFunc(open.GetName(), func(r rune) bool { return !unicode.IsPrint(r) }), " ")
 	if open.GetRegistrar() != "" {
 		who += ", " + open.GetRegistrar()

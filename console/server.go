@@ -2,21 +2,15 @@ package console
 
 import (
 	"context"
-	"crypto/tls"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"html/template"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/netip"
 	"net/url"
 	"strings"
-	"sync"
-	"time"
 
-	"golang.org/x/net/netutil"
 	"golang.org/x/sync/errgroup"
 
 	"cadastre/cluster/clusterpb"
@@ -24,23 +18,10 @@ import (
 	"cadastre/internal/openid"
 	"cadastre/internal/panics"
 	"cadastre/internal/prefixlimit"
+	"cadastre/internal/webserver"
 	"cadastre/query/ledger"
 	"cadastre/registry"
 	"cadastre/store"
-)
-
-const (
-	// maxConnections bounds a port, maxConnectionsOfClient an office behind one address.
-	maxConnections, maxConnectionsOfClient = 2048, 128
-	// maxStreams bounds the requests of one connection; a page loads five files.
-	maxStreams = 16
-	// headerTimeout and maxHeaderBytes bound what a stranger can hold.
-	headerTimeout  = 10 * time.Second
-	maxHeaderBytes = 64 << 10
-	// transferTimeout bounds an upload, each write of an answer, and the silence between requests.
-	transferTimeout = 2 * time.Minute
-	// drainTimeout is how long a node that stops waits for pages under way.
-	drainTimeout = 3 * time.Second
 )
 
 // State is the node's copy of the registry.
@@ -98,12 +79,6 @@ type Config struct {
 	Panics  *panics.Guard
 }
 
-// Port is an open port with its TLS.
-type Port struct {
-	Listener net.Listener
-	TLS      *tls.Config
-}
-
 // Server is the console of one node.
 type Server struct {
 	ledger                 ledger.Ledger
@@ -149,54 +124,11 @@ func New(cfg Config) (_ *Server, err error) {
 }
 
 // Serve answers on the ports until ctx ends.
-func (s *Server) Serve(ctx context.Context, ports []Port) error {
-	server := &http.Server{
-		Handler:           withHeaders(http.NewCrossOriginProtection().Handler(s.mux)),
-		ReadHeaderTimeout: headerTimeout, IdleTimeout: transferTimeout, MaxHeaderBytes: maxHeaderBytes,
-		HTTP2:     &http.HTTP2Config{MaxConcurrentStreams: maxStreams, WriteByteTimeout: transferTimeout},
-		ErrorLog:  slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug),
-		ConnState: shareConnections(),
-	}
+func (s *Server) Serve(ctx context.Context, ports []webserver.Port) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { s.updateLedger(ctx); return nil })
-	for _, port := range ports {
-		group.Go(func() error {
-			err := server.Serve(tls.NewListener(netutil.LimitListener(port.Listener, maxConnections), port.TLS))
-			if errors.Is(err, http.ErrServerClosed) {
-				return nil
-			}
-			return fmt.Errorf("serve the console on %s: %w", port.Listener.Addr(), err)
-		})
-	}
-	<-ctx.Done()
-	draining, cancel := context.WithTimeout(context.WithoutCancel(ctx), drainTimeout)
-	defer cancel()
-	if server.Shutdown(draining) != nil {
-		_ = server.Close() // the ports are closed already
-	}
+	group.Go(func() error {
+		return webserver.Serve(ctx, withHeaders(http.NewCrossOriginProtection().Handler(s.mux)), ports, s.cfg.Logger)
+	})
 	return group.Wait()
-}
-
-// shareConnections closes the connections of a client that has too many.
-func shareConnections() func(net.Conn, http.ConnState) {
-	shares := prefixlimit.NewConnections(maxConnectionsOfClient)
-	var admitted sync.Map
-	return func(conn net.Conn, state http.ConnState) {
-		client := clientAddr(conn.RemoteAddr().String())
-		switch {
-		case state == http.StateNew && shares.Enter(client):
-			admitted.Store(conn, nil)
-		case state == http.StateNew:
-			_ = conn.Close() // nothing was read
-		case state == http.StateClosed:
-			if _, wasAdmitted := admitted.LoadAndDelete(conn); wasAdmitted {
-				shares.Leave(client)
-			}
-		}
-	}
-}
-
-func clientAddr(hostPort string) netip.Addr {
-	address, _ := netip.ParseAddrPort(hostPort) // that of a TCP connection
-	return address.Addr().Unmap()
 }

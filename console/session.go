@@ -9,6 +9,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/webserver"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -126,7 +127,7 @@ func (req *request) openSession(open *fsmpb.SessionOpen) error {
 		binary.BigEndian.PutUint64(token[len(token)-tokenTimeBytes:], uint64(req.authenticatedAt.Unix()))
 	}
 	sum := sha256.Sum256(token)
-	open.TokenSha256, open.Address = sum[:], clientAddr(req.r.RemoteAddr).String()
+	open.TokenSha256, open.Address = sum[:], webserver.ClientAddr(req.r.RemoteAddr).String()
 	if err := req.server.keepLogins(req.ctx, &fsmpb.Command{Body: &fsmpb.Command_SessionOpen{SessionOpen: open}}); err != nil {
 		return err
 	}

@@ -72,6 +72,9 @@ func (c *call) carryOut(ctx context.Context, command *fsmpb.Command) (*fsmpb.Res
 	if err != nil {
 		return nil, fmt.Errorf("propose %s: %w", fsm.Verb(command), err)
 	}
+	if c.person != nil {
+		c.person.Result = result
+	}
 	c.svTRID = logTRID(result)
 	c.queue = registry.PollQueue{Count: result.GetQueueCount(), Head: result.GetQueueHead()}
 	return result, fsm.ResultError(result)

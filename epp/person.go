@@ -19,6 +19,11 @@ type Person struct {
 	Request *fsmpb.RequestID
 	// Seen, if set, is the version of the object on which the person builds.
 	Seen *fsmpb.Seen
+
+	// Result and Refusal are set by Exchange: what the log answered if the command got that far, and
+	// why the command failed if a rule refused it.
+	Result  *fsmpb.Result
+	Refusal error
 }
 
 func (p *Person) sign(command *fsmpb.Command) {

@@ -152,6 +152,9 @@ func (s *session) answer(working context.Context, frame []byte) (response []byte
 		if a, failed = s.execute(ctx, c, request.Command); failed != nil {
 			a = c.failure(failed)
 		}
+		if s.person != nil {
+			s.person.Refusal = failed
+		}
 	}
 	if a.svTRID == "" {
 		a.svTRID = s.server.trids.next()

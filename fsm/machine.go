@@ -162,7 +162,7 @@ func advanceClock(tx *store.Tx, leaderTimeMs int64) time.Time {
 func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time, effects *Effects) *fsmpb.Result {
 	id := RequestID(command)
 	if kept := storedResult(tx, id); kept != nil {
-		return kept
+		return repeatedResult(command, kept)
 	}
 	if m.Before != nil {
 		m.Before(command)
@@ -191,7 +191,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 		recordClusterChange(tx, command, result.GetProposal())
 	}
 	result.Term, result.Index, result.Position = at.Term, at.Index, at.InEntry
-	result.TimeMs = tx.Now().UnixMilli()
+	result.TimeMs, result.RequestDigest = tx.Now().UnixMilli(), command.GetRequestId().GetDigest()
 	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
 		queue := tx.PollQueue(r.registrarID())
 		result.QueueCount, result.QueueHead = queue.Count, queue.Head

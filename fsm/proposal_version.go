@@ -32,6 +32,8 @@ func baseVersion(tx *store.ReadTx, command *fsmpb.Command) string {
 		return tx.PersonDigest(registry.RegistrarID(c.PersonSet.GetRegistrar()), subject)
 	case *fsmpb.Command_PersonRemove:
 		return tx.PersonDigest(registry.RegistrarID(c.PersonRemove.GetRegistrar()), subject)
+	case *fsmpb.Command_ApiTokenCreate:
+		return tx.PersonDigest(registry.RegistrarID(c.ApiTokenCreate.GetRegistrar()), subject)
 	case *fsmpb.Command_ApprovalRules:
 		return tx.ApprovalRulesDigest()
 	case *fsmpb.Command_RetentionSet:

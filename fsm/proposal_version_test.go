@@ -18,6 +18,7 @@ func TestEveryCommandThatCanWaitHasAVersion(t *testing.T) {
 		// Imports skip or refuse what would need a second person.
 		"domain_import", "host_import", "object_import",
 		// These change no domain, host, contact or organisation, and no rule names them.
+		"api_token_revoke", "api_tokens_resume",
 		"login_end", "passkey_add", "approval_decide", "call_propose", "call_end", "freeze", "clock_set", "disclosure_grant", "disclosure_revoke", "note_add",
 		"maintenance_create", "maintenance_update", "maintenance_cancel", "escrow_send", "allocation_token_create", "allocation_token_revoke",
 		"data_request_add", "data_request_answer",

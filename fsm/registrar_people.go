@@ -32,7 +32,7 @@ func (r *applier) requirePersonOfRegistrar(command *fsmpb.Command, from senders)
 		if keepsNames(person) {
 			return nil
 		}
-	case *fsmpb.Command_LoginEnd, *fsmpb.Command_PasskeyAdd: // all have their own
+	case *fsmpb.Command_LoginEnd, *fsmpb.Command_PasskeyAdd, *fsmpb.Command_ApiTokenCreate, *fsmpb.Command_ApiTokenRevoke: // all have their own
 		return nil
 	case *fsmpb.Command_PersonSet:
 		if isManager && c.PersonSet.GetRegistrar() == registrar {

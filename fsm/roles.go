@@ -27,6 +27,9 @@ func requireRoleOf(tx *store.ReadTx, operator string, command *fsmpb.Command, fr
 	if !found {
 		return nil
 	}
+	if isTokenForOther(command) { // also for whoever approves it
+		from &^= forAnyStaff
+	}
 	for _, role := range rolesFor(command, from) {
 		if !person.Has(role) {
 			return refuse(registry.CodeAuthorization, "role", role.String(), "this needs the role %s, which %s does not have; see: cadastre person list", role, operator)

@@ -196,6 +196,10 @@ func otherApprovalGroup(command *fsmpb.Command, rules *registry.ApprovalRules) r
 		return moneyGroup(rules, c.RegistrarUpdate.GetDepositMinor(), c.RegistrarUpdate.GetCreditLimitMinor())
 	case *fsmpb.Command_PersonSet, *fsmpb.Command_PersonRemove, *fsmpb.Command_ApprovalRules:
 		return registry.ApprovePeople
+	case *fsmpb.Command_ApiTokenCreate:
+		if isTokenForOther(command) {
+			return registry.ApprovePeople
+		}
 	case *fsmpb.Command_ZoneKeyRetire, *fsmpb.Command_ZoneDsGone, *fsmpb.Command_ZoneKeyDsSeen, *fsmpb.Command_ZoneSerialRaise, *fsmpb.Command_ZoneKeyImport:
 		return registry.ApproveKeys
 	}

@@ -88,9 +88,7 @@ func (r *applier) sessionUse(c *fsmpb.SessionUse) (*fsmpb.Result, error) {
 func (r *applier) loginEnd(c *fsmpb.LoginEnd) (*fsmpb.Result, error) {
 	registrar := registry.RegistrarID(c.GetRegistrar())
 	actor, found := r.actingPerson()
-	isAllowed := found && (actor.Registrar == registrar && (actor.Name == c.GetName() || actor.Has(registry.ManagerRole)) ||
-		actor.Has(registry.KeeperRole) && len(actor.TLDs) == 0)
-	if !isAllowed {
+	if !found || !actor.ManagesLoginsOf(registrar, c.GetName()) {
 		return nil, refuse(registry.CodeAuthorization, "name", c.GetName(), "only an administrator (role keeper) or the registrar's manager can end another person's logins")
 	}
 	logins := r.tx.LoginsOf(registrar, c.GetName())
@@ -111,13 +109,13 @@ func (r *applier) actingPerson() (*registry.Person, bool) {
 	return r.tx.ConsolePerson(r.registrarID(), r.actor.GetPerson())
 }
 
-// followIdentity ends the sessions and passkeys of somebody who loses a certificate or an OpenID
-// identity: whoever had that may have made them.
+// followIdentity ends the sessions, passkeys and tokens of somebody who loses a certificate or an
+// OpenID identity: whoever had that may have made them.
 func (r *applier) followIdentity(next *registry.Person) {
 	logins := r.tx.LoginsOf(next.Registrar, next.Name)
 	old, found := r.tx.Person(next.Registrar, next.Name)
 	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) || old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
-		logins.Sessions, logins.Passkeys = nil, nil
+		logins.Sessions, logins.Passkeys, logins.APITokens = nil, nil, nil
 	}
 	keepsOpenID := found && old.OpenID == next.OpenID
 	logins.IsRevoked = logins.IsRevoked && keepsOpenID && r.tx.FeatureLevel() >= registry.LevelPersonRules

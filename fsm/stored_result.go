@@ -41,6 +41,17 @@ func storedResult(tx *store.Tx, id store.RequestID) *fsmpb.Result {
 	return stored
 }
 
+// repeatedResult answers a command whose request id has a result already. Digests exist from
+// registry.LevelAPI on.
+func repeatedResult(command *fsmpb.Command, kept *fsmpb.Result) *fsmpb.Result {
+	if kept.GetRequestDigest() == command.GetRequestId().GetDigest() {
+		return kept
+	}
+	result := refusal(refuse(registry.CodeConflict, "request_id", "", "the id was used for a different request"))
+	result.Term, result.Index, result.Position, result.TimeMs = kept.GetTerm(), kept.GetIndex(), kept.GetPosition(), kept.GetTimeMs()
+	return result
+}
+
 func encodeResult(result *fsmpb.Result) []byte {
 	row, err := proto.MarshalOptions{Deterministic: true}.Marshal(result)
 	if err != nil {

@@ -133,6 +133,9 @@ func (c *Checked) checkServices(n *node) {
 		_, err := n.cfg.RDAP.openIDProviders()
 		c.fail(err)
 	}
+	if n.cfg.API.Listen != "" {
+		certificate("api", n.cfg.API.TLSCert, n.cfg.API.TLSKey)
+	}
 	if n.cfg.Console.Listen != "" {
 		certificate("console", n.cfg.Console.TLSCert, n.cfg.Console.TLSKey)
 		_, err := n.cfg.Console.openIDProviders()

@@ -42,6 +42,7 @@ type Config struct {
 	WHOIS     WHOISConfig     `toml:"whois" doc:"The WHOIS service answers public queries on port 43."`
 	RDAP      RDAPConfig      `toml:"rdap" doc:"The RDAP service answers queries for registration data over HTTPS."`
 	Console   ConsoleConfig   `toml:"console,omitempty" doc:"The web console is for staff and registrars."`
+	API       APIConfig       `toml:"api,omitempty" doc:"Programs of staff and registrars call the HTTP API."`
 	Prober    ProberConfig    `toml:"prober,omitempty" doc:"A node with a prober asks the name servers of registered domains, as far as the policies of their TLDs say under [automation]."`
 	Metrics   MetricsConfig   `toml:"metrics" doc:"The metrics port serves Prometheus metrics and health checks over plain HTTP, without authentication."`
 	Log       LogConfig       `toml:"log" doc:"The node writes its log to standard error."`
@@ -233,7 +234,7 @@ func (c *Config) validate() error {
 			return fmt.Errorf("key %q is required: %q is no address at which other nodes could reach this one", a.key, a.address)
 		}
 	}
-	if err := errors.Join(c.EPP.validate(), c.DNS.validate(), c.RDAP.validate(), c.Console.validate(), c.Console.validateTests(), c.WHOIS.RateLimit.validate("whois")); err != nil {
+	if err := errors.Join(c.EPP.validate(), c.DNS.validate(), c.RDAP.validate(), c.Console.validate(), c.Console.validateTests(), c.API.validate(), c.WHOIS.RateLimit.validate("whois")); err != nil {
 		return err
 	}
 	if _, err := c.Log.level(); err != nil {

@@ -10,6 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/console"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/webserver"
 	"cadastre/registry"
 )
 
@@ -28,7 +29,7 @@ func (n *node) openConsole() error {
 		if err != nil {
 			return portError("console", l.key, l.address, err)
 		}
-		n.consolePorts = append(n.consolePorts, console.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, l.address == c.CertListen)})
+		n.consolePorts = append(n.consolePorts, webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, l.address == c.CertListen)})
 	}
 	tests, err := n.openTestRegistries()
 	if err := cmp.Or(err, n.openEPPService()); err != nil {

@@ -41,10 +41,10 @@ func (n *node) registrarActivity(id registry.RegistrarID) *clusterpb.RegistrarAc
 	return out
 }
 
-// openEPPService gives the console the node's EPP server, or one without a port where that service
-// is off.
+// openEPPService gives the console and the API the node's EPP server, or one without a port where
+// that service is off.
 func (n *node) openEPPService() (err error) {
-	if n.desk = n.epp; n.desk == nil {
+	if n.desk = cmp.Or(n.desk, n.epp); n.desk == nil {
 		n.desk, err = epp.NewWithoutPort(n.eppConfig())
 	}
 	return err
@@ -54,7 +54,7 @@ func (n *node) openEPPService() (err error) {
 type consoleEPPService struct{ n *node }
 
 func (d consoleEPPService) Exchange(ctx context.Context, from *console.EPPSender, frame []byte) []byte {
-	return d.n.desk.Exchange(ctx, (*epp.Person)(from), frame)
+	return d.n.desk.Exchange(ctx, &epp.Person{Registrar: from.Registrar, Name: from.Name, Reason: from.Reason, Request: from.Request, Seen: from.Seen}, frame)
 }
 
 func (d consoleEPPService) Message(tx *store.ReadTx, m *registry.PollMessage) (string, []byte, error) {

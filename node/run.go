@@ -99,6 +99,9 @@ func (n *node) startEdges(edges *stage) {
 	if n.console != nil {
 		edges.start(n.afterCatchingUp("console", n.serveConsole))
 	}
+	if n.api != nil {
+		edges.start(n.afterCatchingUp("api", n.serveAPI))
+	}
 	if n.dns != nil {
 		edges.start(n.dns.Run)
 	}

@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"cadastre/api"
 	"cadastre/cluster"
 	"cadastre/cluster/gossip"
 	"cadastre/cluster/health"
@@ -26,6 +27,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
+	"cadastre/internal/webserver"
 	"cadastre/query/meter"
 	"cadastre/raftnode"
 	"cadastre/rdap"
@@ -81,7 +83,10 @@ type node struct {
 	metrics net.Listener
 	console *console.Server
 	// consolePorts are open from the start on.
-	consolePorts []console.Port
+	consolePorts []webserver.Port
+	// api is nil if it is switched off.
+	api     *api.Server
+	apiPort webserver.Port
 	// desk takes the commands of registrars' people; tests, nil if there are none, use the TLS of EPP.
 	desk   *epp.Server
 	tests  *sandbox.Supervisor
@@ -258,6 +263,9 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	if err := n.openAPI(); err != nil {
+		return err
+	}
 	if len(n.cfg.DNS.Listen) > 0 {
 		n.published = n.raft.Subscribe()
 		if n.dns, err = n.newDNS(); err != nil {
@@ -294,7 +302,7 @@ func eppServerID(nodeID string) string {
 
 // closeListeners releases the parts of a node that will not run.
 func (n *node) closeListeners() {
-	for _, listener := range []net.Listener{n.grpc, n.metrics} {
+	for _, listener := range []net.Listener{n.grpc, n.metrics, n.apiPort.Listener} {
 		if listener != nil {
 			_ = listener.Close() // nothing was accepted
 		}

@@ -37,12 +37,13 @@ func LoginHandle(registrar RegistrarID, name string) []byte {
 	return sum[:LoginHandleOctets]
 }
 
-// Logins are the sessions and passkeys of one person.
+// Logins are the sessions, passkeys and API tokens of one person.
 type Logins struct {
 	Registrar RegistrarID
 	Name      string
 	Sessions  []Session
 	Passkeys  []Passkey
+	APITokens []APIToken
 	// IsRevoked keeps out, at OpenID too, an operator all of whose certificates were revoked, until
 	// the OpenID identity is removed or replaced.
 	IsRevoked bool

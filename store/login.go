@@ -37,7 +37,7 @@ func (tx *ReadTx) EachLogins(fn func(*registry.Logins)) {
 // PutLogins writes a person's sessions and passkeys.
 func (tx *Tx) PutLogins(l *registry.Logins) {
 	k := tableLogins.key().tail(string(registry.LoginHandle(l.Registrar, l.Name)))
-	if len(l.Sessions) > 0 || len(l.Passkeys) > 0 || l.IsRevoked {
+	if len(l.Sessions) > 0 || len(l.Passkeys) > 0 || len(l.APITokens) > 0 || l.IsRevoked {
 		tx.set(k, writeRow(l, loginsFields))
 	} else if tx.has(k) {
 		tx.del(k)
@@ -102,6 +102,18 @@ func loginsFields(f *fields, l *registry.Logins) {
 	messages(f, 3, &l.Sessions, sessionFields)
 	messages(f, 4, &l.Passkeys, passkeyFields)
 	f.flag(5, &l.IsRevoked)
+	messages(f, 760, &l.APITokens, apiTokenFields)
+}
+
+func apiTokenFields(f *fields, t *registry.APIToken) {
+	f.bytes(1, &t.SHA256)
+	text(f, 2, &t.Label)
+	texts(f, 3, &t.Networks)
+	f.flag(4, &t.IsReadOnly)
+	f.flag(5, &t.IsSuspended)
+	text(f, 6, &t.CreatedBy)
+	f.time(7, &t.CreatedAt)
+	f.time(8, &t.ExpiresAt)
 }
 
 func sessionFields(f *fields, s *registry.Session) {

@@ -1344,6 +1344,7 @@ const (
 	Admin_RevokeOperator_FullMethodName     = "/cadastre.cluster.v1.Admin/RevokeOperator"
 	Admin_ListRevoked_FullMethodName        = "/cadastre.cluster.v1.Admin/ListRevoked"
 	Admin_ListPeople_FullMethodName         = "/cadastre.cluster.v1.Admin/ListPeople"
+	Admin_APITokens_FullMethodName          = "/cadastre.cluster.v1.Admin/APITokens"
 	Admin_ConsoleTicket_FullMethodName      = "/cadastre.cluster.v1.Admin/ConsoleTicket"
 	Admin_ListCases_FullMethodName          = "/cadastre.cluster.v1.Admin/ListCases"
 	Admin_CaseNames_FullMethodName          = "/cadastre.cluster.v1.Admin/CaseNames"
@@ -1458,6 +1459,8 @@ type AdminClient interface {
 	ListRevoked(ctx context.Context, in *ListRevokedRequest, opts ...grpc.CallOption) (*ListRevokedResponse, error)
 	// ListPeople lists who has which roles.
 	ListPeople(ctx context.Context, in *ListPeopleRequest, opts ...grpc.CallOption) (*ListPeopleResponse, error)
+	// APITokens lists the tokens of the HTTP API that the caller may see.
+	APITokens(ctx context.Context, in *APITokensRequest, opts ...grpc.CallOption) (*APITokensResponse, error)
 	// ConsoleTicket makes what lets the caller into the console, once and within a minute.
 	ConsoleTicket(ctx context.Context, in *ConsoleTicketRequest, opts ...grpc.CallOption) (*ConsoleTicketResponse, error)
 	// ListCases lists disputes, orders and reports, and CaseNames a page of the names of one.
@@ -1978,6 +1981,16 @@ func (c *adminClient) ListPeople(ctx context.Context, in *ListPeopleRequest, opt
 	return out, nil
 }
 
+func (c *adminClient) APITokens(ctx context.Context, in *APITokensRequest, opts ...grpc.CallOption) (*APITokensResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(APITokensResponse)
+	err := c.cc.Invoke(ctx, Admin_APITokens_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *adminClient) ConsoleTicket(ctx context.Context, in *ConsoleTicketRequest, opts ...grpc.CallOption) (*ConsoleTicketResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ConsoleTicketResponse)
@@ -2432,6 +2445,8 @@ type AdminServer interface {
 	ListRevoked(context.Context, *ListRevokedRequest) (*ListRevokedResponse, error)
 	// ListPeople lists who has which roles.
 	ListPeople(context.Context, *ListPeopleRequest) (*ListPeopleResponse, error)
+	// APITokens lists the tokens of the HTTP API that the caller may see.
+	APITokens(context.Context, *APITokensRequest) (*APITokensResponse, error)
 	// ConsoleTicket makes what lets the caller into the console, once and within a minute.
 	ConsoleTicket(context.Context, *ConsoleTicketRequest) (*ConsoleTicketResponse, error)
 	// ListCases lists disputes, orders and reports, and CaseNames a page of the names of one.
@@ -2622,6 +2637,9 @@ func (UnimplementedAdminServer) ListRevoked(context.Context, *ListRevokedRequest
 }
 func (UnimplementedAdminServer) ListPeople(context.Context, *ListPeopleRequest) (*ListPeopleResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListPeople not implemented")
+}
+func (UnimplementedAdminServer) APITokens(context.Context, *APITokensRequest) (*APITokensResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method APITokens not implemented")
 }
 func (UnimplementedAdminServer) ConsoleTicket(context.Context, *ConsoleTicketRequest) (*ConsoleTicketResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ConsoleTicket not implemented")
@@ -3378,6 +3396,24 @@ func _Admin_ListPeople_Handler(srv interface{}, ctx context.Context, dec func(in
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Admin_APITokens_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(APITokensRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).APITokens(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_APITokens_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).APITokens(ctx, req.(*APITokensRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Admin_ConsoleTicket_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ConsoleTicketRequest)
 	if err := dec(in); err != nil {
@@ -4067,6 +4103,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListPeople",
 			Handler:    _Admin_ListPeople_Handler,
+		},
+		{
+			MethodName: "APITokens",
+			Handler:    _Admin_APITokens_Handler,
 		},
 		{
 			MethodName: "ConsoleTicket",

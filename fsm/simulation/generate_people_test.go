@@ -53,6 +53,9 @@ func peopleGenerators() []generator {
 			registrar, name := g.loginOwner()
 			return &fsmpb.LoginEnd{Name: name, Registrar: registrar, PasskeyId: g.sum(3)}
 		}},
+		{"api_token_create", "logins", 3, byStaff(0), (*dice).apiTokenCreate},
+		{"api_token_revoke", "logins", 1, byStaff(0), (*dice).apiTokenRevoke},
+		{"api_tokens_resume", "logins", 1, keeper, func(*dice) proto.Message { return &fsmpb.APITokensResume{} }},
 		{"passkey_add", "logins", 2, byStaff(0), func(g *dice) proto.Message {
 			g.actor = pick(g, operator(root), operator(root), g.personOf(g.by))
 			return &fsmpb.PasskeyAdd{Label: "key", Id: g.sum(3), PublicKey: g.sum(1), TokenSha256: g.sum(1), ChallengeKey: g.sum(1)}

@@ -29,6 +29,7 @@ func (b *books) rights(e *event) {
 	if e.by != "" {
 		b.rightsOfRegistrar(e, from)
 	}
+	b.tokens(e)
 	if e.does == "approval_decide" {
 		return
 	}
@@ -73,7 +74,7 @@ func (b *books) rightsOfRegistrar(e *event, from sender) {
 		return // a transfer needs no consent of the losing registrar, so it needs none of its rights
 	}
 	state := e.was.registrar(e.by).State
-	isForSuspended := slices.Contains([]string{"poll_ack", "auth_info_failure", "login_end", "passkey_add", "person_remove"}, e.does)
+	isForSuspended := slices.Contains([]string{"poll_ack", "auth_info_failure", "login_end", "passkey_add", "api_token_revoke", "person_remove"}, e.does)
 	b.require(e, state == registry.RegistrarActive || state == registry.RegistrarSuspended && isForSuspended, rights, "%s is %v", e.by, state)
 	name := e.executed.GetActor().GetPerson()
 	person := e.was.person(e.by, name)
@@ -84,7 +85,7 @@ func (b *books) rightsOfRegistrar(e *event, from sender) {
 		of := cmp.Or(e.executed.GetPersonSet().GetRegistrar(), e.executed.GetPersonRemove().GetRegistrar())
 		b.require(e, person != nil && person.Has(registry.ManagerRole) && of == string(e.by), rights, "%q of %s changed a person of %q", name, e.by, of)
 	default:
-		isForPeople := slices.Contains([]string{"domain_unlock", "registrar_update", "login_end", "passkey_add"}, e.does)
+		isForPeople := slices.Contains([]string{"domain_unlock", "registrar_update", "login_end", "passkey_add", "api_token_create", "api_token_revoke"}, e.does)
 		b.require(e, person != nil && isForPeople, rights, "%q of %s may not send this", name, e.by)
 	}
 }
@@ -225,6 +226,8 @@ func groupOfCommand(e *event) registry.ApprovalGroup {
 		return registry.ApproveLists
 	case minor != 0 && max(minor, -minor) >= rules.MoneyMinor:
 		return registry.ApproveMoney
+	case e.does == "api_token_create" && c.GetApiTokenCreate().GetName() != e.staff:
+		return registry.ApprovePeople
 	case e.does == "person_set", e.does == "person_remove", e.does == "approval_rules":
 		return registry.ApprovePeople
 	case slices.Contains([]string{"zone_key_retire", "zone_key_import", "zone_key_ds_seen", "zone_ds_gone", "zone_serial_raise"}, e.does):

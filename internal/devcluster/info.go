@@ -42,6 +42,7 @@ type Node struct {
 	Raft    string `json:"raft"`
 	Gossip  string `json:"gossip"`
 	Console string `json:"console"`
+	API     string `json:"api"`
 }
 
 // Registrar is a registrar with what it logs in with.

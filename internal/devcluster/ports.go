@@ -20,7 +20,8 @@ const (
 	PortConsole
 	PortConsoleCert
 	PortTest
-	PortsUsed = PortTest + TestRegistries
+	PortAPI   = PortTest + TestRegistries
+	PortsUsed = PortAPI + 1
 )
 
 // TestRegistries is how many a node runs: one for each registrar.

@@ -97,6 +97,7 @@ func rules() []rule {
 		{"admin/jsondoc", with(machine, "cluster/clusterpb", "admin/diagnose", "query/history"), "programs get the same shapes from the command line and from the API"},
 		{"admin/labellist", with(state, "registry/policy/document", "fsm/fsmpb"), "a file of labels means the same wherever it is handed in"},
 		{"admin", with(operators, "cluster", "escrow/courier"), "the operators' API reaches Raft through cluster and knows no other service"},
+		{"api", with(operators, "admin/jsondoc", "epp/eppxml", "epp/order"), "of the cluster and of other services the API knows only the messages"},
 		{"console", with(operators, "epp/eppxml"), "of the cluster and of other services the console knows only the messages"},
 	}
 }

@@ -31,7 +31,7 @@ func TestStoryClonedNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	config, copyAt := string(text), devcluster.Address(c.BasePort, 8, devcluster.PortAdmin)
-	for service := devcluster.PortEPP; service <= devcluster.PortConsoleCert; service++ {
+	for service := devcluster.PortEPP; service < devcluster.PortsUsed; service++ {
 		config = strings.ReplaceAll(config, devcluster.Address(c.BasePort, 3, service), devcluster.Address(c.BasePort, 8, service))
 	}
 	testPort := func(node int) string {

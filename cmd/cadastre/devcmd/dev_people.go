@@ -42,6 +42,15 @@ func (d *devCluster) consoleURL(m devMember) string {
 	return cfg.Console.BaseURL
 }
 
+// apiURL is "" for a node without the API, such as one that an earlier release has made.
+func (d *devCluster) apiURL(m devMember) string {
+	cfg, err := nodecmd.LoadConfig(d.configPath(m))
+	if err != nil || cfg.API.Listen == "" {
+		return ""
+	}
+	return "https://" + cfg.API.Listen + "/"
+}
+
 // makeManagers gives each registrar a manager with a certificate.
 func (d *devCluster) makeManagers(ctx context.Context, client *cli.Client, ca *identity.CA) error {
 	for _, id := range slices.Sorted(maps.Keys(d.settings.Registrars)) {

@@ -141,7 +141,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		registrarcmd.NewRegistrarCommand(a),
 		registrarcmd.NewMaintenanceCommand(a),
 		staffcmd.NewAuditCommand(a),
-		staffcmd.NewConsoleCommand(a),
+		staffcmd.NewConsoleCommand(a), staffcmd.NewAPICommand(a),
 		staffcmd.NewPersonCommand(a),
 		staffcmd.NewApprovalCommand(a),
 		staffcmd.NewCaseCommand(a),

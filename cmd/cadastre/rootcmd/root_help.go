@@ -17,7 +17,7 @@ var commandGroups = []commandGroup{
 	{"TLDs, prices and launches", "tld premium reserved launch token"},
 	{"Registrars", "registrar maintenance"},
 	{"Domains, hosts and contacts", "domain host contact org history show note freeze retention disclosure"},
-	{"Staff, approvals and cases", "person approval audit case console"},
+	{"Staff, approvals and cases", "person approval audit case console api"},
 	{"Zones and DNSSEC", "zone key"},
 	{"Escrow, reports and imports", "escrow report import"},
 	{"Act as a registrar", "epp"},

@@ -1,0 +1,134 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"reflect"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/webserver"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// call is one request being answered.
+type call struct {
+	server *Server
+	route  *route
+	w      *webserver.Writer
+	r      *http.Request
+	ctx    context.Context
+
+	// person is the caller with the present roles, and token nil if a certificate proves who it is.
+	person *registry.Person
+	token  *registry.APIToken
+
+	// requestID is that of a write's first command, and seen the version on which it builds.
+	requestID *fsmpb.RequestID
+	seen      *fsmpb.Seen
+	// isUrgent, if set before the first use of admin, has a second person confirm afterwards.
+	isUrgent bool
+	client   clusterpb.AdminClient
+	// version is that of the object that a read shows.
+	version *fsmpb.Seen
+}
+
+func (c *call) serve() (err error) {
+	defer c.server.cfg.Panics.Catch(&err, "route", c.r.Pattern)
+	ctx := c.r.Context()
+	if c.route.isWrite() {
+		ctx = context.WithoutCancel(ctx) // a change that has begun goes on when the caller hangs up
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	c.ctx = ctx
+	if err := c.authenticate(); err != nil {
+		return err
+	}
+	leave, err := c.server.limits.enter(c.person)
+	if err != nil {
+		return err
+	}
+	defer leave()
+	if err := c.authorize(); err != nil {
+		return err
+	}
+	body, err := c.readBody()
+	if err != nil {
+		return err
+	}
+	input := reflect.New(c.route.input)
+	if err := bindRequest(c.r, body, input.Elem()); err != nil {
+		return err
+	}
+	var output any
+	if c.route.isWrite() {
+		output, err = c.write(input.Interface(), body)
+	} else {
+		output, err = c.route.run(c, input.Interface())
+	}
+	if err != nil {
+		return err
+	}
+	return c.answer(output)
+}
+
+func (c *call) isStaff() bool { return c.person.Registrar == "" }
+
+// view reads the node's state. It must not be called within itself, and neither must admin.
+func (c *call) view(read func(tx *store.ReadTx) error) error { return c.server.cfg.State.View(read) }
+
+func (c *call) adminCaller() AdminCaller {
+	return AdminCaller{
+		Registrar: c.person.Registrar, Name: c.person.Name, ReadsLocally: !c.route.isWrite(),
+		IsUrgent: c.isUrgent, FirstRequest: c.requestID, Seen: c.seen,
+	}
+}
+
+// admin returns the service that the command line calls, with the caller's rights.
+func (c *call) admin() clusterpb.AdminClient {
+	if c.client == nil {
+		c.client = c.server.cfg.Cluster.Admin(c.adminCaller())
+	}
+	return c.client
+}
+
+// admit refuses a caller who may not make the admin call. A route that reads the state itself, to
+// read only one page of it, asks this first.
+func (c *call) admit(method string, request any) error {
+	return c.server.cfg.Cluster.Admit(c.ctx, c.adminCaller(), method, request)
+}
+
+// clTRID shows in the history that a change came through the API, and with which token.
+func (c *call) clTRID() string {
+	if c.token == nil {
+		return "api"
+	}
+	return "api-" + c.token.ID()
+}
+
+// execute has the command done in the caller's name.
+func (c *call) execute(reason string, command *fsmpb.Command) (*Outcome, error) {
+	command.Reason, command.Cltrid = reason, c.clTRID()
+	response, err := c.admin().Execute(c.ctx, &clusterpb.ExecuteRequest{Command: command})
+	if err != nil {
+		return nil, err
+	}
+	return c.outcomeOf(response.GetResult())
+}
+
+// receive calls each with the messages of a stream of admin, until it returns false.
+func receive[T any](stream interface{ Recv() (*T, error) }, each func(*T) bool) error {
+	for {
+		message, err := stream.Recv()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil || !each(message) {
+			return err
+		}
+	}
+}

@@ -1,0 +1,91 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"cadastre/internal/prefixlimit"
+	"cadastre/internal/webserver"
+	"cadastre/registry"
+)
+
+const (
+	// DefaultRequestsPerSecond is the lasting rate of one person at one node.
+	DefaultRequestsPerSecond = 100
+	// burstSeconds is how many seconds' worth of requests may come at once after a rest.
+	burstSeconds = 10
+	// maxRequests bounds the requests under way, and with them the bodies in memory.
+	// maxRequestsOfParty is the share of one registrar, or of one member of staff.
+	maxRequests, maxRequestsOfParty = 512, 32
+	// strangersPerSecond and strangersAtOnce bound the requests from one address that prove nobody.
+	strangersPerSecond, strangersAtOnce = 10, 200
+	// maxBodyBytes has room for the longest list of names.
+	maxBodyBytes = 256 << 10
+	// bodyTimeout bounds an upload, so that a request does not outlast its token by much.
+	bodyTimeout = 15 * time.Second
+	// leaderTimeout is how long a request waits for an election to end.
+	leaderTimeout = 5 * time.Second
+	// requestTimeout bounds the work for one request.
+	requestTimeout = 2 * time.Minute
+)
+
+// limits keeps one caller from using up a node. Its maps have an entry for each person at most.
+type limits struct {
+	perSecond int
+	strangers *prefixlimit.Limiter
+
+	mu      sync.Mutex
+	rates   map[string]*rate.Limiter
+	running map[string]int
+	total   int
+}
+
+func newLimits(perSecond int) *limits {
+	return &limits{
+		perSecond: perSecond, rates: map[string]*rate.Limiter{}, running: map[string]int{},
+		strangers: prefixlimit.New(prefixlimit.Config{PerSecond: strangersPerSecond, Burst: strangersAtOnce}),
+	}
+}
+
+func (l *limits) admitStranger(r *http.Request) error {
+	if isAllowed, _ := l.strangers.Allow(webserver.ClientAddr(r.RemoteAddr), 1, time.Now()); !isAllowed {
+		return tooMany(fmt.Sprintf("an address may make %d requests a second without valid credentials", strangersPerSecond))
+	}
+	return nil
+}
+
+// enter counts a request of the person in, until leave is called.
+func (l *limits) enter(p *registry.Person) (leave func(), err error) {
+	person := string(p.Registrar) + "/" + p.Name
+	party := cmp.Or(string(p.Registrar), person)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.rates[person] == nil {
+		l.rates[person] = rate.NewLimiter(rate.Limit(l.perSecond), l.perSecond*burstSeconds)
+	}
+	switch {
+	case l.running[party] >= maxRequestsOfParty:
+		return nil, tooMany(fmt.Sprintf("you may have %d requests under way at one node", maxRequestsOfParty))
+	case l.total >= maxRequests:
+		return nil, refuse(registry.CodeOverloaded, "", "", "this node is answering too many requests; try again, or ask another node")
+	case !l.rates[person].Allow():
+		return nil, tooMany(fmt.Sprintf("a person may make %d requests a second at one node", l.perSecond))
+	}
+	l.running[party]++
+	l.total++
+	return func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.running[party]--
+		l.total--
+	}, nil
+}
+
+func tooMany(detail string) error {
+	return &Problem{Status: http.StatusTooManyRequests, Code: "too_many_requests", Detail: detail}
+}

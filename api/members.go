@@ -1,0 +1,134 @@
+package api
+
+import (
+	"cmp"
+	"encoding"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"cadastre/internal/timetext"
+	"cadastre/registry"
+)
+
+// The exported fields of an input or an answer are its members. One of three tags names each:
+//
+//	path:"id"        a wildcard of the path
+//	query:"tld"      a parameter of the query, which is optional unless it has required:"yes"
+//	json:"amount"    a member of the body, which is required unless it has omitempty
+//
+// Further tags describe it, and for inputs they are checked: doc, example, format, enum (values with
+// commas between them), pattern, and max (the largest number, or the most characters or items). On
+// a list, enum and pattern are about the items.
+
+// The places of a member.
+const (
+	inPath  = "path"
+	inQuery = "query"
+	inBody  = "json"
+)
+
+const (
+	// defaultMaxChars bounds a text whose member names no bound; a long DNSKEY record fits.
+	defaultMaxChars = 1024
+	// defaultMaxItems bounds a list whose member names no bound.
+	defaultMaxItems = 100
+)
+
+type member struct {
+	reflect.StructField
+	name, place string
+	isRequired  bool
+}
+
+// membersOf lists the members of a struct, with those of the structs that it embeds.
+func membersOf(t reflect.Type) (members []member) {
+	for _, field := range reflect.VisibleFields(t) {
+		if field.Anonymous || !field.IsExported() {
+			continue
+		}
+		name, options, _ := strings.Cut(field.Tag.Get(inBody), ",")
+		switch {
+		case field.Tag.Get(inPath) != "":
+			members = append(members, member{field, field.Tag.Get(inPath), inPath, true})
+		case field.Tag.Get(inQuery) != "":
+			members = append(members, member{field, field.Tag.Get(inQuery), inQuery, field.Tag.Get("required") != ""})
+		case name != "-":
+			members = append(members, member{field, cmp.Or(name, field.Name), inBody, !strings.Contains(options, "omit")})
+		}
+	}
+	return members
+}
+
+func membersIn(t reflect.Type, place string) []member {
+	return slices.DeleteFunc(membersOf(t), func(m member) bool { return m.place != place })
+}
+
+// rules are the tags of a member that bound its value.
+type rules struct {
+	enum    []string
+	pattern string
+	// limit is the value of the tag max, 0 without one.
+	limit int64
+	// needsValue refuses an empty text or list.
+	needsValue bool
+}
+
+func (m *member) rules() rules {
+	limit, _ := strconv.ParseInt(m.Tag.Get("max"), 10, 64) // 0 without the tag
+	return rules{
+		enum:    strings.FieldsFunc(m.Tag.Get("enum"), func(r rune) bool { return r == ',' }),
+		pattern: m.Tag.Get("pattern"), limit: limit,
+		// An empty filter would select everything. Only the cursor of the first page is empty.
+		needsValue: m.isRequired || m.place == inQuery && m.name != "after",
+	}
+}
+
+func (r rules) ofItems() rules { return rules{enum: r.enum, pattern: r.pattern, needsValue: true} }
+
+// largest returns the bound of an integer of the type. JSON is exact up to 2^53.
+func (r rules) largest(t reflect.Type) int64 {
+	bits := min(t.Bits(), 53)
+	if t.Kind() == reflect.Int32 {
+		bits--
+	}
+	return cmp.Or(r.limit, 1<<bits-1)
+}
+
+func isInteger(t reflect.Type) bool { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64 }
+
+// isText reports whether the type reads itself from a JSON string.
+func isText(t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+}
+
+// amount is money in minor units. It is written as a decimal string.
+type amount int64
+
+const amountPattern = `^-?[0-9]{1,15}(\.[0-9]{1,2})?$`
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (a *amount) UnmarshalText(text []byte) error {
+	minor, err := registry.ParseMinorUnits(string(text))
+	*a = amount(minor)
+	return err
+}
+
+// instant is a time by RFC 3339, or a date, which stands for its beginning in UTC.
+type instant struct{ at time.Time }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (i *instant) UnmarshalText(text []byte) (err error) {
+	i.at, err = timetext.Parse(string(text))
+	return err
+}
+
+// unixMilli returns 0 for a time that was not given.
+func (i *instant) unixMilli() int64 {
+	if i.at.IsZero() {
+		return 0
+	}
+	return i.at.UnixMilli()
+}

@@ -1,0 +1,148 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/panics"
+	"cadastre/internal/webserver"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// State is the node's copy of the registry.
+type State interface {
+	View(func(*store.ReadTx) error) error
+}
+
+// Cluster is the way to the admin service and to the log.
+type Cluster interface {
+	// Admin returns the Admin service as it is to the caller.
+	Admin(AdminCaller) clusterpb.AdminClient
+	// Admit judges a call of the Admin service without making it.
+	Admit(ctx context.Context, caller AdminCaller, method string, request any) error
+	// CatchUp returns once the state holds all that was acknowledged anywhere.
+	CatchUp(context.Context) error
+	// Identify returns the owner of a certificate that TLS has verified.
+	Identify(context.Context, *x509.Certificate) (*fsmpb.SessionOpen, error)
+	// Propose commits the record that somebody reads personal data. All else goes through Admin.
+	Propose(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
+}
+
+// AdminCaller is a person who has been identified, and how that person calls.
+type AdminCaller struct {
+	Registrar registry.RegistrarID
+	Name      string
+	// ReadsLocally has reads take the node's state as it is.
+	ReadsLocally bool
+	IsUrgent     bool
+	// FirstRequest, if set, is the id of the first command; the others count on from it.
+	FirstRequest *fsmpb.RequestID
+	// Seen is the version that the first command is based on, if any.
+	Seen *fsmpb.Seen
+}
+
+// Config holds the dependencies and settings of a Server.
+type Config struct {
+	NodeID string
+	// RequestsPerSecond is the lasting rate of one person; 0 means DefaultRequestsPerSecond.
+	RequestsPerSecond int
+
+	State   State
+	Cluster Cluster
+	Logger  *slog.Logger
+	Panics  *panics.Guard
+}
+
+// Server is the API of one node.
+type Server struct {
+	cfg    Config
+	mux    *http.ServeMux
+	limits *limits
+}
+
+// New returns an API that does not serve yet.
+func New(cfg Config) *Server {
+	s := &Server{cfg: cfg, mux: http.NewServeMux(), limits: newLimits(cmp.Or(cfg.RequestsPerSecond, DefaultRequestsPerSecond))}
+	for _, r := range routes() {
+		s.mux.HandleFunc(r.method+" "+r.path, func(w http.ResponseWriter, in *http.Request) { s.serveRoute(&r, w, in) })
+	}
+	description := sync.OnceValues(OpenAPI)
+	s.mux.HandleFunc("GET "+openAPIPath, func(w http.ResponseWriter, in *http.Request) {
+		content, err := description()
+		if err == nil {
+			err = s.limits.admitStranger(in)
+		}
+		if err != nil {
+			s.fail(w, in, err)
+			return
+		}
+		writeJSON(w, http.StatusOK, jsonType, content)
+	})
+	return s
+}
+
+// Serve answers on the port until ctx ends.
+func (s *Server) Serve(ctx context.Context, port webserver.Port) error {
+	return webserver.Serve(ctx, s, []webserver.Port{port}, s.cfg.Logger)
+}
+
+// ServeHTTP implements http.Handler.
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	control := http.NewResponseController(w)
+	_ = control.SetWriteDeadline(time.Now().Add(requestTimeout + webserver.TransferTimeout)) // fails only if the connection has
+	if r.ContentLength != 0 {
+		_ = control.SetReadDeadline(time.Now().Add(bodyTimeout))
+	}
+	// A browser shows its certificate whichever page makes the request.
+	if err := new(http.CrossOriginProtection).Check(r); err != nil {
+		s.fail(w, r, forbidden("the pages of other sites may not call the API"))
+		return
+	}
+	if !s.hasRoute(r.Method, r.URL) {
+		s.fail(w, r, s.noRoute(w, r))
+		return
+	}
+	s.mux.ServeHTTP(w, r)
+}
+
+// hasRoute is false too for a path that http.ServeMux would redirect.
+func (s *Server) hasRoute(method string, address *url.URL) bool {
+	_, pattern := s.mux.Handler(&http.Request{Method: method, URL: address})
+	return pattern != "" && path.Clean(address.EscapedPath()) == address.EscapedPath()
+}
+
+func (s *Server) noRoute(w http.ResponseWriter, r *http.Request) error {
+	methods := []string{http.MethodGet, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
+	allowed := strings.Join(slices.DeleteFunc(methods, func(method string) bool { return !s.hasRoute(method, r.URL) }), ", ")
+	if allowed == "" {
+		return &Problem{Status: http.StatusNotFound, Code: "no_route", Detail: "the API has nothing at this path; " + openAPIPath + " lists what it has"}
+	}
+	w.Header().Set("Allow", allowed)
+	return &Problem{Status: http.StatusMethodNotAllowed, Code: "method_not_allowed", Detail: "this path takes " + allowed}
+}
+
+func (s *Server) serveRoute(r *route, w http.ResponseWriter, in *http.Request) {
+	c := &call{server: s, route: r, w: &webserver.Writer{ResponseWriter: w}, r: in}
+	switch err := c.serve(); {
+	case err == nil:
+	case c.w.HasStarted:
+		s.cfg.Logger.Warn("download cut off", "route", in.Pattern, "error", err)
+		panic(http.ErrAbortHandler) // so that part of a file does not pass for the whole
+	default:
+		s.fail(w, in, err)
+	}
+}

@@ -1,0 +1,168 @@
+package api
+
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"reflect"
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/admin/jsondoc"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// requestOrigin stands in request ids where other commands have their node, and can be no node's
+	// name.
+	requestOrigin = "/api"
+	// maxKeyBytes bounds an Idempotency-Key; a UUID has 36.
+	maxKeyBytes = 255
+)
+
+// The values of Outcome.Status.
+const (
+	statusDone    = "done"
+	statusPending = "pending"
+	statusWaits   = "waits_for_approval"
+)
+
+// Outcome is the answer to a change. It is made from the command's result alone, so that any node
+// gives a repeated request the same answer.
+type Outcome struct {
+	Status        string            `json:"status" enum:"done,pending,waits_for_approval" doc:"What is pending completes later, like a transfer. What waits for approval needs a second person."`
+	Proposal      uint64            `json:"proposal,omitempty" doc:"The number under which a second person approves or confirms the change."`
+	RaftIndex     uint64            `json:"raft_index,omitempty" doc:"The place of the change in the log."`
+	ROID          string            `json:"roid,omitempty" doc:"The identifier of a new object."`
+	ApplicationID string            `json:"application_id,omitempty" doc:"The identifier of an application in a launch."`
+	ExpiresAt     string            `json:"expires_at,omitempty" format:"date-time"`
+	Charged       string            `json:"charged,omitempty" doc:"The amount charged or reserved. A refund is negative."`
+	Currency      string            `json:"currency,omitempty"`
+	CheckedFields []string          `json:"checked_fields,omitempty" doc:"The fields that a check, or a request for one, is about."`
+	LeftOut       []jsondoc.LeftOut `json:"left_out,omitempty" doc:"The names that did not go into a case."`
+}
+
+// hasOutcome is an Outcome, or an answer that embeds one.
+type hasOutcome interface{ outcome() *Outcome }
+
+func (o *Outcome) outcome() *Outcome { return o }
+
+// outcomeOf converts a command's result. A refusal is an error.
+func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
+	if err := cmp.Or(fsm.ResultError(result), fsm.DecisionError(result)); err != nil {
+		return nil, err
+	}
+	out := &Outcome{
+		Status: statusDone, RaftIndex: result.GetIndex(), ROID: result.GetRoid(), ApplicationID: result.GetApplicationId(),
+		ExpiresAt: jsondoc.Time(result.GetExpiresAtMs()), Currency: result.GetCurrency(), CheckedFields: result.GetCheckedFields(),
+	}
+	if out.Currency != "" {
+		out.Charged = registry.FormatMinorUnits(result.GetChargedMinor())
+	}
+	for _, e := range result.GetErrors() {
+		out.LeftOut = append(out.LeftOut, jsondoc.LeftOut{Name: e.GetValue(), Message: e.GetReason()})
+	}
+	if c.isStaff() {
+		out.Proposal = result.GetProposal()
+	}
+	switch {
+	case registry.Code(result.GetCode()) != registry.CodeOKPending:
+	case out.Proposal != 0:
+		return &Outcome{Status: statusWaits, Proposal: out.Proposal}, nil
+	default:
+		out.Status = statusPending
+	}
+	return out, nil
+}
+
+// write carries out a change, once for each Idempotency-Key.
+func (c *call) write(input any, body map[string]any) (output any, err error) {
+	if c.requestID, err = c.newRequestID(body); err != nil {
+		return nil, err
+	}
+	first, err := c.firstResult()
+	switch {
+	case err != nil:
+		return nil, err
+	case first == nil:
+		err = c.checkIfMatch()
+	case first.GetRequestDigest() != c.requestID.GetDigest():
+		return nil, c.errKeyUsed()
+	default:
+		c.w.Header().Set("Idempotent-Replayed", "true")
+	}
+	switch {
+	case err != nil:
+	case first != nil && c.route.output == reflect.TypeFor[Outcome]():
+		output, err = c.outcomeOf(first)
+	default: // with the same request ids, commands get their first results
+		output, err = c.route.run(c, input)
+	}
+	refused, isRefusal := errors.AsType[*registry.Error](err)
+	switch {
+	case !isRefusal:
+		return output, err
+	case refused.Code == registry.CodeSecondPerson:
+		number, err := strconv.ParseUint(refused.Value, 10, 64)
+		return &Outcome{Status: statusWaits, Proposal: number}, err
+	case refused.Code == registry.CodeConflict && refused.Field == "request_id":
+		return nil, c.errKeyUsed()
+	case refused.Code == registry.CodeConflict && refused.Field == "seen" && c.r.Header.Get("If-Match") != "":
+		return nil, errChanged()
+	default:
+		return nil, err
+	}
+}
+
+// newRequestID returns the same id on every node for the same person and key. Its digest stands for
+// what is asked. An answer with a secret is never the same, so neither is its digest.
+func (c *call) newRequestID(body map[string]any) (*fsmpb.RequestID, error) {
+	key := rand.Text()
+	if given := c.r.Header.Values("Idempotency-Key"); len(given) > 0 {
+		if key = strings.Trim(given[0], `"`); len(given) > 1 || key == "" || len(key) > maxKeyBytes {
+			return nil, invalid("Idempotency-Key", fmt.Sprintf("give one key of 1 to %d bytes, such as a UUID", maxKeyBytes))
+		}
+	}
+	asked, err := json.Marshal([]any{c.r.Method, c.r.URL.RequestURI(), body}) // sorts the members
+	if c.route.hasSecret {
+		asked = []byte(rand.Text())
+	}
+	id, digest := sha256.Sum256(append(registry.LoginHandle(c.person.Registrar, c.person.Name), key...)), sha256.Sum256(asked)
+	return &fsmpb.RequestID{
+		OriginNode: requestOrigin, BootEpoch: binary.BigEndian.Uint64(id[:]), Counter: 1, ViaNode: c.server.cfg.NodeID,
+		Digest: binary.BigEndian.Uint64(digest[:]),
+	}, err
+}
+
+// firstResult returns what the request's first command was answered before, nil if it is new.
+func (c *call) firstResult() (result *fsmpb.Result, err error) {
+	err = c.view(func(tx *store.ReadTx) error {
+		stored, found := tx.Result(fsm.RequestID(&fsmpb.Command{RequestId: c.requestID}))
+		if !found {
+			return nil
+		}
+		result = &fsmpb.Result{}
+		return proto.Unmarshal(stored, result)
+	})
+	return result, err
+}
+
+func (c *call) errKeyUsed() error {
+	if c.route.hasSecret {
+		return &Problem{
+			Status: http.StatusConflict, Code: "secret_shown", Field: "Idempotency-Key",
+			Detail: "this key was used before, and a secret is shown only in the first answer; to make another, use a new key",
+		}
+	}
+	return &Problem{Status: http.StatusUnprocessableEntity, Code: "key_reused", Field: "Idempotency-Key", Detail: "this key was used for a different request; use a new key"}
+}

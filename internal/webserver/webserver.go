@@ -1,0 +1,107 @@
+// Package webserver serves HTTPS on open ports, with bounds on what strangers can hold.
+package webserver
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/netip"
+	"sync"
+	"time"
+
+	"golang.org/x/net/netutil"
+	"golang.org/x/sync/errgroup"
+
+	"cadastre/internal/prefixlimit"
+)
+
+const (
+	// maxConnections bounds a port, maxConnectionsOfClient an office behind one address.
+	maxConnections, maxConnectionsOfClient = 2048, 128
+	// maxStreams bounds the requests of one connection; a page loads five files.
+	maxStreams = 16
+	// headerTimeout and maxHeaderBytes bound what a stranger can hold.
+	headerTimeout  = 10 * time.Second
+	maxHeaderBytes = 64 << 10
+	// TransferTimeout bounds an upload, each write of an answer, and the silence between requests.
+	TransferTimeout = 2 * time.Minute
+	// drainTimeout is how long a server that stops waits for answers under way.
+	drainTimeout = 3 * time.Second
+)
+
+// Port is an open port with its TLS.
+type Port struct {
+	Listener net.Listener
+	TLS      *tls.Config
+}
+
+// Serve answers on the ports until ctx ends.
+func Serve(ctx context.Context, handler http.Handler, ports []Port, logger *slog.Logger) error {
+	server := &http.Server{
+		Handler:           handler,
+		ReadHeaderTimeout: headerTimeout, IdleTimeout: TransferTimeout, MaxHeaderBytes: maxHeaderBytes,
+		HTTP2:     &http.HTTP2Config{MaxConcurrentStreams: maxStreams, WriteByteTimeout: TransferTimeout},
+		ErrorLog:  slog.NewLogLogger(logger.Handler(), slog.LevelDebug),
+		ConnState: shareConnections(),
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	for _, port := range ports {
+		group.Go(func() error {
+			err := server.Serve(tls.NewListener(netutil.LimitListener(port.Listener, maxConnections), port.TLS))
+			if errors.Is(err, http.ErrServerClosed) {
+				return nil
+			}
+			return fmt.Errorf("serve HTTPS on %s: %w", port.Listener.Addr(), err)
+		})
+	}
+	<-ctx.Done()
+	draining, cancel := context.WithTimeout(context.WithoutCancel(ctx), drainTimeout)
+	defer cancel()
+	if server.Shutdown(draining) != nil {
+		_ = server.Close() // the ports are closed already
+	}
+	return group.Wait()
+}
+
+// shareConnections closes the connections of a client that has too many.
+func shareConnections() func(net.Conn, http.ConnState) {
+	shares := prefixlimit.NewConnections(maxConnectionsOfClient)
+	var admitted sync.Map
+	return func(conn net.Conn, state http.ConnState) {
+		client := ClientAddr(conn.RemoteAddr().String())
+		switch {
+		case state == http.StateNew && shares.Enter(client):
+			admitted.Store(conn, nil)
+		case state == http.StateNew:
+			_ = conn.Close() // nothing was read
+		case state == http.StateClosed:
+			if _, wasAdmitted := admitted.LoadAndDelete(conn); wasAdmitted {
+				shares.Leave(client)
+			}
+		}
+	}
+}
+
+// ClientAddr returns the IP address of a TCP connection's remote address.
+func ClientAddr(hostPort string) netip.Addr {
+	address, _ := netip.ParseAddrPort(hostPort) // that of a TCP connection
+	return address.Addr().Unmap()
+}
+
+// Writer gives each write its time, however long a download is, and knows whether the answer has
+// begun.
+type Writer struct {
+	http.ResponseWriter
+	HasStarted bool
+}
+
+// Write implements io.Writer.
+func (w *Writer) Write(p []byte) (int, error) {
+	w.HasStarted = true
+	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(TransferTimeout)) // if that fails, so does the write
+	return w.ResponseWriter.Write(p)
+}

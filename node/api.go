@@ -1,0 +1,66 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+
+	"cadastre/api"
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/internal/webserver"
+)
+
+// APIConfig is about the registry as JSON over HTTPS.
+type APIConfig struct {
+	Listen            string `toml:"listen" is:"address" doc:"The node serves the API over HTTPS at this address. If it is empty, the API is off."`
+	TLSCert           string `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that clients see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
+	TLSKey            string `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
+	RequestsPerSecond uint32 `toml:"requests_per_second,omitempty" zero:"100" doc:"One person may make this many requests a second at this node, and ten times as many at once after a rest."`
+}
+
+func (c *APIConfig) validate() error {
+	if (c.TLSCert == "") != (c.TLSKey == "") {
+		return errors.New(`keys "api.tls_cert" and "api.tls_key" must be set together`)
+	}
+	return nil
+}
+
+// openAPI builds the API and takes its port, if the node has one.
+func (n *node) openAPI() error {
+	c := &n.cfg.API
+	if c.Listen == "" {
+		return nil
+	}
+	getCertificate, err := n.ownCertificate("api", c.TLSCert, c.TLSKey)
+	if err := cmp.Or(err, n.openEPPService()); err != nil {
+		return err
+	}
+	port, err := net.Listen("tcp", c.Listen)
+	if err != nil {
+		return portError("api", "api.listen", c.Listen, err)
+	}
+	n.apiPort = webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, true)}
+	n.api = api.New(api.Config{
+		NodeID: n.cfg.NodeID, RequestsPerSecond: int(c.RequestsPerSecond), State: n.store, Cluster: apiCluster{consoleCluster{n}},
+		Logger: n.logger.With("service", "api"), Panics: n.panics,
+	})
+	return nil
+}
+
+func (n *node) serveAPI(ctx context.Context) error { return n.api.Serve(ctx, n.apiPort) }
+
+// apiCluster is the cluster as the API sees it.
+type apiCluster struct{ consoleCluster }
+
+func (c apiCluster) Admin(caller api.AdminCaller) clusterpb.AdminClient {
+	return c.n.server.LocalAdmin(cluster.LocalCaller(caller))
+}
+
+func (c apiCluster) Admit(ctx context.Context, caller api.AdminCaller, method string, request any) error {
+	return c.n.server.AdmitLocal(ctx, cluster.LocalCaller(caller), method, request)
+}
+
+// CatchUp waits for an election to end, since a program has no page to look at meanwhile.
+func (c apiCluster) CatchUp(ctx context.Context) error { return c.n.forwarder.Linearizable(ctx) }

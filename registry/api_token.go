@@ -1,0 +1,117 @@
+package registry
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+)
+
+// LevelAPI has the tokens of the HTTP API, and tells a repeated request from another one that
+// carries the same id.
+const LevelAPI uint32 = 6
+
+const (
+	// apiTokenPrefix lets people and scanners of source code recognise a token.
+	apiTokenPrefix = "cadastre_"
+	// apiTokenIDBytes is how much of its hash names a token.
+	apiTokenIDBytes = 8
+	// DefaultAPITokenDays and MaxAPITokenDays say how long a token lasts.
+	DefaultAPITokenDays, MaxAPITokenDays = 90, 5 * 366
+)
+
+// APIToken lets a program call the HTTP API as a person. Its times are the leaders'.
+type APIToken struct {
+	SHA256 []byte
+	// Label says what it is for.
+	Label string
+	// Networks are those from which it may be used; none means any.
+	Networks   []string
+	IsReadOnly bool
+	// IsSuspended is set by a restore: the token may have been revoked after the backup was made.
+	IsSuspended          bool
+	CreatedBy            string
+	CreatedAt, ExpiresAt time.Time
+}
+
+// ID returns the name under which the token is listed and revoked.
+func (t *APIToken) ID() string { return APITokenID(t.SHA256) }
+
+// APITokenID returns the id of the token with this hash.
+func APITokenID(sum []byte) string { return hex.EncodeToString(sum[:apiTokenIDBytes]) }
+
+// Admits reports whether the token may be used from the address.
+func (t *APIToken) Admits(client netip.Addr) bool {
+	return len(t.Networks) == 0 || slices.ContainsFunc(t.Networks, func(text string) bool {
+		network, err := netip.ParsePrefix(text)
+		return err == nil && network.Contains(client.WithZone(""))
+	})
+}
+
+// FormatAPIToken returns the token of a person that has this secret, and its hash.
+func FormatAPIToken(registrar RegistrarID, name string, secret [LoginSecretOctets]byte) (token string, sum []byte) {
+	token = apiTokenPrefix + base64.RawURLEncoding.EncodeToString(append(LoginHandle(registrar, name), secret[:]...))
+	_, sum, _ = ParseAPIToken(token)
+	return token, sum
+}
+
+// ParseAPIToken returns the handle of a token's owner, and the token's hash.
+func ParseAPIToken(token string) (handle, sum []byte, isToken bool) {
+	encoded, hasPrefix := strings.CutPrefix(token, apiTokenPrefix)
+	content, err := base64.RawURLEncoding.DecodeString(encoded)
+	if !hasPrefix || err != nil || len(content) != LoginHandleOctets+LoginSecretOctets {
+		return nil, nil, false
+	}
+	hash := sha256.Sum256([]byte(token))
+	return content[:LoginHandleOctets], hash[:], true
+}
+
+// APIToken returns the person's token with this hash, nil if there is none.
+func (l *Logins) APIToken(sum []byte) *APIToken {
+	if i := slices.IndexFunc(l.APITokens, func(t APIToken) bool { return bytes.Equal(t.SHA256, sum) }); i >= 0 {
+		return &l.APITokens[i]
+	}
+	return nil
+}
+
+// ManagesLoginsOf reports whether p may make and end the ways in of another person: a keeper of all
+// TLDs those of everybody, and a manager those of the colleagues.
+func (p *Person) ManagesLoginsOf(registrar RegistrarID, name string) bool {
+	return p.Registrar == registrar && (p.Name == name || p.Has(ManagerRole)) || p.Has(KeeperRole) && len(p.TLDs) == 0
+}
+
+// SeesLoginsOf is ManagesLoginsOf for reading, which all staff of all TLDs may.
+func (p *Person) SeesLoginsOf(registrar RegistrarID, name string) bool {
+	return p.ManagesLoginsOf(registrar, name) || p.Registrar == "" && len(p.TLDs) == 0
+}
+
+// State says in a word whether the token works at that time.
+func (t *APIToken) State(now time.Time) string {
+	switch {
+	case !now.Before(t.ExpiresAt):
+		return "expired"
+	case t.IsSuspended:
+		return "suspended"
+	default:
+		return "active"
+	}
+}
+
+// ParseAPITokenNetworks reads networks as people write them; an address stands for itself alone.
+func ParseAPITokenNetworks(texts []string) (networks []string, err error) {
+	for _, text := range texts {
+		network, err := netip.ParsePrefix(text)
+		if address, notAddress := netip.ParseAddr(text); notAddress == nil {
+			network, err = address.Prefix(address.BitLen())
+		}
+		if err != nil || network != network.Masked() {
+			return nil, &Error{Code: CodeParameterSyntax, Field: "from", Value: text, Reason: "want an address, or a network such as 192.0.2.0/24"}
+		}
+		networks = append(networks, network.String())
+	}
+	return networks, nil
+}
