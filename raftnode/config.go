@@ -20,9 +20,11 @@ import (
 
 // Defaults and bounds.
 const (
-	defaultHeartbeat   = time.Second
-	defaultElection    = time.Second
-	defaultLeaderLease = 500 * time.Millisecond
+	defaultHeartbeat = time.Second
+	defaultElection  = time.Second
+	// A new leader must hear from its majority within the lease, also at a round trip of 600 ms.
+	// No read depends on it.
+	defaultLeaderLease = time.Second
 	// A follower learns of a commit with the next message; 10 ms keeps reads on followers
 	// fast at the price of a hundred small messages a second and peer on an idle cluster.
 	defaultCommit = 10 * time.Millisecond
@@ -48,7 +50,7 @@ type Timeouts struct {
 	// Election is how long a candidate waits for votes; at least Heartbeat; default 1 s.
 	Election time.Duration
 	// LeaderLease is how long a leader goes on without hearing from a majority; at most
-	// Heartbeat; default 500 ms.
+	// Heartbeat; default 1 s.
 	LeaderLease time.Duration
 	// Commit is how long a leader waits before it tells followers of commits when there
 	// are no new entries; default 10 ms.

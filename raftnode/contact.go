@@ -1,19 +1,29 @@
 package raftnode
 
 import (
-	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
 )
 
-// silenceSpread is which part of the heartbeat timeout is the random part of a follower's
-// patience. It must be many times what it takes to ask another voter for its vote, or the
-// votes are split; two followers wait for the more patient one.
-const silenceSpread = 2
+// When a leader falls silent, all followers give it up after the heartbeat timeout, and from then
+// on grant votes. But they ask for votes in turn, in the order of succession, each a round trip
+// after the one before. So the best placed voter wins if its log allows, and votes are not split.
+//
+// None of this bears on safety: it only delays requests for pre-votes, as a slow network might.
+// Voters that disagree about the order may split a vote, and raft's random timeouts then decide.
 
-// watchContact makes a follower stand for election as soon as its leader has been silent
-// for the heartbeat timeout and a random part of it more.
+const (
+	// turnMargin is the part of the heartbeat timeout by which the followers may differ in when they
+	// last heard the leader: heartbeats are up to a fifth of it apart.
+	turnMargin = 4
+	// contactLooks is how often in a heartbeat timeout a node notes who leads.
+	contactLooks = 10
+)
+
+// watchContact makes a follower give up its leader as soon as that has been silent for the
+// heartbeat timeout.
 //
 // raft by itself looks at the silence only when a timer of one to two timeouts fires, which
 // runs regardless of when the leader was last heard, and a follower whose timer has not
@@ -21,11 +31,7 @@ const silenceSpread = 2
 // and three at worst.
 func (n *Node) watchContact(r *raft.Raft) {
 	timeout := n.cfg.Timeouts.Heartbeat
-	var (
-		heard    time.Time // when the leader was last heard, as of the latest look
-		patience time.Duration
-	)
-	timer := time.NewTimer(timeout)
+	timer := time.NewTimer(timeout / contactLooks)
 	defer timer.Stop()
 	for {
 		select {
@@ -33,21 +39,55 @@ func (n *Node) watchContact(r *raft.Raft) {
 			return
 		case <-timer.C:
 		}
-		id, _ := n.Leader()
-		if r.State() != raft.Follower || id == "" {
-			timer.Reset(timeout) // no silence to notice: elections are up to raft
-			continue
+		next := timeout / contactLooks
+		if id, _ := n.Leader(); id != "" { // else there is no silence to notice: elections are up to raft
+			n.lastLeader.Store(&id)
+			switch left := timeout - time.Since(r.LastContact()); {
+			case r.State() != raft.Follower:
+			case left <= 0:
+				n.lookNow(r)
+			default:
+				next = min(next, left)
+			}
 		}
-		if last := r.LastContact(); last != heard {
-			heard, patience = last, timeout+rand.N(timeout/silenceSpread)
-		}
-		left := patience - time.Since(heard)
-		if left <= 0 {
-			n.lookNow(r)
-			left = timeout
-		}
-		timer.Reset(left)
+		timer.Reset(next)
 	}
+}
+
+// awaitTurn waits until this node may ask for pre-votes, and reports whether it still wants them.
+func (n *Node) awaitTurn() bool {
+	r := n.raft.Load()
+	if r == nil {
+		return true
+	}
+	heard := r.LastContact()
+	left := time.Until(heard.Add(n.turnAfter(r)))
+	if left <= 0 {
+		return true
+	}
+	return !n.transport.Load().isClosed(left) && r.State() == raft.Candidate && r.LastContact().Equal(heard)
+}
+
+// turnAfter returns how long after the leader's last message it is this node's turn.
+//
+// A voter's request for real votes arrives one and a half round trips after its turn began. The
+// next voter gives itself its vote a round trip after its own turn, which is two after the first's.
+func (n *Node) turnAfter(r *raft.Raft) time.Duration {
+	var silent string
+	if id := n.lastLeader.Load(); id != nil {
+		silent = *id
+	}
+	order := slices.DeleteFunc(n.inSuccession(r), func(id string) bool { return id == silent })
+	var farthest time.Duration
+	for _, id := range order {
+		farthest = max(farthest, n.transport.Load().trips.to(raft.ServerID(id)))
+	}
+	place := slices.Index(order, n.cfg.NodeID)
+	if place < 0 { // it has led itself, and lost its majority
+		place = len(order)
+	}
+	timeout := n.cfg.Timeouts.Heartbeat
+	return timeout + timeout/turnMargin + time.Duration(place)*(farthest+timeout/turnMargin)
 }
 
 // lookNow makes raft look at the silence of its leader now. raft does so when its timeouts

@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -8,8 +9,8 @@ import (
 )
 
 // TestStoryFollowerStandsInTime cuts one follower off and measures how long it waits before it
-// stands for election: the heartbeat timeout and at most half as much again, not the up to
-// three timeouts of raft alone.
+// stands for election: the heartbeat timeout, not the up to three timeouts
+// of raft alone.
 func TestStoryFollowerStandsInTime(t *testing.T) {
 	const (
 		timeout = time.Second
@@ -37,8 +38,59 @@ func TestStoryFollowerStandsInTime(t *testing.T) {
 		})
 		waited := time.Since(r.LastContact())
 		c.net.heal()
-		if most := timeout + timeout/silenceSpread + slack; waited < timeout || waited > most {
+		if most := timeout + slack; waited < timeout || waited > most {
 			t.Errorf("the follower stood after %v of silence, not between %v and %v", waited, timeout, most)
 		}
+	}
+}
+
+func TestVotersAskForVotesInTurn(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	c := newCluster(t, func(cfg *Config) { cfg.Timeouts = Timeouts{} })
+	c.voters(3)
+	c.propose(clusterInit())
+	c.agree("n1", "n2", "n3")
+	leader := c.leader()
+	order := slices.DeleteFunc([]string{"n3", "n2", "n1"}, func(id string) bool { return id == leader.id })
+	turns := map[string]time.Duration{}
+	for id, n := range c.nodes {
+		n.node.SetSuccession([]string{"gone", leader.id, order[0]}) // the third is left to the default
+		eventually(t, id+" has noted the leader", func() error {
+			last := n.node.lastLeader.Load()
+			return errUnless(last != nil && *last == leader.id, "not yet")
+		})
+		turns[id] = n.node.turnAfter(n.node.raft.Load())
+	}
+	first, second := turns[order[0]], turns[order[1]]
+	if first != 1250*time.Millisecond || second < first+250*time.Millisecond || turns[leader.id] < first+500*time.Millisecond {
+		t.Errorf("with %s leading and then %v, the turns are %v", leader.id, order, turns)
+	}
+	if got := leader.node.successor(); got == leader.id {
+		t.Errorf("the leader's successor is %s", got)
+	}
+}
+
+// Voters 200 ms apart lose their leader again and again. Each time one term is enough, and the next
+// in the order of succession wins.
+func TestStoryDistantElectionsDoNotSplit(t *testing.T) {
+	c := newCluster(t, func(cfg *Config) { cfg.Timeouts = Timeouts{} })
+	c.distantVoters(200 * time.Millisecond)
+	c.propose(clusterInit())
+	order := []string{"n3", "n1", "n2"}
+	for range 4 {
+		leader := c.leader()
+		c.agree(order...)
+		for id, n := range c.nodes {
+			n.node.SetSuccession(order)
+			n.forgetRoundTrips()
+			eventually(t, id+" knows the others", func() error { return errUnless(len(n.node.RoundTrips()) == 2, "not yet") })
+		}
+		term := leader.node.Term()
+		leader.kill(t)
+		want := order[slices.IndexFunc(order, func(id string) bool { return id != leader.id })]
+		if next := c.leader(); next.id != want || next.node.Term() != term+1 {
+			t.Errorf("after %s in term %d, %s leads term %d; want %s in the next", leader.id, term, next.id, next.node.Term(), want)
+		}
+		leader.start(t)
 	}
 }

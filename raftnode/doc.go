@@ -7,7 +7,7 @@
 //
 //   - Heartbeats take the ordinary path through raft's main thread; the transport's fast
 //     path can change the term beside that thread (raft#695).
-//   - Replication is not pipelined; the pipeline can wedge one follower for ever (raft#612).
+//   - Distant peers get a pipeline of this package; raft's own can wedge a follower (raft#612).
 //   - Leadership for reads is confirmed by voters only; VerifyLeader counts non-voters.
 //   - The first failed or hung write of the log is final and ends the process (raft#503).
 //   - After a checkpoint was installed, log entries that it overtook are removed, so that

@@ -140,8 +140,7 @@ func (n *Node) classifyChange(err error) error {
 	}
 }
 
-// TransferLeadership makes another voter the leader; with an empty id, the one that is
-// most up to date of those with room on their disks.
+// TransferLeadership makes another voter the leader; with an empty id, the successor.
 func (n *Node) TransferLeadership(ctx context.Context, toID string) error {
 	r, err := n.leading()
 	if err != nil {

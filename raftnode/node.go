@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"cadastre/internal/rounds"
 )
 
 // raftStopTimeout bounds waiting for raft's goroutines when the node stops; past it a disk
@@ -38,14 +40,19 @@ type Node struct {
 	applied    *appliedIndex
 	signals    *subscribers
 	leadership *leadership
-	reads      readRounds
-	disk       *diskSpace
+	reads      *rounds.Queue
+	// readers counts the callers who wait for a round.
+	readers atomic.Int64
+	disk    *diskSpace
 	// shortOfRoom are the voters that SetShortOfRoom named.
 	shortOfRoom atomic.Pointer[[]string]
-	admission   *admission
-	levels      *levelGate
-	stats       *nodeStats
-	clock       *leaderClock
+	// succession is what SetSuccession was given, and lastLeader the latest leader that was known.
+	succession atomic.Pointer[[]string]
+	lastLeader atomic.Pointer[string]
+	admission  *admission
+	levels     *levelGate
+	stats      *nodeStats
+	clock      *leaderClock
 	// openedUpTo is where the log ended when the node was opened.
 	openedUpTo uint64
 
@@ -79,7 +86,7 @@ func Open(cfg Config) (*Node, error) {
 		stats:        newNodeStats(),
 		signals:      newSubscribers(),
 		leadership:   newLeadership(),
-		reads:        readRounds{wake: make(chan struct{}, 1)},
+		reads:        rounds.New(),
 		failed:       make(chan struct{}),
 		stopping:     make(chan struct{}),
 		stopBackward: cancel,
@@ -171,7 +178,7 @@ func (n *Node) Run(ctx context.Context) error {
 	workers.Go(n.stream.serve)
 	workers.Go(n.stream.recheck)
 	transport := newPeerTransport(n.stream, n.bridge, n.log, n.stopping)
-	transport.stats = n.stats
+	transport.stats, transport.awaitTurn = n.stats, n.awaitTurn
 	r, err := raft.NewRaft(n.cfg.raftConfig(n.bridge), n.adapter, raftLog{n.log}, n.log, n.snapshots, transport)
 	if err != nil {
 		n.beginStop()
@@ -185,6 +192,7 @@ func (n *Node) Run(ctx context.Context) error {
 	workers.Go(func() { n.batcher.run(r) })
 	workers.Go(func() { n.runReads(r) })
 	workers.Go(func() { n.watchContact(r) })
+	workers.Go(func() { n.pingVoters(r, transport) })
 	workers.Go(func() { n.watchClock(r) })
 	workers.Go(n.sampleDisk)
 	workers.Go(func() { n.boundLog(r) })
@@ -230,6 +238,7 @@ func (n *Node) stop(r *raft.Raft, transport *peerTransport, workers *sync.WaitGr
 		return errors.Join(n.failureOf(), err, fmt.Errorf("raft did not stop within %s", raftStopTimeout))
 	}
 	workers.Wait()
+	transport.dialer.dialing.Wait()
 	n.snapshots.fetcher.workers.Wait()
 	transport.CloseStreams()
 	n.batcher.drain(drainTimeout)

@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"cadastre/internal/rounds"
 )
 
 const (
@@ -22,20 +25,6 @@ const (
 // leader's term.
 var errLeadershipNotConfirmed = errors.New("a majority of the voters did not confirm the leader")
 
-type readWaiter struct {
-	done  chan struct{}
-	index uint64
-	err   error
-}
-
-// readRounds shares confirmation rounds. Those who arrive while one is under way wait for
-// the next: a round that began earlier says nothing about what was written since.
-type readRounds struct {
-	mu      sync.Mutex
-	waiting []*readWaiter
-	wake    chan struct{}
-}
-
 // ReadIndex returns an index such that a state which has applied it contains everything
 // acknowledged before the call, on any node. Only the leader answers; others return
 // *registry.NotLeaderError. All errors mean that nothing was done.
@@ -45,23 +34,67 @@ func (n *Node) ReadIndex(ctx context.Context) (uint64, error) {
 	if err := n.awaitOpenTerm(ctx); err != nil {
 		return 0, err
 	}
-	w := &readWaiter{done: make(chan struct{})}
-	n.reads.mu.Lock()
-	if len(n.reads.waiting) >= maxReadWaiters {
-		n.reads.mu.Unlock()
+	defer n.readers.Add(-1)
+	if n.readers.Add(1) > maxReadWaiters {
 		return 0, unavailable("too many reads are waiting", nil)
 	}
-	n.reads.waiting = append(n.reads.waiting, w)
-	n.reads.mu.Unlock()
-	signal(n.reads.wake)
+	round := n.reads.Join()
 	select {
-	case <-w.done:
-		return w.index, w.err
+	case <-round.Done():
+		index, err := round.Result()
+		if errors.Is(err, rounds.ErrStopped) {
+			err = unavailable("the node is stopping", ErrNotRunning)
+		}
+		return index, err
 	case <-n.stopping:
 		return 0, unavailable("the node is stopping", ErrNotRunning)
 	case <-ctx.Done():
 		return 0, unavailable("the leader was not confirmed in time", context.Cause(ctx))
 	}
+}
+
+// ReadIndexFor is ReadIndex for another node, which read its own term after its reads had begun.
+// The caller's id must be that of its certificate.
+//
+// If that term is the one that this node leads, and the two are a majority of the voters, nobody
+// else is asked. The argument of readRound needs only that each voter of a majority had this term at
+// some time after the read began, and that the index was taken after it began; their order does not
+// matter. In all other cases there is a round: for a replica, with more than three voters, and for
+// an older program, which sends no term.
+func (n *Node) ReadIndexFor(ctx context.Context, callerID string, callerTerm uint64) (uint64, error) {
+	r, err := n.running()
+	if err != nil {
+		return 0, err
+	}
+	current, _ := n.leadership.get()
+	if current.number == 0 || current.number != callerTerm || !areMajority(votersOf(r), n.cfg.NodeID, callerID) {
+		return n.ReadIndex(ctx)
+	}
+	index, err := n.committedIndex(r, current)
+	if err != nil {
+		return 0, err
+	}
+	return index, n.requireTerm(r, current)
+}
+
+// areMajority reports whether the nodes are a majority of the voters.
+func areMajority(voters []raft.Server, ids ...string) bool {
+	count := 0
+	for _, s := range voters {
+		if slices.Contains(ids, string(s.ID)) {
+			count++
+		}
+	}
+	return count > len(voters)/2
+}
+
+// Term returns this node's current term, or 0 if it does not run.
+func (n *Node) Term() uint64 {
+	r, err := n.running()
+	if err != nil {
+		return 0
+	}
+	return r.CurrentTerm()
 }
 
 // awaitOpenTerm waits while this node is leader but has not opened its term.
@@ -91,31 +124,16 @@ func (n *Node) awaitOpenTerm(ctx context.Context) error {
 	}
 }
 
-// runReads runs rounds for as long as there are readers.
+// runReads runs rounds until the node stops. They overlap, and each stands on its own.
 func (n *Node) runReads(r *raft.Raft) {
 	var asked sync.WaitGroup
 	defer asked.Wait()
 	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	for {
-		select {
-		case <-n.stopping:
-			return
-		case <-n.reads.wake:
-		}
-		n.reads.mu.Lock()
-		waiting := n.reads.waiting
-		n.reads.waiting = nil
-		n.reads.mu.Unlock()
-		if len(waiting) == 0 {
-			continue
-		}
-		index, err := n.readRound(ctx, r, &asked)
-		for _, w := range waiting {
-			w.index, w.err = index, err
-			close(w.done)
-		}
-	}
+	asked.Go(func() {
+		<-n.stopping
+		cancel()
+	})
+	n.reads.Run(ctx, func(ctx context.Context) (uint64, error) { return n.readRound(ctx, r, &asked) })
 }
 
 // readRound takes the commit index, then has a majority of the voters confirm the term.
@@ -127,59 +145,65 @@ func (n *Node) runReads(r *raft.Raft) {
 // confirms. The number only grows, so reading it beside raft's main thread can at worst
 // see a term that is newer than what that thread is working on, which is a refusal too
 // many, never one too few. A voter that restarts reads it from disk before it answers.
+//
+// The voters may be changing meanwhile. The first leader after this one holds all that this one has
+// committed, so it was elected under this one's latest committed configuration or the one after it.
+// The latest configuration here is one of those two as well, and they differ by one voter at most,
+// so that their majorities share a voter too. No clock is involved.
 func (n *Node) readRound(ctx context.Context, r *raft.Raft, asked *sync.WaitGroup) (uint64, error) {
 	current, _ := n.leadership.get()
 	if current.number == 0 {
 		return 0, n.notLeader()
 	}
-	index, err := n.log.visibleUpTo(r.CommitIndex(), current.openedAt)
-	if errors.Is(err, raft.ErrLogNotFound) { // truncated by now, so it is in the state
-		index, err = n.applied.get(), nil
-	}
+	index, err := n.committedIndex(r, current)
 	if err != nil {
-		return 0, unavailable("the log cannot be read", err)
+		return 0, err
 	}
 	if err := n.confirmTerm(ctx, r, current.number, asked); err != nil {
 		return 0, err
 	}
-	if r.State() != raft.Leader || r.CurrentTerm() != current.number {
-		return 0, n.notLeader()
+	return index, n.requireTerm(r, current)
+}
+
+// committedIndex returns an index that covers all that is committed, and that states get to see.
+func (n *Node) committedIndex(r *raft.Raft, current term) (uint64, error) {
+	index, err := n.log.visibleUpTo(r.CommitIndex(), current.openedAt)
+	if errors.Is(err, raft.ErrLogNotFound) { // truncated by now, so it is in the state
+		return n.applied.get(), nil
+	}
+	if err != nil {
+		return 0, unavailable("the log cannot be read", err)
 	}
 	return index, nil
+}
+
+// requireTerm is this node's own confirmation. It comes last, so that the index and the voters that
+// were read before it are those of the term.
+func (n *Node) requireTerm(r *raft.Raft, current term) error {
+	if r.State() != raft.Leader || r.CurrentTerm() != current.number {
+		return n.notLeader()
+	}
+	return nil
 }
 
 // confirmTerm asks the other voters until a majority, this node included if it votes,
 // confirms that term is current and that this node leads it.
 func (n *Node) confirmTerm(ctx context.Context, r *raft.Raft, term uint64, asked *sync.WaitGroup) error {
-	future := r.GetConfiguration()
-	if err := future.Error(); err != nil {
-		return unavailable("the configuration cannot be read", err)
-	}
-	var others []string
-	voters, confirmed := 0, 0
-	for _, s := range future.Configuration().Servers {
-		switch {
-		case s.Suffrage != raft.Voter:
-		case s.ID == raft.ServerID(n.cfg.NodeID):
-			voters++
-			confirmed++
-		default:
-			voters++
-			others = append(others, string(s.ID))
-		}
-	}
-	needed := voters/2 + 1
+	all := votersOf(r)
+	voters, needed := len(all), len(all)/2+1
+	others := slices.DeleteFunc(all, n.isSelf)
+	confirmed := voters - len(others)
 	if confirmed >= needed {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Timeouts.Election)
 	defer cancel() // also ends questions whose answers are no longer needed
 	answers := make(chan error, len(others))
-	for _, id := range others {
+	for _, s := range others {
 		asked.Add(1)
 		go func() {
 			defer asked.Done()
-			answers <- n.cfg.ConfirmTerm(ctx, id, term)
+			answers <- n.cfg.ConfirmTerm(ctx, string(s.ID), term)
 		}()
 	}
 	var refusals []error

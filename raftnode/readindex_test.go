@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"cadastre/registry"
 )
 
@@ -139,52 +141,111 @@ func TestAnswerConfirmTerm(t *testing.T) {
 	}
 }
 
-// Rounds must begin after their callers arrived, and callers who arrive together share one.
-func TestReadRoundsAreSharedAndFresh(t *testing.T) {
-	var rounds atomic.Int64
-	entered := make(chan struct{}, 16)
-	release := make(chan struct{})
-	var gate atomic.Bool
+// A read that arrives while a round is under way gets a round of its own at once. It does not use
+// the earlier one, whose index lacks what was written since.
+func TestReadStartsItsRoundBesideAnotherOne(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	entered, release := make(chan struct{}), make(chan struct{})
+	var holdNext atomic.Bool
 	c := newCluster(t, func(cfg *Config) {
 		ask := cfg.ConfirmTerm
 		cfg.ConfirmTerm = func(ctx context.Context, id string, term uint64) error {
-			if gate.Load() {
-				rounds.Add(1)
-				entered <- struct{}{}
-				select {
-				case <-release:
-				case <-ctx.Done():
-					return ctx.Err()
-				}
+			if holdNext.CompareAndSwap(true, false) {
+				close(entered)
+				<-release
 			}
 			return ask(ctx, id, term)
 		}
 	})
 	c.voters(2)
 	leader := c.leader()
-	gate.Store(true)
-	var callers sync.WaitGroup
-	call := func() {
-		callers.Go(func() {
-			if _, err := leader.node.ReadIndex(testContext(t)); err != nil {
-				t.Errorf("read index: %v", err)
-			}
-		})
-	}
-	call()
-	<-entered // the first round is under way
-	for range 50 {
-		call()
-	}
-	eventually(t, "fifty waiting for the next round", func() error {
-		leader.node.reads.mu.Lock()
-		defer leader.node.reads.mu.Unlock()
-		return errUnless(len(leader.node.reads.waiting) == 50, "not yet")
+	holdNext.Store(true)
+	var first sync.WaitGroup
+	defer first.Wait()
+	defer close(release)
+	first.Go(func() {
+		if _, err := leader.node.ReadIndex(testContext(t)); err != nil {
+			t.Errorf("the first read: %v", err)
+		}
 	})
-	close(release)
-	callers.Wait()
-	if got := rounds.Load(); got != 2 {
-		t.Errorf("%d rounds for one caller and fifty more, want 2", got)
+	<-entered
+	written := leader.propose(t, clusterInit()).GetIndex()
+	if index, err := leader.node.ReadIndex(testContext(t)); err != nil || index < written {
+		t.Errorf("the read after the write at %d got index %d, %v", written, index, err)
+	}
+}
+
+// The leader can ask nobody here, so it answers exactly where the caller's own term is enough.
+func TestCallersTermReplacesTheRoundOnlyInAMajority(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	c := newCluster(t, func(cfg *Config) {
+		cfg.ConfirmTerm = func(context.Context, string, uint64) error { return errCut }
+		if cfg.NodeID != "n1" {
+			cfg.Timeouts = Timeouts{Heartbeat: patience} // n1 leads throughout
+		}
+	})
+	c.voters(3)
+	n1, n4 := c.nodes["n1"].node, c.add("n4")
+	n4.start(t)
+	written := c.nodes["n1"].propose(t, clusterInit()).GetIndex()
+	term := n1.Term()
+	expect := func(what, caller string, term uint64, isAnswered bool) {
+		t.Helper()
+		index, err := n1.ReadIndexFor(testContext(t), caller, term)
+		if isAnswered && (err != nil || index < written) || !isAnswered && !errors.Is(err, errLeadershipNotConfirmed) {
+			t.Errorf("%s: index %d, %v; want an answer: %t", what, index, err, isAnswered)
+		}
+	}
+	change := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	change(n1.AddNonvoter(testContext(t), "n4", n4.address))
+	expect("one of three voters", "n2", term, true)
+	expect("a voter in a later term", "n2", term+1, false)
+	expect("a voter in an earlier term", "n2", term-1, false)
+	expect("an older program", "n2", 0, false)
+	expect("a replica", "n4", term, false)
+	expect("a stranger", "n9", term, false)
+	expect("the leader itself", "n1", term, false)
+	change(n1.AddVoter(testContext(t), "n4", n4.address))
+	expect("one of four voters", "n2", term, false)
+	change(n1.DemoteVoter(testContext(t), "n2"))
+	expect("a voter that was demoted", "n2", term, false)
+	expect("a replica that was promoted", "n4", term, true)
+	if _, err := c.nodes["n3"].node.ReadIndexFor(testContext(t), "n4", term); !errors.As(err, new(*registry.NotLeaderError)) {
+		t.Errorf("a follower answered another with %v", err)
+	}
+}
+
+// A leader that does not know yet that it was replaced gives no index to the voters who replaced it.
+func TestDeposedLeaderAnswersNoFollower(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	c := newCluster(t, func(cfg *Config) { cfg.Timeouts.LeaderLease = cfg.Timeouts.Heartbeat })
+	c.voters(3)
+	c.propose(clusterInit())
+	c.agree("n1", "n2", "n3")
+	old := c.leader()
+	var others []*testNode
+	for _, n := range c.nodes {
+		if n != old {
+			others = append(others, n)
+		}
+	}
+	c.net.partition(old.id, others[0].id, others[1].id)
+	// The election is started by hand, long before the old leader's lease ends.
+	start := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	eventually(t, "an election begins", func() error {
+		return others[1].node.transport.Load().TimeoutNow(raft.ServerID(others[0].id), raft.ServerAddress(others[0].address), start, &raft.TimeoutNowResponse{})
+	})
+	eventually(t, "a new leader", func() error { return errUnless(others[0].node.IsLeader() || others[1].node.IsLeader(), "none") })
+	t.Logf("the old leader still takes itself for one: %t", old.node.IsLeader())
+	for _, n := range others {
+		if index, err := old.node.ReadIndexFor(testContext(t), n.id, n.node.Term()); err == nil {
+			t.Errorf("the old leader gave %s the index %d", n.id, index)
+		}
 	}
 }
 

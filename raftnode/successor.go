@@ -2,38 +2,72 @@ package raftnode
 
 import (
 	"slices"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
+
+// maxSuccessorLag is how many entries a voter may lack and still take over without delay: about what
+// is on the way to a distant one under heavy load.
+const maxSuccessorLag = 256
 
 // SetShortOfRoom names the voters whose disks are nearly full: they are to lead only if no other
 // can.
 func (n *Node) SetShortOfRoom(ids []string) { n.shortOfRoom.Store(&ids) }
 
-// successor returns the voter that is to lead next: one with room on its disk that was heard
-// lately, and the most up to date among those. "" leaves the choice to raft, which asks for the
-// latter only.
-func (n *Node) successor() string {
-	short := n.shortOfRoom.Load()
-	if short == nil || len(*short) == 0 {
-		return ""
+// SetSuccession sets the order in which voters are to lead next.
+func (n *Node) SetSuccession(ids []string) { n.succession.Store(&ids) }
+
+// Succession returns all voters in the order in which they are to lead next.
+func (n *Node) Succession() []string {
+	r, err := n.running()
+	if err != nil {
+		return nil
 	}
+	return n.inSuccession(r)
+}
+
+// inSuccession puts the voters that SetSuccession has not named behind the others, by id.
+func (n *Node) inSuccession(r *raft.Raft) (order []string) {
+	var rest []string
+	for _, s := range votersOf(r) {
+		rest = append(rest, string(s.ID))
+	}
+	slices.Sort(rest)
+	if named := n.succession.Load(); named != nil {
+		for _, id := range *named {
+			if at := slices.Index(rest, id); at >= 0 {
+				order, rest = append(order, id), slices.Delete(rest, at, at+1)
+			}
+		}
+	}
+	return append(order, rest...)
+}
+
+// successor returns the voter that is to lead next: the first in the succession that has room on its
+// disk, answers and keeps up, or else the most up to date with room. "" leaves the choice to raft,
+// which asks for the log only.
+func (n *Node) successor() string {
 	status, err := n.Status()
 	if err != nil {
 		return ""
 	}
-	servers, err := n.Servers()
-	if err != nil {
-		return ""
+	var short []string
+	if named := n.shortOfRoom.Load(); named != nil {
+		short = *named
 	}
 	best, acknowledged := "", uint64(0)
-	for _, s := range servers {
-		contact, isPeer := status.Peers[s.ID]
-		if !isPeer || s.Suffrage != Voter || !contact.IsRecent || slices.Contains(*short, s.ID) {
+	for _, id := range n.Succession() {
+		contact, isPeer := status.Peers[id]
+		if !isPeer || !contact.IsRecent || slices.Contains(short, id) {
 			continue
 		}
-		if best == "" || contact.LastLogIndex > acknowledged {
-			best, acknowledged = s.ID, contact.LastLogIndex
+		answers := time.Since(contact.At) <= n.transport.Load().trips.to(raft.ServerID(id))+n.cfg.Timeouts.Heartbeat/turnMargin
+		if answers && contact.LastLogIndex+maxSuccessorLag >= status.LastLogIndex {
+			return id
+		}
+		if len(short) > 0 && (best == "" || contact.LastLogIndex > acknowledged) {
+			best, acknowledged = id, contact.LastLogIndex
 		}
 	}
 	return best

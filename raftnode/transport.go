@@ -52,6 +52,11 @@ type peerTransport struct {
 	// onDisk lowers an index to the last one on this node's disk.
 	onDisk func(index uint64) uint64
 
+	dialer pipelineDialer
+	trips  roundTrips
+	// awaitTurn holds back a request for a pre-vote, and reports whether to send it.
+	awaitTurn func() bool
+
 	contactMu sync.Mutex
 	contacts  map[raft.ServerID]PeerContact
 	said      map[raft.ServerID]saidLast // guarded by contactMu
@@ -72,13 +77,14 @@ const idleRepeat = 100 * time.Millisecond
 func newPeerTransport(stream *tlsStream, bridge *logBridge, log *logStore, stopping <-chan struct{}) *peerTransport {
 	return &peerTransport{
 		stopping: stopping,
+		dialer:   pipelineDialer{dial: stream.dialPipeline},
 		complete: log.complete,
 		onDisk:   log.onDisk,
 		holds:    func(index uint64, out *raft.Log) bool { return raftLog{log}.GetLog(index, out) == nil },
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 			Stream:                  stream,
 			MaxPool:                 pooledConnections,
-			MaxRPCsInFlight:         1, // no pipelining, raft#612
+			MaxRPCsInFlight:         1, // not raft's own pipeline, raft#612
 			Timeout:                 rpcTimeout,
 			Logger:                  bridge.hclog("raft-net"),
 			MsgpackUseNewTimeFormat: true,
@@ -93,11 +99,6 @@ func newPeerTransport(stream *tlsStream, bridge *logBridge, log *logStore, stopp
 // main thread and can elect two leaders of one term (raft#695).
 func (t *peerTransport) SetHeartbeatHandler(func(raft.RPC)) {}
 
-// AppendEntriesPipeline declines pipelining (raft#612).
-func (t *peerTransport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
-	return nil, raft.ErrPipelineReplicationNotSupported
-}
-
 // AppendEntries sends entries or a heartbeat and notes the contact. If the entries are too large
 // for a message it sends the first of them, and leaves only those in args, where raft reads what
 // the peer has acknowledged.
@@ -108,7 +109,14 @@ func (t *peerTransport) AppendEntries(id raft.ServerID, target raft.ServerAddres
 	if t.isRepeat(id, args, resp) {
 		return nil
 	}
+	isHeartbeat, began := len(args.Entries) == 0 && args.PrevLogEntry == 0, time.Now()
+	if isHeartbeat {
+		t.dialer.noteAddress(id, target)
+	}
 	err := t.NetworkTransport.AppendEntries(id, dialTarget(id, target), args, resp)
+	if err == nil && isHeartbeat {
+		t.trips.note(id, time.Since(began))
+	}
 	if err == nil {
 		err = t.confirmAhead(id, target, args, resp)
 	}
@@ -161,6 +169,10 @@ func (t *peerTransport) RequestVote(id raft.ServerID, target raft.ServerAddress,
 // RequestPreVote asks a voter whether it would vote; raft uses pre-votes only with a
 // transport that has this method.
 func (t *peerTransport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
+	if !t.awaitTurn() {
+		*resp = raft.RequestPreVoteResponse{Term: args.Term}
+		return nil
+	}
 	return t.NetworkTransport.RequestPreVote(id, dialTarget(id, target), args, resp)
 }
 
