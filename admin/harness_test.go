@@ -34,6 +34,11 @@ func (r *idleRaft) Servers() ([]raftnode.Server, error)       { return r.servers
 func (r *idleRaft) ReadIndex(context.Context) (uint64, error) { return 0, nil }
 func (r *idleRaft) WaitApplied(context.Context, uint64) error { return nil }
 func (r *idleRaft) CheckLevel(*fsmpb.Command) error           { return nil }
+func (r *idleRaft) Term() uint64                              { return 1 }
+func (r *idleRaft) RoundTrips() map[string]time.Duration      { return nil }
+func (r *idleRaft) Succession() []string                      { return nil }
+
+func (r *idleRaft) ReadIndexFor(context.Context, string, uint64) (uint64, error) { return 0, nil }
 
 // emptyKeyStore has no keys, and could keep some unless it is off.
 type emptyKeyStore struct {

@@ -30,7 +30,7 @@ func (s *Service) requireKeepers(ctx context.Context, put *fsmpb.TLDPut) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*cluster.StatusTimeout) // who does not answer is no reason
+	ctx, cancel := context.WithTimeout(ctx, s.TimeoutForAll(2*cluster.StatusTimeout)) // who does not answer is no reason
 	defer cancel()
 	for _, m := range members {
 		if !m.GetVotes() {

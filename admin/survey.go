@@ -63,7 +63,7 @@ func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error)
 	v.mu.Lock()
 	last, next, outdatedAt := v.latest.Load(), v.next, v.outdatedAt
 	v.mu.Unlock()
-	timeout := 3 * cluster.StatusTimeout // one may be under way
+	timeout := 2*cluster.StatusTimeout + 2*cluster.DialTimeout // one may be under way
 	if last != nil && last.at.After(outdatedAt) && last.members.GetLeaderId() == leaderID && time.Since(last.at) < surveyStale {
 		if timeout = surveyWait; time.Since(last.at) < surveyMaxAge {
 			return last, nil
@@ -113,7 +113,7 @@ func (s *Service) RunSurveys(ctx context.Context, regularly bool) error {
 
 func (s *Service) survey(ctx context.Context, before *survey) (result *survey, err error) {
 	defer s.PanicGuard().Catch(&err, "work", "survey")
-	ctx, cancel := context.WithTimeout(ctx, cluster.StatusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, s.TimeoutForAll(cluster.StatusTimeout))
 	defer cancel()
 	known, err := s.KnownMembers("")
 	if err != nil {

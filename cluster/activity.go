@@ -35,7 +35,7 @@ func (s *Server) CarryActivity(ctx context.Context) {
 
 // GatherActivity has the leader gather counts now, and returns the nodes that did not give theirs.
 func (s *Server) GatherActivity(ctx context.Context) (silent []string, err error) {
-	err = s.forwarder.onLeader(ctx, 2*gatherTimeout, func(ctx context.Context, leaderID string) (err error) {
+	err = s.forwarder.onLeader(ctx, 2*s.TimeoutForAll(gatherTimeout), func(ctx context.Context, leaderID string) (err error) {
 		if leaderID == s.nodeID {
 			silent, err = s.gatherActivityAsLeader(ctx)
 			return err
@@ -68,7 +68,7 @@ func (s *Server) gatherActivityAsLeader(ctx context.Context) (silent []string, e
 		}
 		return nil
 	})
-	ctx, cancel := context.WithTimeout(ctx, gatherTimeout)
+	ctx, cancel := context.WithTimeout(ctx, s.TimeoutForAll(gatherTimeout))
 	defer cancel()
 	silent = make([]string, len(nodes))
 	var asking sync.WaitGroup

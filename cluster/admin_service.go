@@ -90,6 +90,9 @@ func (s *AdminService) TransferLeader(ctx context.Context, req *clusterpb.Transf
 	if err := s.transferLeader(ctx, req.GetToNodeId()); err != nil {
 		return nil, err
 	}
+	if req.GetToNodeId() != "" {
+		s.tellChosen(ctx, req.GetToNodeId())
+	}
 	if req.GetReason() != "" {
 		_ = s.forwarder.Linearizable(ctx) // waits for the new leader; without one, putOnRecord says so
 		leaderID, _ := s.raft.Leader()

@@ -198,7 +198,7 @@ func (s *Server) announce(ctx context.Context, req *clusterpb.AnnounceRequest) e
 	others, _ := s.ownMembership()
 	var errs []error
 	for _, id := range others {
-		asked, stop := context.WithTimeout(ctx, StatusTimeout)
+		asked, stop := s.peers.withTimeout(ctx, StatusTimeout, id)
 		status, err := s.peers.Status(asked, id)
 		stop()
 		if err != nil {

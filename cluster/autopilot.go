@@ -139,7 +139,7 @@ func (a *Autopilot) observe(ctx context.Context, candidates []voterCandidate, le
 			continue
 		}
 		group.Go(func() error {
-			ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+			ctx, cancel := a.cfg.Peers.withTimeout(ctx, StatusTimeout, c.id)
 			defer cancel()
 			status, err := a.cfg.Peers.Status(ctx, c.id)
 			mu.Lock()

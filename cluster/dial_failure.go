@@ -13,7 +13,11 @@ import (
 )
 
 // dialFailure keeps why a connection cannot be made: gRPC itself tells its state only.
-type dialFailure struct{ last atomic.Pointer[string] }
+type dialFailure struct {
+	last atomic.Pointer[string]
+	// answered, unless nil, is told how long the host took to accept or refuse a TCP connection.
+	answered func(took time.Duration)
+}
 
 func (f *dialFailure) record(err error) {
 	if err == nil {

@@ -106,7 +106,7 @@ func diskOf(isLow, isShort bool) voterDisk {
 
 // ask returns how the disks of all voters are, by id. This node's own is ample here: it judges that itself.
 func (w *DiskWatch) ask(ctx context.Context, servers []raftnode.Server) map[string]voterDisk {
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+	ctx, cancel := w.Peers.withTimeout(ctx, StatusTimeout, voterIDs(servers)...)
 	defer cancel()
 	var (
 		asking sync.WaitGroup

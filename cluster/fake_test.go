@@ -32,6 +32,7 @@ type fakeGroup struct {
 	// overloaded proposals are not applied and answered so, however often they come.
 	overloaded int
 	last       *fsmpb.Command // the latest proposed
+	lastReader string         // who asked for a read index last
 }
 
 func (g *fakeGroup) setLeader(id string) {
@@ -54,6 +55,11 @@ type fakeRaft struct {
 	silent map[string]bool
 	// promoted are those that were made voters, in order; guarded by group.mu.
 	promoted []string
+	// trips are what it has measured, and succession what it was told; guarded by group.mu.
+	trips      map[string]time.Duration
+	succession []string
+	// handsOver makes TransferLeadership change the group's leader.
+	handsOver bool
 }
 
 func (r *fakeRaft) setSilent(ids ...string) {
@@ -174,14 +180,51 @@ func (r *fakeRaft) IsLeader() bool {
 	return id == r.id
 }
 
-func (r *fakeRaft) CheckLevel(*fsmpb.Command) error                       { return r.level }
-func (r *fakeRaft) WaitApplied(context.Context, uint64) error             { return nil }
-func (r *fakeRaft) Servers() ([]raftnode.Server, error)                   { return r.servers, nil }
-func (r *fakeRaft) AddNonvoter(context.Context, string, string) error     { return nil }
-func (r *fakeRaft) DemoteVoter(context.Context, string) error             { return nil }
-func (r *fakeRaft) RemoveServer(context.Context, string) error            { return nil }
-func (r *fakeRaft) ConfirmClock() (time.Duration, error)                  { return 0, nil }
-func (r *fakeRaft) TransferLeadership(_ context.Context, to string) error { return nil }
+func (r *fakeRaft) CheckLevel(*fsmpb.Command) error                   { return r.level }
+func (r *fakeRaft) WaitApplied(context.Context, uint64) error         { return nil }
+func (r *fakeRaft) Servers() ([]raftnode.Server, error)               { return r.servers, nil }
+func (r *fakeRaft) AddNonvoter(context.Context, string, string) error { return nil }
+func (r *fakeRaft) DemoteVoter(context.Context, string) error         { return nil }
+func (r *fakeRaft) RemoveServer(context.Context, string) error        { return nil }
+func (r *fakeRaft) ConfirmClock() (time.Duration, error)              { return 0, nil }
+func (r *fakeRaft) Term() uint64                                      { return fakeTerm }
+
+const fakeTerm = 7
+
+func (r *fakeRaft) TransferLeadership(_ context.Context, to string) error {
+	if r.handsOver {
+		r.group.setLeader(to)
+	}
+	return nil
+}
+
+func (r *fakeRaft) ReadIndexFor(ctx context.Context, callerID string, callerTerm uint64) (uint64, error) {
+	r.group.mu.Lock()
+	r.group.lastReader = fmt.Sprint(callerID, " in term ", callerTerm)
+	r.group.mu.Unlock()
+	return r.ReadIndex(ctx)
+}
+
+func (r *fakeRaft) RoundTrips() map[string]time.Duration {
+	r.group.mu.Lock()
+	defer r.group.mu.Unlock()
+	return r.trips
+}
+
+func (r *fakeRaft) Succession() []string {
+	r.group.mu.Lock()
+	defer r.group.mu.Unlock()
+	if r.succession == nil {
+		return voterIDs(r.servers)
+	}
+	return r.succession
+}
+
+func (r *fakeRaft) SetSuccession(ids []string) {
+	r.group.mu.Lock()
+	defer r.group.mu.Unlock()
+	r.succession = ids
+}
 
 func (r *fakeRaft) AddVoter(_ context.Context, id, _ string) error {
 	r.group.mu.Lock()

@@ -70,7 +70,7 @@ func (s *Server) obstacle(out *clusterpb.FeaturesResponse, m *clusterpb.MemberFe
 }
 
 func (s *Server) askFeatures(ctx context.Context, m *clusterpb.MemberFeatures) {
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, m.GetNodeId())
 	defer cancel()
 	var (
 		status *clusterpb.StatusResponse

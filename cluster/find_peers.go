@@ -158,7 +158,7 @@ func (s *peerService) Meet(_ context.Context, req *clusterpb.MeetRequest) (*clus
 
 // callAt calls a node at an address, over a connection for this call only.
 func (s *Server) callAt(ctx context.Context, nodeID, address string, call func(ctx context.Context, client clusterpb.PeerClient) error) error {
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, DialTimeout)
 	defer cancel()
 	failure := &dialFailure{}
 	conn, err := dialNoting(s.creds, nodeID, address, failure)
@@ -166,7 +166,7 @@ func (s *Server) callAt(ctx context.Context, nodeID, address string, call func(c
 		return err
 	}
 	defer func() { _ = conn.Close() }() // one answer was all
-	if err := awaitReady(ctx, conn); err != nil {
+	if err := awaitReady(ctx, conn, func() time.Duration { return DialTimeout }); err != nil {
 		return errors.New(failure.reason(err.Error()))
 	}
 	return call(ctx, clusterpb.NewPeerClient(conn))

@@ -10,6 +10,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
+	"cadastre/internal/rounds"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -21,8 +22,9 @@ const (
 	// proposeAttemptTimeout bounds one call to the leader. A commit takes milliseconds; a
 	// leader that needs longer than this is asked again with the same request id.
 	proposeAttemptTimeout = 5 * time.Second
-	// readAttemptTimeout bounds one read-index call. It is one round trip to the voters.
-	readAttemptTimeout = time.Second
+	// readAttemptTimeout bounds one read-index call. It may have to connect to the leader, which
+	// then asks the voters. A call to a leader that is gone ends when another is elected.
+	readAttemptTimeout = DialTimeout
 	// The pauses between attempts, each with up to as much again in jitter. A change of the
 	// leader ends a pause early.
 	minRetryPause = 10 * time.Millisecond
@@ -57,7 +59,7 @@ type Forwarder struct {
 	hold      time.Duration
 	watch     *leaderWatch
 	counter   atomic.Uint64
-	rounds    rounds
+	rounds    *rounds.Queue
 	queue     leaderQueue
 	fresh     knownFresh
 	panics    *panics.Guard
@@ -72,7 +74,7 @@ func NewForwarder(cfg ForwarderConfig) *Forwarder {
 	return &Forwarder{
 		nodeID: cfg.NodeID, bootEpoch: cfg.BootEpoch, raft: cfg.Raft, peers: cfg.Peers, store: cfg.Store, hold: hold,
 		watch:  newLeaderWatch(cfg.Raft.Leader),
-		rounds: rounds{wake: make(chan struct{}, readRoundWorkers)}, queue: leaderQueue{wake: make(chan struct{}, 1)},
+		rounds: rounds.New(), queue: leaderQueue{wake: make(chan struct{}, 1)},
 		fresh: knownFresh{start: time.Now()}, panics: cfg.Panics,
 	}
 }
@@ -82,12 +84,9 @@ func NewForwarder(cfg ForwarderConfig) *Forwarder {
 func (f *Forwarder) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	wg.Go(func() { f.watch.run(ctx) })
-	for range readRoundWorkers {
-		wg.Go(func() { f.rounds.work(ctx, f.sharedReadIndex) })
-	}
+	wg.Go(func() { f.rounds.Run(ctx, f.sharedReadIndex) })
 	wg.Go(func() { f.queue.work(ctx, f.send) })
 	wg.Wait()
-	f.rounds.close()
 	f.queue.close()
 	return nil
 }
@@ -158,7 +157,8 @@ func (f *Forwarder) ReadIndex(ctx context.Context) (uint64, error) {
 		}
 		ctx, stop := since.during(ctx)
 		defer stop()
-		return f.peers.ReadIndex(ctx, leaderID)
+		// The term is read here, after all who share this call have arrived, as the leader relies on.
+		return f.peers.ReadIndex(ctx, leaderID, f.raft.Term())
 	})
 	// A read changes nothing, so its outcome is never in doubt.
 	if re, ok := errors.AsType[*registry.Error](err); ok && re.Code == registry.CodeOutcomeUnknown {

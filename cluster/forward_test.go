@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
@@ -243,7 +244,7 @@ func TestPanicInASharedCall(t *testing.T) {
 	guard := panics.New(clustertest.Logger(t))
 	f := NewForwarder(ForwarderConfig{NodeID: "n2", Raft: &fakeRaft{id: "n2", group: group}, Hold: 50 * time.Millisecond, Panics: guard})
 	clustertest.Background(t, "forwarder", f.Run)
-	for range 2 * readRoundWorkers {
+	for range 8 {
 		if _, err := f.Propose(clustertest.Context(t), &fsmpb.Command{}); !errors.Is(err, registry.CodeOutcomeUnknown) {
 			t.Errorf("a command: %v", err)
 		}
@@ -256,30 +257,16 @@ func TestPanicInASharedCall(t *testing.T) {
 	}
 }
 
-func TestReaderNeverJoinsAStartedRound(t *testing.T) {
-	rs := rounds{wake: make(chan struct{}, readRoundWorkers)}
-	first, err := rs.join()
-	if err != nil {
+// The leader may count the caller towards its majority, so it must get the id from the certificate.
+func TestReadThroughAFollowerCarriesItsIDAndTerm(t *testing.T) {
+	c := startFakeCluster(t, "n1", "n1", "n2")
+	if err := c.nodes["n2"].forwarder.Linearizable(clustertest.Context(t)); err != nil {
 		t.Fatal(err)
 	}
-	if same, _ := rs.join(); same != first {
-		t.Error("two readers before the start do not share")
-	}
-	if started := rs.take(); started != first {
-		t.Fatal("the waiting round is not the one taken")
-	}
-	second, _ := rs.join()
-	if second == first {
-		t.Error("a reader joined a round that had started")
-	}
-	rs.close()
-	select {
-	case <-second.done:
-	default:
-		t.Error("closing left a reader waiting")
-	}
-	if _, err := rs.join(); !errors.Is(err, registry.CodeUnavailable) {
-		t.Errorf("join after close: %v", err)
+	c.group.mu.Lock()
+	defer c.group.mu.Unlock()
+	if want := fmt.Sprint("n2 in term ", fakeTerm); c.group.lastReader != want {
+		t.Errorf("the leader was asked by %q, want %q", c.group.lastReader, want)
 	}
 }
 

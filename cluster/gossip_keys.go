@@ -81,7 +81,7 @@ func (s *Server) lookForGossipKeys(ctx context.Context) {
 
 // adoptGossipKeys takes over the key that the node uses.
 func (s *Server) adoptGossipKeys(ctx context.Context, id string) {
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, id)
 	defer cancel()
 	keys, err := s.peers.gossipKeys(ctx, id)
 	if err != nil || len(keys) == 0 || len(keys[0]) != identity.GossipKeyBytes {
@@ -220,7 +220,7 @@ func (r *gossipRotation) all(ctx context.Context, change clusterpb.GossipKeyChan
 }
 
 func (r *gossipRotation) askGossipKey(ctx context.Context, id string, req *clusterpb.ChangeGossipKeyRequest) (resp *clusterpb.ChangeGossipKeyResponse, err error) {
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+	ctx, cancel := r.peers.withTimeout(ctx, StatusTimeout, id)
 	defer cancel()
 	for {
 		if resp, err = r.peers.changeGossipKey(ctx, id, req); err == nil {

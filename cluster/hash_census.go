@@ -38,7 +38,7 @@ func (c *HashCensus) Confirm(ctx context.Context, index uint64, hash []byte) (bo
 	if err != nil {
 		return false, fmt.Errorf("read the raft configuration: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, censusTimeout)
+	ctx, cancel := c.Peers.withTimeout(ctx, censusTimeout, voterIDs(servers)...)
 	var asking sync.WaitGroup
 	defer asking.Wait()
 	defer cancel()

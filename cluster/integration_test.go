@@ -377,7 +377,7 @@ func testReplicaRemoved(t *testing.T, c *realCluster) {
 		command := registrarCommand()
 		command.RequestId = &fsmpb.RequestID{OriginNode: "n4", BootEpoch: 1, Counter: 1}
 		_, proposeErr := proposeOne(t, peers, id, command)
-		_, readErr := peers.ReadIndex(clustertest.Context(t), id)
+		_, readErr := peers.ReadIndex(clustertest.Context(t), id, 0)
 		for call, err := range map[string]error{"propose": proposeErr, "read index": readErr, "seed": trySeed(clustertest.Context(t), n4.creds, c.children[id].GRPC)} {
 			if !errors.Is(err, registry.CodeAuthorization) {
 				t.Errorf("%s at %s by a removed node: %v", call, id, err)

@@ -236,7 +236,7 @@ func (c *KeyReplicator) IsLost(ctx context.Context, id string) bool {
 // fetchKey and keysHeld are the calls KeyFetch and KeyHeld of the Peer service.
 
 func (p *Peers) fetchKey(ctx context.Context, nodeID string, k *registry.ZoneKey) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, keyCallTimeout)
+	ctx, cancel := p.withTimeout(ctx, keyCallTimeout, nodeID)
 	defer cancel()
 	client, err := p.Client(ctx, nodeID)
 	if err != nil {
@@ -253,7 +253,7 @@ func (p *Peers) fetchKey(ctx context.Context, nodeID string, k *registry.ZoneKey
 }
 
 func (p *Peers) keysHeld(ctx context.Context, nodeID string) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, keyCallTimeout)
+	ctx, cancel := p.withTimeout(ctx, keyCallTimeout, nodeID)
 	defer cancel()
 	client, err := p.Client(ctx, nodeID)
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	// StatusTimeout bounds asking one node; `cluster members` should not hang on a dead one.
+	// StatusTimeout is the time that a node has to answer, beside that for the link (Peers.Timeout).
+	// `cluster members` should not hang on a dead one.
 	StatusTimeout = 2 * time.Second
 )
 
@@ -137,7 +138,7 @@ func (s *Server) KnownMembers(leaderID string) ([]*clusterpb.Member, error) {
 
 // QueryMember fills in what the node itself says, and returns all of it; nil if it does not answer.
 func (s *Server) QueryMember(ctx context.Context, m *clusterpb.Member) *clusterpb.StatusResponse {
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, m.Id)
 	defer cancel()
 	status, err := s.statusWithHealth(ctx, m.Id)
 	if err != nil {
@@ -148,7 +149,7 @@ func (s *Server) QueryMember(ctx context.Context, m *clusterpb.Member) *clusterp
 	m.Version, m.ClockMs, m.DiskLow, m.DiskFreeBytes = status.GetVersion(), status.GetClockMs(), status.GetDiskLow(), status.GetDiskFreeBytes()
 	m.DiskBytes, m.EppSessions = status.GetDiskBytes(), status.GetEppSessions()
 	m.AppendMicroseconds, m.OldClients = status.GetAppendMicroseconds(), status.GetOldClients()
-	m.SendsDeposits, m.Health = status.GetSendsDeposits(), status.GetHealth()
+	m.SendsDeposits, m.Health, m.Location = status.GetSendsDeposits(), status.GetHealth(), status.GetLocation()
 	m.Certificates, m.Backup, m.Unready = status.GetCertificates(), status.GetBackup(), status.GetUnready()
 	if len(m.Unready) > 0 {
 		m.Problem = strings.Join(m.Unready, "; ")

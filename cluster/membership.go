@@ -125,7 +125,7 @@ func (s *Server) removeMemberHere(ctx context.Context, req *clusterpb.RemoveMemb
 	s.log.Info("node removed", "node", nodeID, "operator", req.GetActor().GetId(), "reason", req.GetReason())
 	resp := &clusterpb.RemoveMemberResponse{Unnotified: dialErr != nil}
 	if dialErr == nil {
-		ctx, cancel := context.WithTimeout(ctx, noticeTimeout)
+		ctx, cancel := s.peers.withTimeout(ctx, noticeTimeout, nodeID)
 		defer cancel()
 		_, err := client.Removed(ctx, &clusterpb.RemovedRequest{NodeId: nodeID, Reason: req.GetReason()})
 		resp.Unnotified = err != nil
@@ -211,7 +211,7 @@ func (s *Server) refuseShortOfDisk(ctx context.Context, toID string) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, toID)
 	defer cancel()
 	to, err := s.peers.Status(ctx, toID)
 	if err != nil || diskOfStatus(to) <= diskOfStatus(own) {

@@ -65,8 +65,8 @@ func (s *peerService) submitForwarded(command *fsmpb.Command) (wait func(ctx con
 }
 
 // ReadIndex answers if this node leads.
-func (s *peerService) ReadIndex(ctx context.Context, _ *clusterpb.ReadIndexRequest) (*clusterpb.ReadIndexResponse, error) {
-	index, err := s.raft.ReadIndex(ctx)
+func (s *peerService) ReadIndex(ctx context.Context, req *clusterpb.ReadIndexRequest) (*clusterpb.ReadIndexResponse, error) {
+	index, err := s.raft.ReadIndexFor(ctx, Caller(ctx).Name, req.GetCallerTerm())
 	if err != nil {
 		return nil, err
 	}
@@ -141,8 +141,12 @@ func (s *peerService) RemoveMember(ctx context.Context, req *clusterpb.RemoveMem
 	return s.removeMemberHere(ctx, req)
 }
 
-// TransferLeader works on the leader only.
+// TransferLeader works on the leader only. Any node that is itself named notes that an operator
+// has chosen it.
 func (s *peerService) TransferLeader(ctx context.Context, req *clusterpb.TransferLeaderRequest) (*clusterpb.TransferLeaderResponse, error) {
+	if req.GetToNodeId() == s.nodeID {
+		s.tellChosen(ctx, s.nodeID)
+	}
 	if err := s.transferLeaderHere(ctx, req.GetToNodeId()); err != nil {
 		return nil, err
 	}
@@ -175,8 +179,9 @@ func (s *Server) statusAbout(nodeID string) (*clusterpb.StatusResponse, error) {
 	resp.Unreached = s.peers.unreached()
 	s.tell(resp)
 	resp.RaftSilent = s.raftSilent()
+	resp.Location = s.location()
 	if resp.GetIsLeader() {
-		resp.RefusedClones = s.refused.list()
+		resp.RefusedClones, resp.Succession = s.refused.list(), s.raft.Succession()
 	}
 	for _, c := range s.creds.OldClients() {
 		resp.OldClients = append(resp.OldClients, &clusterpb.SeenClient{Kind: string(c.Kind), Name: c.Name, LastAtMs: c.Last.UnixMilli()})

@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"google.golang.org/grpc"
@@ -26,8 +27,8 @@ const (
 	// maxPeerConns bounds the cache of connections, one for each other node. A cluster of
 	// more nodes still works, with the least recently used connection closed.
 	maxPeerConns = 256
-	// dialTimeout bounds TCP and TLS: several round trips around the world.
-	dialTimeout = time.Second
+	// connectTimeout is how long a call waits for a connection, beside the time for the link.
+	connectTimeout = time.Second
 	// reachTimeout bounds a node's attempt to connect to another by Raft and then here.
 	reachTimeout = 8 * time.Second
 	// MaxMessageBytes is above the largest legal command and result; what streams stays far
@@ -62,6 +63,8 @@ type Peers struct {
 	// HeardAt returns another address at which a node may be, "" if none is known; nil: never. It is tried when nobody is at
 	// the first. Set it before the first call.
 	HeardAt func(nodeID string) string
+
+	links linkTimes
 
 	mu     sync.Mutex
 	conns  map[string]*peerConn
@@ -111,7 +114,11 @@ func dialNoting(creds *identity.Credentials, nodeID, address string, trouble *di
 	conn, err := grpc.NewClient("passthrough:///"+address,
 		grpc.WithTransportCredentials(&recordingCredentials{credentials.NewTLS(creds.PeerClientTLS(nodeID)), trouble}),
 		grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
-			conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", addr)
+			began := time.Now()
+			conn, err := (&net.Dialer{Timeout: tcpTimeout}).DialContext(ctx, "tcp", addr)
+			if trouble.answered != nil && (err == nil || errors.Is(err, syscall.ECONNREFUSED)) {
+				trouble.answered(time.Since(began))
+			}
 			trouble.record(err)
 			return conn, err
 		}),
@@ -119,7 +126,7 @@ func dialNoting(creds *identity.Credentials, nodeID, address string, trouble *di
 		grpc.WithDisableServiceConfig(),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second},
-			MinConnectTimeout: dialTimeout,
+			MinConnectTimeout: DialTimeout,
 		}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(MaxMessageBytes), grpc.MaxCallSendMsgSize(MaxMessageBytes)),
 		grpc.WithUnaryInterceptor(callInParts),
@@ -140,7 +147,7 @@ func (p *Peers) Client(ctx context.Context, nodeID string) (clusterpb.PeerClient
 	if err != nil {
 		return nil, err
 	}
-	if err := awaitReady(ctx, c.conn); err != nil {
+	if err := awaitReady(ctx, c.conn, func() time.Duration { return p.Timeout(connectTimeout, nodeID) }); err != nil {
 		reason := c.trouble.reason(err.Error())
 		if own := p.creds.Expired(time.Now()); own != "" {
 			reason = own
@@ -180,7 +187,7 @@ func (p *Peers) cached(nodeID string) (*peerConn, error) {
 	if !ok || address == "" {
 		return nil, &notConnectedError{nodeID: nodeID, reason: "its address is not known here"}
 	}
-	trouble := &dialFailure{}
+	trouble := &dialFailure{answered: func(took time.Duration) { p.links.note(nodeID, took) }}
 	conn, err := dialNoting(p.creds, nodeID, address, trouble)
 	if err != nil {
 		return nil, &notConnectedError{nodeID: nodeID, address: address, reason: err.Error()}
@@ -233,14 +240,13 @@ func (p *Peers) unreached() (ids []string) {
 	return ids
 }
 
-// awaitReady waits up to dialTimeout for the connection. Waiting apart from the call tells
-// "not sent" from "sent, and then lost".
-func awaitReady(ctx context.Context, conn *grpc.ClientConn) error {
+// awaitReady waits for the connection. Waiting apart from the call tells "not sent" from "sent, and
+// then lost". The timeout is asked for again when it has passed: the link was measured meanwhile.
+func awaitReady(ctx context.Context, conn *grpc.ClientConn, timeout func() time.Duration) error {
 	if conn.GetState() == connectivity.Ready {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
-	defer cancel()
+	began := time.Now()
 	for {
 		state := conn.GetState()
 		switch state {
@@ -251,8 +257,15 @@ func awaitReady(ctx context.Context, conn *grpc.ClientConn) error {
 		case connectivity.Idle:
 			conn.Connect()
 		}
-		if !conn.WaitForStateChange(ctx, state) {
-			return ctx.Err()
+		left := timeout() - time.Since(began)
+		if left <= 0 {
+			return context.DeadlineExceeded
+		}
+		waiting, stop := context.WithTimeout(ctx, min(left, connectTimeout))
+		conn.WaitForStateChange(waiting, state)
+		stop()
+		if err := ctx.Err(); err != nil {
+			return err
 		}
 	}
 }
@@ -278,13 +291,14 @@ func (p *Peers) Propose(ctx context.Context, nodeID string, commands []*fsmpb.Co
 	return outcomes, nil
 }
 
-// ReadIndex asks node nodeID, the leader, for a read index.
-func (p *Peers) ReadIndex(ctx context.Context, nodeID string) (uint64, error) {
+// ReadIndex asks node nodeID, the leader, for a read index. ownTerm must have been read after the
+// reads began; 0 tells the leader nothing.
+func (p *Peers) ReadIndex(ctx context.Context, nodeID string, ownTerm uint64) (uint64, error) {
 	client, err := p.Client(ctx, nodeID)
 	if err != nil {
 		return 0, err
 	}
-	resp, err := client.ReadIndex(ctx, &clusterpb.ReadIndexRequest{})
+	resp, err := client.ReadIndex(ctx, &clusterpb.ReadIndexRequest{CallerTerm: ownTerm})
 	if err != nil {
 		return 0, clusterpb.ErrorFromStatus(err)
 	}
@@ -367,7 +381,7 @@ func (p *Peers) announce(ctx context.Context, leaderID string, req *clusterpb.An
 
 // reach has a node try this one's addresses, and returns why it does not find it there.
 func (p *Peers) reach(ctx context.Context, nodeID string, at *clusterpb.AnnounceRequest) (problem string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
+	ctx, cancel := p.withTimeout(ctx, reachTimeout, nodeID)
 	defer cancel()
 	client, err := p.Client(ctx, nodeID)
 	if err != nil {

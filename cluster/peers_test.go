@@ -88,7 +88,7 @@ func TestCallersThatGiveUpLeaveTheConnection(t *testing.T) {
 		_, err := peers.Client(clustertest.Context(t), "n2")
 		return err == nil
 	})
-	// An attempt that lasts longer than dialTimeout fails by itself, on a busy machine too.
+	// An attempt that lasts longer than connectTimeout fails by itself, on a busy machine too.
 	if made := listener.accepted.Load(); made > callers/2 {
 		t.Errorf("%d callers that gave up made %d connections, want one for all", callers, made)
 	}

@@ -16,12 +16,13 @@ import (
 )
 
 const (
-	// rollCallTimeout bounds the wait for a node to say whether it has a prober: a round trip around
-	// the planet and a handshake.
+	// rollCallTimeout bounds the wait for a node to say whether it has a prober, beside the time
+	// for the link.
 	rollCallTimeout = 2 * time.Second
 	// noProberMemory is for how long commands do not ask again after no node had a prober.
 	noProberMemory = 5 * time.Second
-	// returnMargin is the part of a caller's time that is kept for the way to another node and back.
+	// returnMargin is the part of a caller's time that is kept for another node's answer, beside the
+	// round trip to it.
 	returnMargin = 400 * time.Millisecond
 	// maxProbedServers and maxProbedRecords bound a delegation that is handed in, by what any TLD allows.
 	maxProbedServers = 13
@@ -74,11 +75,13 @@ func (p *Probers) rollCall(ctx context.Context, found func(id string) bool) {
 		others = slices.DeleteFunc(tx.Nodes(), func(n registry.Node) bool { return n.ID == p.NodeID })
 		return nil
 	})
-	ctx, cancel := context.WithTimeout(ctx, rollCallTimeout)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	answers := make(chan string, len(others))
 	for _, node := range others {
 		go func() {
+			ctx, cancel := p.Peers.withTimeout(ctx, rollCallTimeout, node.ID)
+			defer cancel()
 			if answer, _ := p.call(ctx, node.ID, &clusterpb.ProbeRequest{}); !answer.GetHasProber() {
 				node.ID = ""
 			}
@@ -148,7 +151,7 @@ func (p *Probers) TestOn(ctx context.Context, nodeID string, d *registry.Delegat
 	}
 	req := &clusterpb.ProbeRequest{Delegation: DelegationToProto(d), Urgency: uint32(urgency)}
 	if deadline, has := ctx.Deadline(); has {
-		req.TimeoutMs = max(1, (time.Until(deadline) - returnMargin).Milliseconds())
+		req.TimeoutMs = max(1, (time.Until(deadline) - returnMargin - p.Peers.links.to(nodeID)).Milliseconds())
 	}
 	answer, err := p.call(ctx, nodeID, req)
 	if err != nil {

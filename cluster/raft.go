@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"time"
 
 	"cadastre/fsm/fsmpb"
@@ -24,6 +25,8 @@ type proposer interface {
 	CheckLevel(command *fsmpb.Command) error
 	// ReadIndex returns an index that covers everything acknowledged, if this node leads.
 	ReadIndex(ctx context.Context) (uint64, error)
+	// Term returns this node's current term.
+	Term() uint64
 	// WaitApplied returns once the local state has applied the index.
 	WaitApplied(ctx context.Context, index uint64) error
 	// Leader returns the id of the leader that this node follows (or is), "" if none.
@@ -35,6 +38,13 @@ type proposer interface {
 type Raft interface {
 	proposer
 	IsLeader() bool
+	// ReadIndexFor is ReadIndex for another node, which had the term after its reads had begun.
+	ReadIndexFor(ctx context.Context, callerID string, callerTerm uint64) (uint64, error)
+	// RoundTrips returns the round trips that this node has measured, by node id.
+	RoundTrips() map[string]time.Duration
+	// Succession is the order in which the voters are to lead next.
+	Succession() []string
+	SetSuccession(ids []string)
 	// AnswerConfirmTerm returns nil if this node follows the leader in the term.
 	AnswerConfirmTerm(leaderID string, term uint64) error
 	// Status returns how this node stands and, if it leads, when it last heard of the others.
@@ -55,6 +65,18 @@ type Raft interface {
 	ConfirmClock() (moved time.Duration, err error)
 	// WriteCheckpoint writes an archive of the state and returns the applied index inside.
 	WriteCheckpoint(ctx context.Context, w io.Writer) (uint64, error)
+}
+
+func serverIDs(servers []raftnode.Server) []string {
+	ids := make([]string, len(servers))
+	for i, sv := range servers {
+		ids[i] = sv.ID
+	}
+	return ids
+}
+
+func voterIDs(servers []raftnode.Server) []string {
+	return serverIDs(slices.DeleteFunc(slices.Clone(servers), func(sv raftnode.Server) bool { return !votes(sv) }))
 }
 
 // asNotLeader extracts the one kind of error that says "ask another node".

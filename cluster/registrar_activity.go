@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// activityTimeout is a few round trips around the globe; a page waits for it.
+	// activityTimeout is short, because a page waits for it.
 	activityTimeout = time.Second
 	// maxActivityBytes is a full ring with the longest texts.
 	maxActivityBytes = 256 << 10
@@ -60,7 +60,7 @@ func (s *Server) askActivity(ctx context.Context, nodeID string, id registry.Reg
 	if nodeID == s.nodeID {
 		return s.localActivity(id)
 	}
-	ctx, cancel := context.WithTimeout(ctx, activityTimeout)
+	ctx, cancel := s.peers.withTimeout(ctx, activityTimeout, nodeID)
 	defer cancel()
 	client, err := s.peers.Client(ctx, nodeID)
 	if err != nil {

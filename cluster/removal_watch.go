@@ -69,7 +69,7 @@ func (s *Server) ownMembership() (others []string, gone bool) {
 // member has looked at the newest state; one that cannot do that does not refuse.
 func (s *Server) othersRefuse(ctx context.Context, others []string) bool {
 	refuses := askEach(others, func(id string) bool {
-		ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+		ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, id)
 		defer cancel()
 		_, err := s.peers.Status(ctx, id)
 		return errors.Is(err, registry.CodeAuthorization)

@@ -112,6 +112,7 @@ type Server struct {
 	refused    *refusedClones
 	told       *AddressOverrides
 	probers    *Probers
+	placement  placement
 	// checkpoints holds a place for each checkpoint being sent.
 	checkpoints chan struct{}
 
@@ -284,7 +285,8 @@ func (s *Server) isMember(ctx context.Context, nodeID string) (bool, error) {
 	if known || err != nil {
 		return known, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, memberRecheckTimeout)
+	leaderID, _ := s.raft.Leader()
+	ctx, cancel := s.peers.withTimeout(ctx, memberRecheckTimeout, leaderID)
 	defer cancel()
 	if err := s.forwarder.Linearizable(ctx); err != nil {
 		return false, &registry.Error{Code: registry.CodeUnavailable, Field: "node", Value: nodeID,

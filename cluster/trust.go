@@ -70,7 +70,7 @@ func (s *AdminService) Trust(ctx context.Context, _ *clusterpb.TrustRequest) (*c
 }
 
 func (s *Server) askTrust(ctx context.Context, m *clusterpb.MemberTrust) {
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, m.GetNodeId())
 	defer cancel()
 	var (
 		status *clusterpb.StatusResponse

@@ -59,10 +59,10 @@ func (s *Server) voterProblem(ctx context.Context, server raftnode.Server) error
 // awaitVoter is voterProblem after up to StatusTimeout in which it may pass: the first answer
 // may be that of a connection that has been broken for long.
 func (s *Server) awaitVoter(ctx context.Context, server raftnode.Server) error {
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
+	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, server.ID)
 	defer cancel()
 	for {
-		asked, stop := context.WithTimeout(ctx, StatusTimeout/2)
+		asked, stop := s.peers.withTimeout(ctx, StatusTimeout/2, server.ID)
 		err := s.voterProblem(asked, server)
 		stop()
 		if err == nil || pause.For(ctx, answerRetry) != nil {

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -13,10 +14,11 @@ import (
 )
 
 func (c *clusterState) nodeTable(req *request) table {
-	t := table{Label: "State of the nodes", Columns: []column{{Label: "Node"}, {Label: "Role"}, {Label: "State"}, {Label: "Changes behind", Right: true},
+	t := table{Label: "State of the nodes", Columns: []column{{Label: "Node"}, {Label: "Role"}, {Label: "State"}, {Label: "Site"}, {Label: "To the leader", Right: true}, {Label: "Changes behind", Right: true},
 		{Label: "Disk free", Right: true}, {Label: "Certificate", Right: true}, {Label: "EPP sessions", Right: true}, {Label: "DNS queries/s", Right: true}}}
 	for i, m := range c.Members.GetMembers() {
-		r := row{Cells: []cell{{Text: m.GetId(), URL: pathTo("cluster", "nodes", m.GetId())}, {Text: memberRole(m), Class: "nw"}, c.memberState(i)}}
+		r := row{Cells: []cell{{Text: m.GetId(), URL: pathTo("cluster", "nodes", m.GetId())}, {Text: memberRole(m), Class: "nw"}, c.memberState(i),
+			{Text: cmp.Or(c.hours[i].GetHeard().GetLocation().GetSite(), "–")}, {Text: cmp.Or(health.FormatRoundTrip(health.DistanceOf(c.Members, m).ToLeader), "–"), Class: "nw"}}}
 		if r.Cells = append(r.Cells, c.memberStats(req, c.hours[i])...); !m.GetReachable() {
 			r.Class = "old"
 		}
@@ -124,6 +126,7 @@ func showNode(req *request) error {
 		attrs = append(attrs, [][2]string{{"Changes held", formatCount(heard.GetAppliedIndex())}, {"EPP sessions", formatCount(heard.GetEppSessions())},
 			{"Disk free", formatBytes(heard.GetDiskFreeBytes())}, {"Disk write latency", formatFigure(float64(heard.GetAppendMicroseconds())/1e3) + " ms"}}...)
 	}
+	attrs = append(attrs, c.locationAttributes(m, heard.GetLocation())...)
 	for _, certificate := range heard.GetCertificates() {
 		attrs = append(attrs, [2]string{strings.TrimSuffix("Certificate, "+certificate.GetService(), ", node"), "until " + formatDay(time.UnixMilli(certificate.GetExpiresAtMs()))})
 	}
@@ -132,6 +135,19 @@ func showNode(req *request) error {
 		Attributes [][2]string
 		Plots      []hourPlot
 	}{m.GetId(), attrs, hourPlots(health.Points(c.hours[place:place+1], c.now), nil)})
+}
+
+// locationAttributes lists what is known of where a node is.
+func (c *clusterState) locationAttributes(m *clusterpb.Member, at *clusterpb.Location) [][2]string {
+	attrs := [][2]string{{"Site", at.GetSite()}, {"Round trip to a majority", health.FormatRoundTrip(health.DistanceOf(c.Members, m).ToMajority)}}
+	if at.GetLeaderPriority() > 0 {
+		attrs = append(attrs, [2]string{"Priority as leader", fmt.Sprint(at.GetLeaderPriority())})
+	}
+	for _, other := range c.Members.GetMembers() {
+		pair := health.Locations{m.GetId(): m.GetLocation(), other.GetId(): other.GetLocation()}
+		attrs = append(attrs, [2]string{"Round trip to " + other.GetId(), health.FormatRoundTrip(pair.RoundTrip(m.GetId(), other.GetId()))})
+	}
+	return slices.DeleteFunc(attrs, func(a [2]string) bool { return a[1] == "" })
 }
 
 func mayLead(m *clusterpb.Member) bool {

@@ -26,6 +26,7 @@ import (
 type Config struct {
 	NodeID  string `toml:"node_id" required:"yes" doc:"This is the node's name in the cluster. It must match the name in the node's certificate and cannot be changed later."`
 	DataDir string `toml:"data_dir" is:"file" required:"yes" doc:"This directory holds the database and the Raft log. It must be on a single file system and belong to this node alone."`
+	Site    string `toml:"site,omitempty" reload:"yes" doc:"This names the place where the node runs, such as \"Frankfurt\". The command line and the console show it. It has no other effect."`
 
 	TLS       TLSConfig       `toml:"tls" doc:"These files identify the node to the rest of the cluster. \"cadastre setup\" or \"cadastre ca node\" creates them. Renewed files are used from the next connection on, without a reload."`
 	Raft      RaftConfig      `toml:"raft" doc:"Nodes replicate the log to each other with Raft."`
@@ -37,6 +38,7 @@ type Config struct {
 	Escrow    EscrowConfig    `toml:"escrow,omitempty" doc:"A node needs these secrets to send escrow deposits and ICANN reports. A node without them sends none."`
 	Keys      KeysConfig      `toml:"keys" doc:"These settings protect the private DNSSEC keys. Only voters hold such keys."`
 	Autopilot AutopilotConfig `toml:"autopilot" doc:"The leader promotes a node that joined as a voter once that node is healthy."`
+	Leader    LeaderConfig    `toml:"leader,omitempty" reload:"yes" doc:"The leader hands over to a voter that has a higher priority, or the same priority and a clearly shorter round trip to a majority."`
 	EPP       EPPConfig       `toml:"epp" doc:"Registrars connect to the EPP service."`
 	DNS       DNSConfig       `toml:"dns" doc:"The authoritative name server serves the zones of all TLDs."`
 	WHOIS     WHOISConfig     `toml:"whois" doc:"The WHOIS service answers public queries on port 43."`
@@ -65,7 +67,7 @@ type RaftConfig struct {
 	Advertise string   `toml:"advertise" is:"address" omitted:"same as listen" doc:"Other nodes connect to this address. It is required if listen has no specific IP address."`
 	Heartbeat Duration `toml:"heartbeat" zero:"1s" doc:"A follower starts an election if it hears nothing from the leader for this long."`
 	Election  Duration `toml:"election" zero:"1s" range:"at least heartbeat" doc:"A candidate waits this long for votes."`
-	Lease     Duration `toml:"lease" zero:"500ms" range:"at most heartbeat" doc:"A leader steps down if it hears nothing from a majority for this long."`
+	Lease     Duration `toml:"lease" zero:"1s" range:"at most heartbeat" doc:"A leader steps down if it hears nothing from a majority for this long."`
 	RetainMB  uint32   `toml:"retain_mb" zero:"1024" doc:"The node keeps up to this many MiB of log entries for nodes that lag behind. A node that lags further copies the whole database."`
 }
 
@@ -242,6 +244,9 @@ func (c *Config) validate() error {
 	}
 	if c.Log.Format != "text" && c.Log.Format != "json" {
 		return fmt.Errorf(`key "log.format": %q is neither text nor json`, c.Log.Format)
+	}
+	if err := c.validatePlacement(); err != nil {
+		return err
 	}
 	return c.validateTimeouts()
 }

@@ -54,7 +54,7 @@ func (n *node) openGossip() error {
 
 // askGossipAddress asks another node where it gossips.
 func (n *node) askGossipAddress(id string) string {
-	ctx, cancel := context.WithTimeout(context.Background(), gossipAskTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), n.peers.Timeout(gossipAskTimeout, id))
 	defer cancel()
 	status, err := n.peers.Status(ctx, id)
 	if err != nil {

@@ -409,10 +409,12 @@ func (n *node) readiness(ctx context.Context) []string {
 	if reasons := n.unreadiness(); len(reasons) > 0 {
 		return reasons
 	}
-	ctx, cancel := context.WithTimeout(ctx, readyCatchUp)
+	leaderID, _ := n.raft.Leader()
+	timeout := n.peers.Timeout(readyCatchUp, leaderID).Round(time.Second)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if err := n.forwarder.Linearizable(ctx); err != nil {
-		return []string{fmt.Sprintf("has not applied within %s what the leader has committed: %v", readyCatchUp, err)}
+		return []string{fmt.Sprintf("has not applied within %s what the leader has committed: %v", timeout, err)}
 	}
 	return nil
 }

@@ -56,6 +56,7 @@ func (n *node) prepare(next *Config) (apply func(), err error) {
 		n.level.Set(level)
 		n.raft.SetLowWater(next.Disk.lowWaterBytes())
 		n.fetcher.SetRate(next.Seed.receiveBytes())
+		n.server.SetPlacement(next.placement())
 		n.server.SetSeedRate(next.Seed.sendBytes())
 		if n.whois != nil {
 			n.whois.SetLimit(next.WHOIS.RateLimit.limit())

@@ -45,6 +45,8 @@ func (n *node) run(ctx context.Context) error {
 	})
 	service := n.newAdminService()
 	n.server.SetAdmin(service, service.InvalidateSurvey)
+	n.server.SetPlacement(n.cfg.placement())
+	base.start(n.server.RunPlacement)
 	base.start(n.replicator.Run)
 	inbound.start(func(ctx context.Context) error { return n.server.Serve(ctx, n.grpc) })
 	base.start(n.recordStats)

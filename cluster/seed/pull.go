@@ -28,8 +28,9 @@ const (
 	// rttSamples is how often each node is asked to learn how near it is; the first answer
 	// includes making the connection and does not count.
 	rttSamples = 3
-	// SourceTimeout bounds asking a node that may be far away or gone.
-	SourceTimeout = 3 * time.Second
+	// SourceTimeout bounds asking a node that may be far away or gone: connecting and rttSamples
+	// questions are six round trips of up to 600 ms, and a packet may be lost.
+	SourceTimeout = 6 * time.Second
 	// manifestTimeout bounds making and hashing a checkpoint, of hundreds of gigabytes.
 	manifestTimeout = 30 * time.Minute
 	// LogHold is for how long the log is kept for a node that fetches; the node renews it.

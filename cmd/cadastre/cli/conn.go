@@ -149,7 +149,7 @@ func DialNode(ctx context.Context, creds *identity.Credentials, nodeID, address 
 		return nil, err
 	}
 	client := &Client{AdminClient: clusterpb.NewAdminClient(conn), conn: conn, Credentials: creds, Address: address}
-	probe, cancel := context.WithTimeout(ctx, 5*time.Second)
+	probe, cancel := context.WithTimeout(ctx, cluster.DialTimeout+cluster.StatusTimeout)
 	defer cancel()
 	if _, err := client.StateHash(probe, &clusterpb.StateHashRequest{}); err != nil {
 		client.Close()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -22,7 +23,10 @@ func newClusterMembersCommand(a *cli.App) *cobra.Command {
 		Short: "List the nodes of the cluster",
 		Long: `Lists the nodes, combining what the database, the Raft configuration, gossip and the nodes
 themselves report. It works without a leader. With --local, the node that you connect to answers
-without asking the others.`,
+without asking the others.
+
+TO LEADER is the measured round trip between the node and the leader. TO MAJORITY is the round trip
+from a voter to its nearest majority, which a change takes at least while that voter leads.`,
 		Example: "  cadastre cluster members\n  cadastre cluster members --dev /tmp/cadastre --node n2 --local",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -57,6 +61,7 @@ type MemberDocument struct {
 	Gossip       string `json:"gossip"`
 	JoinedAt     string `json:"joined_at"`
 	Problem      string `json:"problem,omitempty"`
+	locationDocument
 }
 
 func membersDocument(r *clusterpb.MembersResponse) any {
@@ -67,7 +72,7 @@ func membersDocument(r *clusterpb.MembersResponse) any {
 			EPP: m.GetEppAddress(), DNS: m.GetDnsAddress(), InRaft: m.GetInRaft(), Votes: m.GetVotes(),
 			IsLeader: m.GetIsLeader(), Reachable: m.GetReachable(), AppliedIndex: m.GetAppliedIndex(),
 			StateHash: fmt.Sprintf("%x", m.GetStateHash()), Gossip: m.GetGossip(),
-			JoinedAt: cli.FormatTime(m.GetJoinedAtMs()), Problem: m.GetProblem(),
+			JoinedAt: cli.FormatTime(m.GetJoinedAtMs()), Problem: m.GetProblem(), locationDocument: newLocationDocument(r, m),
 		})
 	}
 	return map[string]any{
@@ -77,7 +82,7 @@ func membersDocument(r *clusterpb.MembersResponse) any {
 
 // membersTable shows the members; with local, only the node that answered was asked.
 func membersTable(r *clusterpb.MembersResponse, local bool) string {
-	rows := [][]string{{"NODE", "ROLE", "RAFT", "STATE", "APPLIED", "HASH", "GOSSIP", "ADMIN", "PROBLEM"}}
+	rows := [][]string{{"NODE", "ROLE", "RAFT", "STATE", "APPLIED", "HASH", "GOSSIP", "ADMIN", "SITE", "TO LEADER", "TO MAJORITY", "PROBLEM"}}
 	for _, m := range r.GetMembers() {
 		raft := "-"
 		switch {
@@ -96,8 +101,8 @@ func membersTable(r *clusterpb.MembersResponse, local bool) string {
 			state, applied = "up", strconv.FormatUint(m.GetAppliedIndex(), 10)
 			hash = fmt.Sprintf("%.8x", m.GetStateHash())
 		}
-		rows = append(rows, []string{m.GetId(), cmp.Or(cli.FormatRole(m.GetRole()), "-"), raft, state, applied, hash,
-			cmp.Or(m.GetGossip(), "-"), m.GetGrpcAddress(), m.GetProblem()})
+		row := []string{m.GetId(), cmp.Or(cli.FormatRole(m.GetRole()), "-"), raft, state, applied, hash, cmp.Or(m.GetGossip(), "-"), m.GetGrpcAddress()}
+		rows = append(rows, slices.Concat(row, newLocationDocument(r, m).cells(), []string{m.GetProblem()}))
 	}
 	leader := cmp.Or(r.GetLeaderId(), "none known")
 	return fmt.Sprintf("cluster %s, answered by %s, leader: %s\n%s", r.GetClusterId(), r.GetAnsweredBy(), leader, cli.FormatTable(rows))

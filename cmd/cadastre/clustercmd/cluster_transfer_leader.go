@@ -15,9 +15,12 @@ func newClusterTransferLeaderCommand(a *cli.App) *cobra.Command {
 	var flags cli.ConnFlags
 	var reason string
 	cmd := &cobra.Command{
-		Use:     "transfer-leader [NODE-ID]",
-		Short:   "Hand leadership to another voter",
-		Long:    "Hands leadership to the voter named, or to the one that is most up to date.",
+		Use:   "transfer-leader [NODE-ID]",
+		Short: "Hand leadership to another voter",
+		Long: `Hands leadership to the voter named, or to the best placed one that is up to date.
+
+A voter that you name stays leader for an hour, even if another is better placed. To prefer a voter
+for good, set leader.priority in its configuration.`,
 		Example: "  cadastre cluster transfer-leader n2",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

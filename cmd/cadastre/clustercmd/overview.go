@@ -105,6 +105,7 @@ type nodeOverview struct {
 	CertificateDays int    `json:"certificate_days"`
 	LastBackupAt    string `json:"last_backup_at,omitempty"`
 	Version         string `json:"version"`
+	locationDocument
 }
 
 type zoneOverview struct {
@@ -132,7 +133,7 @@ func newOverview(g *health.Reading, now time.Time) *overview {
 	newest := g.NewestIndex()
 	for _, m := range g.Members.GetMembers() {
 		n := nodeOverview{ID: m.GetId(), Role: cmp.Or(cli.FormatRole(m.GetRole()), "not a member"), Up: m.GetReachable(), DiskFreeBytes: m.GetDiskFreeBytes(),
-			LastBackupAt: cli.FormatTime(m.GetBackup().GetLastAtMs()), Version: m.GetVersion()}
+			LastBackupAt: cli.FormatTime(m.GetBackup().GetLastAtMs()), Version: m.GetVersion(), locationDocument: newLocationDocument(g.Members, m)}
 		if m.GetReachable() {
 			n.BehindEntries = newest - m.GetAppliedIndex()
 		}
@@ -200,13 +201,13 @@ func (o *overview) text() string {
 		head += "All is well.\n"
 	}
 	head += findingsText(o.ToDo)
-	nodes := [][]string{{"NODE", "ROLE", "STATE", "BEHIND", "DISK FREE", "CERTIFICATE", "LAST BACKUP", "VERSION"}}
+	nodes := [][]string{{"NODE", "ROLE", "STATE", "BEHIND", "DISK FREE", "CERTIFICATE", "LAST BACKUP", "VERSION", "SITE", "TO LEADER", "TO MAJORITY"}}
 	for _, n := range o.Nodes {
 		row := []string{n.ID, n.Role, "unreachable", "-", "-", "-", "-", "-"}
 		if n.Up {
 			row = []string{n.ID, n.Role, "up", fmt.Sprint(n.BehindEntries), fmt.Sprintf("%d MiB", n.DiskFreeBytes>>20), fmt.Sprintf("%d days", n.CertificateDays), cmp.Or(n.LastBackupAt, "-"), n.Version}
 		}
-		nodes = append(nodes, row)
+		nodes = append(nodes, append(row, n.cells()...))
 	}
 	zones := [][]string{{"ZONE", "SERIAL", "STATE", "SIGNATURES UNTIL", "SECONDARIES"}}
 	keys := [][]string{{"KEY OF", "TAG", "ROLE", "STATE", "WAITS FOR", "UNTIL"}}

@@ -1,0 +1,198 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/internal/pause"
+	"cadastre/raftnode"
+)
+
+const (
+	// DefaultMoveAfter is how long another voter must be better placed before the leader hands over
+	// to it: longer than a restart or a route's flap.
+	DefaultMoveAfter = time.Minute
+	// placementInterval is how often the voters ask each other where they are.
+	placementInterval = 2 * time.Second
+	// minPlacementLooks is how often the leader looks within a wait that is set shorter.
+	minPlacementLooks = 4
+	// chosenFor is how long a leader that an operator has named stays: the time for some maintenance.
+	chosenFor = time.Hour
+)
+
+// PlacementSettings are what an operator says about a node's place.
+type PlacementSettings struct {
+	Site string
+	// Priority ranks the voters for leading, the highest first; distance decides among equals.
+	Priority uint32
+	// MoveAfter is DefaultMoveAfter if it is 0.
+	MoveAfter time.Duration
+	// Stay keeps this node from handing over to a better placed voter.
+	Stay bool
+}
+
+// placement is what the server keeps for RunPlacement.
+type placement struct {
+	mu       sync.Mutex
+	settings PlacementSettings
+	chosenAt time.Time // when an operator named this node as leader; zero if none did
+}
+
+// SetPlacement takes over the settings; it may be called at any time.
+func (s *Server) SetPlacement(settings PlacementSettings) {
+	s.placement.mu.Lock()
+	defer s.placement.mu.Unlock()
+	s.placement.settings = settings
+}
+
+// get returns the settings that hold now.
+func (p *placement) get() PlacementSettings {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	settings := p.settings
+	settings.MoveAfter = cmp.Or(settings.MoveAfter, DefaultMoveAfter)
+	settings.Stay = settings.Stay || !p.chosenAt.IsZero() && time.Since(p.chosenAt) < chosenFor
+	return settings
+}
+
+func (p *placement) setChosen(at time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.chosenAt = at
+}
+
+// location is what this node tells others about its place.
+func (s *Server) location() *clusterpb.Location {
+	settings := s.placement.get()
+	l := &clusterpb.Location{Site: settings.Site, LeaderPriority: settings.Priority, RoundTripMicroseconds: map[string]uint64{}}
+	for id, took := range s.raft.RoundTrips() {
+		l.RoundTripMicroseconds[id] = uint64(max(1, took.Microseconds()))
+	}
+	return l
+}
+
+// RunPlacement keeps the leader where it serves best, until ctx ends. The leader ranks the voters and
+// hands over to a better one; the other voters take its order over for the next election. Because
+// each voter asks all others, it also has a connection to whoever leads next.
+func (s *Server) RunPlacement(ctx context.Context) error {
+	var (
+		timer   moveTimer
+		ledTerm uint64 // the term that this node led at the latest look, or 0
+	)
+	for pause.For(ctx, min(placementInterval, s.placement.get().MoveAfter/minPlacementLooks)) == nil {
+		servers, err := s.raft.Servers()
+		if err != nil || !slices.Contains(voterIDs(servers), s.nodeID) {
+			continue
+		}
+		told := s.askVoters(ctx, voterIDs(servers))
+		if !s.raft.IsLeader() {
+			if ledTerm != 0 {
+				s.placement.setChosen(time.Time{})
+			}
+			ledTerm = 0
+			if leaderID, _ := s.raft.Leader(); len(told[leaderID].GetSuccession()) > 0 {
+				s.raft.SetSuccession(told[leaderID].GetSuccession())
+			}
+			continue
+		}
+		if term := s.raft.Term(); term != ledTerm {
+			ledTerm, timer = term, moveTimer{}
+		}
+		s.placeLeader(ctx, &timer, s.contenders(ctx, told))
+	}
+	return nil
+}
+
+// askVoters returns the status of each voter that answers, this node included.
+func (s *Server) askVoters(ctx context.Context, ids []string) map[string]*clusterpb.StatusResponse {
+	answers := askEach(ids, func(id string) *clusterpb.StatusResponse {
+		if id == s.nodeID {
+			return &clusterpb.StatusResponse{Location: s.location()}
+		}
+		ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, id)
+		defer cancel()
+		status, _ := s.peers.Status(ctx, id) // a voter that does not answer is not to lead
+		return status
+	})
+	told := make(map[string]*clusterpb.StatusResponse, len(ids))
+	for i, id := range ids {
+		told[id] = answers[i]
+	}
+	return told
+}
+
+// contenders judges the voters, in their present order of succession.
+func (s *Server) contenders(ctx context.Context, told map[string]*clusterpb.StatusResponse) (voters []contender) {
+	leader, err := s.raft.Status()
+	if err != nil {
+		return nil // it has just stopped
+	}
+	order, locations := s.raft.Succession(), health.Locations{}
+	var answering []string
+	for _, id := range order {
+		if id == s.nodeID || told[id] != nil && raftProblem(&leader, raftnode.Server{ID: id}) == nil {
+			answering = append(answering, id)
+			locations[id] = told[id].GetLocation()
+		}
+	}
+	return askEach(order, func(id string) contender {
+		c := contender{id: id, priority: locations[id].GetLeaderPriority(), toMajority: locations.ToMajority(id, answering, len(order))}
+		// An older program tells no location. A voter that is short of disk would hand leadership back.
+		c.isFit = id == s.nodeID || locations[id] != nil && c.toMajority > 0 &&
+			len(told[id].GetUnready()) == 0 && diskOfStatus(told[id]) == diskAmple && s.hasOurKeys(ctx, id)
+		return c
+	})
+}
+
+// hasOurKeys reports whether a voter could sign all zones that this node can.
+func (s *Server) hasOurKeys(ctx context.Context, nodeID string) bool {
+	now, err := s.replicator.ReadKeyState()
+	if err != nil {
+		return false
+	}
+	own := s.replicator.held(now.keys)
+	if len(own) == 0 {
+		return true
+	}
+	theirs, err := s.peers.keysHeld(ctx, nodeID)
+	return err == nil && !slices.ContainsFunc(own, func(id string) bool { return !slices.Contains(theirs, id) })
+}
+
+// placeLeader sets the order of succession, and hands over if the time has come.
+func (s *Server) placeLeader(ctx context.Context, timer *moveTimer, voters []contender) {
+	rank(voters)
+	order := make([]string, len(voters))
+	for i, c := range voters {
+		order[i] = c.id
+	}
+	s.raft.SetSuccession(order)
+	settings := s.placement.get()
+	target := timer.look(time.Now(), s.nodeID, voters, settings.MoveAfter)
+	if target == "" || settings.Stay {
+		return
+	}
+	from, to := voters[slices.Index(order, s.nodeID)], voters[slices.Index(order, target)]
+	s.log.Info("handing leadership to a better placed voter", "to", target, "priority", to.priority, "own_priority", from.priority,
+		"majority_ms", to.toMajority.Milliseconds(), "own_majority_ms", from.toMajority.Milliseconds())
+	if err := s.raft.TransferLeadership(ctx, target); err != nil && ctx.Err() == nil {
+		s.log.Warn("leadership was not handed over", "error", err)
+		timer.failed(time.Now())
+	}
+}
+
+// tellChosen tells a voter that an operator has named it as leader, by asking it to hand over to
+// itself. It need not lead yet, and older programs take no notice.
+func (s *Server) tellChosen(ctx context.Context, nodeID string) {
+	if nodeID == s.nodeID {
+		s.placement.setChosen(time.Now())
+		return
+	}
+	ctx, cancel := s.peers.withTimeout(ctx, StatusTimeout, nodeID)
+	defer cancel()
+	_ = s.peers.transferLeader(ctx, nodeID, nodeID) // if it does not hear, it may be moved again
+}

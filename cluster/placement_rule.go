@@ -1,0 +1,82 @@
+package cluster
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	// minGain and minGainShare say by how much a voter must be nearer to a majority than another to
+	// count as better placed: by this much and by a fifth. Less is not worth a change of the leader,
+	// and the noise of a measurement or a changing route never adds up to it in both directions.
+	minGain      = 10 * time.Millisecond
+	minGainShare = 5
+	// maxMoveAfter bounds the wait before a move, which doubles after each that failed.
+	maxMoveAfter = time.Hour
+)
+
+// contender is a voter as the leader judges it for leading.
+type contender struct {
+	id       string
+	isFit    bool
+	priority uint32
+	// toMajority is the round trip to its nearest majority; 0 if that is not known.
+	toMajority time.Duration
+}
+
+// isBetterThan reports whether c should lead rather than other. Often neither is better.
+func (c contender) isBetterThan(other contender) bool {
+	switch {
+	case !c.isFit || !other.isFit:
+		return c.isFit
+	case c.priority != other.priority:
+		return c.priority > other.priority
+	default:
+		return c.toMajority > 0 && c.toMajority+max(minGain, other.toMajority/minGainShare) <= other.toMajority
+	}
+}
+
+// rank sorts the voters, which come in the order of before. One passes another only if it is better,
+// so that the order seldom changes and the followers agree on it when they need it.
+func rank(voters []contender) {
+	for i := range voters {
+		for at := i; at > 0 && voters[at].isBetterThan(voters[at-1]); at-- {
+			voters[at], voters[at-1] = voters[at-1], voters[at]
+		}
+	}
+}
+
+// moveTimer decides when a leader hands over: once one and the same voter has been better than it at
+// every look for some time. A new leader begins anew, so that no two moves are closer than that.
+type moveTimer struct {
+	target   string
+	since    time.Time
+	failures int
+}
+
+// look returns the voter that is to take over now, or "". ranked holds the leader too.
+func (m *moveTimer) look(now time.Time, leaderID string, ranked []contender, after time.Duration) string {
+	target := ""
+	if own := slices.IndexFunc(ranked, func(c contender) bool { return c.id == leaderID }); own >= 0 {
+		if at := slices.IndexFunc(ranked, func(c contender) bool { return c.isBetterThan(ranked[own]) }); at >= 0 {
+			target = ranked[at].id
+		}
+	}
+	if target != m.target {
+		m.target, m.since = target, now
+	}
+	wait := after
+	for range m.failures {
+		wait = min(2*wait, max(after, maxMoveAfter))
+	}
+	if now.Sub(m.since) < wait {
+		return ""
+	}
+	return target
+}
+
+// failed has the next attempt wait twice as long: each one holds up commands for a second or two.
+func (m *moveTimer) failed(now time.Time) {
+	m.since = now
+	m.failures++
+}

@@ -1,0 +1,150 @@
+package cluster
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/test/clustertest"
+)
+
+func placed(id string, priority uint32, ms int) contender {
+	return contender{id: id, isFit: true, priority: priority, toMajority: time.Duration(ms) * time.Millisecond}
+}
+
+func TestWhoIsBetterPlaced(t *testing.T) {
+	for _, tt := range []struct {
+		name          string
+		other, leader contender
+		want          bool
+	}{
+		{"clearly nearer", placed("b", 0, 80), placed("a", 0, 150), true},
+		{"a fifth nearer", placed("b", 0, 120), placed("a", 0, 150), true},
+		{"less than a fifth nearer", placed("b", 0, 121), placed("a", 0, 150), false},
+		{"nearer by less than 10 ms", placed("b", 0, 1), placed("a", 0, 10), false},
+		{"not measured", placed("b", 0, 0), placed("a", 0, 150), false},
+		{"the leader is not measured", placed("b", 0, 20), placed("a", 0, 0), false},
+		{"preferred but distant", placed("b", 1, 150), placed("a", 0, 80), true},
+		{"near but not preferred", placed("b", 0, 80), placed("a", 1, 150), false},
+		{"preferred but unfit", contender{id: "b", priority: 9}, placed("a", 0, 150), false},
+	} {
+		if got := tt.other.isBetterThan(tt.leader); got != tt.want {
+			t.Errorf("%s: %t, want %t", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestLeaderMovesOnlyAfterASteadyMinute(t *testing.T) {
+	var timer moveTimer
+	start := time.Now()
+	better, unfit := []contender{placed("n1", 0, 80), placed("n3", 0, 150)}, []contender{placed("n3", 0, 150), {id: "n1"}}
+	for _, step := range []struct {
+		second int
+		voters []contender
+		want   string
+	}{
+		{0, better, ""}, {58, better, ""}, {59, unfit, ""}, {60, better, ""}, {119, better, ""}, {120, better, "n1"},
+		{239, better, ""}, {240, better, "n1"}, {479, better, ""}, {480, better, "n1"}, // each attempt fails
+	} {
+		now := start.Add(time.Duration(step.second) * time.Second)
+		got := timer.look(now, "n3", step.voters, time.Minute)
+		if got != step.want {
+			t.Errorf("after %d s leadership goes to %q, want %q", step.second, got, step.want)
+		}
+		if got != "" {
+			timer.failed(now)
+		}
+	}
+}
+
+// Whatever the layout, measurements that are off by up to 5 % never bring a leader back.
+func TestLeaderDoesNotFlap(t *testing.T) {
+	for seed := range uint64(200) {
+		random := rand.New(rand.NewPCG(seed, 1))
+		ids := []string{"a", "b", "c", "d", "e"}
+		actual := map[string]int{}
+		for _, id := range ids {
+			actual[id] = 1 + random.IntN(300)
+		}
+		var timer moveTimer
+		now, led := time.Now(), []string{"a"}
+		for range 1000 {
+			var voters []contender
+			for _, id := range ids {
+				voters = append(voters, contender{id: id, isFit: true, toMajority: time.Duration(actual[id]*(950+random.IntN(101))) * time.Microsecond})
+			}
+			rank(voters)
+			for i, c := range voters {
+				ids[i] = c.id
+			}
+			now = now.Add(placementInterval)
+			if to := timer.look(now, led[len(led)-1], voters, DefaultMoveAfter); slices.Contains(led, to) {
+				t.Fatalf("seed %d: with %v the leaders were %v, and %s again", seed, actual, led, to)
+			} else if to != "" {
+				timer, led = moveTimer{}, append(led, to)
+			}
+		}
+		if last, best := actual[led[len(led)-1]], actual[ids[0]]; last > best*3/2+12 {
+			t.Errorf("seed %d: with %v the leaders were %v", seed, actual, led)
+		}
+	}
+}
+
+// The voters are 80, 150 and 220 ms apart, and the worst placed one leads.
+func TestLeaderGoesWhereItsMajorityIsNear(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	const ms, moveAfter = time.Millisecond, 100 * time.Millisecond
+	c := startFakeCluster(t, "n3", "n1", "n2", "n3")
+	trips := map[string]map[string]time.Duration{
+		"n1": {"n2": 80 * ms, "n3": 150 * ms}, "n2": {"n1": 81 * ms, "n3": 220 * ms}, "n3": {"n1": 150 * ms, "n2": 220 * ms},
+	}
+	c.group.mu.Lock()
+	for id, r := range c.rafts {
+		r.trips, r.handsOver = trips[id], true
+	}
+	c.group.mu.Unlock()
+	for id, n := range c.nodes {
+		n.server.SetPlacement(PlacementSettings{Site: "site of " + id, MoveAfter: moveAfter})
+		clustertest.Background(t, "placement of "+id, n.server.RunPlacement)
+	}
+	leads := func(id string) func() bool { return c.rafts[id].IsLeader }
+	follows := func(id string, order ...string) func() bool {
+		return func() bool { return slices.Equal(c.rafts[id].Succession(), order) }
+	}
+	clustertest.Eventually(t, "n1 leads", leads("n1"))
+
+	admin := &AdminService{Server: c.nodes["n2"].server}
+	members, err := admin.Members(clustertest.Context(t), &clusterpb.MembersRequest{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []health.Distance{{ToMajority: 80 * ms}, {ToLeader: 80 * ms, ToMajority: 80 * ms}, {ToLeader: 150 * ms, ToMajority: 150 * ms}} {
+		m := members.GetMembers()[i]
+		if got := health.DistanceOf(members, m); got != want || m.GetLocation().GetSite() != "site of "+m.GetId() {
+			t.Errorf("%s is at %q and %+v, want %+v", m.GetId(), m.GetLocation().GetSite(), got, want)
+		}
+	}
+
+	c.rafts["n1"].setSilent("n2")
+	c.nodes["n2"].server.SetPlacement(PlacementSettings{Priority: 1, MoveAfter: moveAfter})
+	clustertest.Eventually(t, "a follower knows that the silent voter comes last", follows("n3", "n1", "n3", "n2"))
+	if !leads("n1")() {
+		t.Error("leadership went to a voter that Raft does not reach")
+	}
+	c.rafts["n1"].setSilent()
+	clustertest.Eventually(t, "the preferred voter leads", leads("n2"))
+
+	c.nodes["n3"].server.SetPlacement(PlacementSettings{MoveAfter: time.Hour})
+	if _, err := admin.TransferLeader(clustertest.Context(t), &clusterpb.TransferLeaderRequest{ToNodeId: "n3"}); err != nil {
+		t.Fatal(err)
+	}
+	c.nodes["n3"].server.SetPlacement(PlacementSettings{MoveAfter: moveAfter})
+	if !leads("n3")() || !c.nodes["n3"].server.placement.get().Stay {
+		t.Error("the leader that an operator named is not to stay")
+	}
+	c.nodes["n3"].server.placement.setChosen(time.Now().Add(-chosenFor))
+	clustertest.Eventually(t, "the preferred voter leads again after the hour", leads("n2"))
+}
