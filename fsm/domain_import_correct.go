@@ -95,7 +95,6 @@ func (r *applier) correctImportedHosts(tld *registry.TLD, domain registry.Domain
 		next.Addresses, isCorrected = slices.SortedFunc(slices.Values(addresses), netip.Addr.Compare), true
 		r.updated(&next.Provenance)
 		r.putHost(host, &next)
-		r.markHostDirty(host.Name)
 	}
 	return isCorrected, r.importHosts(tld, domain, missing)
 }

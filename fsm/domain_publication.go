@@ -22,6 +22,23 @@ func (r *applier) markChangedDomain(old, next *registry.Domain) {
 	}
 }
 
+// markChangedHost does the same for the glue of a host. A new host has no users yet, except for
+// domains of other TLDs that have its name as an attribute.
+func (r *applier) markChangedHost(old, next *registry.Host) {
+	switch {
+	case old == nil:
+		if r.tx.HasAttributeUser(next.Name) {
+			r.markHostDirty(next.Name)
+		}
+	case next == nil:
+		r.markHostDirty(old.Name)
+	case old.Name != next.Name || old.Superordinate != next.Superordinate ||
+		!slices.Equal(old.Addresses, next.Addresses) || !slices.Equal(old.TTLs, next.TTLs):
+		r.markHostDirty(old.Name)
+		r.markHostDirty(next.Name)
+	}
+}
+
 // samePublication reports whether two versions of a domain give the same delegation and glue.
 func samePublication(old, next *registry.Domain) bool {
 	return old.IsDelegated() == next.IsDelegated() && isUngranted(old) == isUngranted(next) &&

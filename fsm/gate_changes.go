@@ -97,7 +97,12 @@ func (c *domainChange) write(tx *store.Tx) {
 
 // putHost writes a host, which may get another name. old is nil for a new one, and next is nil for
 // one that is deleted.
-func (r *applier) putHost(old, next *registry.Host) { r.gate(&hostChange{old: old, next: next}) }
+func (r *applier) putHost(old, next *registry.Host) {
+	r.gate(&hostChange{old: old, next: next})
+	if r.has(registry.LevelDerivedPublication) {
+		r.markChangedHost(old, next)
+	}
+}
 
 // addHostName writes a host under a second name. Both stand until removeHostName, so that no
 // delegation is without its host while its users are changed in steps.

@@ -33,9 +33,6 @@ func (r *applier) hostCreate(c *fsmpb.HostCreate) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	r.putHost(nil, host)
-	if r.has(registry.LevelGate) && r.tx.HasAttributeUser(name) { // domains of other TLDs need its glue
-		r.markHostDirty(name)
-	}
 	return r.createdResult(roid), nil
 }
 

@@ -101,7 +101,6 @@ func (r *applier) followGlue(tld *registry.TLD, name registry.DomainName, addres
 	if err != nil {
 		return err
 	}
-	defer r.markHostDirty(name)
 	if !found {
 		roid, _ := r.furtherID("H", tld.Policy.ROIDSuffix)
 		if roid == "" {

@@ -82,7 +82,7 @@ const (
 	// LevelIDNRefusal refuses an internationalised name in a TLD without IDN tables for that reason,
 	// and not for the hyphens of its ASCII form.
 	LevelIDNRefusal uint32 = 6
-	// LevelDerivedPublication has a domain published again whenever its old and new version differ
+	// LevelDerivedPublication has a domain or host published again whenever its old and new version differ
 	// in what the zone shows, and only then.
 	LevelDerivedPublication uint32 = 6
 	// LevelDisputeCase has the type of case for a country's own dispute procedure.
