@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 func (k *checker) zoneKeysAdopt(c *fsmpb.ZoneKeysAdopt) {
@@ -24,7 +25,7 @@ func (k *checker) zoneKeysAdopt(c *fsmpb.ZoneKeysAdopt) {
 // zoneKeysAdopt brings the keys of a restored zone to where the private keys on the disk show that
 // they had come. A private key is deleted when its rollover has ended, so a missing key with a
 // successor on the disk was replaced. Where both are there, the parent may point to either, and both
-// sign the DNSKEY set.
+// sign the DNSKEY set. A zone whose first keys are there is signed, because the parent may point to them.
 func (r *applier) zoneKeysAdopt(c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, error) {
 	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -40,6 +41,10 @@ func (r *applier) zoneKeysAdopt(c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, error) {
 	}
 	if known+len(a.found) > maxZoneKeys {
 		return nil, refuse(registry.CodeParameterRange, "tld", c.GetTld(), "a zone has at most %d keys; those removed are forgotten after a month", maxZoneKeys)
+	}
+	if first := a.firstKeys(); first != nil {
+		tld = r.signWith(tld, first)
+		a.begin(first)
 	}
 	for _, role := range []registry.KeyRole{registry.KeyCSK, registry.KeyKSK, registry.KeyZSK} {
 		if !a.isSigned || slices.Contains(tld.Policy.Signing.Layout.Roles(), role) {
@@ -60,6 +65,28 @@ func (r *applier) zoneKeysAdopt(c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, error) {
 		r.markDirty(tld.Name, tld.Name)
 	}
 	return ok(), nil
+}
+
+// signWith returns the TLD with a policy under which the keys sign its zone. The lost policy's way
+// of denial is not known, and resolvers accept any, so it is that of a new TLD.
+func (r *applier) signWith(old *registry.TLD, keys []*registry.ZoneKey) *registry.TLD {
+	tld := *old
+	signing := &tld.Policy.Signing
+	if signing.Denial == registry.DenialNone {
+		signing.Denial, signing.OptOut = registry.DenialNSEC3, true
+	}
+	if signing.Layout = registry.LayoutSplit; len(keys) == 1 {
+		signing.Layout, signing.ZSKLifetimeDays = registry.LayoutCSK, 0
+	}
+	if policy.ZoneAlgorithm(old) != keys[0].Algorithm {
+		signing.Algorithm = keys[0].Algorithm
+	}
+	r.forgetDSGone(old)
+	if *signing != old.Policy.Signing {
+		tld.Revision, tld.UpdatedAt = old.Revision+1, r.now
+		r.tx.PutTLD(&tld)
+	}
+	return &tld
 }
 
 // keyAdoption is the work on the keys of one zone.
@@ -89,12 +116,49 @@ func (a *keyAdoption) move(k *registry.ZoneKey, to registry.KeyState) {
 	k.State, k.StateAt, k.ObservedAt = to, a.now, time.Time{}
 }
 
+// firstKeys returns the keys with which signing began after the backup: the oldest entry point that
+// was to sign and, for a KSK, the oldest ZSK of its algorithm. It returns nil if the zone has a key in
+// use, or if those that are here cannot sign it.
+func (a *keyAdoption) firstKeys() []*registry.ZoneKey {
+	if slices.ContainsFunc(a.keys, func(k registry.ZoneKey) bool { return k.State != registry.KeyStandby }) {
+		return nil
+	}
+	wasToSign := func(k *registry.ZoneKey) bool { return slices.Contains(a.found, k.ID) || k.Rolling && !a.isMissing(k) }
+	if combined := a.matching(registry.KeyCSK, wasToSign); len(combined) > 0 {
+		return combined[:1]
+	}
+	for _, ksk := range a.matching(registry.KeyKSK, wasToSign) {
+		if zsks := a.matching(registry.KeyZSK, func(k *registry.ZoneKey) bool { return wasToSign(k) && k.Algorithm == ksk.Algorithm }); len(zsks) > 0 {
+			return []*registry.ZoneKey{ksk, zsks[0]}
+		}
+	}
+	return nil
+}
+
+// begin makes the first keys active. Other keys that were to be the first are given up, and only those
+// found after an active one may follow it.
+func (a *keyAdoption) begin(first []*registry.ZoneKey) {
+	for _, k := range first {
+		a.move(k, registry.KeyActive)
+		k.Rolling, a.isSigned = true, true
+		passed := a.found[:slices.Index(a.found, k.ID)+1]
+		a.found = slices.DeleteFunc(slices.Clone(a.found), func(id string) bool {
+			return slices.Contains(passed, id) && keyWithID(a.keys, id).Role == k.Role
+		})
+	}
+	for i := range a.keys {
+		if k := &a.keys[i]; k.State == registry.KeyStandby && k.Rolling {
+			a.move(k, registry.KeyRemoved)
+		}
+	}
+}
+
 // advance decides which key of the role signs, and which one follows it. Others stand by.
 func (a *keyAdoption) advance(role registry.KeyRole) {
 	found := a.matching(role, func(k *registry.ZoneKey) bool { return slices.Contains(a.found, k.ID) })
 	coming := a.matching(role, func(k *registry.ZoneKey) bool { return k.Rolling && k.State < registry.KeyActive && !a.isMissing(k) })
 	actives := a.matching(role, func(k *registry.ZoneKey) bool { return k.State == registry.KeyActive })
-	if len(actives) == 0 || !a.isSigned { // signing began after the backup
+	if len(actives) == 0 || !a.isSigned { // signing began after the backup, and a key is lacking
 		if len(found) > 0 && len(coming) == 0 {
 			a.removeMissing(role)
 			found[0].Rolling = true

@@ -66,7 +66,7 @@ func (a *keyAdopter) run(ctx context.Context) error {
 	})
 	if err != nil {
 		a.problem("The private keys were not compared with the data: %v. If a key was made after the backup, fix this and restore again.", err)
-		return nil
+		return a.listMissing(a.keys.Lacks)
 	}
 	newer := map[registry.DomainName][]registry.ZoneKey{}
 	for _, f := range found {
@@ -91,7 +91,20 @@ func (a *keyAdopter) run(ctx context.Context) error {
 			a.problem("The zone %s is not signed with the keys that are here: %v.", name, err)
 		}
 	}
-	return nil
+	return a.listMissing(a.keys.Lacks)
+}
+
+// listMissing reports the keys in use whose private keys are lacking.
+func (a *keyAdopter) listMissing(lacks func(*registry.ZoneKey) bool) error {
+	zones, order, err := a.zones()
+	for _, name := range order {
+		for _, k := range zones[name].keys {
+			if k.State != registry.KeyRemoved && lacks(&k) {
+				a.report.MissingKeys = append(a.report.MissingKeys, fmt.Sprintf("%s %d", k.TLD, k.Tag))
+			}
+		}
+	}
+	return err
 }
 
 func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []registry.ZoneKey) error {
@@ -103,7 +116,7 @@ func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []regis
 		switch {
 		case k.State == registry.KeyRemoved:
 		case a.keys.Exists(&k):
-			present, isRolling = present+1, isRolling || k.IsSuccessor() && k.State < registry.KeyPublished
+			present, isRolling = present+1, isRolling || k.Rolling && k.State < registry.KeyPublished
 		default:
 			if command.Missing = append(command.Missing, k.ID); k.State == registry.KeyActive {
 				lost = append(lost, k.Role)
@@ -138,13 +151,17 @@ func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []regis
 		a.report.AdoptedKeys = append(a.report.AdoptedKeys, AdoptedKey{TLD: name, Tag: k.Tag, Role: k.Role.String(), State: k.State.String()})
 	}
 	switch {
+	case !isSigned(after[name].tld) && (isRolling || len(changed) > 0):
+		return errors.New("signing began after the backup, but its KSK or its ZSK is lacking; put that key back and restore again, or apply the policy with [signing] before resolvers reach the node")
 	case len(changed) == 0:
 		return nil
-	case zone.tld.Policy.Signing.Denial == registry.DenialNone:
-		return errors.New("signing began after the backup; keep resolvers away until you have applied the policy with [signing] again, which uses these keys")
+	case !isSigned(zone.tld):
+		a.report.SignedZones = append(a.report.SignedZones, string(name))
 	}
 	return publisher.New(a.propose, a.store, publisher.NewKeyring(a.keys), a.logger).SettleZone(ctx, name)
 }
+
+func isSigned(tld *registry.TLD) bool { return tld.Policy.Signing.Denial != registry.DenialNone }
 
 // guessRole returns the role of a key without a note, or 0 if nothing tells it.
 func guessRole(tld *registry.TLD, lost []registry.KeyRole, newer int) registry.KeyRole {

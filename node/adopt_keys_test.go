@@ -286,25 +286,74 @@ func TestKeysInAnHSMAreAdopted(t *testing.T) {
 			s.passDay()
 		}
 		r, report := s.restore(backup, "")
-		if len(report.KeyProblems) > 0 || len(report.AdoptedKeys) != 2 {
+		if len(report.KeyProblems)+len(report.MissingKeys) > 0 || len(report.AdoptedKeys) != 2 {
 			t.Errorf("algorithm %d: %+v, want one key removed and one active", algorithm, report)
 		}
 		r.requireValid(fmt.Sprint("algorithm ", algorithm), s.atParent())
 	}
+	keys := s.keys()
+	lost := keys[slices.IndexFunc(keys, func(k registry.ZoneKey) bool { return k.State == registry.KeyActive })]
+	mustOK(t, s.files.Delete(&lost))
+	if _, report := s.restore(s.log, ""); !slices.Equal(report.MissingKeys, []string{fmt.Sprint("example ", lost.Tag)}) {
+		t.Errorf("the HSM has lost key %d: %+v", lost.Tag, report)
+	}
 	mustOK(t, s.token.Close())
-	if _, report := s.restore(backup, ""); len(report.AdoptedKeys) > 0 || !strings.Contains(strings.Join(report.KeyProblems, ""), "not compared") {
+	if _, report := s.restore(backup, ""); len(report.AdoptedKeys)+len(report.MissingKeys) > 0 || !strings.Contains(strings.Join(report.KeyProblems, ""), "not compared") {
 		t.Errorf("with the HSM out of reach: %+v", report)
 	}
 }
 
-// TestSigningBeganAfterTheBackup: the restored zone has a problem until it is signed again, which is
-// with the keys that the parent knows.
-func TestSigningBeganAfterTheBackup(t *testing.T) {
-	s := newSigner(t, "tld_limits_split.json", nil)
-	signed := s.log[1].command.GetTldPut()
+// unsignedBackup returns the log of the same TLD with a policy that has no [signing].
+func (s *signer) unsignedBackup() []loggedCommand {
 	unsigned := proto.CloneOf(s.log[1].command)
 	unsigned.GetTldPut().GetPolicy().Signing = nil
-	r, report := s.restore([]loggedCommand{s.log[0], {unsigned, s.log[1].at}}, s.dir)
+	backup := openSigner(s.t, s.seal, "", nil, []loggedCommand{s.log[0], {unsigned, s.log[1].at}})
+	backup.passDay()
+	return backup.log
+}
+
+// TestSigningBeganAfterTheBackup restores an unsigned zone with the keys of each day of a later
+// rollover. The zone must validate at once from the key that the parent points to on that day.
+func TestSigningBeganAfterTheBackup(t *testing.T) {
+	for name, c := range map[string]struct {
+		policy    string
+		role      registry.KeyRole
+		algorithm uint8
+	}{
+		"CSK": {"tld_limits.json", registry.KeyCSK, 13}, "KSK": {"tld_limits_split.json", registry.KeyKSK, 13},
+		"both of another algorithm": {"tld_limits_split.json", registry.KeyZSK, 15},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSigner(t, c.policy, nil)
+			backup := s.unsignedBackup()
+			policy, err := protojson.Marshal(s.log[1].command.GetTldPut())
+			mustOK(t, err)
+			for day := range 12 {
+				r, report := s.restore(backup, s.dir)
+				if len(report.KeyProblems)+len(report.MissingKeys) > 0 || !slices.Equal(report.SignedZones, []string{"example"}) {
+					t.Fatalf("day %d: %+v", day, report)
+				}
+				r.requireValid(fmt.Sprint("day ", day), s.atParent())
+				if day == 0 {
+					r.do(`"tld_put": %s`, policy)
+					r.passDay()
+					r.requireValid("under the lost policy", s.atParent())
+					s.roll(c.role, c.algorithm)
+				}
+				s.passDay()
+			}
+		})
+	}
+}
+
+// TestSigningBeganAndTheZSKIsLost: the restored zone has a problem until it is signed again, which is
+// with the KSK that the parent knows.
+func TestSigningBeganAndTheZSKIsLost(t *testing.T) {
+	s := newSigner(t, "tld_limits_split.json", nil)
+	keys := s.keys()
+	mustOK(t, s.files.Delete(&keys[slices.IndexFunc(keys, func(k registry.ZoneKey) bool { return k.Role == registry.KeyZSK })]))
+	r, report := s.restore(s.unsignedBackup(), s.dir)
 	problems := func() (found []string) {
 		mustOK(t, r.store.View(func(tx *store.ReadTx) error {
 			tld, _ := tx.TLD("example")
@@ -313,10 +362,10 @@ func TestSigningBeganAfterTheBackup(t *testing.T) {
 		}))
 		return found
 	}
-	if r.passDay(); len(report.AdoptedKeys) != 2 || len(report.KeyProblems) != 1 || len(problems()) != 1 {
-		t.Fatalf("%+v and %q, want two keys that stand by, and one problem in each", report, problems())
+	if r.passDay(); len(report.AdoptedKeys) != 1 || len(report.KeyProblems) != 1 || len(problems()) != 1 {
+		t.Fatalf("%+v and %q, want a key that stands by, and one problem in each", report, problems())
 	}
-	policy, err := protojson.Marshal(signed)
+	policy, err := protojson.Marshal(s.log[1].command.GetTldPut())
 	mustOK(t, err)
 	r.do(`"tld_put": %s`, policy)
 	r.passDay()

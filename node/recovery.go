@@ -7,7 +7,6 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
-	"cadastre/zone/keystore"
 )
 
 // RecoveryReport lists the changes made when a state is restored as a single-node cluster.
@@ -22,6 +21,8 @@ type RecoveryReport struct {
 	// say, in sentences, what in it could not be used.
 	AdoptedKeys []AdoptedKey
 	KeyProblems []string
+	// SignedZones were unsigned in the data, and are signed now because their keys are here.
+	SignedZones []string
 	// committed is how many entries of the log, beyond the state, became committed.
 	Committed uint64
 	// RepeatedErasures is how many erasures of the files in ErasureLists the state lacked.
@@ -66,24 +67,4 @@ func (t *takeover) fitFiles(ctx context.Context) (trusted int, err error) {
 		return 0, fmt.Errorf("have the state trust the authorities of %s: %w", t.caFile, err)
 	}
 	return len(authorities), nil
-}
-
-// missingKeys lists the keys in use whose private keys are not in the node's directory. Of keys in
-// a token only a login could tell.
-func missingKeys(cfg *Config, st *store.Store) (missing []string, err error) {
-	if cfg.Keys.PKCS11.Module != "" {
-		return nil, nil
-	}
-	keys, openErr := keystore.Open(cfg.KeysDir(), cfg.sealFile())
-	err = st.View(func(tx *store.ReadTx) error {
-		for _, tld := range tx.TLDs() {
-			for _, k := range tx.ZoneKeys(tld.Name) {
-				if k.State != registry.KeyRemoved && (openErr != nil || !keys.Has(&k)) {
-					missing = append(missing, fmt.Sprintf("%s %d", k.TLD, k.Tag))
-				}
-			}
-		}
-		return nil
-	})
-	return missing, err
 }

@@ -72,9 +72,6 @@ func (n *node) restoreAlone(ctx context.Context, cfg *Config) (report *RecoveryR
 		return nil, err
 	}
 	report, err = n.becomeSoleMember(ctx, restoreReason, cfg)
-	if err == nil {
-		report.MissingKeys, err = missingKeys(cfg, n.store)
-	}
 	return report, errors.Join(err, n.store.Close())
 }
 

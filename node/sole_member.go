@@ -81,7 +81,7 @@ func (n *node) takeOver(ctx context.Context, reason string, keysOf *Config) (*Re
 	}
 	if err != nil {
 		adopter.problem("No private key can be read: %v.", err)
-		return report, nil
+		return report, adopter.listMissing(func(*registry.ZoneKey) bool { return keysOf.Keys.PKCS11.Module == "" }) // an HSM may still have them
 	}
 	if token != nil {
 		defer func() { _ = token.Close() }() // nothing was written to it

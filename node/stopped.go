@@ -84,9 +84,6 @@ func Recover(ctx context.Context, cfg *Config, log io.Writer) (stored *Held, rep
 		return nil, nil, err
 	}
 	report.Committed = committed
-	if report.MissingKeys, err = missingKeys(cfg, n.store); err != nil {
-		return nil, nil, err
-	}
 	stored, err = n.inspect() // read from the disk again
 	return stored, report, err
 }

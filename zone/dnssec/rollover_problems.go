@@ -78,7 +78,8 @@ func (s *RolloverInput) followsAway(k *registry.ZoneKey) bool {
 }
 
 // ProblemsOfUnsigned is Problems for a zone without signing. A restore leaves keys waiting there if
-// signing began after the backup. Imported keys wait too, but on purpose, and with their DS record seen.
+// signing began after the backup and the ZSK is lacking. Imported keys wait too, but on purpose, and with
+// their DS record seen.
 func ProblemsOfUnsigned(tld *registry.TLD, keys []registry.ZoneKey) (problems []string) {
 	for i := range keys {
 		if k := &keys[i]; k.State == registry.KeyStandby && k.Rolling && k.Role.IsEntryPoint() && k.DSSeenAt.IsZero() {

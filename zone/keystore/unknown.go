@@ -87,6 +87,12 @@ func (k *Keys) Exists(key *registry.ZoneKey) bool {
 	return !errors.Is(err, fs.ErrNotExist) || k.token != nil && k.token.exists(key)
 }
 
+// Lacks reports whether the directory has no usable copy of the key and the token, if there is one,
+// has answered that it has none either.
+func (k *Keys) Lacks(key *registry.ZoneKey) bool {
+	return !k.files.Has(key) && (k.token == nil || !k.token.exists(key))
+}
+
 func (s *Store) unknown(isKnown func(tld registry.DomainName, id string) bool) ([]Found, error) {
 	paths, err := fs.Glob(os.DirFS(s.dir), "*/*"+suffix)
 	if err != nil {

@@ -163,6 +163,9 @@ func soleText(cfg *node.Config, r *node.RecoveryReport) string {
 	for _, k := range r.AdoptedKeys {
 		text += fmt.Sprintf("The private keys are newer than the data: %s %d of %s is now %s.\n", k.Role, k.Tag, k.TLD, k.State)
 	}
+	for _, zone := range r.SignedZones {
+		text += fmt.Sprintf("The data has %s unsigned, but the parent may point to its keys. It is now signed, with NSEC3 and opt-out: apply your policy again if its [signing] differs.\n", zone)
+	}
 	if len(r.AdoptedKeys) > 0 {
 		text += "After the start, compare `cadastre key ds` with the DS records at the parent.\n"
 	}
@@ -173,6 +176,9 @@ func soleText(cfg *node.Config, r *node.RecoveryReport) string {
 		text += fmt.Sprintf("Keys of zones that are not here: %s. Restore your copy of the keys directory to %s before you start the node, or these zones are not published.\n"+
 			"If a key was rolled after the backup, the copy must be in place before this command runs: run it again.\n",
 			strings.Join(r.MissingKeys, ", "), cfg.KeysDir())
+		if cfg.Keys.PKCS11.Module != "" {
+			text += "The HSM does not have these keys. If they were kept there, restore them from the HSM's own backup.\n"
+		}
 	}
 	return text
 }
@@ -182,4 +188,5 @@ func addSole(document map[string]any, r *node.RecoveryReport) {
 	document["repeated_erasures"], document["erasure_lists"] = r.RepeatedErasures, cli.NonNil(r.ErasureLists)
 	document["removed"], document["trusted_authorities"], document["missing_keys"] = cli.NonNil(r.Removed), r.Trusted, cli.NonNil(r.MissingKeys)
 	document["adopted_keys"], document["key_problems"] = append([]node.AdoptedKey{}, r.AdoptedKeys...), cli.NonNil(r.KeyProblems)
+	document["signed_zones"] = cli.NonNil(r.SignedZones)
 }
