@@ -68,6 +68,12 @@ func (t tally) count(what string, has bool) {
 	}
 }
 
+func (t tally) add(what string, number uint64) {
+	if number > 0 {
+		t[what] += number
+	}
+}
+
 func (t tally) sorted() (all []NotHeld) {
 	for _, what := range slices.Sorted(maps.Keys(t)) {
 		all = append(all, NotHeld{what, t[what]})
@@ -85,6 +91,7 @@ func (c *content) countDomain(d *registry.Domain) {
 	isOfCase := func(s registry.Status) bool {
 		return (!d.HasRegistryLock || !registry.CaseLocks().Has(s)) && (s != registry.StatusServerHold || !d.Verification.Holds())
 	}
+	c.countHistory(d.ROID)
 	c.notHeld.count(transferCodes, d.AuthInfo.IsSet(c.watermark))
 	c.notHeld.count(organisationLinks, len(d.Orgs) > 0)
 	c.notHeld.count("names' rights to a refund in a grace period", slices.ContainsFunc(d.Graces, isRefundable))
@@ -96,6 +103,7 @@ func (c *content) countDomain(d *registry.Domain) {
 }
 
 func (c *content) countContact(contact *registry.Contact) {
+	c.countHistory(contact.ROID)
 	c.notHeld.count(transferCodes, contact.AuthInfo.IsSet(c.watermark))
 	c.notHeld.count(organisationLinks, len(contact.Orgs) > 0)
 	c.notHeld.count("contacts' rights to skip manual review", !contact.Verified.Until.IsZero())
@@ -113,37 +121,27 @@ func (c *content) countUnused(kind registry.ObjectKind, key string) {
 	c.notHeldNow.count(kind.String()+"s that no name uses", !isUsed)
 }
 
-// allNotHeld adds to what the deposit says of itself that which is known only of the present.
+// allNotHeld completes what the deposit says of itself, and adds what is known only of the present.
 func (c *content) allNotHeld() []NotHeld {
+	if c.countsBeside() {
+		c.countBeside()
+	}
 	if c.request.At.IsZero() && c.request.scope() == ScopeWhole {
 		c.countPresent()
 	}
 	return append(c.notHeld.sorted(), c.notHeldNow.sorted()...)
 }
 
-// countPresent counts what the registry keeps beside its objects. Balances and messages are those of
-// the deposit's registrars, for all their TLDs.
+// countPresent counts what is not known of a past midnight. Messages are those of the deposit's
+// registrars, for all their TLDs.
 func (c *content) countPresent() {
 	c.tx.EachApplication(func(a *registry.Application) bool {
 		c.notHeldNow.count("undecided launch applications", a.Domain.TLD == c.tld.Name && !a.Status.IsFinal())
 		return true
 	})
-	c.tx.EachPremiumName(c.tld.Name, "", func(registry.PremiumName) bool {
-		c.notHeldNow.count("entries of the list of premium names", true)
-		return true
-	})
-	c.tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
-		isUsable := !t.IsSpent() && t.RevokedAt.IsZero() && (t.ValidUntil.IsZero() || t.ValidUntil.After(c.watermark))
-		c.notHeldNow.count("allocation tokens", isUsable && (t.TLD == c.tld.Name || t.Name != "" && t.Name.Parent() == c.tld.Name))
-		return true
-	})
 	for id, r := range c.registrars {
-		if !c.holdsRegistrar(r) {
-			continue
-		}
-		c.notHeldNow.count("registrars' balances", c.tx.Balance(id) != 0)
-		if unread := c.tx.PollQueue(id).Count; unread > 0 {
-			c.notHeldNow["messages that registrars have not read"] += unread
+		if c.holdsRegistrar(r) {
+			c.notHeldNow.add("messages that registrars have not read", c.tx.PollQueue(id).Count)
 		}
 	}
 }

@@ -21,11 +21,13 @@ func (tx *ReadTx) EachPremiumName(tld registry.DomainName, after string, fn func
 
 // PutPremiumName puts an entry on the list of the TLD or replaces it.
 func (tx *Tx) PutPremiumName(tld registry.DomainName, p *registry.PremiumName) {
+	tx.recordPremium(tld, p.Label, true)
 	tx.set(tablePremium.key().str(string(tld)).tail(p.Label), writeRow(p, premiumNameRow))
 }
 
 // DeletePremiumName takes a label off the list of the TLD.
 func (tx *Tx) DeletePremiumName(tld registry.DomainName, label string) {
+	tx.recordPremium(tld, label, false)
 	tx.del(tablePremium.key().str(string(tld)).tail(label))
 }
 

@@ -20,6 +20,14 @@ func (tx *ReadTx) NotesOf(name string, limit int) []registry.Note {
 	return notes
 }
 
+// EachNote calls fn for all notes, without their names, until it returns false.
+func (tx *ReadTx) EachNote(fn func(*registry.Note) bool) {
+	tx.scan(tableNote.key(), nil, func(_, value []byte) bool {
+		note := readValue("note", value, noteFields)
+		return fn(&note)
+	})
+}
+
 // AddNote keeps a note.
 func (tx *Tx) AddNote(n *registry.Note) {
 	tx.set(tableNote.key().str(n.Name).uint(tx.nextNumber(counterNotes)), writeRow(n, noteFields))

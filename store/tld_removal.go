@@ -38,7 +38,7 @@ func (tx *Tx) RemoveTLD(t *registry.TLD) {
 // ForgetLists deletes up to limit rows of the lists of labels of a TLD that is gone, and reports
 // whether there are more.
 func (tx *Tx) ForgetLists(tld registry.DomainName, limit int) (more bool) {
-	for _, list := range []table{tablePremium, tableReserved, tableReservedWas} {
+	for _, list := range []table{tablePremium, tablePremiumChanges, tableReserved, tableReservedWas} {
 		more = tx.delSome(list.key().str(string(tld)), limit) == limit || more
 	}
 	return more

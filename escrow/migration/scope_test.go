@@ -1,6 +1,7 @@
 package migration_test
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -120,11 +121,52 @@ func TestWhatARoundTripLosesIsCarriedOrCounted(t *testing.T) {
 	file, written := old.write(escrow.Request{Type: escrow.Full})
 	w := newWorld(t, old.now())
 	s := w.take(deposits(file), migration.Options{}, "one.example\ta case had redirected it")
-	want(t, "[{names' cases, whose measures become permanent 1} {names' rights to a refund in a grace period 2} {registrars' opt-outs from automatic updates 1} "+
-		"{entries of the list of premium names 3} {messages that registrars have not read 2} {registrars' balances 2}]", written.NotHeld)
-	wantAll(t, s.Text(""), "1 names' cases", "2 names' rights to a refund", "1 registrars' opt-outs")
+	wantAll(t, fmt.Sprint(written.NotHeld), "{names' cases, whose measures become permanent 1}", "{names' rights to a refund in a grace period 2}",
+		"{registrars' opt-outs from automatic updates 1}", "{entries of the list of premium names 3}", "{messages that registrars have not read 2}", "{registrars' balances 2}")
+	wantAll(t, s.Text(""), "1 names' cases", "2 names' rights to a refund", "1 registrars' opt-outs", "3 entries of the list of premium names", "2 registrars' balances")
 	w.view(func(tx *store.ReadTx) {
 		r, _ := tx.Registrar("acme")
 		want(t, "abuse@b.test +49.5678 https://rdap.b.test/", r.Public.AbuseEmail, r.Public.AbusePhone, r.Public.RDAPBaseURL)
 	})
+}
+
+// TestWhatLiesBesideTheObjectsIsCountedAsOfMidnight changes each of those things on two days. The
+// deposit of the midnight in between has the same counts before and after the second day.
+func TestWhatLiesBesideTheObjectsIsCountedAsOfMidnight(t *testing.T) {
+	old := twoRegistrars(t)
+	counts := func(at time.Time) map[string]uint64 {
+		_, written := old.write(escrow.Request{Type: escrow.Full, At: at})
+		all := map[string]uint64{}
+		for _, n := range written.NotHeld {
+			all[n.What] = n.Number
+		}
+		return all
+	}
+	day := func(label, status string) {
+		old.listPremium(50000, label, label+"-two", label+"-three")
+		old.do("operator", "premium_remove", `"tld": "example", "labels": ["%s-two"]`, label)
+		old.do("operator", "note_add", `"name": "one.example", "text": "a call"`)
+		old.do("operator", "registrar_update", `"id": "acme", "deposit_minor": 700`)
+		old.do("acme", "domain_update", `"name": "one.example", "add_statuses": [%q]`, status)
+		old.do("operator", "allocation_token_create", `"tld": "example", "token_sha256": %q`, base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%32s", label)))
+		old.setPolicy(func(p *registry.TLDPolicy) { p.RedemptionDays++ })
+	}
+	first := counts(time.Time{})
+	day("gold", "clientDeleteProhibited")
+	midnight := old.now().Truncate(24*time.Hour).AddDate(0, 0, 1)
+	old.pass(midnight)
+	then := string(must(os.ReadFile(old.deposit(escrow.Full, midnight))))
+	day("silver", "clientRenewProhibited")
+	sameLines(t, "the deposits of one midnight", then, string(must(os.ReadFile(old.deposit(escrow.Full, midnight)))))
+	atMidnight, now := counts(midnight), counts(time.Time{})
+	for what, daily := range map[string]uint64{
+		"entries of the list of premium names": 2, "notes of staff": 1, "rows of the ledger": 1, "allocation tokens": 1,
+		"earlier versions in the history of these objects": 1, "versions of the policy, the present one included": 1,
+	} {
+		if atMidnight[what] != first[what]+daily || now[what] != first[what]+2*daily {
+			t.Errorf("%s: %d at first, %d at midnight and %d now, want %d more each day", what, first[what], atMidnight[what], now[what], daily)
+		}
+	}
+	s := newWorld(t, old.now()).take(deposits(old.deposit(escrow.Full, midnight)), migration.Options{})
+	wantAll(t, s.Text(""), "2 entries of the list of premium names", "1 notes of staff", "1 allocation tokens", "2 registrars' balances", " rows of the ledger")
 }

@@ -24,7 +24,9 @@ func Warnings(tld *registry.TLD) []string {
 	warn(strings.Contains(p.ROIDSuffix, "_"), "roid_suffix has an underscore: clients and escrow agents that check the schema refuse its ROIDs")
 	warn(len(p.ApexServers) == 1, "there is a single name server in apex_servers: if it fails, the TLD is gone")
 	warn(len(p.ApexServers) > 1 && shareOneNetwork(p.ApexServers), "all name servers in apex_servers are in one network: if it fails, the TLD is gone (RFC 2182 section 3.1)")
-	warn(p.Parking.IsOn() && len(tld.Name.AncestorWithLabels(1)) != countryCodeLetters, "parking is on: ICANN's registry agreement does not allow a gTLD to publish addresses for its domains")
+	warn(IsOfCountry(tld.Name) && slices.ContainsFunc(p.Escrow, func(r registry.EscrowRecipient) bool { return !r.AllRegistrars }),
+		"a recipient under [[escrow]] lacks all_registrars = true: its deposits leave out registrars without an IANA number, as those of a country mostly are, and their names")
+	warn(p.Parking.IsOn() && !IsOfCountry(tld.Name), "parking is on: ICANN's registry agreement does not allow a gTLD to publish addresses for its domains")
 	warn((p.Automation.DS || p.Automation.CSYNC) && slices.Contains(p.Approval.NeededFor, registry.NeedDelegation),
 		"changes of delegations need manual review, so [automation] changes no name that the review applies to")
 	warn(p.VerifyOnCreate && !UsesRegistrantExtension(tld),
@@ -47,8 +49,11 @@ func Warnings(tld *registry.TLD) []string {
 	return all
 }
 
-// countryCodeLetters is the length of a country's TLD in ASCII.
-const countryCodeLetters = 2
+// IsOfCountry reports whether a TLD is, or lies below, a country code in ASCII.
+func IsOfCountry(tld registry.DomainName) bool {
+	const countryCodeLetters = 2
+	return len(tld.AncestorWithLabels(1)) == countryCodeLetters
+}
 
 // shareOneNetwork reports whether the servers are in one IPv4 /24 and one IPv6 /48, the smallest
 // networks that are routed separately. A server whose addresses are not known may be anywhere.

@@ -116,7 +116,7 @@ func (w *depositWrite) followPolicy(cmd *cobra.Command, client *cli.Client) erro
 		}))]
 	}
 	if !cmd.Flags().Changed("all-registrars") {
-		w.request.AllRegistrars = recipient.GetAllRegistrars()
+		w.request.AllRegistrars = recipient.GetAllRegistrars() || recipient == nil && policy.IsOfCountry(registry.DomainName(w.request.GetTld()))
 	}
 	if !cmd.Flags().Changed("part-mb") {
 		w.request.PartMb = recipient.GetPartMb()
@@ -160,7 +160,7 @@ func (d *WrittenDeposit) text() string {
 	if len(d.notHeld) > 0 {
 		text += "A registry that is rebuilt from it would lack:\n  " + strings.Join(d.notHeld, "\n  ") + "\n"
 	}
-	return text + "No deposit holds the policy, credentials, keys, ledger, history or notes: only a backup does.\n"
+	return text + "Only a backup holds everything.\n"
 }
 
 // run writes the deposit into files that get their names when they are whole.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // escrowExample returns a recipient of deposits as a comment for the end of a policy that has none.
@@ -12,7 +13,6 @@ func escrowExample(tld *registry.TLD) string {
 	if len(tld.Policy.Escrow) > 0 {
 		return ""
 	}
-	const countryCodeChars = 2
 	return fmt.Sprintf(`
 # To send daily deposits, complete this block and remove each "# "; see docs/operators/escrow.md.
 # [[escrow]]
@@ -23,5 +23,5 @@ func escrowExample(tld *registry.TLD) string {
 # (the rest of the recipient's public key)
 # '''
 # all_registrars = %t
-`, len(tld.Name.AncestorWithLabels(1)) == countryCodeChars)
+`, policy.IsOfCountry(tld.Name))
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
 )
 
@@ -22,6 +23,14 @@ func TestTheExampleOfARecipientHoldsAllNamesOfACountry(t *testing.T) {
 		read, err := document.Read(strings.NewReader(text+strings.ReplaceAll(block, "\n# ", "\n")), "policy.toml")
 		if err != nil || len(read.Policy.Escrow) != 1 || read.Policy.Escrow[0].AllRegistrars != wanted {
 			t.Errorf("%s, without the marks of comments: %v, want one recipient with all_registrars = %t", name, err, wanted)
+			continue
+		}
+		isWarned := func() bool { return strings.Contains(strings.Join(policy.Warnings(read), "\n"), "all_registrars") }
+		if isWarned() {
+			t.Errorf("%s: the example gets a warning", name)
+		}
+		if read.Policy.Escrow[0].AllRegistrars = false; isWarned() != wanted {
+			t.Errorf("%s without all_registrars: warned = %t", name, !wanted)
 		}
 	}
 }
