@@ -1,14 +1,12 @@
 package console
 
 import (
-	"bytes"
 	"io"
 	"net/url"
 	"slices"
 	"strings"
 
 	"cadastre/epp/eppxml"
-	"cadastre/internal/textfile"
 	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
@@ -195,6 +193,7 @@ func (o *ordering) nameFields() []field {
 		return []field{
 			{Name: "name", Label: "Names", Hint: "One per line.", Kind: fieldLines},
 			{Name: "file", Label: "Or a file", Hint: "Names, or CSV with a column “name”; up to " + formatCount(maxOrderNames) + ".", Kind: fieldFile},
+			encodingField(),
 		}
 	}
 }
@@ -240,7 +239,11 @@ func (o *ordering) parseNames() ([]listing.NamedDomain, error) {
 	case input != "" && len(file) > 0:
 		return nil, invalid("name", "Give either names or a file")
 	case input == "":
-		in, from = textfile.Reader(bytes.NewReader(file)), "The file"
+		text, err := o.uploadedText(file)
+		if err != nil {
+			return nil, err
+		}
+		in, from = text, "The file"
 	}
 	read := listing.ReadNames
 	if o.fee == eppxml.FeeTransfer {

@@ -1,12 +1,12 @@
 package console
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"cadastre/admin/labellist"
 	"cadastre/fsm/fsmpb"
@@ -59,6 +59,7 @@ func (k labelKind) load(req *request) (*change, error) {
 	h := head{Title: "Add " + string(k) + " names", Crumbs: tldCrumbs(tld), Subtitle: "Labels that you do not name stay as they are: nothing is removed."}
 	fields := []field{
 		{Name: "file", Label: "A file", Hint: "Text or CSV, as a spreadsheet saves it", Kind: fieldFile},
+		encodingField(),
 		{Name: "lines", Label: "Or type them", Hint: form, Kind: fieldLines, Mono: true},
 	}
 	if k == reservedLabels {
@@ -71,18 +72,16 @@ func (k labelKind) load(req *request) (*change, error) {
 		if err != nil {
 			return nil, invalid("class", "Choose a class from the list")
 		}
-		from, content := "file", req.file("file")
-		if len(content) == 0 {
-			from, content = "lines", []byte(req.value("lines"))
-		} else if req.value("lines") != "" {
-			return nil, invalid("lines", "Give a file or type the names, not both")
+		from, text, err := req.labelText()
+		if err != nil {
+			return nil, err
 		}
-		entries, notes, err := k.read(textfile.Reader(bytes.NewReader(content)), tld.Name)
+		entries, notes, err := k.read(text, tld.Name)
 		if err != nil {
 			return nil, invalid(from, err.Error()+". Nothing was changed")
 		}
 		err = req.view(func(tx *store.ReadTx) error {
-			p = k.planLoad(tx, tld, entries, class)
+			p = k.planLoad(tx, tld, entries, class, req.value("encoding"))
 			p.Notes = append(p.Notes, notes...)
 			if refused, is := errors.AsType[*registry.Error](labellist.CheckRoom(tld, labelsOf(entries))); is && k == reservedLabels {
 				return invalid(from, upperFirst(refused.Reason)+". Nothing was changed")
@@ -91,6 +90,19 @@ func (k labelKind) load(req *request) (*change, error) {
 		})
 		return p, err
 	}}, nil
+}
+
+// labelText returns the list, and the field that it comes from.
+func (req *request) labelText() (from string, text io.Reader, err error) {
+	switch content := req.file("file"); {
+	case len(content) == 0:
+		return "lines", textfile.Reader(strings.NewReader(req.value("lines"))), nil
+	case req.value("lines") != "":
+		return "", nil, invalid("lines", "Give a file or type the names, not both")
+	default:
+		text, err = req.uploadedText(content)
+		return "file", text, err
+	}
 }
 
 func (k labelKind) read(in io.Reader, tld registry.DomainName) (entries []*fsmpb.PremiumName, notes []string, err error) {
@@ -104,7 +116,7 @@ func (k labelKind) read(in io.Reader, tld registry.DomainName) (entries []*fsmpb
 	return entries, notes, err
 }
 
-func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmpb.PremiumName, class registry.ReservedClass) *plan {
+func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmpb.PremiumName, class registry.ReservedClass, encoding string) *plan {
 	var sent []*fsmpb.PremiumName
 	counts, rows := map[string]int{}, map[string][]difference{}
 	for _, e := range entries {
@@ -139,6 +151,9 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 	words := []string{string(k), "load", "--tld", string(tld.Name), "-f", "FILE"}
 	if class != registry.NotReserved {
 		words = append(words, "--class", class.String())
+	}
+	if encoding != "" {
+		words = append(words, "--encoding", encoding)
 	}
 	p.Lines = []string{commandLine(words...)}
 	for from, to := range labellist.Batches(len(sent)) {

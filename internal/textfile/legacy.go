@@ -40,12 +40,21 @@ func Legacy(name string) (encoding.Encoding, error) {
 // NamedReader is Reader for a command with the flag --encoding, whose value name may be "". A
 // byte-order mark overrules the name.
 func NamedReader(r io.Reader, name string) (io.Reader, error) {
+	return readerIn(r, name, "give its encoding, as in --encoding windows-1252")
+}
+
+// ChosenReader is NamedReader for a form with a list of encodings.
+func ChosenReader(r io.Reader, name string) (io.Reader, error) {
+	return readerIn(r, name, "choose its encoding")
+}
+
+func readerIn(r io.Reader, name, howToName string) (io.Reader, error) {
 	legacy, err := Legacy(name)
 	if err != nil {
 		return nil, err
 	}
 	buffered := bufio.NewReaderSize(r, sampleBytes)
-	decoder, check := guess(buffered), &plainText{line: 1, wrong: EncodingError{canName: true, format: binaryFormat(buffered)}}
+	decoder, check := guess(buffered), &plainText{line: 1, wrong: EncodingError{howToName: howToName, format: binaryFormat(buffered)}}
 	if legacy != nil {
 		if sample, _ := buffered.Peek(sampleBytes); isUnmarkedUTF8(sample) { // a failure shows when it is read
 			return nil, fmt.Errorf("the text is in UTF-8, and would be garbled if it were read as %s: name no encoding for it", name)

@@ -19,9 +19,8 @@ import (
 // EncodingError reports the position at which a file is not valid text.
 type EncodingError struct {
 	Line int
-	// named is the encoding that the user gave; canName is set if the user could have given one.
-	named   string
-	canName bool
+	// named is the encoding that the user gave; howToName is set if the user could have given one.
+	named, howToName string
 	// format says what the file is, and what to do, if it is known to be no text at all.
 	format string
 }
@@ -31,8 +30,8 @@ func (e *EncodingError) Error() string {
 		return "the file is " + e.format
 	}
 	text := fmt.Sprintf("line %d is not text in %s: save the file as UTF-8", e.Line, cmp.Or(e.named, "UTF-8 or UTF-16"))
-	if e.canName {
-		text += ", or give its encoding, as in --encoding windows-1252"
+	if e.howToName != "" {
+		text += ", or " + e.howToName
 	}
 	return text
 }
