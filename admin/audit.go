@@ -29,10 +29,11 @@ func (s *Service) Audit(ctx context.Context, req *clusterpb.AuditRequest) (*clus
 	}
 	out := &clusterpb.AuditResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		texts := s.texts(ctx, tx)
 		out.Incomplete = !tx.IsAuditComplete()
 		_, err := auditQuery(req).Each(ctx, tx, func(c *store.Change, _ history.Place) bool {
 			if out.More = len(out.GetChanges()) == limit; !out.GetMore() {
-				out.Changes = append(out.Changes, auditedChange(c))
+				out.Changes = append(out.Changes, auditedChange(c, texts.Reason(tx, c, c.Reason)))
 			}
 			return !out.GetMore()
 		})
@@ -53,9 +54,9 @@ func auditQuery(req *clusterpb.AuditRequest) *history.Query {
 	return q
 }
 
-func auditedChange(c *store.Change) *clusterpb.AuditedChange {
+func auditedChange(c *store.Change, reason string) *clusterpb.AuditedChange {
 	return &clusterpb.AuditedChange{
 		Index: c.Index, InEntry: c.InEntry, AtMs: cluster.UnixMilli(c.At), ActorKind: c.ActorKind, Actor: c.Actor, Person: c.Person, Verb: fsm.CauseVerb(&c.Cause),
-		Reason: c.Reason, Cltrid: c.CLTRID, Kind: uint32(c.Kind), Name: c.Key, Roid: string(c.ROID), Deleted: c.Deleted, Proposal: c.Proposal, Node: c.Node,
+		Reason: reason, Cltrid: c.CLTRID, Kind: uint32(c.Kind), Name: c.Key, Roid: string(c.ROID), Deleted: c.Deleted, Proposal: c.Proposal, Node: c.Node,
 	}
 }

@@ -17,12 +17,14 @@ const caseNamesPage = 1000
 func (s *Service) ListCases(ctx context.Context, _ *clusterpb.ListCasesRequest) (*clusterpb.ListCasesResponse, error) {
 	out := &clusterpb.ListCasesResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		texts := s.texts(ctx, tx)
 		tx.EachCaseFile(func(c *store.CaseFile) bool {
 			if !fsm.SeesCase(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), c) {
 				return true
 			}
 			message := &clusterpb.CaseFile{
-				Id: c.ID, Type: c.Type, Secret: c.IsSecret, Reason: c.Reason, OpenedBy: c.OpenedBy, OpenedAtMs: cluster.UnixMilli(c.OpenedAt), ReviewAtMs: cluster.UnixMilli(c.ReviewAt),
+				Id: c.ID, Type: c.Type, Secret: c.IsSecret, Reason: texts.Show(tx, registry.KindCase, c.ID, c.Reason),
+				OpenedBy: c.OpenedBy, OpenedAtMs: cluster.UnixMilli(c.OpenedAt), ReviewAtMs: cluster.UnixMilli(c.ReviewAt),
 				ClosedAtMs: cluster.UnixMilli(c.ClosedAt), Locks: c.Locks, Holds: c.Holds, Renews: c.Renews, Names: c.Names,
 			}
 			if c.Redirect != nil {

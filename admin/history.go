@@ -23,7 +23,15 @@ func (s *Service) History(req *clusterpb.HistoryRequest, stream grpc.ServerStrea
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		h := &sentHistory{rowSender: newRowSender(ctx, stream), at: req.GetAtMs()}
 		h.seesSecret = func(id string) bool { return fsm.SeesSecret(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), id) }
-		h.open = func(id registry.ContactID) history.Look { return s.look(ctx, tx, id, registry.ViaHistory) }
+		texts := s.texts(ctx, tx)
+		h.show = func(kind registry.ObjectKind, subject, text string) string {
+			return texts.Show(tx, kind, subject, text)
+		}
+		h.open = func(id registry.ContactID) history.Look {
+			look := s.look(ctx, tx, id, registry.ViaHistory)
+			texts.Opened(tx, id, look)
+			return look
+		}
 		objects := history.Objects(tx, req.GetName())
 		switch {
 		case len(objects) == 0 && !isHistoryName(req.GetName()):
@@ -61,6 +69,8 @@ type sentHistory struct {
 	open   func(registry.ContactID) history.Look
 	opened string
 	look   history.Look
+	// show returns free text as the caller may have it.
+	show func(kind registry.ObjectKind, subject, text string) string
 }
 
 // maxShownNotes bounds the notes that come with a history.
@@ -70,7 +80,7 @@ const maxShownNotes = 1000
 func (h *sentHistory) addNotes(tx *store.ReadTx, name string) {
 	for _, note := range tx.NotesOf(name, maxShownNotes) {
 		h.addMessage(&clusterpb.ObjectVersion{
-			Name: name, AtMs: cluster.UnixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By, Reason: note.Text,
+			Name: name, AtMs: cluster.UnixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By, Reason: h.show(0, name, note.Text),
 		})
 	}
 }
@@ -107,6 +117,7 @@ func (h *sentHistory) add(v *store.Version, roid registry.ROID, of ...*clusterpb
 	if !h.seesSecret(v.SecretCase) {
 		version.Reason = ""
 	}
+	version.Reason = h.show(v.Kind, v.Key, version.GetReason())
 	version.Facts = append(version.Facts, of...)
 	h.addMessage(version)
 	return h.err

@@ -30,6 +30,14 @@ func (s *Service) look(ctx context.Context, tx *store.ReadTx, id registry.Contac
 	return look
 }
 
+// texts returns what gives the caller notes, reasons and references.
+func (s *Service) texts(ctx context.Context, tx *store.ReadTx) *history.Texts {
+	if cluster.CallerPerson(ctx) != nil {
+		return nil
+	}
+	return s.reader(ctx, tx).Texts(ctx)
+}
+
 // recordBulk records that the caller takes the personal data of many contacts away.
 func (s *Service) recordBulk(ctx context.Context, kind registry.ObjectKind, key string, via registry.Via) error {
 	var reader *history.Reader

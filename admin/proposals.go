@@ -26,10 +26,10 @@ func (s *Service) ListProposals(ctx context.Context, req *clusterpb.ListProposal
 		for _, group := range rules.Groups {
 			out.Rules.Groups = append(out.Rules.Groups, uint32(group))
 		}
-		read, size := 0, 0
+		read, size, texts := 0, 0, s.texts(ctx, tx)
 		eachAskedProposal(tx, req, func(p *registry.Proposal) bool {
 			if fsm.SeesProposal(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), p) {
-				shown := proposalMessage(tx, p)
+				shown := proposalMessage(tx, p, texts)
 				out.Proposals, size = append(out.Proposals, shown), size+proto.Size(shown)
 			}
 			if read++; req.GetPaged() && (read == proposalsPerPage || size >= proposalPageBytes) {
@@ -42,8 +42,8 @@ func (s *Service) ListProposals(ctx context.Context, req *clusterpb.ListProposal
 	return out, err
 }
 
-func proposalMessage(tx *store.ReadTx, p *registry.Proposal) *clusterpb.Proposal {
-	verb, body := history.Proposed(p)
+func proposalMessage(tx *store.ReadTx, p *registry.Proposal, texts *history.Texts) *clusterpb.Proposal {
+	p, verb, body := texts.Proposal(tx, p)
 	shown := &clusterpb.Proposal{
 		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: p.Reason, AtMs: cluster.UnixMilli(p.At),
 		Verb: verb, Details: proposalDetails(body, history.ProposedSecrets(p)), DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code),

@@ -38,7 +38,7 @@ func (req *request) readProposal() (*proposalView, error) {
 		if err != nil || !found || !req.seesProposal(tx, p) {
 			return notFound("There is no such proposal")
 		}
-		verb, body := history.Proposed(p)
+		p, verb, body := req.texts(tx).Proposal(tx, p)
 		*view = proposalView{
 			Proposal: p, body: body, title: proposalTitle(verb, body), state: proposalState(tx, p).Text, isUndecided: isUndecided(tx, p), isOutdated: fsm.IsOutdated(tx, p),
 			isBeingMade: fsm.IsExecuting(tx, p), mayDecide: fsm.MayDecide(tx, req.Name, p),

@@ -148,7 +148,7 @@ func (req *request) eachProposal(after string, yield func(row) bool) error {
 			verb, body := history.Proposed(p)
 			number := fmt.Sprint(p.Number)
 			return !beginsAny(req.value("q"), p.Author, p.DecidedBy, subjectIn(body)) || yield(row{Cursor: number, Cells: []cell{
-				{Text: number}, {Text: proposalTitle(verb, body), URL: proposalAddress(p.Number)}, {Text: p.Author}, minuteCell(p.At), {Text: p.Reason},
+				{Text: number}, {Text: proposalTitle(verb, body), URL: proposalAddress(p.Number)}, {Text: p.Author}, minuteCell(p.At), {Text: req.texts(tx).Show(tx, 0, subjectIn(body), p.Reason)},
 				proposalState(tx, p), {Text: p.DecidedBy}, minuteCell(p.DecidedAt),
 			}})
 		})

@@ -137,7 +137,7 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 				object.URL, undo = "", cell{Text: "Not yours any more", Class: "soft"}
 			}
 			return yield(row{Cursor: cursor(place), Cells: []cell{
-				minuteCell(c.At), {Text: req.doerOf(tx, &c.Cause)}, action, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: reason},
+				minuteCell(c.At), {Text: req.doerOf(tx, &c.Cause)}, action, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: req.texts(tx).Reason(tx, c, reason)},
 				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)}, undo,
 			}})
 		})

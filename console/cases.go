@@ -92,6 +92,8 @@ func listCases(req *request) (*list, error) {
 				return req.ctx.Err() == nil
 			}
 			if c.ClosedAt.IsZero() != showsClosed && (strings.HasPrefix(strings.ToLower(c.ID), search) || tx.HasCaseName(c.ID, registry.DomainName(search))) {
+				c = new(*c)
+				c.Reason = req.caseText(tx, c, c.Reason)
 				cases = append(cases, c)
 			}
 			if isOverdue(c, req.now) {
@@ -180,13 +182,13 @@ func showCase(req *request) error {
 		steps, actions := table{Label: "Steps", Columns: []column{{Label: "When"}, {Label: "Who"}, {Label: "What"}, {Label: "Afterwards"}, {Label: "Why"}}}, newActionNames()
 		tx.HistoryBack(store.CaseROID(c.ID), func(step *store.Version) bool {
 			steps.Rows = append(steps.Rows, row{Cells: []cell{
-				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: actions.ofCase(tx, store.CaseROID(c.ID), step)}, {Text: caseMeasures(step.CaseFile())}, {Text: step.Reason},
+				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: actions.ofCase(tx, store.CaseROID(c.ID), step)}, {Text: caseMeasures(step.CaseFile())}, {Text: req.caseText(tx, c, step.Reason)},
 			}})
 			return len(steps.Rows) < maxMomentsListed
 		})
 		sections = []recordSection{
 			{Title: "Case", Attributes: []recordAttribute{
-				textAttribute("Why", c.Reason), textAttribute("Opened", formatMinute(c.OpenedAt)+" by "+c.OpenedBy), textAttribute("Review by", cmp.Or(formatDay(c.ReviewAt), "No date")),
+				textAttribute("Why", req.caseText(tx, c, c.Reason)), textAttribute("Opened", formatMinute(c.OpenedAt)+" by "+c.OpenedBy), textAttribute("Review by", cmp.Or(formatDay(c.ReviewAt), "No date")),
 				textAttribute("Registrars", secrecyText(c.IsSecret)),
 			}},
 			{Title: "Names", Aside: link{Text: "All of them, as a list", URL: address + "/names"}, Tables: []table{names}},

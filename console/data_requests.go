@@ -44,13 +44,14 @@ func listDataRequests(req *request) (*list, error) {
 	return l, req.view(func(tx *store.ReadTx) error {
 		tx.EachDataRequest(isAnswered, func(r *registry.DataRequest) bool {
 			state := cell{Text: keyText(r.State(req.now)), Value: r.State(req.now), Class: "st " + map[string]string{"open": "wait", "overdue": "stop"}[r.State(req.now)]}
-			answer := cell{Text: fmt.Sprintf("%s, %s: %s", formatMinute(r.AnsweredAt), r.AnsweredBy, r.Reason)}
+			answer := cell{Text: fmt.Sprintf("%s, %s: %s", formatMinute(r.AnsweredAt), r.AnsweredBy, req.texts(tx).Show(tx, 0, r.Subject, r.Reason))}
 			if !isAnswered {
 				answer = linkCell(req.allowedLink("Record the answer", pathTo("data-requests", r.ID, "answer")))
 				answer.Blank = true
 			}
 			l.Rows = append(l.Rows, row{Cells: []cell{
-				{Text: r.ID}, state, minuteCell(r.DueAt()), {Text: r.Requester}, {Text: r.Subject, URL: withQuery("/search", "q", r.Subject), Class: "m"}, {Text: r.Purpose, Class: "brk"}, answer,
+				{Text: r.ID}, state, minuteCell(r.DueAt()), {Text: r.Requester}, {Text: r.Subject, URL: withQuery("/search", "q", r.Subject), Class: "m"},
+				{Text: req.texts(tx).Show(tx, 0, r.Subject, r.Purpose), Class: "brk"}, answer,
 			}})
 			return req.ctx.Err() == nil
 		})
@@ -93,6 +94,7 @@ func answerDataRequest(req *request) (*change, error) {
 		if r, _ = tx.DataRequest(req.path("id")); r == nil {
 			return notFound("There is no such request")
 		}
+		r.Purpose = req.texts(tx).Show(tx, 0, r.Subject, r.Purpose)
 		return nil
 	})
 	if err != nil {

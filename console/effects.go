@@ -60,15 +60,7 @@ func commandEffects(tx *store.ReadTx, body proto.Message) []difference {
 }
 
 // subjectIn returns the name or id that a message begins with, "" if it begins with none.
-func subjectIn(body proto.Message) string {
-	if body == nil {
-		return ""
-	}
-	if fields := body.ProtoReflect().Descriptor().Fields(); fields.Len() > 0 && fields.Get(0).Kind() == protoreflect.StringKind && !fields.Get(0).IsList() {
-		return body.ProtoReflect().Get(fields.Get(0)).String()
-	}
-	return ""
-}
+func subjectIn(body proto.Message) string { return history.SubjectOf(body) }
 
 func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, body proto.Message) (rows []difference) {
 	add := func(what, before, after string) {

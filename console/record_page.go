@@ -219,7 +219,7 @@ func (p *recordPage) addLocks() {
 		}
 		if set := p.since(func(r *record) bool { return r.Statuses.Has(status) }); set != nil {
 			by = cell{Text: strings.TrimSuffix(p.v.doerOf(p.tx, &set.Cause), " over EPP") + ", " + formatDay(set.At)}
-			if said := p.v.reasonOf(p.tx, &set.Cause); said != "" {
+			if said := p.text(p.v.reasonOf(p.tx, &set.Cause)); said != "" {
 				reason = cell{Text: said}
 			}
 		}
@@ -288,13 +288,13 @@ func (p *recordPage) addNotes() {
 	}
 	all := table{Label: "Open cases, then notes", Columns: []column{{Label: "Since"}, {Label: "What"}, {Label: "Who", Right: true}}}
 	for _, c := range p.cases {
-		what := p.v.allowedLink(caseTitle(c)+": "+c.Reason, objectAddress(registry.KindCase, c.ID))
+		what := p.v.allowedLink(caseTitle(c)+": "+p.text(c.Reason), objectAddress(registry.KindCase, c.ID))
 		all.Rows = append(all.Rows, row{Cells: []cell{{Text: formatMinute(c.OpenedAt), Class: "soft nw"}, linkCell(what), {Text: c.OpenedBy, Class: "nw"}}})
 	}
 	notes := append(p.tx.NotesOf(p.r.Key, maxNotesRead), p.tx.NotesOf(string(p.r.ROID), maxNotesRead)...)
 	slices.SortStableFunc(notes, func(a, b registry.Note) int { return a.At.Compare(b.At) })
 	for _, n := range slices.Backward(notes[max(0, len(notes)-maxNotesListed):]) {
-		all.Rows = append(all.Rows, row{Cells: []cell{{Text: formatMinute(n.At), Class: "soft nw"}, {Text: n.Text, Class: "brk"}, {Text: n.By, Class: "nw"}}})
+		all.Rows = append(all.Rows, row{Cells: []cell{{Text: formatMinute(n.At), Class: "soft nw"}, {Text: p.text(n.Text), Class: "brk"}, {Text: n.By, Class: "nw"}}})
 	}
 	section := recordSection{Title: "Cases and notes", Text: phrase{{Text: "None. Only staff see notes."}}}
 	if len(all.Rows) > 0 {

@@ -99,7 +99,7 @@ func (p *recordPage) momentAt(at time.Time, message string) moment {
 
 func (p *recordPage) momentOf(v *store.Version, message string) moment {
 	m := p.momentAt(v.At, message)
-	m.Who, m.Reason, m.isOfRegistrar = p.v.doerOf(p.tx, &v.Cause), p.v.reasonOf(p.tx, &v.Cause), fsmpb.ActorKind(v.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
+	m.Who, m.Reason, m.isOfRegistrar = p.v.doerOf(p.tx, &v.Cause), p.text(p.v.reasonOf(p.tx, &v.Cause)), fsmpb.ActorKind(v.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
 	if v.Approver != "" && p.v.isStaff() {
 		m.Who += ", approved by " + v.Approver
 	}

@@ -97,6 +97,7 @@ const (
 	ViaDeposit Via = "deposit" // a deposit with the contacts of a TLD
 	ViaBackup  Via = "backup"  // a backup, which has all contacts
 	ViaRequest Via = "request" // the answer to a DataRequest
+	ViaText    Via = "text"    // a note, a reason or a reference that is about the contact or quotes it
 )
 
 // Disclosure is one answer with personal data that was given to an authorised requester or to staff.

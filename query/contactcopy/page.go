@@ -110,6 +110,7 @@ func viaText(via string) string {
 	if text, found := map[string]string{
 		"rdap": "Authorised query", "console": "Staff read the data", "status": "Staff read the data", "history": "Staff read the history",
 		"search": "Staff searched by name", "export": "Staff made a copy like this one", "request": "Answer to a request",
+		"text": "Staff read a note or a reason",
 	}[via]; found {
 		return text
 	}
