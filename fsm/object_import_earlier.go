@@ -80,3 +80,10 @@ func (m *importer) hasErasedVersion(roid registry.ROID) (has bool) {
 	})
 	return has
 }
+
+// scrubAgain has this entry leave the log as an erasure does, if it may bring a contact's erased values.
+func (m *importer) scrubAgain(roid registry.ROID) {
+	if m.writer != nil && m.has(registry.LevelErasure) && m.hasErasedVersion(roid) {
+		m.writer.tx.NoteErased(m.now)
+	}
+}

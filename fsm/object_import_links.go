@@ -20,6 +20,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		if earlier, isHere := m.earlierContact(o); earlier != "" {
 			roid, first, m.result.Errors = earlier, m.firstVersion(earlier), m.result.GetErrors()[:remarks]
 			if !isHere {
+				m.scrubAgain(roid)
 				return m.staysDeleted(), nil
 			}
 			if o.GetRoid() != "" && o.GetRoid() != string(roid) {
@@ -51,6 +52,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		contact.Postal = append(contact.Postal, postalFromProto(p))
 	}
 	if first != nil {
+		m.scrubAgain(roid)
 		have, found := m.tx.Contact(id)
 		if !found || have.ROID != roid {
 			return m.deleted(), nil

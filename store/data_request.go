@@ -96,6 +96,9 @@ func (s *search) dataRequest(k key, value []byte) {
 	request, r := decodeDataRequest(value), s.redaction()
 	r.Words(&request.Purpose)
 	r.Words(&request.Reason)
+	if s.values.Identify(request.Requester) { // the person has asked
+		r.Whole(&request.Requester)
+	}
 	if s.takes(r, Quote{Kind: QuoteDisclosure, Subject: request.Subject, At: request.ReceivedAt, By: request.Requester}, s.about(request.Subject)) {
 		s.write.set(k, writeRow(request, dataRequestFields))
 	}

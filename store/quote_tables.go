@@ -84,6 +84,9 @@ func (s *search) disclosure(k key, value []byte) {
 	entry, r := decodeDisclosure(0, value), s.redaction()
 	r.Words(&entry.Purpose)
 	r.Words(&entry.QueryPurpose)
+	if entry.Via == registry.ViaRequest && s.values.Identify(entry.Requester) {
+		r.Whole(&entry.Requester)
+	}
 	subject := entry.Key
 	if s.values.Identify(subject) && !s.about(subject)() { // what was searched for, and no name or id
 		r.Whole(&entry.Key)

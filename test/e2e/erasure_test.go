@@ -3,6 +3,7 @@ package e2e
 import (
 	"encoding/json"
 	"errors"
+	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +13,9 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/devcmd"
 	"cadastre/cmd/cadastre/escrowcmd"
@@ -23,12 +27,13 @@ import (
 	"cadastre/test/devtest"
 )
 
-// personalMarkers returns a different text for each personal field of the contact "jane". They are
-// long enough not to occur in keys and signatures by chance.
+// personalMarkers returns a different text for each personal field of the contacts "jane" and "imported".
+// They are long enough not to occur in keys and signatures by chance.
 func personalMarkers() []string {
 	return []string{
 		"markedname", "markedfirm", "markedstreet", "markedcity", "markedstate", "markedcode", "markedlocal", "markedfirmå", "markedgate", "markedby",
 		"908070601", "908070602", "markedext", "markedmail", "markedlater", "markedsecond", "markednumber", "markednote",
+		"markedimport", "markedtown", "markedfirstfile", "markednextfile",
 	}
 }
 
@@ -44,9 +49,10 @@ func requireNoMarker(t *testing.T, what, text string) {
 	}
 }
 
-// awaitNoneInFiles waits for the nodes to scrub their files.
+// awaitNoneInFiles waits for the nodes to scrub their files, and to drop checkpoints that nobody has
+// read for two minutes.
 func awaitNoneInFiles(c *devtest.Cluster, dir string, texts []string) {
-	c.Eventually(2*time.Minute, "no file has a marker", func() error {
+	c.Eventually(4*time.Minute, "no file has a marker", func() error {
 		found, err := filesearch.Find(dir, texts...)
 		if len(found) > 0 {
 			err = errors.New(strings.Join(found, "\n"))
@@ -116,10 +122,50 @@ func useMarkedContact(t *testing.T, c *devtest.Cluster) []string {
 		append([]string{"domain", "transfer", names[1], "--to", "registrar-b"}, because...),
 		append([]string{"case", "open", "D-1", "--type", "udrp", "--name", names[2]}, because...),
 		append([]string{"case", "act", "D-1", "lock", "--yes"}, because...),
+		{"disclosure", "request", "add", "R-1", "--from", "A Lawyer", "--about", names[0], "--purpose", markedQuote},
+		append([]string{"disclosure", "request", "answer", "R-1", "--granted"}, because...),
+		{"disclosure", "request", "add", "R-2", "--from", "Jane Markedname", "--about", "jane", "--purpose", markedQuote},
+		append([]string{"disclosure", "request", "answer", "R-2", "--granted"}, because...),
+		{"disclosure", "request", "add", "R-3", "--from", "A Lawyer", "--about", "unrelated.example", "--purpose", markedQuote},
 	} {
 		c.MustCLI(args...)
 	}
 	return names
+}
+
+// importMarkedContact imports a contact with the mailbox, and a name of which it is the registrant.
+func importMarkedContact(t *testing.T, c *devtest.Cluster, mailbox string) string {
+	t.Helper()
+	r := c.CLI("import", "csv",
+		"--contacts", clitest.TempFile(t, "contacts.csv", "id,sponsor,email,name,city,country_code\nimported,registrar-a,"+mailbox+"@host.test,Ada Markedimport,Markedtown,NO\n"),
+		"--domains", clitest.TempFile(t, "domains.csv", "name,sponsor,expires_at,registrant\nimported.example,registrar-a,2029-01-01,imported\n"))
+	requireNoMarker(t, "the import's report", r.Stdout+r.Stderr)
+	return r.Stdout + r.Stderr
+}
+
+// holdCheckpoints has the nodes hold a checkpoint of their present state, as for a node that joins.
+func holdCheckpoints(t *testing.T, c *devtest.Cluster, ids ...string) {
+	t.Helper()
+	creds, err := identity.LoadCredentials(identity.PathsIn(filepath.Join(filepath.Dir(c.Node("n3").Config), "tls"), "n3"), slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	requireSameState(t, c, 3)
+	for _, id := range ids {
+		conn, err := cluster.Dial(creds, id, c.Node(id).Admin)
+		if err != nil {
+			t.Fatal(err)
+		}
+		parts, err := clusterpb.NewPeerClient(conn).SeedManifest(t.Context(), &clusterpb.SeedManifestRequest{MinIndex: members(t, c).Members[0].AppliedIndex})
+		if err == nil {
+			_, err = parts.Recv()
+		}
+		found, findErr := filesearch.Find(c.Node(id).Data, "markedimport")
+		isHeld := slices.ContainsFunc(found, func(line string) bool { return strings.Contains(line, "checkpoint-") })
+		if err := errors.Join(err, findErr, conn.Close()); err != nil || !isHeld {
+			t.Fatalf("%s holds no checkpoint with a marker: %v %q", id, err, found)
+		}
+	}
 }
 
 // TestStoryErasure erases a contact while one of three nodes is down, and then restores a backup in
@@ -127,15 +173,22 @@ func useMarkedContact(t *testing.T, c *devtest.Cluster) []string {
 func TestStoryErasure(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--clock", "2027-01-04T10:00:00Z")
+	agent := newEscrowAgent(t, c, "n3")
 	names := useMarkedContact(t, c)
+	importMarkedContact(t, c, "markedfirstfile")
+	importMarkedContact(t, c, "markednextfile")
+	holdCheckpoints(t, c, "n1", "n2")
+	agent.addToPolicy()
 	backups := t.TempDir()
 	backup := filepath.Join(backups, "before.backup")
 	c.MustCLI("backup", "--node", members(t, c).Leader, "--out", backup)
 	c.MustCLI("clock", "set", "2027-02-03")
+	requireLines(t, "a deposit before the erasure", agent.deposit("2027-02-03"), "Markedname", "Markedimport")
 	for _, owner := range []string{"registrar-a", "registrar-b"} {
 		c.MustCLI("epp", "-r", owner, "create", "contact", owner, "--name", "Other Holder", "--city", "Bern", "--cc", "CH", "--email", "other@host.test")
 	}
 	c.MustCLI("epp", "update", "domain", names[0], "--registrant", "registrar-a")
+	c.MustCLI("epp", "update", "domain", "imported.example", "--registrant", "registrar-a")
 	c.MustCLI("epp", "-r", "registrar-b", "update", "domain", names[1], "--registrant", "registrar-b")
 	c.MustCLI("domain", "set", names[2], "--registrant", "registrar-a", "--reason", markedQuote)
 	if r := c.CLI("contact", "erase", "jane", "--reason", "asked", "--yes"); r.Code != cli.ExitError || !strings.Contains(r.Stderr, "open case") {
@@ -154,6 +207,7 @@ func TestStoryErasure(t *testing.T) {
 
 	c.KillNode("n1") // it would hold its log for some minutes more, for the nodes that have joined
 	requireLines(t, "erase", c.MustCLI("contact", "erase", "jane", "--reason", markedQuote+" asked", "--yes", "--node", "n2"), "it is deleted", "it was deleted before", "Erased.")
+	c.MustCLI("contact", "erase", "imported", "--reason", "asked", "--yes", "--node", "n2")
 	c.MustCLI("contact", "erasures", "--save", backups, "--node", "n2")
 	c.MustCLI("clock", "set", "2027-02-10", "--node", "n2")
 	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != cli.ExitOK {
@@ -163,13 +217,17 @@ func TestStoryErasure(t *testing.T) {
 	requireSameState(t, c, 3)
 	askEverything(t, c, names)
 	requirePastWorks(t, c)
+	requireNoMarker(t, "a deposit after the erasure", agent.deposit("2027-02-10"))
+	requireLines(t, "the old file, imported again", importMarkedContact(t, c, "markednextfile"), "deleted")
+	c.MustCLI("clock", "set", "2027-02-17")
+	awaitNoneInFiles(c, c.Dir, personalMarkers())
 
 	o := killAll(t, c)
 	o.loseData("n1", "n2", "n3")
-	requireLines(t, "restore", o.must("restore", "--new-cluster", "--from", backup, "--config", o.node("n1").Config), "were repeated: 2,")
+	requireLines(t, "restore", o.must("restore", "--new-cluster", "--from", backup, "--config", o.node("n1").Config), "were repeated: 3,")
 	o.start("n1")
 	o.waitVoters("n1", 1)
-	for _, name := range append(names, "jane") {
+	for _, name := range append(names, "jane", "imported") {
 		requireNoMarker(t, "the restored history of "+name, o.operate("n1", "history", name))
 	}
 	requireLines(t, "the contact that is in use again", o.operate("n1", "contact", "status", "jane"), "[erased]")
@@ -185,8 +243,9 @@ func TestStoryErasure(t *testing.T) {
 // console has its own test.
 func askEverything(t *testing.T, c *devtest.Cluster, names []string) {
 	t.Helper()
-	lines := [][]string{{"audit"}, {"disclosure", "log"}, {"approval", "list"}, {"case", "show", "D-1"}, {"history", "D-1"}, {"contact", "list"}, {"contact", "erasures"}, {"zone", "export", "example"}}
-	for _, name := range append(names, "jane") {
+	lines := [][]string{{"audit"}, {"disclosure", "log"}, {"approval", "list"}, {"case", "show", "D-1"}, {"history", "D-1"}, {"contact", "list"}, {"contact", "erasures"}, {"zone", "export", "example"},
+		{"disclosure", "request", "list", "--all", "--json"}, {"escrow", "status"}}
+	for _, name := range append(names, "jane", "imported", "imported.example") {
 		lines = append(lines, []string{"history", name}, []string{"history", name, "--json"}, []string{"show", name, "--at", "2027-02-02T00:00:00Z"})
 	}
 	for _, node := range c.Info().Nodes {
