@@ -348,7 +348,7 @@ func TestStoryFiftyThousandNamesGoOnHoldInSteps(t *testing.T) {
 }
 
 // holdAndRelease takes the names of one contact out of the zone and back, and requires that no
-// entry changes more than 200 of them.
+// entry changes more than 200 of them and that each tick asks for the next at once.
 func holdAndRelease(t *testing.T, w *world, names int) {
 	for made := 1; made < names; {
 		var commands []*fsmpb.Command
@@ -361,7 +361,8 @@ func holdAndRelease(t *testing.T, w *world, names int) {
 		t.Helper()
 		entries, began := 0, time.Now()
 		for command, isDue := first, true; isDue; command = w.command("system", "tick", "{}") {
-			if err := fsm.ResultError(w.apply(command)); err != nil {
+			result := w.apply(command)
+			if err := fsm.ResultError(result); err != nil {
 				t.Fatal(err)
 			}
 			entries++
@@ -375,6 +376,9 @@ func holdAndRelease(t *testing.T, w *world, names int) {
 				})
 				if isDue = tx.DueNow(); changed > 200 || entries > names/200+5 {
 					t.Fatalf("entry %d of %s changed %d names", entries, fsm.Verb(first), changed)
+				}
+				if isDue && command.GetTick() != nil && !result.GetMoreDue() {
+					t.Fatalf("entry %d of %s lets the leader pause before the next", entries, fsm.Verb(first))
 				}
 			})
 		}
