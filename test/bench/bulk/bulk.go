@@ -98,8 +98,19 @@ func Fill(ctx context.Context, cfg Config) (filled *Filled, err error) {
 	return filled, st.Flush()
 }
 
-// prepare finds or makes the TLD and the registrar and gives it enough money.
+// prepare gives the registrar enough money.
 func (f *filler) prepare() error {
+	if err := f.resume(); err != nil {
+		return err
+	}
+	deposit := int64(f.cfg.Domains) * (f.tld.Policy.CreatePriceMinor + 1) * maxYears
+	return f.apply(operator(&fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{
+		Id: string(f.registrar), DepositMinor: &deposit,
+	}}}))
+}
+
+// resume reads where the state stands, and finds or makes the TLD and the registrar.
+func (f *filler) resume() error {
 	err := f.store.View(func(tx *store.ReadTx) error {
 		f.index, f.term = tx.Applied()
 		if now := tx.Now(); now.After(f.now) {
@@ -111,13 +122,7 @@ func (f *filler) prepare() error {
 		return err
 	}
 	f.term = max(f.term, 1)
-	if err := f.findOrMake(); err != nil {
-		return err
-	}
-	deposit := int64(f.cfg.Domains) * (f.tld.Policy.CreatePriceMinor + 1) * maxYears
-	return f.apply(operator(&fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{
-		Id: string(f.registrar), DepositMinor: &deposit,
-	}}}))
+	return f.findOrMake()
 }
 
 func (f *filler) findOrMake() error {

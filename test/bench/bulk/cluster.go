@@ -32,14 +32,19 @@ func StartFilled(ctx context.Context, cluster devcluster.Config, fill Config) (*
 
 // FillNodes fills the state of all nodes of a dev cluster that does not run.
 func FillNodes(ctx context.Context, info *devcluster.Info, fill Config) (*Filled, error) {
-	var dirs []string
-	for _, n := range info.Nodes {
-		dirs = append(dirs, filepath.Join(n.Data, storeDirName))
-	}
+	dirs := StoreDirs(info)
 	fill.StoreDir = dirs[0]
 	filled, err := Fill(ctx, fill)
 	if err != nil {
 		return nil, err
 	}
 	return filled, Share(dirs[0], dirs[1:]...)
+}
+
+// StoreDirs returns the directories of the nodes' stores.
+func StoreDirs(info *devcluster.Info) (dirs []string) {
+	for _, n := range info.Nodes {
+		dirs = append(dirs, filepath.Join(n.Data, storeDirName))
+	}
+	return dirs
 }

@@ -66,7 +66,8 @@ func (m *maker) add(c *fsmpb.Command) {
 
 func hostName(i int) string { return fmt.Sprintf("ns%d.bulk-hosting.test", i) }
 
-func contactID(i int) string { return fmt.Sprintf("BULK-%07d", i) }
+// ContactID returns the id of contact i.
+func ContactID(i int) string { return fmt.Sprintf("BULK-%07d", i) }
 
 func (m *maker) host(i int) *fsmpb.Command {
 	return &fsmpb.Command{Body: &fsmpb.Command_HostCreate{HostCreate: &fsmpb.HostCreate{Name: hostName(i), Roid: m.roid("H", i)}}}
@@ -74,7 +75,7 @@ func (m *maker) host(i int) *fsmpb.Command {
 
 func (m *maker) contact(i int) *fsmpb.Command {
 	return &fsmpb.Command{Body: &fsmpb.Command_ContactCreate{ContactCreate: &fsmpb.ContactCreate{
-		Id: contactID(i), Roid: m.roid("C", i),
+		Id: ContactID(i), Roid: m.roid("C", i),
 		Postal: []*fsmpb.PostalInfo{{
 			Type: "int", Name: fmt.Sprintf("Holder Number %d", i), Organization: "Bulk Holdings Limited",
 			Street: []string{fmt.Sprintf("%d Long Street", m.random.IntN(1000))}, City: "Springfield",
@@ -86,7 +87,7 @@ func (m *maker) contact(i int) *fsmpb.Command {
 }
 
 func (m *maker) domain(i int) *fsmpb.Command {
-	holder := contactID(i / domainsPerContact)
+	holder := ContactID(i / domainsPerContact)
 	c := &fsmpb.DomainCreate{
 		Name: Name(i) + "." + string(m.tld.Name), Roid: m.roid("D", i), PeriodYears: m.years(),
 		Registrant: holder, AuthInfo: m.authInfo(),

@@ -1,24 +1,26 @@
-// Package retention measures how much the daily walk for retention delays registrars. On a fresh
-// cluster of three nodes it creates contacts, and then compares the latency of domain creates at rest
-// with that while the walk announces, deletes and erases those contacts.
+// Package retention measures how much the daily walk for retention delays registrars. On three nodes
+// with a million contacts it compares the latency of domain creates at rest with that while the walk
+// announces, deletes and erases those contacts.
+//
+// Start with retention.go.
 package retention
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
+	"os"
+	"sort"
+	"strings"
 	"sync"
 	"time"
 
-	"cadastre/epp/eppxml"
 	"cadastre/internal/devcluster"
+	"cadastre/registry"
+	"cadastre/test/bench/bulk"
 	"cadastre/test/bench/load"
 )
-
-// fillSessions create the contacts.
-const fillSessions = 16
 
 // maxSlowdown is the target: the p99 during a walk against that at rest.
 const maxSlowdown = 2
@@ -26,47 +28,71 @@ const maxSlowdown = 2
 type bench struct {
 	c        *devcluster.Cluster
 	info     *devcluster.Info
+	contacts int
 	sessions int
 	window   time.Duration
 	round    int
 }
 
+// walk is one kind of work that retention does.
+type walk struct {
+	what, flag string
+	// done returns for how many contacts it has been done.
+	done func(context.Context) (int, error)
+}
+
 // Run is the subcommand "retention"; args are its flags.
-func Run(ctx context.Context, args []string) error {
+func Run(ctx context.Context, args []string) (err error) {
 	flags := flag.NewFlagSet("retention", flag.ExitOnError)
 	bin := flags.String("bin", "bin/cadastre", "the program")
-	contacts := flags.Int("contacts", 1_000_000, "how many contacts the walks go over")
+	dir := flags.String("dir", "", "directory in which the contacts are kept for the next run; default: a temporary one")
+	onlyFill := flags.Bool("only-fill", false, "fill the directory and measure nothing")
 	b := &bench{}
+	flags.IntVar(&b.contacts, "contacts", 1_000_000, "how many contacts the walks go over")
 	flags.IntVar(&b.sessions, "sessions", 4, "how many sessions create domains")
-	flags.DurationVar(&b.window, "window", 20*time.Second, "how long each measurement takes")
+	flags.DurationVar(&b.window, "window", 15*time.Second, "how long each measurement takes")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
 	}
-	return load.WithClusterOf(ctx, devcluster.Config{Binary: *bin, Args: []string{"--clock", "manual"}}, func(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info) error {
-		b.c, b.info = c, info
-		return b.run(ctx, *contacts)
-	})
+	if *dir == "" {
+		if *dir, err = os.MkdirTemp("", "cadastre-bench-"); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(*dir)) }()
+	}
+	k, err := openKept(ctx, *bin, *dir, b.contacts)
+	if err != nil || *onlyFill {
+		return err
+	}
+	if b.c, err = k.start(ctx); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, b.c.Stop()) }()
+	if b.info, err = b.c.Info(); err != nil {
+		return err
+	}
+	return b.run(ctx)
 }
 
-func (b *bench) run(ctx context.Context, contacts int) error {
-	if err := b.fill(ctx, contacts); err != nil {
+func (b *bench) run(ctx context.Context) error {
+	if err := load.AwaitQuiet(ctx, b.c); err != nil {
 		return err
 	}
 	var slow []error
-	for _, walk := range []struct{ what, flag, count string }{
-		{"notices", "--unused-contacts", "unused_contacts"},
-		{"deletions", "--unused-contacts", "unused_contacts"},
-		{"erasures", "--history", "history"},
+	for _, w := range []walk{
+		{"notices", "--unused-contacts", b.countMessages},
+		{"deletions", "--unused-contacts", b.countWithHistory(`"deleted": true`)},
+		{"erasures", "--history", b.countWithHistory(registry.ErasedEmail)},
 	} {
 		if _, err := b.cli(ctx, "clock", "advance", "2d"); err != nil {
 			return err
 		}
-		ratio, err := b.compare(ctx, walk.what, walk.flag, walk.count)
+		ratio, err := b.compare(ctx, w)
 		if err != nil {
 			return err
 		}
 		if ratio > maxSlowdown {
-			slow = append(slow, fmt.Errorf("%s make the p99 %.1f times that at rest", walk.what, ratio))
+			slow = append(slow, fmt.Errorf("%s make the p99 %.1f times that at rest", w.what, ratio))
 		}
 	}
 	return errors.Join(append(slow, load.EqualHashes(ctx, b.c, len(b.info.Nodes)))...)
@@ -74,38 +100,34 @@ func (b *bench) run(ctx context.Context, contacts int) error {
 
 // compare measures at rest, during a walk and at rest again. It returns the p99 during the walk over
 // that of both rests.
-func (b *bench) compare(ctx context.Context, what, flag, count string) (float64, error) {
+func (b *bench) compare(ctx context.Context, w walk) (float64, error) {
 	before, err := b.measure(ctx)
 	if err != nil {
 		return 0, err
 	}
-	due, err := b.countDue(ctx, flag, count)
-	if err != nil {
-		return 0, err
-	}
-	if _, err := b.cli(ctx, "retention", "set", flag, "1d"); err != nil {
+	if _, err := b.cli(ctx, "retention", "set", w.flag, "1d"); err != nil {
 		return 0, err
 	}
 	during, err := b.measure(ctx)
 	if err != nil {
 		return 0, err
 	}
-	if _, err := b.cli(ctx, "retention", "set", flag, "off"); err != nil {
-		return 0, err
-	}
-	left, err := b.countDue(ctx, flag, count)
-	if err != nil {
+	if _, err := b.cli(ctx, "retention", "set", w.flag, "off"); err != nil {
 		return 0, err
 	}
 	after, err := b.measure(ctx)
 	if err != nil {
 		return 0, err
 	}
+	done, err := w.done(ctx)
+	if err != nil {
+		return 0, err
+	}
 	rest := append(before, after...)
 	ratio := float64(during.Quantile(0.99)) / float64(rest.Quantile(0.99))
-	fmt.Printf("%s: %d contacts were due, %d afterwards; the p99 is %.2f times that at rest\n  at rest: %v\n  walking: %v\n", what, due, left, ratio, rest, during)
-	if left == 0 {
-		fmt.Println("  the walk ended within the measurement: use more contacts or a shorter window")
+	fmt.Printf("%s: done for %d of %d contacts; the p99 is %.2f times that at rest\n  at rest: %v\n  walking: %v\n", w.what, done, b.contacts, ratio, rest, during)
+	if done == 0 || done >= b.contacts {
+		return 0, fmt.Errorf("the walk for %s was not at work during the whole measurement: use more contacts or a shorter window", w.what)
 	}
 	return ratio, nil
 }
@@ -114,16 +136,25 @@ func (b *bench) cli(ctx context.Context, args ...string) (string, error) {
 	return b.c.Run(ctx, append(args, "--dev", b.c.Dir())...)
 }
 
-func (b *bench) countDue(ctx context.Context, flag, count string) (uint64, error) {
-	out, err := b.cli(ctx, "retention", "set", flag, "1d", "--dry-run", "--json")
-	if err != nil {
-		return 0, err
+func (b *bench) countMessages(ctx context.Context) (count int, err error) {
+	out, err := b.cli(ctx, "epp", "-r", b.info.Registrars[0].ID, "poll")
+	if _, rest, found := strings.Cut(out, "messages waiting: "); found && err == nil {
+		_, err = fmt.Sscanf(rest, "%d", &count)
 	}
-	var answer struct {
-		Older map[string]uint64 `json:"older"`
+	return count, err
+}
+
+// countWithHistory counts the contacts whose history has the text. A walk goes by id, so they are the
+// first ones; a dry run would read all the others too.
+func (b *bench) countWithHistory(text string) func(context.Context) (int, error) {
+	return func(ctx context.Context) (count int, failure error) {
+		count = sort.Search(b.contacts, func(i int) bool {
+			out, err := b.cli(ctx, "history", bulk.ContactID(i), "--json")
+			failure = errors.Join(failure, err)
+			return !strings.Contains(out, text)
+		})
+		return count, failure
 	}
-	err = json.Unmarshal([]byte(out), &answer)
-	return answer.Older[count], err
 }
 
 // inSessions runs fn in so many sessions, spread over the nodes.
@@ -139,30 +170,6 @@ func (b *bench) inSessions(count int, fn func(number int, s *load.Session) error
 	}
 	running.Wait()
 	return errors.Join(errs...)
-}
-
-// fill creates contacts that nothing uses. Each has had another e-mail address, so that the walk
-// over history has work for all of them.
-func (b *bench) fill(ctx context.Context, contacts int) error {
-	return b.inSessions(fillSessions, func(number int, s *load.Session) error {
-		for i := number; i < contacts; i += fillSessions {
-			id := fmt.Sprintf("c-%d", i)
-			postal := eppxml.PostalInfo{Type: eppxml.PostalInt, Name: "Holder " + id, Addr: eppxml.PostalAddr{Street: []string{"1 Main Street"}, City: "Oslo", CC: "NO"}}
-			for _, body := range []eppxml.Body{
-				&eppxml.ContactCreate{ID: id, PostalInfos: []eppxml.PostalInfo{postal}, Email: id + "@former.test", AuthInfo: &eppxml.AuthInfo{}},
-				&eppxml.ContactUpdate{ID: id, Chg: &eppxml.ContactChg{Email: id + "@present.test"}},
-			} {
-				response, err := s.Do(ctx, body)
-				if err == nil && !response.OK() {
-					err = fmt.Errorf("contact %s: result code %d", id, response.Code())
-				}
-				if err != nil {
-					return err
-				}
-			}
-		}
-		return nil
-	})
 }
 
 // measure creates domains for one window.
