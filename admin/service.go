@@ -3,10 +3,12 @@ package admin
 import (
 	"cmp"
 	"log/slog"
+	"sync/atomic"
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
+	"cadastre/outbox/webhook"
 	"cadastre/store"
 )
 
@@ -27,7 +29,9 @@ type Config struct {
 	Secondaries func() []*clusterpb.ZoneSecondary
 	Escrow      EscrowConfig
 	Reports     ReportConfig
-	Log         *slog.Logger
+	// WebhookKey is that of the node's key file for webhooks, if it has one.
+	WebhookKey webhook.Key
+	Log        *slog.Logger
 }
 
 // Service implements the whole Admin service: the calls about registry data itself, and
@@ -48,9 +52,11 @@ type Service struct {
 	reports     ReportConfig
 	log         *slog.Logger
 	surveys     *surveys
+	webhookKey  webhook.Key
+	isStopping  atomic.Bool
 
 	// Semaphores that bound how many of the long calls run at once.
-	zoneExports, lists, deposits, reporting, checks chan struct{}
+	zoneExports, lists, deposits, reporting, checks, eventWaiters chan struct{}
 }
 
 // New returns the Admin service for a server. The server answers with it once it
@@ -71,6 +77,8 @@ func New(server *cluster.Server, cfg Config) *Service {
 		reports:      cfg.Reports,
 		log:          cfg.Log,
 		surveys:      newSurveys(),
+		webhookKey:   cfg.WebhookKey,
+		eventWaiters: make(chan struct{}, maxEventWaiters),
 		zoneExports:  make(chan struct{}, maxZoneExports),
 		lists:        make(chan struct{}, maxLists),
 		deposits:     make(chan struct{}, maxDeposits),

@@ -15,6 +15,7 @@ func routes() []route {
 	return slices.Concat(
 		callerRoutes(),
 		caseRoutes(),
+		eventRoutes(), webhookRoutes(),
 	)
 }
 
@@ -83,6 +84,8 @@ type access struct {
 	staff registry.PersonRole
 	// scoped also admits staff whose roles are for some TLDs only.
 	scoped bool
+	// zone also admits those who have only the role zone.
+	zone bool
 	// people has the roles of which a registrar's people need one.
 	people []registry.PersonRole
 }
@@ -107,6 +110,8 @@ func (a access) check(p *registry.Person) error {
 		return nil
 	case a.staff == 0:
 		return forbidden("this is for the people of registrars")
+	case p.ReadsZoneOnly() && !a.zone:
+		return forbidden("the role zone allows only GET /v1/events?zone=TLD")
 	case a.staff != registry.ViewerRole && !p.Has(a.staff):
 		return forbidden("this needs the role " + a.staff.String())
 	case len(p.TLDs) > 0 && !a.scoped:

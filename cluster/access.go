@@ -77,6 +77,8 @@ func methodAccess() map[string]access {
 		methods[method] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.KeeperRole}
 	}
 	methods[clusterpb.Admin_ExportContact_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.SupportRole}
+	// The address of a webhook may hold a secret.
+	methods[clusterpb.Admin_Webhooks_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}, role: registry.KeeperRole}
 	methods[clusterpb.Admin_InParts_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}, wrapsCall: true}
 	return methods
 }
@@ -139,6 +141,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_DisclosureGrants_FullMethodName,
 	clusterpb.Admin_Disclosures_FullMethodName,
 	clusterpb.Admin_DataRequests_FullMethodName,
+	clusterpb.Admin_OutboxStatus_FullMethodName,
 	clusterpb.Admin_ErasurePlan_FullMethodName,
 	clusterpb.Admin_Erasures_FullMethodName,
 	clusterpb.Admin_Retention_FullMethodName,
@@ -282,6 +285,9 @@ func mayPropose(command *fsmpb.Command) error {
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
 		return nil
 	case fsmpb.ActorKind_ACTOR_KIND_SYSTEM:
+		if command.GetOutboxLease() != nil || command.GetWebhookProgress() != nil {
+			return nil
+		}
 		if command.GetDsFollow() != nil || command.GetDsRollback() != nil || command.GetServersFollow() != nil { // from a prober
 			return nil
 		}

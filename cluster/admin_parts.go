@@ -40,6 +40,7 @@ var listMethods = []string{
 	clusterpb.Admin_ErasurePlan_FullMethodName,
 	clusterpb.Admin_Erasures_FullMethodName,
 	clusterpb.Admin_EscrowStatus_FullMethodName,
+	clusterpb.Admin_Events_FullMethodName,
 	clusterpb.Admin_ExportContact_FullMethodName,
 	clusterpb.Admin_GetTLD_FullMethodName,
 	clusterpb.Admin_History_FullMethodName, // one version of a TLD can exceed a message
@@ -55,6 +56,7 @@ var listMethods = []string{
 	clusterpb.Admin_MaintenanceList_FullMethodName,
 	clusterpb.Admin_MaintenanceShow_FullMethodName,
 	clusterpb.Admin_Overview_FullMethodName,
+	clusterpb.Admin_Webhooks_FullMethodName,
 	clusterpb.Admin_ReadObject_FullMethodName,
 	clusterpb.Admin_ZoneSecondaries_FullMethodName,
 	clusterpb.Admin_ZoneStatus_FullMethodName,

@@ -212,6 +212,9 @@ func requireOwnSteps(nodeID string, commands []*fsmpb.Command) error {
 		if follow := command.GetDsFollow(); follow != nil && follow.GetNode() != nodeID {
 			return Refuse(registry.CodeAuthorization, "node", follow.GetNode(), "a node can speak for itself only")
 		}
+		if node := command.GetOutboxLease().GetNode() + command.GetWebhookProgress().GetNode(); node != "" && node != nodeID {
+			return Refuse(registry.CodeAuthorization, "node", node, "a node can speak for itself only")
+		}
 		if step := command.GetEscrowStep(); step != nil && step.GetNode() != nodeID {
 			return Refuse(registry.CodeAuthorization, "node", step.GetNode(), "a node can speak for itself only")
 		}

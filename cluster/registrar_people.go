@@ -27,6 +27,9 @@ func peopleMethods() map[string][]registry.PersonRole {
 		clusterpb.Admin_CountDomains_FullMethodName:   names,
 		clusterpb.Admin_TestDelegation_FullMethodName: names,
 		clusterpb.Admin_ZoneHealth_FullMethodName:     names,
+		clusterpb.Admin_Events_FullMethodName:         registry.RegistrarRoles(),
+		clusterpb.Admin_Webhooks_FullMethodName:       names,
+		clusterpb.Admin_SetWebhook_FullMethodName:     names,
 		clusterpb.Admin_Ledger_FullMethodName:         {registry.BillingRole, registry.ManagerRole},
 		clusterpb.Admin_Billing_FullMethodName:        {registry.BillingRole, registry.ManagerRole},
 		clusterpb.Admin_ReportShow_FullMethodName:     {registry.BillingRole, registry.ManagerRole},
@@ -94,6 +97,12 @@ func confine(registrar registry.RegistrarID, request any) error {
 	case *clusterpb.CountDomainsRequest:
 		r.Parameters, requested = withRegistrar(r.GetParameters(), requested)
 	case *clusterpb.ReportRequest: // only statements may name a registrar
+		requested = r.GetRegistrarId()
+	case *clusterpb.WebhooksRequest:
+		r.RegistrarId = cmp.Or(r.GetRegistrarId(), requested)
+		requested = r.GetRegistrarId()
+	case *clusterpb.SetWebhookRequest:
+		r.RegistrarId = cmp.Or(r.GetRegistrarId(), requested)
 		requested = r.GetRegistrarId()
 	case *clusterpb.ZoneHealthRequest:
 		r.RegistrarId = cmp.Or(r.GetRegistrarId(), requested)

@@ -28,6 +28,20 @@ func CallerTLDs(ctx context.Context) []registry.DomainName {
 	return person.TLDs
 }
 
+// CallerRoles returns the caller as a person. An operator of whom the state knows nothing has all
+// roles of staff.
+func CallerRoles(ctx context.Context) *registry.Person {
+	if person, _ := ctx.Value(staffKey{}).(*registry.Person); person != nil {
+		if person.Registrar != "" {
+			return person
+		}
+		named := *person // it may be the one that stands for all others
+		named.Name = Caller(ctx).Name
+		return &named
+	}
+	return &registry.Person{Name: Caller(ctx).Name, Roles: registry.StaffRoles()}
+}
+
 // staff returns what the state has of an operator, nil if that one may do everything.
 func (s *Server) staff(name string) (person *registry.Person, err error) {
 	err = s.store.View(func(tx *store.ReadTx) error {
@@ -42,6 +56,8 @@ func admitStaff(person *registry.Person, name, method string, needs registry.Per
 	switch {
 	case person == nil:
 		return nil
+	case person.ReadsZoneOnly() && method != clusterpb.Admin_Events_FullMethodName && method != clusterpb.Admin_StateHash_FullMethodName:
+		return Refuse(registry.CodeAuthorization, "role", name, "the role zone allows only this: cadastre events --zone TLD")
 	case needs != 0 && !person.Has(needs):
 		return Refuse(registry.CodeAuthorization, "role", needs.String(), fmt.Sprintf("this needs the role %s, which %s does not have; see: cadastre person list", needs, name))
 	case needs != 0 && len(person.TLDs) > 0:
@@ -58,6 +74,7 @@ func admitStaff(person *registry.Person, name, method string, needs registry.Per
 var methodsOfOneTLD = []string{
 	clusterpb.Admin_Execute_FullMethodName, // judged where it is applied
 	clusterpb.Admin_ClockGet_FullMethodName,
+	clusterpb.Admin_Events_FullMethodName, // shows those of the caller's
 	clusterpb.Admin_ConsoleTicket_FullMethodName,
 	clusterpb.Admin_APITokens_FullMethodName, // shows the caller's
 	clusterpb.Admin_StateHash_FullMethodName,
@@ -103,7 +120,7 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	var subject string
 	switch r := request.(type) {
 	case *clusterpb.ExecuteRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
-		*clusterpb.APITokensRequest, *clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
+		*clusterpb.APITokensRequest, *clusterpb.EventsRequest, *clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
 		return nil
 	case interface{ GetTld() string }:
 		subject = r.GetTld()

@@ -43,6 +43,8 @@ func newActionNames() actionNames {
 		"escrow_send": "Deposit ordered", "escrow_step": "Deposit under way", "report_sent": "Report sent to ICANN", "freeze": "Registrars' changes frozen or unfrozen",
 		"cluster_init": "Cluster created", "clock_set": "Clock set", "trust_put": "Trusted CAs changed", "operator_revoke": "Certificate revoked", "node_role": "Node's role changed",
 		"host_return": "Name given back", "keyrelay_create": "Keys relayed", "auth_info_failure": "Wrong transfer code given", "poll_ack": "Message acknowledged",
+		"webhook_set": "Webhook set", "webhook_remove": "Webhook removed", "webhook_test": "Webhook tested", "webhook_progress": "Webhooks delivered",
+		"outbox_hold": "Webhooks and mail stopped or resumed", "outbox_lease": "Sending node chosen",
 		"session_open": "Logged in", "session_use": "Login used", "login_refuse": "Login refused",
 		"zone_publish": "Zone published", "zone_hold": "Zone publication paused", "zone_release": "Zone publication resumed", "zone_serial_raise": "Serial raised",
 		"zone_key_add": "Key created", "zone_key_import": "Key imported", "zone_key_retire": "Key retired", "zone_key_step": "Key rollover advanced",

@@ -188,6 +188,7 @@ func personFields(p *registry.Person, isAnyKind bool) []field {
 		roles = []option{
 			{"viewer", "viewer: reads, as all staff do"}, {"support", "support: locks, holds and cases"}, {"policy", "policy: TLDs, lists, launches and registrars"},
 			{"finance", "finance: deposits and credit"}, {"keeper", "keeper (administrator): users, keys and nodes"},
+			{"zone", "zone: for outsiders, who read nothing but the changes of zones"},
 		}
 	}
 	if p.Registrar != "" || isAnyKind {
@@ -211,7 +212,7 @@ func (req *request) readPerson(p *registry.Person) (err error) {
 		if err != nil {
 			return err
 		}
-		if slices.Contains(registry.StaffRoles(), role) != (p.Registrar == "") {
+		if slices.Contains(registry.RegistrarRoles(), role) != (p.Registrar != "") {
 			return invalid("role", "Technical, billing and manager are for a registrar's people, the other roles for staff")
 		}
 		p.Roles = append(p.Roles, role)

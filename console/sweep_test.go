@@ -38,6 +38,10 @@ func furnished(t *testing.T) *site {
 		{"case", "open", "CASE-B", "--type", "court", "--name", "secret-b.test", "--reason", "about Bert Hidden"},
 		{"note", "add", "meadow.example", hostile},
 		{"disclosure", "request", "add", "R-1", "--from", hostile, "--about", "meadow.example", "--purpose", hostile},
+		{"outbox", "hold"}, // so that the webhooks connect to nothing
+		{"webhook", "add", "staff-hook", "--url", "https://hooks.invalid/" + hostile},
+		{"webhook", "add", "hook-a", "--url", "https://hooks.invalid/", "--registrar", "registrar-a"},
+		{"webhook", "add", "hook-b", "--url", "https://hooks.invalid/secret-b", "--registrar", "registrar-b"},
 		{"note", "add", "secret-b.test", "Bert Hidden called"},
 		{"premium", "load", "--tld", "example", "-f", file("gold,tier-1,500.00,500.00,80.00\n")},
 		{"reserved", "load", "--tld", "test", "-f", file("kept-in-test\n")},

@@ -158,6 +158,7 @@ func court(t *testing.T, before string) *world {
 	steps = append(steps, "system session_open "+sessionJSON("operator", "token", registry.LoginByCertificate, "certificate", ""))
 	steps = append(steps, "operator tld_put @tld.json {"+allAutomation+"}", `system ds_follow {"name": "user.example", "digest": "USERDIGEST", "node": "n1", "ds": `+dsOfKey(1)+`}`)
 	steps = append(steps, keySteps()...)
+	steps = append(steps, webhookSteps()...)
 	steps = append(steps, `operator billing_settings {"no_invoices": true}`)
 	if before != "" {
 		steps = append(steps, "operator "+before)
@@ -168,6 +169,7 @@ func court(t *testing.T, before string) *world {
 		}
 	}
 	w.apply(asOffline(w.command("operator", "numbers_raise", `{}`))) // so that there are invoices to resume
+	w.must(`operator outbox_hold {}`)
 	return w
 }
 
@@ -243,11 +245,12 @@ func TestAuthorization(t *testing.T) {
 func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 	t.Helper()
 	succeeded := map[string]bool{
-		"cluster_init":    true, // in court, once in the life of a cluster
-		"erasure_repeat":  true, // in TestErasureRepeatedInAnOlderState
-		"host_return":     true, // in testdata/sacrificial.txt, years after a purge
-		"numbers_raise":   true, // in TestNumbersJump
-		"zone_keys_adopt": true, // in TestKeysAreAdopted
+		"cluster_init":     true, // in court, once in the life of a cluster
+		"erasure_repeat":   true, // in TestErasureRepeatedInAnOlderState
+		"host_return":      true, // in testdata/sacrificial.txt, years after a purge
+		"numbers_raise":    true, // in TestNumbersJump
+		"webhook_progress": true, // in the tests of outbox/webhook
+		"zone_keys_adopt":  true, // in TestKeysAreAdopted
 	}
 	for i := range attempts {
 		for _, cell := range cells[i] {

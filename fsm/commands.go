@@ -206,6 +206,14 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"delegation_report":       row(6, fromCluster, (*checker).delegationReport, (*applier).delegationReport),
 	"keyrelay_create":         row(4, fromRegistrar, (*checker).keyrelayCreate, (*applier).keyrelayCreate),
 
+	// Webhooks, and what they share with mail.
+	"outbox_lease":     row(6, fromCluster, (*checker).outboxLease, (*applier).outboxLease),
+	"outbox_hold":      row(6, fromOperator, nil, (*applier).outboxHold),
+	"webhook_set":      row(6, fromOperatorCall|fromPerson, (*checker).webhookSet, (*applier).webhookSet),
+	"webhook_remove":   row(6, fromOperator|fromPerson|fromSuspended, (*checker).webhookName, (*applier).webhookRemove),
+	"webhook_test":     row(6, fromOperator|fromPerson|fromSuspended, (*checker).webhookName, (*applier).webhookTest),
+	"webhook_progress": row(6, fromCluster, (*checker).webhookProgress, (*applier).webhookProgress),
+
 	// Checks of contacts, and requests for their data.
 	"contact_verification_request": row(6, fromOperator|forSupport, (*checker).contactVerificationRequest, (*applier).contactVerificationRequest),
 	"data_request_add":             row(6, fromOperator|forSupport, (*checker).dataRequestAdd, (*applier).dataRequestAdd),

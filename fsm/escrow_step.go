@@ -96,7 +96,7 @@ func (r *applier) failDeposit(d *registry.Deposit, problem registry.DepositProbl
 func (r *applier) claimDeposit(d *registry.Deposit, node string) (*fsmpb.Result, error) {
 	now := r.tx.LeaderNow()
 	old, isHeld := r.tx.EscrowLease()
-	if isHeld && old.Node != node && now.Before(old.Until) || now.Before(d.RetryAt) {
+	if old.Lease().Bars(node, now) || now.Before(d.RetryAt) {
 		return nil, refuse(registry.CodeStatusProhibits, "node", node, "another node is sending, or it is too early to try again")
 	}
 	tld, err := r.requireTLD(d.TLD)

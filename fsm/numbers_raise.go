@@ -22,6 +22,7 @@ func (r *applier) numbersRaise(c *fsmpb.NumbersRaise) (*fsmpb.Result, error) {
 		return nil, refuse(registry.CodeConflict, "floor", fmt.Sprint(c.GetFloor()), "the ledger is being written in the same entry; send the command alone")
 	}
 	r.holdInvoices()
+	r.noteRestore(c.GetFloor())
 	r.suspendAPITokens(true) // the lost part may have revoked some
 	return ok(), nil
 }

@@ -50,6 +50,9 @@ func (r *applier) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 		OpenID: registry.OpenIDRequester{Issuer: c.GetOpenidIssuer(), Subject: c.GetOpenidSubject()},
 	}
 	allowed := registry.StaffRoles()
+	if r.has(registry.LevelEvents) {
+		allowed = append(allowed, registry.ZoneRole)
+	}
 	if person.Registrar != "" {
 		allowed = registry.RegistrarRoles()
 		if _, found := r.tx.Registrar(person.Registrar); !found {
@@ -59,7 +62,7 @@ func (r *applier) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 	for _, input := range c.GetRoles() {
 		role := registry.PersonRole(min(input, 255))
 		if !slices.Contains(allowed, role) {
-			return nil, refuse(registry.CodeParameterPolicy, "role", role.String(), "the roles of staff are viewer, support, policy, finance and keeper; those of a registrar's people are technical, billing and manager")
+			return nil, refuse(registry.CodeParameterPolicy, "role", role.String(), "the roles of staff are viewer, support, policy, finance, keeper and, from feature level 6 on, zone; those of a registrar's people are technical, billing and manager")
 		}
 		if !person.Has(role) {
 			person.Roles = append(person.Roles, role)
@@ -80,6 +83,8 @@ func (r *applier) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 // requireEffect refuses settings that nothing would heed for this kind of person.
 func requireEffect(p *registry.Person) error {
 	switch {
+	case p.ReadsZoneOnly() && len(p.Roles) > 1:
+		return refuse(registry.CodeParameterPolicy, "role", registry.ZoneRole.String(), "this role stands alone: all other roles of staff read everything, also the changes of zones")
 	case p.Registrar != "" && len(p.TLDs) > 0:
 		return refuse(registry.CodeParameterPolicy, "tld", string(p.TLDs[0]), "only the roles of staff can be limited to TLDs")
 	case p.Registrar == "" && len(p.CertificateSHA256) > 0:

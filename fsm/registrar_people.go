@@ -46,6 +46,10 @@ func (r *applier) requirePersonOfRegistrar(command *fsmpb.Command, from senders)
 		if c.RegistrarUpdate.GetId() == registrar && maySetOwn(person, c.RegistrarUpdate) {
 			return nil
 		}
+	case *fsmpb.Command_WebhookSet, *fsmpb.Command_WebhookRemove, *fsmpb.Command_WebhookTest:
+		if keepsNames(person) && isOwnWebhookCommand(command, registrar) {
+			return nil
+		}
 	case *fsmpb.Command_RegistrarPassword: // for who knows the old one
 	default:
 		if from&fromRegistrar != 0 && keepsNames(person) {

@@ -30,6 +30,9 @@ func requireRoleOf(tx *store.ReadTx, operator string, command *fsmpb.Command, fr
 	if isTokenForOther(command) { // also for whoever approves it
 		from &^= forAnyStaff
 	}
+	if person.ReadsZoneOnly() {
+		return refuse(registry.CodeAuthorization, "role", operator, "the role zone allows no command")
+	}
 	for _, role := range rolesFor(command, from) {
 		if !person.Has(role) {
 			return refuse(registry.CodeAuthorization, "role", role.String(), "this needs the role %s, which %s does not have; see: cadastre person list", role, operator)

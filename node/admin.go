@@ -16,6 +16,7 @@ func (n *node) newAdminService() *admin.Service {
 		Secondaries:   n.secondaries,
 		Escrow:        n.escrowConfig(),
 		Reports:       n.reportConfig(),
+		WebhookKey:    n.webhooks.Key,
 		Log:           n.logger.With("service", "grpc"),
 	})
 }

@@ -43,6 +43,9 @@ func Check(cfg *Config) *Checked {
 	if err := cfg.Escrow.checkKeys(); err != nil {
 		c.note("table %q: no deposit can be sent: %v", "escrow", err)
 	}
+	if _, err := cfg.Webhooks.read(); err != nil {
+		c.fail(err)
+	}
 	if cfg.Gossip.Listen != "" {
 		_, err := gossip.LoadKeys(cfg.Gossip.KeyFile)
 		c.fail(err)

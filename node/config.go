@@ -36,6 +36,7 @@ type Config struct {
 	Seed      SeedConfig      `toml:"seed" reload:"yes" doc:"A node that joins or has fallen far behind copies the database from other nodes."`
 	Backup    BackupConfig    `toml:"backup,omitempty" doc:"A node can save a backup of the registry once a day."`
 	Escrow    EscrowConfig    `toml:"escrow,omitempty" doc:"A node needs these secrets to send escrow deposits and ICANN reports. A node without them sends none."`
+	Webhooks  WebhooksConfig  `toml:"webhooks,omitempty" doc:"One node at a time delivers events to the webhooks of staff and registrars."`
 	Keys      KeysConfig      `toml:"keys" doc:"These settings protect the private DNSSEC keys. Only voters hold such keys."`
 	Autopilot AutopilotConfig `toml:"autopilot" doc:"The leader promotes a node that joined as a voter once that node is healthy."`
 	Leader    LeaderConfig    `toml:"leader,omitempty" reload:"yes" doc:"The leader hands over to a voter that has a higher priority, or the same priority and a clearly shorter round trip to a majority."`
@@ -227,7 +228,7 @@ func (c *Config) validate() error {
 	if c.Gossip.Listen != "" && c.Gossip.KeyFile == "" {
 		return errors.New(`key "gossip.key_file" is required while "gossip.listen" is set`)
 	}
-	if err := errors.Join(c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate()); err != nil {
+	if err := errors.Join(c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate(), c.Webhooks.validate()); err != nil {
 		return err
 	}
 	for _, a := range []addressKey{{"raft.advertise", c.advertisedRaft()}, {"grpc.advertise", c.advertisedGRPC()}} {

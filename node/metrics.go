@@ -40,6 +40,7 @@ type nodeCollector struct {
 	storage   *storageDescs
 	backup    *backupDescs
 	escrow    *escrowDescs
+	outbox    *outboxDescs
 	prober    *proberDescs
 	work      *raftDescs
 	epp       *eppDescs
@@ -70,6 +71,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		node:    n,
 		storage: newStorageDescs(desc), backup: newBackupDescs(desc), escrow: newEscrowDescs(desc), prober: newProberDescs(desc),
 		work:               newRaftDescs(desc),
+		outbox:             newOutboxDescs(desc),
 		transfers:          newTransferDescs(desc),
 		dnsVolume:          newDNSDescs(desc),
 		epp:                newEPPDescs(desc),
@@ -131,6 +133,7 @@ func (c *nodeCollector) Collect(out chan<- prometheus.Metric) {
 	c.collectPart(out, "storage", func(out chan<- prometheus.Metric) { c.storage.collect(out, n) })
 	c.collectPart(out, "backup", func(out chan<- prometheus.Metric) { c.backup.collect(out, n) })
 	c.collectPart(out, "escrow", func(out chan<- prometheus.Metric) { c.escrow.collect(out, n) })
+	c.collectPart(out, "outbox", func(out chan<- prometheus.Metric) { c.outbox.collect(out, n) })
 	c.collectPart(out, "prober", func(out chan<- prometheus.Metric) { c.prober.collect(out, n) })
 	c.collectPart(out, "work", func(out chan<- prometheus.Metric) { c.work.collect(out, n) })
 	c.collectPart(out, "epp", func(out chan<- prometheus.Metric) { c.epp.collect(out, n) })

@@ -73,6 +73,7 @@ func (n *node) run(ctx context.Context) error {
 
 	end := n.waitForEnd(ctx, failed)
 	n.notifySystemd(sdnotify.Stopping)
+	service.EndWaits()
 	if end.atOnce {
 		return end.err
 	}
@@ -85,6 +86,7 @@ func (n *node) run(ctx context.Context) error {
 // startEdges starts the services for the world.
 func (n *node) startEdges(edges *stage) {
 	n.startCourier(edges)
+	n.startWebhooks(edges)
 	n.startProber(edges)
 	if n.epp != nil {
 		edges.start(n.epp.Run)

@@ -28,6 +28,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
 	"cadastre/internal/webserver"
+	"cadastre/outbox/webhook"
 	"cadastre/query/meter"
 	"cadastre/raftnode"
 	"cadastre/rdap"
@@ -71,6 +72,9 @@ type node struct {
 	replicator *cluster.KeyReplicator
 	alarms     publisher.Alarms
 	keyAlarms  publisher.Alarms
+	webhooks   webhook.Config
+	// alwaysSends is set if the node has a job of the outbox that needs nothing in the state.
+	alwaysSends atomic.Bool
 	// meter counts what the edges answer.
 	meter *meter.Meter
 	// panics guards the leader's loops.
@@ -225,6 +229,9 @@ func (n *node) openAll(ctx context.Context) error {
 		return portError("grpc", "grpc.listen", n.cfg.GRPC.Listen, err)
 	}
 	if err := n.openGossip(); err != nil {
+		return err
+	}
+	if n.webhooks, err = n.cfg.Webhooks.read(); err != nil {
 		return err
 	}
 	n.openMeter()

@@ -77,6 +77,9 @@ const (
 	// LevelVerification keeps a check for each field of a contact, gives the names of a contact with
 	// an open request a deadline, and lets staff of some TLDs verify the contacts of their names.
 	LevelVerification uint32 = 6
+	// LevelEvents has the feed of events and the outbox, records the time of each publication of a zone,
+	// and knows the role that reads only the changes of zones.
+	LevelEvents uint32 = 6
 	// LevelRecordedLooks records every reading of personal data by staff.
 	LevelRecordedLooks uint32 = 6
 	// LevelIDNRefusal refuses an internationalised name in a TLD without IDN tables for that reason,

@@ -20,6 +20,9 @@ const (
 	FinanceRole PersonRole = 4
 	// KeeperRole has people, keys, nodes, the clock, and all that nobody else has.
 	KeeperRole PersonRole = 5
+	// ZoneRole is for outsiders, such as abuse researchers. It stands alone, and reads nothing but the
+	// changes of zones.
+	ZoneRole PersonRole = 6
 	// TechnicalRole has the names and messages of a registrar, BillingRole its money, ManagerRole
 	// both and its people.
 	TechnicalRole PersonRole = 10
@@ -48,6 +51,8 @@ func (r PersonRole) String() string {
 		return "finance"
 	case KeeperRole:
 		return "keeper"
+	case ZoneRole:
+		return "zone"
 	case TechnicalRole:
 		return "technical"
 	case BillingRole:
@@ -61,12 +66,12 @@ func (r PersonRole) String() string {
 
 // ParsePersonRole is the inverse of String.
 func ParsePersonRole(text string) (PersonRole, error) {
-	for _, role := range slices.Concat(StaffRoles(), RegistrarRoles()) {
+	for _, role := range slices.Concat(StaffRoles(), []PersonRole{ZoneRole}, RegistrarRoles()) {
 		if role.String() == text {
 			return role, nil
 		}
 	}
-	return 0, &Error{Code: CodeParameterSyntax, Field: "role", Value: text, Reason: "a role is viewer, support, policy, finance or keeper; of a registrar's people technical, billing or manager"}
+	return 0, &Error{Code: CodeParameterSyntax, Field: "role", Value: text, Reason: "a role is viewer, support, policy, finance, keeper or zone; of a registrar's people technical, billing or manager"}
 }
 
 // Others is the name under which it is kept what staff may do of whom the registry knows nothing.
@@ -92,3 +97,11 @@ type Person struct {
 
 // Has reports whether the person has the role.
 func (p *Person) Has(role PersonRole) bool { return slices.Contains(p.Roles, role) }
+
+// ReadsZoneOnly reports whether the person, unlike all other staff, may not read the registry.
+func (p *Person) ReadsZoneOnly() bool { return p.Has(ZoneRole) }
+
+// SeesZone reports whether the person may follow the changes of a TLD's zone.
+func (p *Person) SeesZone(tld DomainName) bool {
+	return p.Registrar == "" && (len(p.TLDs) == 0 || slices.Contains(p.TLDs, tld))
+}

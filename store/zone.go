@@ -33,6 +33,8 @@ type Publication struct {
 	Number uint64 // counts from 1 without gaps
 	Serial uint32
 	Owners []OwnerRecords
+	// At is registry time; zero below registry.LevelEvents.
+	At time.Time
 }
 
 // ZoneState is how far a zone is published; the zero value means never.
@@ -123,6 +125,9 @@ func (tx *Tx) Publish(tld registry.DomainName, serial uint32, signedAs string, o
 	}
 	row := fields{out: encoder{b: make([]byte, 0, octets)}}
 	number(&row, 1, &serial)
+	if tx.FeatureLevel() >= registry.LevelEvents {
+		row.time(780, new(tx.Now()))
+	}
 	for i := range owners {
 		o := &owners[i]
 		k := tableZone.key().str(string(tld)).tail(string(o.Owner))
@@ -190,6 +195,7 @@ func decodePublication(value []byte) Publication {
 	var p Publication
 	readRow("journal", value, &p, func(f *fields, p *Publication) { // Publish writes it
 		number(f, 1, &p.Serial)
+		f.time(780, &p.At)
 		messages(f, 2, &p.Owners, ownerRecordsFields)
 	})
 	return p

@@ -1336,6 +1336,10 @@ const (
 	Admin_DisclosureGrants_FullMethodName   = "/cadastre.cluster.v1.Admin/DisclosureGrants"
 	Admin_Disclosures_FullMethodName        = "/cadastre.cluster.v1.Admin/Disclosures"
 	Admin_Billing_FullMethodName            = "/cadastre.cluster.v1.Admin/Billing"
+	Admin_Events_FullMethodName             = "/cadastre.cluster.v1.Admin/Events"
+	Admin_Webhooks_FullMethodName           = "/cadastre.cluster.v1.Admin/Webhooks"
+	Admin_SetWebhook_FullMethodName         = "/cadastre.cluster.v1.Admin/SetWebhook"
+	Admin_OutboxStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/OutboxStatus"
 	Admin_DataRequests_FullMethodName       = "/cadastre.cluster.v1.Admin/DataRequests"
 	Admin_ExportContact_FullMethodName      = "/cadastre.cluster.v1.Admin/ExportContact"
 	Admin_MaintenanceList_FullMethodName    = "/cadastre.cluster.v1.Admin/MaintenanceList"
@@ -1444,6 +1448,14 @@ type AdminClient interface {
 	Disclosures(ctx context.Context, in *DisclosuresRequest, opts ...grpc.CallOption) (*DisclosuresResponse, error)
 	// Billing reads invoices, closed months and the registry's details for them.
 	Billing(ctx context.Context, in *BillingRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReportChunk], error)
+	// Events returns the next events of the registry or the next changes of a zone, and can wait for them.
+	Events(ctx context.Context, in *EventsRequest, opts ...grpc.CallOption) (*EventsResponse, error)
+	// Webhooks lists webhooks, or shows one with its delivery log.
+	Webhooks(ctx context.Context, in *WebhooksRequest, opts ...grpc.CallOption) (*WebhooksResponse, error)
+	// SetWebhook creates or changes a webhook.
+	SetWebhook(ctx context.Context, in *SetWebhookRequest, opts ...grpc.CallOption) (*SetWebhookResponse, error)
+	// OutboxStatus says whether webhooks and mail are sent, and by which nodes.
+	OutboxStatus(ctx context.Context, in *OutboxStatusRequest, opts ...grpc.CallOption) (*OutboxStatusResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error)
 	// ExportContact returns all that the registry holds about a contact, and records that.
@@ -1900,6 +1912,46 @@ func (c *adminClient) Billing(ctx context.Context, in *BillingRequest, opts ...g
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_BillingClient = grpc.ServerStreamingClient[ReportChunk]
+
+func (c *adminClient) Events(ctx context.Context, in *EventsRequest, opts ...grpc.CallOption) (*EventsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(EventsResponse)
+	err := c.cc.Invoke(ctx, Admin_Events_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) Webhooks(ctx context.Context, in *WebhooksRequest, opts ...grpc.CallOption) (*WebhooksResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(WebhooksResponse)
+	err := c.cc.Invoke(ctx, Admin_Webhooks_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) SetWebhook(ctx context.Context, in *SetWebhookRequest, opts ...grpc.CallOption) (*SetWebhookResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SetWebhookResponse)
+	err := c.cc.Invoke(ctx, Admin_SetWebhook_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) OutboxStatus(ctx context.Context, in *OutboxStatusRequest, opts ...grpc.CallOption) (*OutboxStatusResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(OutboxStatusResponse)
+	err := c.cc.Invoke(ctx, Admin_OutboxStatus_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
 
 func (c *adminClient) DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
@@ -2430,6 +2482,14 @@ type AdminServer interface {
 	Disclosures(context.Context, *DisclosuresRequest) (*DisclosuresResponse, error)
 	// Billing reads invoices, closed months and the registry's details for them.
 	Billing(*BillingRequest, grpc.ServerStreamingServer[ReportChunk]) error
+	// Events returns the next events of the registry or the next changes of a zone, and can wait for them.
+	Events(context.Context, *EventsRequest) (*EventsResponse, error)
+	// Webhooks lists webhooks, or shows one with its delivery log.
+	Webhooks(context.Context, *WebhooksRequest) (*WebhooksResponse, error)
+	// SetWebhook creates or changes a webhook.
+	SetWebhook(context.Context, *SetWebhookRequest) (*SetWebhookResponse, error)
+	// OutboxStatus says whether webhooks and mail are sent, and by which nodes.
+	OutboxStatus(context.Context, *OutboxStatusRequest) (*OutboxStatusResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error)
 	// ExportContact returns all that the registry holds about a contact, and records that.
@@ -2613,6 +2673,18 @@ func (UnimplementedAdminServer) Disclosures(context.Context, *DisclosuresRequest
 }
 func (UnimplementedAdminServer) Billing(*BillingRequest, grpc.ServerStreamingServer[ReportChunk]) error {
 	return status.Error(codes.Unimplemented, "method Billing not implemented")
+}
+func (UnimplementedAdminServer) Events(context.Context, *EventsRequest) (*EventsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Events not implemented")
+}
+func (UnimplementedAdminServer) Webhooks(context.Context, *WebhooksRequest) (*WebhooksResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Webhooks not implemented")
+}
+func (UnimplementedAdminServer) SetWebhook(context.Context, *SetWebhookRequest) (*SetWebhookResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SetWebhook not implemented")
+}
+func (UnimplementedAdminServer) OutboxStatus(context.Context, *OutboxStatusRequest) (*OutboxStatusResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method OutboxStatus not implemented")
 }
 func (UnimplementedAdminServer) DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method DataRequests not implemented")
@@ -3251,6 +3323,78 @@ func _Admin_Billing_Handler(srv interface{}, stream grpc.ServerStream) error {
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_BillingServer = grpc.ServerStreamingServer[ReportChunk]
+
+func _Admin_Events_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(EventsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).Events(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_Events_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).Events(ctx, req.(*EventsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_Webhooks_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(WebhooksRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).Webhooks(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_Webhooks_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).Webhooks(ctx, req.(*WebhooksRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_SetWebhook_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SetWebhookRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).SetWebhook(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_SetWebhook_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).SetWebhook(ctx, req.(*SetWebhookRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_OutboxStatus_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(OutboxStatusRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).OutboxStatus(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_OutboxStatus_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).OutboxStatus(ctx, req.(*OutboxStatusRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
 
 func _Admin_DataRequests_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(DataRequestsRequest)
@@ -4071,6 +4215,22 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Disclosures",
 			Handler:    _Admin_Disclosures_Handler,
+		},
+		{
+			MethodName: "Events",
+			Handler:    _Admin_Events_Handler,
+		},
+		{
+			MethodName: "Webhooks",
+			Handler:    _Admin_Webhooks_Handler,
+		},
+		{
+			MethodName: "SetWebhook",
+			Handler:    _Admin_SetWebhook_Handler,
+		},
+		{
+			MethodName: "OutboxStatus",
+			Handler:    _Admin_OutboxStatus_Handler,
 		},
 		{
 			MethodName: "DataRequests",

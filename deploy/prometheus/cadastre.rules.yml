@@ -403,6 +403,29 @@ groups:
           summary: "{{ $value }} changes wait for review because a registrar exceeded its hourly limit"
           description: "Ask the registrar whether its credentials were stolen. Then decide the changes in `cadastre approval list`. See docs/staff/registrars.md, \"Limit a registrar\"."
 
+      - alert: CadastreOutboxHeld
+        expr: max by (job) (cadastre_outbox_held) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "no webhooks and no mail are sent"
+          description: "A restore, a recovery or an operator has stopped them. Unless this registry is a drill, run `cadastre outbox resume`. See docs/webhooks.md, \"After a restore\"."
+
+      - alert: CadastreWebhooksNotSent
+        expr: max by (job) (cadastre_webhooks_without_sender) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "no node sends webhooks"
+          description: "Every running node has `webhooks.off` in its configuration. Remove it from a node that can reach the receivers."
+
+      - alert: CadastreWebhookFails
+        expr: sum by (instance) (cadastre_webhooks{owner="staff",state=~"failing|abandoned"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "the deliveries of {{ $value }} webhooks of the staff fail"
+          description: "Run `cadastre webhook list` to see which and why. No event is lost meanwhile. See docs/webhooks.md, \"When deliveries fail\"."
+
       - alert: CadastreDataRequestOverdue
         expr: max by (job) (cadastre_data_requests_overdue) > 0
         labels: {severity: warning}

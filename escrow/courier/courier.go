@@ -85,7 +85,7 @@ func (c *Courier) SendNext(ctx context.Context) {
 
 // next picks among the deposits that failed least often the oldest of the smallest TLD.
 func (c *Courier) next(tx *store.ReadTx) *registry.Deposit {
-	if lease, isHeld := tx.EscrowLease(); isHeld && lease.Node != c.NodeID && tx.LeaderNow().Before(lease.Until) {
+	if lease, _ := tx.EscrowLease(); lease.Lease().Bars(c.NodeID, tx.LeaderNow()) {
 		return nil
 	}
 	var ready []*registry.Deposit

@@ -38,6 +38,7 @@ func (w *world) checkEverything() {
 	w.view(func(tx *store.ReadTx) {
 		w.checkHistory(tx)
 		w.checkErasures(tx)
+		w.checkFeed(tx)
 		w.checkClosedMonths(tx)
 		for _, tld := range tx.TLDs() {
 			w.checkDeposit(tx, tld)

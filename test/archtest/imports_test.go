@@ -15,7 +15,7 @@ var layers = [][]string{
 	{"fsm"},
 	{"raftnode", "zone"},
 	{"query"},
-	{"cluster", "escrow", "epp", "rdap", "whois"},
+	{"cluster", "escrow", "epp", "rdap", "whois", "outbox"},
 	{"admin"},
 	{"api", "console"},
 	{"node"},
@@ -45,7 +45,7 @@ func rules() []rule {
 	machine := append(slices.Clip(state), "fsm")
 	services := slices.Concat(machine, []string{
 		"registry/policy/document", "zone", "zone/dnssec",
-		"query/check", "query/contactcopy", "query/disclose", "query/history", "query/ledger", "query/listing", "query/meter", "query/report",
+		"query/check", "query/contactcopy", "query/disclose", "query/events", "query/history", "query/ledger", "query/listing", "query/meter", "query/report",
 	})
 	with := func(base []string, more ...string) []string { return slices.Concat(base, more) }
 	operators := with(services, "cluster/clusterpb", "cluster/health", "admin/diagnose", "admin/labellist", "escrow")
@@ -70,6 +70,7 @@ func rules() []rule {
 		{"query/disclose", with(state, "zone"), "who sees what is decided once, below the protocols that show it"},
 		{"query/listing", with(state, "query/disclose"), "a list is the same in every service and on the command line"},
 		{"query/history", with(machine, "query/disclose"), "the past reads the same on the command line and in the console"},
+		{"query/events", with(machine, "query/history", "zone"), "the feed is made from the state alone, so that every node gives the same"},
 		{"query/contactcopy", with(machine, "query/history"), "the copy for a person is the same on the command line and in the console"},
 		{"query/report", with(types, "store", "query/listing"), "a report is made from the state alone, so that every node makes the same"},
 		{"query/ledger", with(types, "store", "query/report"), "sums are made from the state alone"},
@@ -78,6 +79,8 @@ func rules() []rule {
 		{"escrow/icann", []string{"registry"}, "what delivers reports does not know what is in them"},
 		{"escrow/courier", with(services, "escrow", "escrow/icann"), "deposits are sent from any node, which proposes through an interface"},
 		{"escrow/migration", with(services, "escrow"), "an import reads files and makes commands; its caller sends them to a cluster"},
+		{"outbox", machine, "which node sends does not depend on what is sent"},
+		{"outbox/webhook", with(services, "outbox"), "webhooks are sent from any node, which proposes through an interface"},
 		{"epp", with(services, "epp/eppxml"), edge},
 		{"epp/eppxml", types, "the console uses the codec too, which must not bring the server along"},
 		{"epp/sandbox", with(services, "epp", "epp/eppxml"), "a test registry is the state machine behind EPP, without a cluster or a prober"},
@@ -94,9 +97,9 @@ func rules() []rule {
 			"calls about registry data belong in admin",
 		},
 		{"admin/diagnose", with(machine, "zone", "registry/policy/document", "cluster/clusterpb", "query/disclose"), "a name has the same explanation on the command line and in the console"},
-		{"admin/jsondoc", with(machine, "cluster/clusterpb", "admin/diagnose", "query/history"), "programs get the same shapes from the command line and from the API"},
+		{"admin/jsondoc", with(machine, "cluster/clusterpb", "admin/diagnose", "query/events", "query/history"), "programs get the same shapes from the command line and from the API"},
 		{"admin/labellist", with(state, "registry/policy/document", "fsm/fsmpb"), "a file of labels means the same wherever it is handed in"},
-		{"admin", with(operators, "cluster", "escrow/courier"), "the operators' API reaches Raft through cluster and knows no other service"},
+		{"admin", with(operators, "cluster", "escrow/courier", "outbox/webhook"), "the operators' API reaches Raft through cluster and knows no other service"},
 		{"api", with(operators, "admin/jsondoc", "epp/eppxml", "epp/order"), "of the cluster and of other services the API knows only the messages"},
 		{"console", with(operators, "epp/eppxml"), "of the cluster and of other services the console knows only the messages"},
 	}

@@ -20,6 +20,7 @@ import (
 	"cadastre/test/bench/publish"
 	"cadastre/test/bench/retention"
 	"cadastre/test/bench/sign"
+	"cadastre/test/bench/webhooks"
 )
 
 type subcommand struct {
@@ -44,6 +45,7 @@ var subcommands = []subcommand{
 	{"retention", retention.Run, "latency of creates while retention walks over a million contacts"},
 	{"sign", sign.Run, "the first signing of a large zone, then single publications"},
 	{"soak", runSoak, "random faults under load; needs root"},
+	{"webhooks", webhooks.Run, "the rate of creates with ten webhooks, one of them hanging"},
 }
 
 func main() { os.Exit(run(os.Args[1:])) }

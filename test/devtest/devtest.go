@@ -83,6 +83,9 @@ func (c *Cluster) Run(args ...string) {
 	c.run, c.running = run, true
 }
 
+// Running returns the present run of `cadastre dev`, for helpers that benchmarks use too.
+func (c *Cluster) Running() *devcluster.Cluster { return c.run }
+
 // Info reads dev.json.
 func (c *Cluster) Info() *devcluster.Info {
 	c.t.Helper()

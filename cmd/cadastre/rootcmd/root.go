@@ -113,6 +113,7 @@ CADASTRE_CONTEXTS names. The examples in this help assume a default context:
 // addCommands lists the top-level commands. commandGroups has their headings in the help.
 func addCommands(a *cli.App, root *cobra.Command) {
 	root.AddCommand(
+		staffcmd.NewEventsCommand(a), staffcmd.NewWebhookCommand(a), staffcmd.NewOutboxCommand(a),
 		clustercmd.NewCACommand(a),
 		clustercmd.NewClusterCommand(a),
 		clustercmd.NewClockCommand(a),

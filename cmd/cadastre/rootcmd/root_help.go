@@ -18,6 +18,7 @@ var commandGroups = []commandGroup{
 	{"Registrars", "registrar maintenance"},
 	{"Domains, hosts and contacts", "domain host contact org history show note freeze retention disclosure"},
 	{"Staff, approvals and cases", "person approval audit case console api"},
+	{"Connect other systems", "events webhook outbox"},
 	{"Zones and DNSSEC", "zone key"},
 	{"Escrow, reports and imports", "escrow report import"},
 	{"Act as a registrar", "epp"},

@@ -23,12 +23,13 @@ func NewPersonCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "person",
 		Short: "Manage users and their roles",
-		Long: `Until you assign roles, every staff user may do everything. Every staff role may read.
+		Long: `Until you assign roles, every staff user may do everything. Every staff role but zone may read.
 viewer      only reads
 support     sets statuses, and transfers, deletes and changes domains
 policy      makes the rules: TLDs, lists, tokens, launches, registrars
 finance     manages deposits and credit
 keeper      the administrator: manages users, keys, nodes, the clock, and everything else
+zone        for outsiders, and only alone: reads nothing but "cadastre events --zone"
 A person can have several. People of a registrar are technical (names and messages), billing (money) or manager (both, and its people).`,
 		Example: "  cadastre person set ann --role keeper\n  cadastre person set --others --role viewer",
 	}

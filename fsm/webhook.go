@@ -1,0 +1,224 @@
+package fsm
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+const (
+	// maxWebhookURL is what web servers commonly accept.
+	maxWebhookURL = 2000
+	// maxWebhookTypes is above the number of types that there are.
+	maxWebhookTypes = 100
+	// maxEventText bounds the id and the type of an event, and the id of a key.
+	maxEventText = 64
+	// MaxWebhookReports is how many webhooks one command reports on, which keeps it below 300 kB.
+	MaxWebhookReports = 64
+)
+
+func (k *checker) webhookKey(name, registrar string) {
+	k.require(isPlainName(name), "name", "", "the name of a webhook has 1 to %d lower-case letters, digits, hyphens and underscores, and begins with a letter or a digit", maxPlainName)
+	k.require(len(registrar) <= maxEventText && !strings.Contains(registrar, "\x00"), "registrar", "", "there is no such registrar")
+}
+
+func (k *checker) webhookSet(c *fsmpb.WebhookSet) {
+	k.webhookKey(c.GetName(), c.GetRegistrar())
+	if c.Url != nil || c.GetCreate() {
+		isASCII := !strings.ContainsFunc(c.GetUrl(), func(r rune) bool { return r <= ' ' || r > '~' })
+		k.require(strings.HasPrefix(c.GetUrl(), "https://") && isASCII && len(c.GetUrl()) <= maxWebhookURL,
+			"url", "", "the address must begin with https:// and have at most %d ASCII characters without spaces", maxWebhookURL)
+	}
+	k.count("types", len(c.GetTypes().GetTypes()), maxWebhookTypes)
+	for _, name := range c.GetTypes().GetTypes() {
+		k.require(name != "" && len(name) <= maxEventText, "types", "", "there is no such type of event")
+	}
+	hasSalt := len(c.GetSalt()) == registry.WebhookSaltBytes
+	k.require(hasSalt || len(c.GetSalt()) == 0 && !c.GetCreate(), "salt", "", "a salt has %d bytes", registry.WebhookSaltBytes)
+	k.require(len(c.GetKeyId()) <= maxEventText, "key_id", "", "the id of the key is too long")
+}
+
+func (k *checker) webhookName(c *fsmpb.WebhookName) { k.webhookKey(c.GetName(), c.GetRegistrar()) }
+
+func (k *checker) webhookProgress(c *fsmpb.WebhookProgress) {
+	k.count("reports", len(c.GetReports()), MaxWebhookReports)
+	for _, report := range c.GetReports() {
+		k.webhookKey(report.GetName(), report.GetRegistrar())
+		k.timeInRange("failing_since", report.GetFailingSinceMs())
+		k.timeInRange("retry_at", report.GetRetryAtMs())
+		k.count("attempts", len(report.GetAttempts()), registry.WebhookLogLength)
+		for _, a := range report.GetAttempts() {
+			k.timeInRange("attempts", a.GetAtMs())
+			k.require(len(a.GetEventId()) <= maxEventText && len(a.GetEventType()) <= maxEventText, "attempts", "", "the id or the type of the event is too long")
+		}
+	}
+}
+
+// isOwnWebhookCommand reports whether the command is about a webhook of the registrar.
+func isOwnWebhookCommand(command *fsmpb.Command, registrar string) bool {
+	return cmp.Or(command.GetWebhookSet().GetRegistrar(), command.GetWebhookRemove().GetRegistrar(), command.GetWebhookTest().GetRegistrar()) == registrar
+}
+
+func (r *applier) requireWebhook(registrar, name string) (*registry.Webhook, error) {
+	w, found := r.tx.Webhook(registry.RegistrarID(registrar), name)
+	if !found {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "name", name, "there is no such webhook; see: cadastre webhook list")
+	}
+	return w, r.requirePaymentRight(w)
+}
+
+// requirePaymentRight keeps a webhook that gets payments from those of a registrar's people who may
+// not see them.
+func (r *applier) requirePaymentRight(w *registry.Webhook) error {
+	if r.actor.GetPerson() == "" || !w.NamesPayments() {
+		return nil
+	}
+	if p, found := r.tx.Person(r.registrarID(), r.actor.GetPerson()); found && (p.Has(registry.BillingRole) || p.Has(registry.ManagerRole)) {
+		return nil
+	}
+	return refuse(registry.CodeAuthorization, "role", r.actor.GetPerson(), "a webhook that gets payments also needs the role billing or manager")
+}
+
+// newWebhook returns one that begins with the present entry.
+func (r *applier) newWebhook(c *fsmpb.WebhookSet) (*registry.Webhook, error) {
+	owner := registry.RegistrarID(c.GetRegistrar())
+	if _, found := r.tx.Registrar(owner); !found && owner != "" {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "registrar", c.GetRegistrar(), "there is no such registrar")
+	}
+	if _, found := r.tx.Webhook(owner, c.GetName()); found {
+		return nil, refuse(registry.CodeObjectExists, "name", c.GetName(), "there is a webhook of this name; change it with: cadastre webhook set")
+	}
+	if len(r.tx.WebhooksOf(owner)) >= registry.MaxWebhooksPerOwner || len(r.tx.Webhooks()) >= registry.MaxWebhooks {
+		return nil, refuse(registry.CodeParameterPolicy, "name", c.GetName(),
+			"an owner can have %d webhooks and the registry %d: remove one first", registry.MaxWebhooksPerOwner, registry.MaxWebhooks)
+	}
+	w := &registry.Webhook{Registrar: owner, Name: c.GetName(), CreatedAt: r.now, CreatedBy: cmp.Or(r.actor.GetPerson(), r.actor.GetId())}
+	w.After.Index = r.tx.At().Index
+	return w, nil
+}
+
+// webhookSet creates a webhook or changes what the command names. Any change has a failing one
+// tried again at once.
+func (r *applier) webhookSet(c *fsmpb.WebhookSet) (_ *fsmpb.Result, err error) {
+	var w *registry.Webhook
+	if c.GetCreate() {
+		w, err = r.newWebhook(c)
+	} else {
+		w, err = r.requireWebhook(c.GetRegistrar(), c.GetName())
+	}
+	if err != nil {
+		return nil, err
+	}
+	at := r.tx.At()
+	w.Revision, w.URL = registry.EventPlace{Index: at.Index, Count: at.InEntry}, cmp.Or(c.GetUrl(), w.URL)
+	if c.GetTypes() != nil {
+		w.Types = c.GetTypes().GetTypes()
+	}
+	if c.Off != nil {
+		w.IsOff = c.GetOff()
+	}
+	if len(c.GetSalt()) > 0 {
+		if !c.GetCreate() {
+			w.OldSecret, w.OldSecretUntil = w.Secret, r.tx.LeaderNow().Add(registry.OldSecretTime)
+		}
+		w.Secret = registry.WebhookSecret{Salt: c.GetSalt(), KeyID: c.GetKeyId()}
+	}
+	if c.GetAfter() != nil {
+		if w.After = eventPlace(c.GetAfter()); w.After.Index > at.Index {
+			return nil, refuse(registry.CodeParameterRange, "after", fmt.Sprint(w.After.Index), "the cursor lies in the future")
+		}
+	}
+	if !w.IsOff || c.Off != nil {
+		w.WebhookProgress = registry.WebhookProgress{After: w.After, Attempts: w.Attempts}
+	}
+	r.tx.PutWebhook(w)
+	return ok(), r.requirePaymentRight(w)
+}
+
+func eventPlace(p *fsmpb.EventPlace) registry.EventPlace {
+	return registry.EventPlace{Index: p.GetIndex(), Count: p.GetCount()}
+}
+
+// EventPlaceToProto returns a place as commands carry it.
+func EventPlaceToProto(p registry.EventPlace) *fsmpb.EventPlace {
+	return &fsmpb.EventPlace{Index: p.Index, Count: p.Count}
+}
+
+func (r *applier) webhookRemove(c *fsmpb.WebhookName) (*fsmpb.Result, error) {
+	w, err := r.requireWebhook(c.GetRegistrar(), c.GetName())
+	if err != nil {
+		return nil, err
+	}
+	r.tx.DeleteWebhook(w)
+	return ok(), nil
+}
+
+// webhookTest orders a test event, which the sending node delivers before all others.
+func (r *applier) webhookTest(c *fsmpb.WebhookName) (*fsmpb.Result, error) {
+	w, err := r.requireWebhook(c.GetRegistrar(), c.GetName())
+	if err != nil {
+		return nil, err
+	}
+	if owner, found := r.tx.Registrar(w.Registrar); found && owner.State == registry.RegistrarDisabled {
+		return nil, refuse(registry.CodeStatusProhibits, "registrar", c.GetRegistrar(), "nothing is sent to a disabled registrar")
+	}
+	w.TestAsked = r.tx.At().Index
+	r.tx.PutWebhook(w)
+	return ok(), r.requireSending()
+}
+
+// webhookProgress notes how far the sending node has come. It passes over webhooks that were changed
+// or removed meanwhile.
+func (r *applier) webhookProgress(c *fsmpb.WebhookProgress) (*fsmpb.Result, error) {
+	if err := r.requireLease(&fsmpb.OutboxLease{Job: registry.WebhooksJob, Node: c.GetNode(), Attempt: c.GetAttempt()}); err != nil {
+		return nil, err
+	}
+	for _, report := range c.GetReports() {
+		w, found := r.tx.Webhook(registry.RegistrarID(report.GetRegistrar()), report.GetName())
+		if !found || w.Revision != eventPlace(report.GetRevision()) {
+			continue
+		}
+		after := eventPlace(report.GetAfter())
+		if after.Compare(w.After) < 0 || after.Index > r.tx.At().Index { // an earlier report that comes late
+			continue
+		}
+		w.After, w.Failures, w.Problem = after, report.GetFailures(), registry.WebhookProblem(report.GetProblem())
+		w.FailingSince, w.RetryAt = timeOrNever(report.GetFailingSinceMs()), timeOrNever(report.GetRetryAtMs())
+		w.IsOff = w.IsOff || report.GetOff()
+		if report.GetTested() >= w.TestAsked {
+			w.TestAsked = 0
+		}
+		r.logAttempts(w, report.GetAttempts())
+		r.tx.PutWebhook(w)
+	}
+	return ok(), nil
+}
+
+// logAttempts adds the attempts that the delivery log does not have yet.
+func (r *applier) logAttempts(w *registry.Webhook, attempts []*fsmpb.WebhookAttempt) {
+	var added []registry.WebhookAttempt
+	for _, a := range attempts {
+		if a.GetNumber() > w.Attempts {
+			w.Attempts = a.GetNumber()
+			added = append(added, registry.WebhookAttempt{
+				Number: a.GetNumber(), At: timeOrNever(a.GetAtMs()), EventID: a.GetEventId(), EventType: a.GetEventType(),
+				Status: a.GetStatus(), Problem: registry.WebhookProblem(a.GetProblem()), Milliseconds: a.GetMilliseconds(),
+			})
+		}
+	}
+	if len(added) > 0 {
+		r.tx.LogWebhookAttempts(w, added)
+	}
+}
+
+// timeOrNever returns the zero time for 0.
+func timeOrNever(ms int64) time.Time {
+	if ms == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(ms).UTC()
+}

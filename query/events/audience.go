@@ -1,0 +1,77 @@
+package events
+
+import (
+	"slices"
+
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Audience says whose events are shown. The zero value sees none.
+type Audience struct {
+	// isStaff sees everything, or what lies in tlds.
+	isStaff bool
+	name    string
+	tlds    []registry.DomainName
+	// isOutside keeps secret cases from a receiver that the staff has set up.
+	isOutside bool
+
+	registrar            registry.RegistrarID
+	seesNames, seesMoney bool
+}
+
+// AudienceOf returns what a person may see.
+func AudienceOf(p *registry.Person) Audience {
+	if p.Registrar == "" {
+		return Audience{isStaff: !p.ReadsZoneOnly(), name: p.Name, tlds: p.TLDs}
+	}
+	isManager := p.Has(registry.ManagerRole)
+	return Audience{registrar: p.Registrar, seesNames: isManager || p.Has(registry.TechnicalRole), seesMoney: isManager || p.Has(registry.BillingRole)}
+}
+
+// AudienceOfWebhook returns what is sent to a webhook.
+func AudienceOfWebhook(w *registry.Webhook) Audience {
+	return Audience{isStaff: w.Registrar == "", isOutside: true, registrar: w.Registrar, seesNames: true, seesMoney: w.NamesPayments()}
+}
+
+// shape reports whether the audience sees the event, and takes out of it what they may not.
+func (a *Audience) shape(tx *store.ReadTx, f *fact) bool {
+	if a.isStaff {
+		return a.showsStaff(tx, f)
+	}
+	if a.registrar == "" || !slices.Contains(f.parties, a.registrar) {
+		return false
+	}
+	switch kindOf(f.Type) {
+	case "payment":
+		return a.seesMoney
+	case "registrar":
+		return true
+	}
+	// Registrars are told of the transfers that a secret case causes, and of nothing else.
+	if !a.seesNames || f.isSecret && f.Data.To == "" {
+		return false
+	}
+	if f.isSecret || f.Data.Registrar != string(a.registrar) {
+		f.Data.Statuses, f.Data.Changed, f.Data.ExpiresAt = nil, nil, ""
+	}
+	return true
+}
+
+func (a *Audience) showsStaff(tx *store.ReadTx, f *fact) bool {
+	switch kind := kindOf(f.Type); {
+	case a.isOutside:
+		return kind != "case" || !f.isSecret
+	case len(a.tlds) == 0:
+		return true
+	case kind == "case":
+		file, found := tx.CaseFile(f.Data.ID)
+		return found && fsm.SeesCase(tx, a.name, a.tlds, file)
+	case kind == "host":
+		tld, found := tx.TLDOf(registry.DomainName(f.Data.Name))
+		return found && slices.Contains(a.tlds, tld.Name)
+	default:
+		return slices.Contains(a.tlds, registry.DomainName(f.Data.TLD))
+	}
+}

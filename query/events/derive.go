@@ -1,0 +1,256 @@
+package events
+
+import (
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// fact is an event with what decides who sees it.
+type fact struct {
+	Event
+	// parties are the registrars that it concerns, as of its time.
+	parties []registry.RegistrarID
+	// isSecret is set for a secret case and for what one caused.
+	isSecret bool
+}
+
+func isImport(c *store.Change) bool { return strings.HasSuffix(fsm.CauseVerb(&c.Cause), "_import") }
+
+func isByStaff(c *store.Change) bool {
+	return fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
+}
+
+// factOf returns the event of a change, or nil if it is none.
+func factOf(tx *store.ReadTx, c *store.Change) *fact {
+	f := &fact{Event: Event{Timestamp: timeText(c.At), Data: EventData{By: "registry"}}, isSecret: c.SecretCase != ""}
+	if isByStaff(c) {
+		f.Data.By = "staff"
+	} else if fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
+		f.Data.By = "registrar"
+	}
+	if c.Kind == 0 {
+		return f.ofCluster(c)
+	}
+	var before *store.Version
+	if !c.IsFirst {
+		before = history.Before(tx, c.ROID, c.Index, c.InEntry)
+	}
+	what, last := "updated", c.Content // last is the latest version that has content
+	switch {
+	case before != nil && before.Deleted, before == nil:
+		if c.Deleted { // it came and went within one command
+			return nil
+		}
+		what, before = "created", nil
+	case c.Deleted:
+		what, last = "deleted", before
+	}
+	what = f.describe(c, what, before, last)
+	if f.IsImport = isImport(c); f.IsImport && !c.Deleted {
+		what = "imported"
+	}
+	if f.Type = c.Kind.String() + "." + what; what == "" {
+		return nil
+	}
+	return f
+}
+
+// describe fills in the data of an object's change, and returns what happened to it.
+func (f *fact) describe(c *store.Change, what string, before, last *store.Version) string {
+	d := &f.Data
+	isUpdate := what == "updated"
+	switch c.Kind {
+	case registry.KindDomain:
+		return f.domain(what, before, last)
+	case registry.KindHost:
+		d.Name = c.Key
+		if isUpdate && before.Key != c.Key {
+			d.FormerName = before.Key
+		}
+		if f.own(&last.Host().Provenance); isUpdate {
+			return f.moved(before.Host().Sponsor, nil, nil, what)
+		}
+	case registry.KindOrg:
+		d.ID = c.Key
+		if f.own(&last.Org().Provenance); isUpdate {
+			return f.moved(before.Org().Sponsor, nil, nil, what)
+		}
+	case registry.KindContact:
+		next := last.Contact()
+		d.ID = c.Key
+		if f.own(&next.Provenance); fsm.CauseVerb(&c.Cause) == "contact_erase" {
+			return "erased"
+		} else if isUpdate {
+			old := before.Contact()
+			return f.moved(old.Sponsor, old.Transfer, next.Transfer, what)
+		}
+	case registry.KindApplication:
+		domain := &last.Application(string(c.ROID)).Domain
+		f.own(&domain.Provenance)
+		d.ID, d.ROID, d.Name, d.TLD = string(c.ROID), "", c.Key, string(domain.TLD)
+	case registry.KindRegistrar:
+		d.ID, d.Registrar, f.parties = c.Key, c.Key, []registry.RegistrarID{registry.RegistrarID(c.Key)}
+	case registry.KindTLD:
+		d.Name, d.TLD = c.Key, c.Key
+	case registry.KindMaintenance:
+		d.ID = c.Key
+	case registry.KindCase:
+		file := last.CaseFile()
+		if d.ID, f.isSecret = c.Key, file.IsSecret; before == nil {
+			return "opened"
+		} else if !file.ClosedAt.IsZero() && before.CaseFile().ClosedAt.IsZero() {
+			return "closed"
+		}
+	default:
+		return ""
+	}
+	return what
+}
+
+// own notes the sponsor of the object.
+func (f *fact) own(p *registry.Provenance) {
+	f.Data.ROID, f.Data.Registrar, f.parties = string(p.ROID), string(p.Sponsor), []registry.RegistrarID{p.Sponsor}
+}
+
+// moved returns the step of a transfer that an update was, or else what it is given.
+func (f *fact) moved(former registry.RegistrarID, old, next *registry.Transfer, otherwise string) string {
+	sponsor := f.parties[0]
+	between := func(from, to registry.RegistrarID) {
+		f.Data.From, f.Data.To, f.parties = string(from), string(to), append(f.parties, from, to)
+	}
+	switch {
+	case former != sponsor:
+		if between(former, sponsor); old.IsPending() { // the registry may have given it to another
+			f.parties = append(f.parties, old.Requester)
+		}
+		return "transferred"
+	case next.IsPending() && (!old.IsPending() || old.Requester != next.Requester):
+		between(sponsor, next.Requester)
+		return "transfer_requested"
+	case old.IsPending() && !next.IsPending():
+		if between(sponsor, old.Requester); next != nil && next.Status == registry.TransferClientRejected {
+			return "transfer_rejected"
+		}
+		return "transfer_cancelled"
+	}
+	return otherwise
+}
+
+func (f *fact) domain(what string, before, last *store.Version) string {
+	next := last.Domain()
+	f.own(&next.Provenance)
+	f.Data.Name, f.Data.TLD = string(next.Name), string(next.TLD)
+	if what == "deleted" {
+		if f.Data.Purged = true; next.Transfer.IsPending() {
+			f.parties = append(f.parties, next.Transfer.Requester)
+		}
+		if next.Phase != registry.PhaseNone {
+			return "purged"
+		}
+		return what
+	}
+	f.Data.ExpiresAt = timeText(next.ExpiresAt)
+	for _, status := range next.Statuses {
+		f.Data.Statuses = append(f.Data.Statuses, string(status))
+	}
+	if before == nil {
+		return what
+	}
+	old := before.Domain()
+	f.Data.Changed = changedParts(old, next)
+	what = f.moved(old.Sponsor, old.Transfer, next.Transfer, what)
+	switch {
+	case what == "transferred":
+	case old.Phase == registry.PhaseNone && next.Phase != registry.PhaseNone:
+		return "deleted"
+	case old.Phase != registry.PhaseNone && next.Phase == registry.PhaseNone:
+		return "restored"
+	case old.Phase != next.Phase && next.Phase == registry.PhasePendingRestore:
+		return "restore_requested"
+	case next.ExpiresAt.After(old.ExpiresAt):
+		return "renewed"
+	case old.ExpiryGraceEndsAt.IsZero() && !next.ExpiryGraceEndsAt.IsZero():
+		return "expired"
+	}
+	return what
+}
+
+// changedParts names what differs between two versions of a domain.
+func changedParts(old, next *registry.Domain) (parts []string) {
+	for _, part := range []struct {
+		name   string
+		isSame bool
+	}{
+		{"registrar", old.Sponsor == next.Sponsor},
+		{"registrant", old.Registrant == next.Registrant},
+		{"contacts", slices.Equal(old.Contacts, next.Contacts)},
+		{"name_servers", slices.Equal(old.NameServers, next.NameServers) && reflect.DeepEqual(old.HostAttributes, next.HostAttributes)},
+		{"dnssec", reflect.DeepEqual(old.DS, next.DS) && reflect.DeepEqual(old.Keys, next.Keys)},
+		{"statuses", slices.Equal(old.Statuses, next.Statuses)},
+		{"expires_at", old.ExpiresAt.Equal(next.ExpiresAt)},
+		{"auth_info", slices.Equal(old.AuthInfo.Hash, next.AuthInfo.Hash)},
+		{"deletion_phase", old.Phase == next.Phase},
+		{"redirect", reflect.DeepEqual(old.Redirect, next.Redirect)},
+		{"registry_lock", old.HasRegistryLock == next.HasRegistryLock && old.UnlockedUntil.Equal(next.UnlockedUntil)},
+		{"review", (old.Pending == nil) == (next.Pending == nil)},
+		{"verification", reflect.DeepEqual(old.Verification, next.Verification)},
+	} {
+		if !part.isSame {
+			parts = append(parts, part.name)
+		}
+	}
+	return parts
+}
+
+// ofCluster returns the event of a change that made no version, or nil. The subject of a proposal is
+// left out: it may be a person or a secret case.
+func (f *fact) ofCluster(c *store.Change) *fact {
+	switch verb := fsm.CauseVerb(&c.Cause); {
+	case c.Proposal != 0 && (verb == "approval_decide" || verb == "call_end"):
+		f.Type, f.Data.ID = "approval.decided", strconv.FormatUint(c.Proposal, 10)
+	case c.Proposal != 0:
+		f.Type, f.Data.ID, f.Data.Command = "approval.requested", strconv.FormatUint(c.Proposal, 10), verb
+	case verb == "contact_erase": // of a contact that was deleted before
+		f.Type, f.Data.ID = "contact.erased", c.Key
+	default:
+		return nil
+	}
+	return f
+}
+
+// paymentsOf returns the payments that an entry booked. Only staff books them, which spares most
+// entries the search in the ledger.
+func paymentsOf(tx *store.ReadTx, index uint64, changes []store.Change) (payments []*fact) {
+	byStaff, byImport := false, false
+	for i := range changes {
+		if c := &changes[i]; isByStaff(c) {
+			byStaff, byImport = byStaff || !isImport(c), byImport || isImport(c)
+		}
+	}
+	if !byStaff && !byImport {
+		return nil
+	}
+	for _, row := range tx.PostingsOf(index) {
+		if !row.IsPayment() {
+			continue
+		}
+		amount := row.AmountMinor
+		registrar, isPaidIn := row.To.Registrar()
+		if !isPaidIn {
+			amount = -amount
+			registrar, _ = row.From.Registrar()
+		}
+		data := EventData{ID: strconv.FormatUint(row.Number, 10), Registrar: string(registrar), By: "staff", Amount: registry.FormatMinorUnits(amount), Currency: row.Currency}
+		event := Event{Type: "payment.booked", Timestamp: timeText(row.At), Data: data, IsImport: !byStaff}
+		payments = append(payments, &fact{Event: event, parties: []registry.RegistrarID{registrar}})
+	}
+	return payments
+}

@@ -1,0 +1,324 @@
+package events_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/miekg/dns"
+
+	"cadastre/query/events"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/test/logtest"
+)
+
+const (
+	day  = 24 * time.Hour
+	code = `{"salt": "c2FsdC1vbmU=", "hash": "BwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwc="}`
+)
+
+// world is a registry, and the place at which a test began.
+type world struct {
+	*logtest.Registry
+	t     *testing.T
+	start registry.EventPlace
+}
+
+func newWorld(t *testing.T) *world {
+	w := &world{Registry: logtest.New(t), t: t}
+	w.start, _ = w.placeOf(events.Now)
+	return w
+}
+
+func (w *world) placeOf(cursor string) (p registry.EventPlace, err error) {
+	w.View(func(tx *store.ReadTx) { p, err = events.PlaceOf(tx, cursor) })
+	return p, err
+}
+
+func (w *world) read(q events.Query) (page *events.Page) {
+	w.t.Helper()
+	w.View(func(tx *store.ReadTx) {
+		var err error
+		if page, err = events.Read(tx, q); err != nil {
+			w.t.Fatal(err)
+		}
+	})
+	return page
+}
+
+func (w *world) seenBy(a events.Audience, types ...string) []events.Event {
+	return w.read(events.Query{After: w.start, Audience: a, Types: types, Limit: 1000, MaxRead: 10000}).Events
+}
+
+func (w *world) expect(who string, got []events.Event, want ...string) {
+	w.t.Helper()
+	var lines []string
+	for _, e := range got {
+		lines = append(lines, e.Type+" "+e.Data.Name+e.Data.ID)
+	}
+	if diff := cmp.Diff(want, lines); diff != "" {
+		w.t.Errorf("events of %s (-want +got):\n%s", who, diff)
+	}
+}
+
+func staff(tlds ...registry.DomainName) events.Audience {
+	return events.AudienceOf(&registry.Person{Name: "staff", Roles: []registry.PersonRole{registry.ViewerRole}, TLDs: tlds})
+}
+
+func personOf(id registry.RegistrarID, role registry.PersonRole) events.Audience {
+	return events.AudienceOf(&registry.Person{Registrar: id, Roles: []registry.PersonRole{role}})
+}
+
+func create(registrar, name string) string {
+	return fmt.Sprintf(`%s domain_create {"name": %q, "period_years": 1, "auth_info": %s}`, registrar, name, code)
+}
+
+func TestLifeOfADomain(t *testing.T) {
+	w := newWorld(t)
+	request := `reg-b domain_transfer_request {"name": "one.example", "auth_proof": ` + code + `}`
+	w.Must(create("reg-a", "one.example"), `reg-a domain_update {"name": "one.example", "add_statuses": ["clientHold"]}`)
+	w.Pass(400 * day)
+	for _, step := range []string{
+		request, `reg-a domain_transfer_reject {"name": "one.example"}`, request, `reg-b domain_transfer_cancel {"name": "one.example"}`,
+		request, `reg-a domain_transfer_approve {"name": "one.example"}`, `reg-b domain_delete {"name": "one.example"}`, `staff domain_server_restore {"name": "one.example"}`,
+		`reg-b domain_delete {"name": "one.example"}`,
+	} {
+		w.Must(step)
+	}
+	w.Pass(31 * day)
+	w.Pass(6 * day)
+	var life []string
+	for _, what := range strings.Fields("created updated renewed transfer_requested transfer_rejected transfer_requested transfer_cancelled transfer_requested transferred deleted restored deleted updated purged") {
+		life = append(life, "domain."+what+" one.example")
+	}
+	all := w.seenBy(staff())
+	w.expect("staff", all, life...)
+	w.expect("the first sponsor", w.seenBy(personOf("reg-a", registry.TechnicalRole)), life[:9]...)
+	gaining := w.seenBy(personOf("reg-b", registry.ManagerRole))
+	w.expect("the second sponsor", gaining, life[3:]...)
+	w.expect("another registrar", w.seenBy(personOf("reg-c", registry.ManagerRole)))
+	w.expect("an accountant", w.seenBy(personOf("reg-a", registry.BillingRole)))
+	w.expect("staff of another TLD", w.seenBy(staff("other")))
+	w.expect("staff of its TLD", w.seenBy(staff("example"), "domain.purged", "host.*"), life[13])
+	w.expect("a researcher", w.seenBy(events.AudienceOf(&registry.Person{Roles: []registry.PersonRole{registry.ZoneRole}})))
+	w.expect("nobody", w.seenBy(events.Audience{}))
+	if t.Failed() {
+		return
+	}
+	if d := all[1].Data; d.By != "registrar" || !cmp.Equal(d.Changed, []string{"statuses"}) || !cmp.Equal(d.Statuses, []string{"clientHold"}) {
+		t.Errorf("the update: %+v", d)
+	}
+	if d := all[8].Data; d.From != "reg-a" || d.To != "reg-b" || d.Registrar != "reg-b" || all[2].Data.By != "registry" || !all[13].Data.Purged || all[11].Data.Purged {
+		t.Errorf("the transfer, the renewal or the end: %+v", all)
+	}
+	if d := gaining[0].Data; d.Statuses != nil || d.ExpiresAt != "" {
+		t.Errorf("a registrar that only asks for a name learns %+v", d)
+	}
+}
+
+func TestPagesOfAnySizeGiveEachEventOnce(t *testing.T) {
+	w := newWorld(t)
+	for entry := range 12 {
+		var lines []string
+		for n := range 1 + entry%5 {
+			name := fmt.Sprintf("n%d-%d.example", entry, n)
+			lines = append(lines, create([]string{"reg-a", "reg-b"}[n%2], name), fmt.Sprintf(`staff domain_server_update {"name": %q, "add_statuses": ["serverHold"]}`, name))
+		}
+		w.Must(append(lines, `staff registrar_update {"id": "reg-a", "deposit_minor": 100}`)...)
+	}
+	for _, audience := range []events.Audience{staff(), personOf("reg-b", registry.ManagerRole)} {
+		want := w.seenBy(audience)
+		for _, size := range [][2]int{{1, 1}, {1, 100}, {3, 2}, {7, 100}, {100, 1}} {
+			var got []events.Event
+			for place, more := w.start, true; more; {
+				page := w.read(events.Query{After: place, Audience: audience, Limit: size[0], MaxRead: size[1]})
+				next, err := w.placeOf(page.Cursor)
+				if err != nil || len(page.Events) > size[0] {
+					t.Fatalf("a page of %d events with the cursor %s: %v", len(page.Events), page.Cursor, err)
+				}
+				got, place, more = append(got, page.Events...), next, page.More
+			}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("with limits %v:\n%s", size, diff)
+			}
+		}
+	}
+	if creates, payments := len(w.seenBy(staff(), "domain.created")), len(w.seenBy(staff(), "payment.*")); creates != 33 || payments != 12 {
+		t.Errorf("%d creates and %d payments, want 33 and 12", creates, payments)
+	}
+}
+
+func TestPaymentsAreForThoseWhoSeeMoney(t *testing.T) {
+	w := newWorld(t)
+	w.Must(`staff registrar_update {"id": "reg-a", "deposit_minor": 10050}`)
+	w.Must(`staff registrar_update {"id": "reg-a", "deposit_minor": -50}`)
+	got := w.seenBy(personOf("reg-a", registry.BillingRole), "payment.*")
+	if len(got) != 2 || got[0].Data.Amount != "100.50" || got[1].Data.Amount != "-0.50" || got[0].Data.Currency != "EUR" {
+		t.Errorf("payments: %+v", got)
+	}
+	w.expect("a technician", w.seenBy(personOf("reg-a", registry.TechnicalRole), "payment.*"))
+	w.expect("another registrar", w.seenBy(personOf("reg-b", registry.ManagerRole)))
+	w.expect("a webhook that does not name them", w.seenBy(events.AudienceOfWebhook(&registry.Webhook{Registrar: "reg-a"}), "payment.*"))
+}
+
+func TestEventsHaveNoPersonalDataAndOutlastErasure(t *testing.T) {
+	w := newWorld(t)
+	w.Must(`reg-a contact_create {"id": "c-one", "postal": [{"type": "int", "name": "Private Person", "city": "Privateville", "country_code": "CH"}], "email": "private@example.net"}`)
+	w.Must(`reg-a contact_update {"id": "c-one", "email": "private2@example.net"}`)
+	w.Must(`reg-a contact_delete {"id": "c-one"}`)
+	before := w.seenBy(staff())
+	if text, _ := json.Marshal(before); strings.Contains(strings.ToLower(string(text)), "private") {
+		t.Errorf("personal data in %s", text)
+	}
+	w.Pass(time.Minute)
+	w.Must(`staff contact_erase {"id": "c-one"}`)
+	w.Pass(time.Minute)
+	after := w.seenBy(staff())
+	w.expect("staff", after, "contact.created c-one", "contact.updated c-one", "contact.deleted c-one", "contact.erased c-one")
+	if diff := cmp.Diff(before, after[:3]); diff != "" {
+		t.Errorf("the erasure has changed events:\n%s", diff)
+	}
+}
+
+func TestSecretCaseReachesNeitherRegistrarsNorWebhooks(t *testing.T) {
+	w := newWorld(t)
+	w.Must(create("reg-a", "open.example"), create("reg-a", "secret.example"))
+	w.start, _ = w.placeOf(events.Now)
+	for _, name := range []string{"open", "secret"} {
+		w.Must(fmt.Sprintf(`staff case_open {"id": %q, "type": "court", "secret": %v, "names": ["%s.example"]}`, name, name == "secret", name))
+		w.Must(fmt.Sprintf(`staff case_act {"id": %q, "lock": true}`, name))
+		w.Pass(time.Minute)
+	}
+	w.expect("the registrar", w.seenBy(personOf("reg-a", registry.ManagerRole)), "domain.updated open.example")
+	w.expect("staff", w.seenBy(staff(), "case.opened", "domain.*"), "case.opened open", "domain.updated open.example", "case.opened secret", "domain.updated secret.example")
+	w.expect("a webhook of the staff", w.seenBy(events.AudienceOfWebhook(&registry.Webhook{}), "case.opened"), "case.opened open")
+	w.expect("staff of another TLD", w.seenBy(staff("other")))
+}
+
+func TestImportsAreMarked(t *testing.T) {
+	w := newWorld(t)
+	w.Must(`staff object_import {"objects": [{"kind": 1, "key": "moved.example", "roid": "D1-OLD", "sponsor": "reg-a", "expires_at_ms": 4102444800000}]}`)
+	got := w.seenBy(personOf("reg-a", registry.ManagerRole))
+	if w.expect("the registrar", got, "domain.imported moved.example"); len(got) == 1 && !got[0].IsImport {
+		t.Error("the event would be sent")
+	}
+}
+
+func TestRestoreEndsCursorsAndRepeatsNoID(t *testing.T) {
+	lost, restored := newWorld(t), newWorld(t) // the same log up to the backup
+	lost.Must(create("reg-a", "kept.example"))
+	restored.Must(create("reg-a", "kept.example"))
+	lost.Must(create("reg-a", "lost1.example"))
+	lost.Must(create("reg-a", "lost2.example"))
+	restored.Must(`offline numbers_raise {"floor": 1000}`)
+	restored.Must(create("reg-a", "new.example"))
+	seen, now := lost.seenBy(staff()), restored.seenBy(staff())
+	if seen[0].ID != now[0].ID || seen[2].Place != now[1].Place || seen[2].ID == now[1].ID {
+		t.Errorf("ids before the restore %v, after it %v", seen, now)
+	}
+	for _, e := range seen {
+		_, err := restored.placeOf(e.Cursor)
+		if events.Gone(err) != "cursor_before_restore" {
+			t.Fatalf("%s: %v", e.Cursor, err)
+		}
+		refusal, _ := errors.AsType[*registry.Error](err)
+		if restored.start, err = restored.placeOf(refusal.Reason[strings.LastIndex(refusal.Reason, " ")+1:]); err != nil {
+			t.Fatal(err)
+		}
+		restored.expect("a reader that follows the advice", restored.seenBy(staff()), "domain.created new.example")
+	}
+	for _, cursor := range []string{"x", "1-2-3", "000000000000-1-1", now[1].Cursor + "-1", now[1].Cursor[:13] + "999-0"} {
+		if _, err := restored.placeOf(cursor); !errors.Is(err, registry.CodeParameterSyntax) {
+			t.Errorf("the cursor %q: %v", cursor, err)
+		}
+	}
+}
+
+func packed(t *testing.T, records ...string) (rrs []byte) {
+	for _, text := range records {
+		rr, err := dns.NewRR(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		buffer := make([]byte, 512)
+		n, err := dns.PackRR(rr, buffer, 0, nil, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		rrs = append(rrs, buffer[:n]...)
+	}
+	return rrs
+}
+
+func TestChangesOfAZone(t *testing.T) {
+	w, serial := newWorld(t), uint32(100)
+	publish := func(times int, owners ...store.OwnerRecords) {
+		err := w.Store.Update(func(tx *store.Tx) error {
+			for range times {
+				serial++
+				tx.Publish("example", serial, "", owners)
+				tx.Keep()
+			}
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	read := func(q events.ZoneQuery) (page *events.Page, err error) {
+		q.TLD, q.MaxRead = "example", 100
+		w.View(func(tx *store.ReadTx) { page, err = events.ReadZone(tx, q) })
+		return page, err
+	}
+	const ns1, ns2, nsec = "a.example. 60 IN NS ns1.host.test.", "a.example. 60 IN NS ns2.host.test.", "a.example. 60 IN NSEC b.example. NS"
+	publish(1, store.OwnerRecords{Owner: "a.example", RRs: packed(t, ns1)}, store.OwnerRecords{Owner: "b.example", RRs: packed(t, "b.example. 60 IN NS ns1.host.test.")})
+	publish(1, store.OwnerRecords{Owner: "a.example", RRs: packed(t, ns1, nsec)})
+	publish(1, store.OwnerRecords{Owner: "a.example", RRs: packed(t, ns2, nsec)})
+	publish(1, store.OwnerRecords{Owner: "a.example"})
+	var got []events.Event
+	for q, more := (events.ZoneQuery{Limit: 1}), true; more; {
+		page, err := read(q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, q.After, more = append(got, page.Events...), page.Cursor, page.More
+	}
+	if w.expect("the zone", got, "zone.added a.example", "zone.added b.example", "zone.changed a.example", "zone.removed a.example"); t.Failed() {
+		return
+	}
+	if d := got[2].Data; *d.Serial != 103 || !cmp.Equal(d.Before, []string{ns1}) || !cmp.Equal(d.Records, []string{ns2}) || got[2].Timestamp == "" {
+		t.Errorf("the change: %+v", got[2])
+	}
+	if page, err := read(events.ZoneQuery{Serial: new(uint32(103)), Limit: 10}); err != nil || !cmp.Equal(page.Events, got[3:]) {
+		t.Errorf("after serial 103: %+v, %v", page, err)
+	}
+	if _, err := w.placeOf(got[0].Cursor); !errors.Is(err, registry.CodeParameterSyntax) {
+		t.Errorf("a zone's cursor in the registry's feed: %v", err)
+	}
+	publish(8192)
+	for _, q := range []events.ZoneQuery{{After: got[2].Cursor}, {Serial: new(uint32(101))}} {
+		if _, err := read(q); events.Gone(err) != "cursor_too_old" {
+			t.Errorf("%+v: %v", q, err)
+		}
+	}
+}
+
+func FuzzCursor(f *testing.F) {
+	r := logtest.New(f)
+	r.View(func(tx *store.ReadTx) { f.Add(events.Cursor(tx, registry.EventPlace{Index: 3, Count: 1})) })
+	f.Fuzz(func(t *testing.T, cursor string) {
+		_ = r.Store.View(func(tx *store.ReadTx) error {
+			if place, err := events.PlaceOf(tx, cursor); err == nil {
+				if again, err := events.PlaceOf(tx, events.Cursor(tx, place)); err != nil || again != place {
+					t.Errorf("%q gives %v, and then %v, %v", cursor, place, again, err)
+				}
+			}
+			return nil
+		})
+	})
+}

@@ -1,0 +1,90 @@
+package events
+
+import (
+	"fmt"
+	"slices"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Query asks for the events after a place.
+type Query struct {
+	After    registry.EventPlace
+	Audience Audience
+	// Types is a filter such as "domain.created" or "domain.*"; empty for all.
+	Types []string
+	// Limit is the most events, and MaxRead about the most changes that are read for them.
+	Limit, MaxRead int
+}
+
+// Page is a part of a feed.
+type Page struct {
+	Events []Event
+	// Next is where to go on, and Cursor names it. It may lie well behind the last event.
+	Next   registry.EventPlace
+	Cursor string
+	// More is set if the end of the feed was not reached.
+	More bool
+	// Read is the number of changes that were read.
+	Read int
+}
+
+func requireFeed(tx *store.ReadTx) error {
+	if tx.FeatureLevel() < registry.LevelEvents {
+		return &registry.Error{Code: registry.CodeFeatureLevel, Reason: fmt.Sprintf("events need feature level %d: run cadastre cluster raise-level", registry.LevelEvents)}
+	}
+	if !tx.IsAuditComplete() {
+		return &registry.Error{Code: registry.CodeUnavailable, Reason: "the history from before the upgrade is still being indexed; try again later"}
+	}
+	return nil
+}
+
+// Read returns the next events of the registry's feed, in the order of the log.
+func Read(tx *store.ReadTx, q Query) (*Page, error) {
+	if err := requireFeed(tx); err != nil {
+		return nil, err
+	}
+	page, epochs := &Page{Next: q.After}, epochsOf(tx, "")
+	// add passes the next place, and reports whether there is room for more.
+	add := func(place registry.EventPlace, f *fact) bool {
+		if page.Next = place; f != nil && matches(q.Types, f.Type) && q.Audience.shape(tx, f) {
+			f.Place, f.ID, f.Cursor = place, epochs.id(place), epochs.cursor(place)
+			page.Events = append(page.Events, f.Event)
+		}
+		page.More = len(page.Events) >= q.Limit
+		return !page.More
+	}
+	tx.ChangesFrom(q.After.Index, func(index uint64, changes []store.Change) bool {
+		if page.More = page.Read >= q.MaxRead; page.More {
+			return false
+		}
+		page.Read += len(changes)
+		payments := paymentsOf(tx, index, changes)
+		for n := range len(changes) + len(payments) {
+			place := registry.EventPlace{Index: index, Count: uint32(n + 1)}
+			if place.Compare(q.After) <= 0 {
+				continue
+			}
+			if n >= len(changes) && !add(place, payments[n-len(changes)]) || n < len(changes) && !add(place, factOf(tx, &changes[n])) {
+				return false
+			}
+		}
+		page.Next = registry.EventPlace{Index: index + 1}
+		return true
+	})
+	if applied, _ := tx.Applied(); !page.More {
+		page.Next = slices.MaxFunc([]registry.EventPlace{q.After, {Index: applied + 1}}, registry.EventPlace.Compare)
+	}
+	page.Cursor = epochs.cursor(page.Next)
+	return page, nil
+}
+
+// TestType is the type of the event that a person has sent to try a webhook. It is in no feed.
+const TestType = "webhook.test"
+
+// Test returns the test event that was ordered by the entry at an index.
+func Test(tx *store.ReadTx, w *registry.Webhook, index uint64) Event {
+	id := epochsOf(tx, "").id(registry.EventPlace{Index: index}) // no event of the feed has the count 0
+	return Event{ID: id, Type: TestType, Timestamp: timeText(tx.Now()), Data: EventData{Name: w.Name, Registrar: string(w.Registrar)}}
+}
