@@ -134,6 +134,7 @@ func smallLists() map[protoreflect.Name]string {
 		"EscrowWrite":     "a count for each kind of object",
 		"Check":           "nothing; TestCheckSendsAnyNumberOfProblems has a state of its own",
 		"ErasurePlan":     "a contact and at most 200 copies of it",
+		"MailNotices":     "at most 1,000 rows, each of a bounded size",
 		"GetRegistrar":    "one registrar",
 	}
 }

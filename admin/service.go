@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"log/slog"
 	"sync/atomic"
 
@@ -29,6 +30,8 @@ type Config struct {
 	Secondaries func() []*clusterpb.ZoneSecondary
 	Escrow      EscrowConfig
 	Reports     ReportConfig
+	// TestMail sends a test mail and returns what took it; nil on a node that sends no mail.
+	TestMail func(ctx context.Context, address, language string) (via string, err error)
 	// WebhookKey is that of the node's key file for webhooks, if it has one.
 	WebhookKey webhook.Key
 	Log        *slog.Logger
@@ -50,6 +53,7 @@ type Service struct {
 	secondaries func() []*clusterpb.ZoneSecondary
 	escrow      EscrowConfig
 	reports     ReportConfig
+	testMail    func(ctx context.Context, address, language string) (string, error)
 	log         *slog.Logger
 	surveys     *surveys
 	webhookKey  webhook.Key
@@ -75,6 +79,7 @@ func New(server *cluster.Server, cfg Config) *Service {
 		secondaries:  cfg.Secondaries,
 		escrow:       cfg.Escrow,
 		reports:      cfg.Reports,
+		testMail:     cfg.TestMail,
 		log:          cfg.Log,
 		surveys:      newSurveys(),
 		webhookKey:   cfg.WebhookKey,

@@ -106,6 +106,7 @@ var keeperMethods = []string{
 	clusterpb.Admin_ReportSend_FullMethodName,
 	clusterpb.Admin_ClockConfirm_FullMethodName,
 	clusterpb.Admin_FindPeers_FullMethodName,
+	clusterpb.Admin_MailTest_FullMethodName,
 }
 
 // operatorMethods are the other methods of the Admin service: they read, or send commands, of which each is judged by itself.
@@ -142,6 +143,8 @@ var operatorMethods = []string{
 	clusterpb.Admin_Disclosures_FullMethodName,
 	clusterpb.Admin_DataRequests_FullMethodName,
 	clusterpb.Admin_OutboxStatus_FullMethodName,
+	clusterpb.Admin_MailNotices_FullMethodName,
+	clusterpb.Admin_MailSettings_FullMethodName,
 	clusterpb.Admin_ErasurePlan_FullMethodName,
 	clusterpb.Admin_Erasures_FullMethodName,
 	clusterpb.Admin_Retention_FullMethodName,
@@ -286,6 +289,9 @@ func mayPropose(command *fsmpb.Command) error {
 		return nil
 	case fsmpb.ActorKind_ACTOR_KIND_SYSTEM:
 		if command.GetOutboxLease() != nil || command.GetWebhookProgress() != nil {
+			return nil
+		}
+		if command.GetMailStep() != nil || command.GetMailConfirm() != nil {
 			return nil
 		}
 		if command.GetDsFollow() != nil || command.GetDsRollback() != nil || command.GetServersFollow() != nil { // from a prober

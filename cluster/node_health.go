@@ -19,6 +19,7 @@ func (s *Server) statusFor(req *clusterpb.StatusRequest) (*clusterpb.StatusRespo
 		TrustedAuthorities: uint32(len(status.GetTrustedSha256())),
 	}
 	if s.watch != nil {
+		status.Health.MailsFindings, status.Health.MailedFindings = s.watch.Mailed()
 		status.Health.Findings = s.watch.Findings()
 	}
 	for _, c := range s.creds.ClientExpiries(time.Now()) {

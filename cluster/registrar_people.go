@@ -33,6 +33,7 @@ func peopleMethods() map[string][]registry.PersonRole {
 		clusterpb.Admin_Ledger_FullMethodName:         {registry.BillingRole, registry.ManagerRole},
 		clusterpb.Admin_Billing_FullMethodName:        {registry.BillingRole, registry.ManagerRole},
 		clusterpb.Admin_ReportShow_FullMethodName:     {registry.BillingRole, registry.ManagerRole},
+		clusterpb.Admin_MailSettings_FullMethodName:   registry.RegistrarRoles(),
 	}
 }
 

@@ -251,6 +251,7 @@ func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 		"numbers_raise":    true, // in TestNumbersJump
 		"webhook_progress": true, // in the tests of outbox/webhook
 		"zone_keys_adopt":  true, // in TestKeysAreAdopted
+		"mail_confirm":     true, // in the tests of outbox/mail, with the link of a mail
 	}
 	for i := range attempts {
 		for _, cell := range cells[i] {

@@ -219,6 +219,12 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"data_request_add":             row(6, fromOperator|forSupport, (*checker).dataRequestAdd, (*applier).dataRequestAdd),
 	"data_request_answer":          row(6, fromOperator|forSupport, (*checker).dataRequestAnswer, (*applier).dataRequestAnswer),
 
+	// Mail.
+	"mail_step":    row(6, fromCluster, (*checker).mailStep, (*applier).mailStep),
+	"mail_confirm": row(6, fromCluster, (*checker).mailConfirm, (*applier).mailConfirm),
+	"mail_decide":  row(6, fromOperator|forSupport, (*checker).mailDecide, (*applier).mailDecide),
+	"mail_set":     row(6, fromOperator|forAnyStaff|fromPerson, (*checker).mailSet, (*applier).mailSet),
+
 	// Hosts.
 	"host_create":        row(4, fromRegistrar, (*checker).hostCreate, (*applier).hostCreate),
 	"host_update":        row(4, fromRegistrar, (*checker).hostUpdate, (*applier).hostUpdate),

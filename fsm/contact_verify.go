@@ -149,7 +149,7 @@ func (r *applier) recordReports(next *registry.Contact, reports []*fsmpb.CheckRe
 	}
 	for _, report := range reports {
 		fields := checkedFields(report.GetFields())
-		if at := slices.IndexFunc(fields, func(field registry.CheckedField) bool { return r.isFailedByStaff(next.Checks.Of(field)) }); at >= 0 {
+		if at := slices.IndexFunc(fields, func(field registry.CheckedField) bool { return failedByStaff(&r.tx.ReadTx, next.Checks.Of(field)) }); at >= 0 {
 			return refuse(registry.CodeStatusProhibits, "field", string(fields[at]), "the registry found this value wrong: correct it before you report a check, or send the registry your evidence")
 		}
 		if err := r.recordCheck(next, fields, report); err != nil {
@@ -159,13 +159,13 @@ func (r *applier) recordReports(next *registry.Contact, reports []*fsmpb.CheckRe
 	return r.requireUnfrozen(&reach{links: []registry.ObjectLink{contactLink(next)}})
 }
 
-// isFailedByStaff reports whether staff found the present value of a field wrong. Only they can
+// failedByStaff reports whether staff found the present value of a field wrong. Only they can
 // take that back.
-func (r *applier) isFailedByStaff(check registry.ContactCheck) bool {
+func failedByStaff(tx *store.ReadTx, check registry.ContactCheck) bool {
 	if check.State != registry.CheckFailed || !check.IsOpen() || check.By == "" {
 		return false
 	}
-	_, isRegistrar := r.tx.Registrar(registry.RegistrarID(check.By))
+	_, isRegistrar := tx.Registrar(registry.RegistrarID(check.By))
 	return !isRegistrar
 }
 
@@ -215,6 +215,10 @@ func (r *applier) putCheckedContact(old, next *registry.Contact) {
 	r.putContact(old, next)
 	if !slices.Equal(old.Checks, next.Checks) {
 		r.followChecks(next, "")
+	}
+	if old.MailAddress() != next.MailAddress() {
+		r.endLinks(next.ID)
+		r.tellOfDeadlines(next.ID)
 	}
 }
 

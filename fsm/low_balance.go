@@ -51,6 +51,7 @@ func (r *applier) tellLowBalances() {
 			continue
 		}
 		account, _ := registrar.Account(w.currency)
+		r.repeatLowBalance(registrar.ID, w.currency)
 		r.notify(registry.PollMessage{
 			Registrar: registrar.ID, Kind: registry.PollLowBalance, Object: registry.KindRegistrar, Key: string(registrar.ID), ROID: registrar.ROID,
 			LowBalance: &registry.LowBalance{

@@ -120,6 +120,9 @@ func (r *applier) personRemove(c *fsmpb.PersonRemove) (*fsmpb.Result, error) {
 	}
 	r.tx.PutLogins(&registry.Logins{Registrar: person.Registrar, Name: person.Name})
 	r.tx.DeletePerson(person)
+	if person.Registrar == "" {
+		r.tx.PutMailSettings(registry.MailSettings{Recipient: registry.StaffRecipient(person.Name)})
+	}
 	return ok(), nil
 }
 

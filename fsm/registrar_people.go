@@ -50,6 +50,10 @@ func (r *applier) requirePersonOfRegistrar(command *fsmpb.Command, from senders)
 		if keepsNames(person) && isOwnWebhookCommand(command, registrar) {
 			return nil
 		}
+	case *fsmpb.Command_MailSet:
+		if isManager && registry.Recipient(c.MailSet.GetRecipient()) == registry.RegistrarRecipient(r.registrarID()) {
+			return nil
+		}
 	case *fsmpb.Command_RegistrarPassword: // for who knows the old one
 	default:
 		if from&fromRegistrar != 0 && keepsNames(person) {

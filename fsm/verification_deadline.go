@@ -119,6 +119,9 @@ func (r *applier) setDeadline(old, next *registry.Domain, v *registry.Verificati
 	if old != nil && old.IsDelegated() && !next.IsDelegated() {
 		r.expectRemoval(next.TLD)
 	}
+	if v != nil {
+		r.tellRegistrant(next, registry.NoticeVerification)
+	}
 	r.notifyState(next.Sponsor, registry.KindDomain, next.ROID, string(next.Name), registry.Change{
 		State: registry.ChangeAfter, Operation: registry.ChangeUpdate, Cause: registry.CauseVerification, Deadline: v,
 	})
@@ -128,7 +131,11 @@ func (r *applier) setDeadline(old, next *registry.Domain, v *registry.Verificati
 // contact's deadline and keeps its own, and a deletion that waited gets a new date.
 func (r *applier) followRegistrant(old, next *registry.Domain) {
 	if old == nil || old.Registrant.Key() != next.Registrant.Key() {
+		brought := next.Verification
 		r.setDeadline(old, next, r.deadlineWithNewRegistrant(old, next))
+		if brought != nil && next.Verification == brought { // the new registrant has not heard of it
+			r.tellRegistrant(next, registry.NoticeVerification)
+		}
 	}
 	if r.resumesDeletion(next) {
 		resumed := *next.Verification

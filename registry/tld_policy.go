@@ -96,6 +96,9 @@ type TLDPolicy struct {
 	VerifyHoldAfterDays   HoldDelay `toml:"verification.hold_after_days" default:"14" range:"0 to 365" label:"Hold unverified names after" doc:"This many days after the request, the registrant's names get serverHold. With 0, they get it at once, and new names are not delegated until the registrant is verified."`
 	VerifyDeleteAfterDays uint32    `toml:"verification.delete_after_days" max:"3650" off:"Never" label:"Delete unverified names after" doc:"This many days after the request, the registrant's names are deleted and enter their redemption period. With 0, they are never deleted."`
 
+	MailRegistrants []string `toml:"mail.registrants" table:"These settings say what the registry itself mails to registrants. A node needs [mail] in its configuration for that." range:"expiry, transfer, verification, link" label:"Mail registrants about" doc:"Registrants get mail on these occasions. With link, the mail about verification has a link that verifies the e-mail address. If the list is empty, they get no mail."`
+	MailLanguage    string   `toml:"mail.language" label:"Language of mail to registrants" doc:"Mail to registrants uses the templates of this language, such as de. If it is empty, the language of the sending node is used."`
+
 	LaunchPhases []LaunchPhase `toml:"launch_phases" label:"Launch phases" doc:"Each entry is a phase of the TLD's launch (RFC 8334). Without any entry, registration is open."`
 	TTLBounds    []TTLBounds   `toml:"ttl_bounds" label:"TTLs that registrars may set" doc:"Each entry limits the TTLs that registrars may set for one record type (RFC 9803). Types without an entry allow 300 to 172800 seconds."`
 

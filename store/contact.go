@@ -55,6 +55,7 @@ func (tx *Tx) PutContact(old, c *registry.Contact) {
 func (tx *Tx) DeleteContact(c *registry.Contact) {
 	tx.del(tableContact.key().tail(c.ID.Key()))
 	tx.del(tableUnusedNotice.key().tail(c.ID.Key()))
+	tx.forgetNoticesOf(c.ID)
 	tx.moveContactDue(c, nil)
 	tx.moveIndexes(contactOrgKeys(c), nil)
 	tx.moveSearchRows(tx.contactSearchKeys(c), nil)

@@ -23,6 +23,7 @@ type IndexMismatch struct {
 // Objects that have indexes, but no kind of their own.
 const (
 	kindDataRequest registry.ObjectKind = 240
+	kindNotice      registry.ObjectKind = 248
 	kindProposal    registry.ObjectKind = 254
 	kindToken       registry.ObjectKind = 255
 )
@@ -32,6 +33,8 @@ func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
 	switch m.Kind, m.Key = in.object(rest); m.Kind {
 	case kindProposal:
 		m.Kind, m.Key = 0, fmt.Sprint("proposal ", decodeUint("open proposal", []byte(m.Key)))
+	case kindNotice:
+		m.Kind, m.Key = 0, "a notice for "+m.Key
 	case kindDataRequest:
 		m.Kind, m.Key = 0, "the request for data "+m.Key
 	case kindToken: // its key is the hash of a secret
@@ -85,6 +88,10 @@ func indexes() []index {
 		{tableRedirectServer, "name servers of redirects", last(registry.KindCase)},
 		{tableOpenProposal, "open proposals", func(rest []byte) (registry.ObjectKind, string) { return kindProposal, string(skipBytes(rest, 1)) }},
 		{tableDataRequestQueue, "requests for data by time", func(rest []byte) (registry.ObjectKind, string) { return kindDataRequest, string(skipBytes(rest, 1+8)) }},
+		{tableNoticeQueue, "notices by state and time", func(rest []byte) (registry.ObjectKind, string) {
+			to, _, _ := bytes.Cut(skipBytes(rest, 1+8), []byte{separator})
+			return kindNotice, string(to)
+		}},
 		{tableAddress, "name servers by address", objectOfAddressRow},
 		{tableOrgUse, "objects by organisation", func(rest []byte) (registry.ObjectKind, string) {
 			if rest = afterSeparator(afterSeparator(rest)); len(rest) > 0 {
@@ -154,6 +161,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 			return []key{dueMaintenanceKey(m.NextDueAt(), m.ID)}
 		}},
 		{tableDataRequest, kindDataRequest, func(_, value []byte) []key { return dataRequestKeys(decodeDataRequest(value)) }},
+		{tableNotice, kindNotice, func(rest, value []byte) []key { return noticeQueueKeys(decodeNotice(rest, value)) }},
 		{tableCase, registry.KindCase, func(id, value []byte) []key { return redirectServerKeys(decodeCase(string(id), value)) }},
 		{tableProposal, kindProposal, func(number, value []byte) []key {
 			p := decodeProposal(decodeUint("proposal", number), value)

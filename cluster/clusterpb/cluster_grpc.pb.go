@@ -1341,6 +1341,9 @@ const (
 	Admin_SetWebhook_FullMethodName         = "/cadastre.cluster.v1.Admin/SetWebhook"
 	Admin_OutboxStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/OutboxStatus"
 	Admin_DataRequests_FullMethodName       = "/cadastre.cluster.v1.Admin/DataRequests"
+	Admin_MailNotices_FullMethodName        = "/cadastre.cluster.v1.Admin/MailNotices"
+	Admin_MailSettings_FullMethodName       = "/cadastre.cluster.v1.Admin/MailSettings"
+	Admin_MailTest_FullMethodName           = "/cadastre.cluster.v1.Admin/MailTest"
 	Admin_ExportContact_FullMethodName      = "/cadastre.cluster.v1.Admin/ExportContact"
 	Admin_MaintenanceList_FullMethodName    = "/cadastre.cluster.v1.Admin/MaintenanceList"
 	Admin_MaintenanceShow_FullMethodName    = "/cadastre.cluster.v1.Admin/MaintenanceShow"
@@ -1458,6 +1461,12 @@ type AdminClient interface {
 	OutboxStatus(ctx context.Context, in *OutboxStatusRequest, opts ...grpc.CallOption) (*OutboxStatusResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error)
+	// MailNotices lists what was and is to be sent by mail.
+	MailNotices(ctx context.Context, in *MailNoticesRequest, opts ...grpc.CallOption) (*MailNoticesResponse, error)
+	// MailSettings returns how a registrar or a member of staff gets mail.
+	MailSettings(ctx context.Context, in *MailSettingsRequest, opts ...grpc.CallOption) (*MailSettingsResponse, error)
+	// MailTest sends a test mail from the node that is called.
+	MailTest(ctx context.Context, in *MailTestRequest, opts ...grpc.CallOption) (*MailTestResponse, error)
 	// ExportContact returns all that the registry holds about a contact, and records that.
 	ExportContact(ctx context.Context, in *ExportContactRequest, opts ...grpc.CallOption) (*ExportContactResponse, error)
 	// MaintenanceList returns the maintenances that are kept, by start.
@@ -1957,6 +1966,36 @@ func (c *adminClient) DataRequests(ctx context.Context, in *DataRequestsRequest,
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(DataRequestsResponse)
 	err := c.cc.Invoke(ctx, Admin_DataRequests_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) MailNotices(ctx context.Context, in *MailNoticesRequest, opts ...grpc.CallOption) (*MailNoticesResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(MailNoticesResponse)
+	err := c.cc.Invoke(ctx, Admin_MailNotices_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) MailSettings(ctx context.Context, in *MailSettingsRequest, opts ...grpc.CallOption) (*MailSettingsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(MailSettingsResponse)
+	err := c.cc.Invoke(ctx, Admin_MailSettings_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) MailTest(ctx context.Context, in *MailTestRequest, opts ...grpc.CallOption) (*MailTestResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(MailTestResponse)
+	err := c.cc.Invoke(ctx, Admin_MailTest_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2492,6 +2531,12 @@ type AdminServer interface {
 	OutboxStatus(context.Context, *OutboxStatusRequest) (*OutboxStatusResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error)
+	// MailNotices lists what was and is to be sent by mail.
+	MailNotices(context.Context, *MailNoticesRequest) (*MailNoticesResponse, error)
+	// MailSettings returns how a registrar or a member of staff gets mail.
+	MailSettings(context.Context, *MailSettingsRequest) (*MailSettingsResponse, error)
+	// MailTest sends a test mail from the node that is called.
+	MailTest(context.Context, *MailTestRequest) (*MailTestResponse, error)
 	// ExportContact returns all that the registry holds about a contact, and records that.
 	ExportContact(context.Context, *ExportContactRequest) (*ExportContactResponse, error)
 	// MaintenanceList returns the maintenances that are kept, by start.
@@ -2688,6 +2733,15 @@ func (UnimplementedAdminServer) OutboxStatus(context.Context, *OutboxStatusReque
 }
 func (UnimplementedAdminServer) DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method DataRequests not implemented")
+}
+func (UnimplementedAdminServer) MailNotices(context.Context, *MailNoticesRequest) (*MailNoticesResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method MailNotices not implemented")
+}
+func (UnimplementedAdminServer) MailSettings(context.Context, *MailSettingsRequest) (*MailSettingsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method MailSettings not implemented")
+}
+func (UnimplementedAdminServer) MailTest(context.Context, *MailTestRequest) (*MailTestResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method MailTest not implemented")
 }
 func (UnimplementedAdminServer) ExportContact(context.Context, *ExportContactRequest) (*ExportContactResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ExportContact not implemented")
@@ -3410,6 +3464,60 @@ func _Admin_DataRequests_Handler(srv interface{}, ctx context.Context, dec func(
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).DataRequests(ctx, req.(*DataRequestsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_MailNotices_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(MailNoticesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).MailNotices(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_MailNotices_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).MailNotices(ctx, req.(*MailNoticesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_MailSettings_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(MailSettingsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).MailSettings(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_MailSettings_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).MailSettings(ctx, req.(*MailSettingsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_MailTest_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(MailTestRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).MailTest(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_MailTest_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).MailTest(ctx, req.(*MailTestRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -4235,6 +4343,18 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "DataRequests",
 			Handler:    _Admin_DataRequests_Handler,
+		},
+		{
+			MethodName: "MailNotices",
+			Handler:    _Admin_MailNotices_Handler,
+		},
+		{
+			MethodName: "MailSettings",
+			Handler:    _Admin_MailSettings_Handler,
+		},
+		{
+			MethodName: "MailTest",
+			Handler:    _Admin_MailTest_Handler,
 		},
 		{
 			MethodName: "ExportContact",

@@ -29,6 +29,23 @@ type Watch struct {
 	// groups are, for each rule, the series that it follows, by the values of the rule's labels.
 	groups   []map[string]*group
 	findings []*clusterpb.NodeFinding
+	// mailed are the keys of the findings that this node has mailed; mails is set if it does that.
+	mailed []string
+	mails  bool
+}
+
+// SetMailed has the node tell the others that it mails findings, and which it has mailed.
+func (w *Watch) SetMailed(keys []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.mails, w.mailed = true, keys
+}
+
+// Mailed returns what SetMailed was given, which the caller must not change.
+func (w *Watch) Mailed() (mails bool, keys []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.mails, w.mailed
 }
 
 // group is what a rule knows of the series with certain labels.

@@ -75,6 +75,8 @@ type books struct {
 	senders map[string]sender
 	// toldOfFailing is when the present sponsor last heard that a delegation keeps failing.
 	toldOfFailing map[registry.ROID]time.Time
+	// openNotices is how many notices waited after the command before.
+	openNotices uint64
 
 	// When, by the entries of the log, objects last changed, proposals were made, operators
 	// revoked.
@@ -184,6 +186,7 @@ func (b *books) judge(e *event) {
 	b.eligibility(e)
 	b.delegations(e)
 	b.failing(e)
+	b.mail(e)
 	b.money(e)
 	b.secrets(e)
 	for _, t := range e.touched {

@@ -276,6 +276,7 @@ func CheckPolicy(name registry.DomainName, p *registry.TLDPolicy) error {
 		{"signing", checkSigning(&p.Signing)},
 		{"automation", checkAutomation(&p.Automation)},
 		{"verification", checkVerification(p)},
+		{"mail", checkMail(p)},
 		{"rdds", checkRDDS(&p.RDDS)},
 		{"ttl_bounds", checkTTLBounds(p)},
 		{"idn_tables", checkIDN(p)},
