@@ -15,6 +15,7 @@ func routes() []route {
 	return slices.Concat(
 		callerRoutes(),
 		caseRoutes(),
+		mailRoutes(),
 		eventRoutes(), webhookRoutes(),
 	)
 }

@@ -54,6 +54,7 @@ var staffMenu = []menuGroup{
 		{Text: "Reports, escrow", URL: "/reports"},
 		{Text: "Failing name servers", URL: failingPath},
 		{Text: "Erasure", URL: erasuresPath},
+		{Text: "Mail", URL: "/mail", count: countFailedNotices},
 		{Text: "Webhooks", URL: "/webhooks"},
 		{Text: "Maintenance", URL: "/maintenance"},
 	}},
@@ -80,6 +81,7 @@ func registrarMenu(home string) []menuGroup {
 		{"Connection", []menuItem{
 			{Text: "Access", URL: home + "/access"},
 			{Text: "Commands", URL: home + "/commands"},
+			{Text: "Mail", URL: home + "/mail"},
 			{Text: "Webhooks", URL: home + "/webhooks"},
 			{Text: "People", URL: "/people"},
 			{Text: "Maintenance", URL: "/maintenance"},

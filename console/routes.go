@@ -52,6 +52,7 @@ func routes() []route {
 		recordRoutes(), delegationRoutes(),
 		verificationRoutes(), dataRequestRoutes(),
 		erasureRoutes(),
+		mailRoutes(),
 		webhookRoutes(),
 		peopleRoutes(),
 	)

@@ -16,6 +16,7 @@ func (n *node) newAdminService() *admin.Service {
 		Secondaries:   n.secondaries,
 		Escrow:        n.escrowConfig(),
 		Reports:       n.reportConfig(),
+		TestMail:      n.mailTester(),
 		WebhookKey:    n.webhooks.Key,
 		Log:           n.logger.With("service", "grpc"),
 	})

@@ -47,6 +47,7 @@ type Config struct {
 	Console   ConsoleConfig   `toml:"console,omitempty" doc:"The web console is for staff and registrars."`
 	API       APIConfig       `toml:"api,omitempty" doc:"Programs of staff and registrars call the HTTP API."`
 	Prober    ProberConfig    `toml:"prober,omitempty" doc:"A node with a prober asks the name servers of registered domains, as far as the policies of their TLDs say under [automation]."`
+	Mail      MailConfig      `toml:"mail,omitempty" doc:"A node can send mail to operators, staff, registrars and registrants."`
 	Metrics   MetricsConfig   `toml:"metrics" doc:"The metrics port serves Prometheus metrics and health checks over plain HTTP, without authentication."`
 	Log       LogConfig       `toml:"log" doc:"The node writes its log to standard error."`
 
@@ -228,7 +229,7 @@ func (c *Config) validate() error {
 	if c.Gossip.Listen != "" && c.Gossip.KeyFile == "" {
 		return errors.New(`key "gossip.key_file" is required while "gossip.listen" is set`)
 	}
-	if err := errors.Join(c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate(), c.Webhooks.validate()); err != nil {
+	if err := errors.Join(c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate(), c.Mail.validate(), c.Webhooks.validate()); err != nil {
 		return err
 	}
 	for _, a := range []addressKey{{"raft.advertise", c.advertisedRaft()}, {"grpc.advertise", c.advertisedGRPC()}} {

@@ -61,6 +61,7 @@ func (n *node) run(ctx context.Context) error {
 	})
 	lead.start(n.lead)
 	n.startEdges(edges)
+	n.startMail(edges, service)
 	base.start(n.followSystemd)
 	if n.metrics != nil {
 		base.start(n.serveMetrics)

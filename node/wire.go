@@ -28,6 +28,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
 	"cadastre/internal/webserver"
+	"cadastre/outbox/mail"
 	"cadastre/outbox/webhook"
 	"cadastre/query/meter"
 	"cadastre/raftnode"
@@ -106,6 +107,8 @@ type node struct {
 	certificates []*certificateFiles
 	// backups is nil unless the node saves some by itself.
 	backups *backups
+	// mailer is nil unless the node sends mail.
+	mailer *mail.Mailer
 	// recorder has the figures and events of the last hour.
 	recorder health.Recorder
 	// watch finds problems in the metrics.
@@ -271,6 +274,9 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 		}
 	}
 	if err := n.openAPI(); err != nil {
+		return err
+	}
+	if err := n.openMail(); err != nil {
 		return err
 	}
 	if len(n.cfg.DNS.Listen) > 0 {

@@ -68,6 +68,14 @@ var metricRules = []metricRule{
 	{alert: "CadastreProberBehind", urgency: Soon, series: []string{"cadastre_prober_lag_seconds"}, op: ">", limit: 86400, hold: 30 * time.Minute,
 		text: "its prober is more than a day behind its schedule", command: `see docs/operators/prober.md, "Watch it"`},
 
+	// Mail.
+	{alert: "CadastreMailBroken", urgency: Soon, series: []string{"cadastre_mail_broken"}, op: "==", limit: 1, hold: 5 * time.Minute,
+		text: "cannot send mail", command: "cadastre mail test ADDRESS, with --addr of that node"},
+	{alert: "CadastreMailLate", urgency: Soon, series: []string{"cadastre_mail_late_seconds"}, op: ">", limit: 3600,
+		about: "cluster", text: "mail is more than an hour late", command: `see docs/operators/mail.md, "Set it up"`},
+	{alert: "CadastreMailFailed", urgency: Note, series: []string{`cadastre_mail_messages_total{result="failed"}`}, measure: increase, window: 6 * time.Hour, op: ">", limit: 0,
+		text: "mails that failed for good in six hours: {value}", command: "cadastre mail list --state failed"},
+
 	// The program and its secrets.
 	{alert: "CadastreProgramFaults", urgency: Soon, series: []string{"cadastre_panics_total"}, by: []string{"service"}, measure: increase, window: 10 * time.Minute, op: ">", limit: 0,
 		text: "hit a bug in {service} within the last ten minutes", command: "please report the stack trace from its log"},

@@ -433,6 +433,28 @@ groups:
           summary: "{{ $value }} requests for withheld data have had no answer for more than 72 hours"
           description: "Find them with `cadastre disclosure request list`, answer them, and record that. See docs/staff/data-requests.md, \"Answer a request for withheld data\"."
 
+      - alert: CadastreMailBroken
+        expr: cadastre_mail_broken == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot send mail"
+          description: "Run `cadastre mail test` against that node to see the reason. See docs/operators/mail.md, \"Set it up\"."
+
+      - alert: CadastreMailLate
+        expr: max by (job) (cadastre_mail_late_seconds) > 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "Mail is more than an hour late"
+          description: "No node has [mail] in its configuration, or the one that sends cannot reach the relay. See docs/operators/mail.md, \"Set it up\"."
+
+      - alert: CadastreMailFailed
+        expr: increase(cadastre_mail_messages_total{result="failed"}[6h]) > 0
+        labels: {severity: info}
+        annotations:
+          summary: "Mail from {{ $labels.instance }} has failed for good"
+          description: "Find it with `cadastre mail list --state failed`. See docs/operators/mail.md, \"See what was sent\"."
+
       - alert: CadastreDelegationsUntested
         expr: increase(cadastre_delegation_tests_total{result="untested"}[15m]) > 0
         labels: {severity: warning}

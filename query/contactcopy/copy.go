@@ -30,6 +30,8 @@ type Copy struct {
 	Mentions []Mention `json:"mentions"`
 	Requests []Request `json:"requests"`
 	Looks    []Look    `json:"looks"`
+	// Mail lists what the registry has mailed to the contact lately, or is about to.
+	Mail []Mail `json:"mail"`
 	// Transfers sums up the deposits and backups that staff took.
 	Transfers []BulkLook `json:"deposits_and_backups"`
 	// SecretRecords counts what is left out because of secret cases. It is for staff only.
@@ -85,6 +87,15 @@ type Request struct {
 	State     string    `json:"state"`
 }
 
+// Mail is a notice that goes to the contact by mail.
+type Mail struct {
+	At      time.Time `json:"at"`
+	Kind    string    `json:"kind"`
+	Subject string    `json:"subject"`
+	State   string    `json:"state"`
+	Problem string    `json:"problem"`
+}
+
 // Look says that somebody was shown the data.
 type Look struct {
 	At      time.Time `json:"at"`
@@ -123,13 +134,14 @@ func Make(ctx context.Context, tx *store.ReadTx, idOrROID string, reader *histor
 	}
 	g := &gathering{tx: tx, id: id, roid: roid, from: first.At, domains: map[string][]registry.ROID{}, out: &Copy{
 		Contact: string(id), ROID: string(roid), MadeAt: tx.Now(),
-		Uses: []Use{}, Related: []Related{}, Mentions: []Mention{}, Requests: []Request{}, Looks: []Look{}, Transfers: []BulkLook{},
+		Uses: []Use{}, Related: []Related{}, Mentions: []Mention{}, Requests: []Request{}, Looks: []Look{}, Mail: []Mail{}, Transfers: []BulkLook{},
 	}}
 	g.addVersions(look)
 	g.addUses()
 	g.addRelated()
 	g.addMentions(ctx)
 	g.addRequests()
+	g.addMail()
 	g.addLooks(ctx)
 	return g.out, ctx.Err()
 }

@@ -66,6 +66,17 @@ func (g *gathering) addRequests() {
 	}
 }
 
+func (g *gathering) addMail() {
+	if !g.deletedAt.IsZero() { // its notices went with it
+		return
+	}
+	g.tx.EachNoticeOf(registry.ContactRecipient(g.id), func(n *registry.Notice) bool {
+		g.out.Mail = append(g.out.Mail, Mail{At: n.At, Kind: n.Kind, Subject: n.Subject, State: string(n.State), Problem: n.Problem()})
+		return true
+	})
+	slices.SortStableFunc(g.out.Mail, func(a, b Mail) int { return a.At.Compare(b.At) })
+}
+
 // addLooks reads the log of disclosures back to the contact's creation.
 func (g *gathering) addLooks(ctx context.Context) {
 	for before := uint64(0); ctx.Err() == nil; {

@@ -81,6 +81,7 @@ func rules() []rule {
 		{"escrow/migration", with(services, "escrow"), "an import reads files and makes commands; its caller sends them to a cluster"},
 		{"outbox", machine, "which node sends does not depend on what is sent"},
 		{"outbox/webhook", with(services, "outbox"), "webhooks are sent from any node, which proposes through an interface"},
+		{"outbox/mail", machine, "mail is made from the state, and gets findings and the way to the log through functions of its own"},
 		{"epp", with(services, "epp/eppxml"), edge},
 		{"epp/eppxml", types, "the console uses the codec too, which must not bring the server along"},
 		{"epp/sandbox", with(services, "epp", "epp/eppxml"), "a test registry is the state machine behind EPP, without a cluster or a prober"},

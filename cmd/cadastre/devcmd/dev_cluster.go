@@ -123,6 +123,9 @@ func (d *devCluster) prepareNode(ca *identity.CA, m devMember) error {
 		WHOIS:   node.WHOISConfig{Listen: d.settings.address(m, devcluster.PortWHOIS), RateLimit: devRDDSLimit()},
 		RDAP:    node.RDAPConfig{Listen: d.settings.address(m, devcluster.PortRDAP), RateLimit: devRDDSLimit()},
 		Console: d.consoleConfig(m),
+		Mail: node.MailConfig{
+			Dir: filepath.Join("..", devMailDir), From: "Cadastre dev <notices@nic.example>", Operators: []string{"operator@nic.example"}, Interval: node.Duration(devMailInterval),
+		},
 		API:     node.APIConfig{Listen: d.settings.address(m, devcluster.PortAPI)},
 		Metrics: node.MetricsConfig{Listen: d.settings.address(m, devcluster.PortMetrics), Profiles: true},
 		Log:     node.LogConfig{Level: "info", Format: "text"},

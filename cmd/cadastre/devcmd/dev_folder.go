@@ -3,6 +3,7 @@ package devcmd
 import (
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"cadastre/internal/durable"
 )
@@ -13,8 +14,12 @@ const (
 	devLockFile     = "dev.lock"     // locked by the `cadastre dev` that runs the cluster
 	devCADir        = "ca"
 	devCertsDir     = "certs"
+	devMailDir      = "mail" // gets each mail as a file
 	devOperator     = "operator"
 )
+
+// devMailInterval lets whoever tries something see its mail within seconds.
+const devMailInterval = 5 * time.Second
 
 // writeJSONFile replaces a file as a whole; only its owner may read it, as it may hold
 // passwords.

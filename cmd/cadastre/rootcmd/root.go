@@ -146,6 +146,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		staffcmd.NewPersonCommand(a),
 		staffcmd.NewApprovalCommand(a),
 		staffcmd.NewCaseCommand(a),
+		staffcmd.NewMailCommand(a),
 		tldcmd.NewTLDCommand(a),
 		tldcmd.NewPremiumCommand(a),
 		tldcmd.NewReservedCommand(a),

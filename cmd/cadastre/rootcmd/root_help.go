@@ -17,7 +17,7 @@ var commandGroups = []commandGroup{
 	{"TLDs, prices and launches", "tld premium reserved launch token"},
 	{"Registrars", "registrar maintenance"},
 	{"Domains, hosts and contacts", "domain host contact org history show note freeze retention disclosure"},
-	{"Staff, approvals and cases", "person approval audit case console api"},
+	{"Staff, approvals and cases", "person approval audit case console mail api"},
 	{"Connect other systems", "events webhook outbox"},
 	{"Zones and DNSSEC", "zone key"},
 	{"Escrow, reports and imports", "escrow report import"},
@@ -51,9 +51,10 @@ var urgentCommands = []string{
 func unusedFlags() map[string]string {
 	const connection = "dev node context addr ca cert key"
 	return map[string]string{
-		"tld tables":   connection,
-		"key new-seal": connection,
-		"epp hello":    "password-file",
+		"tld tables":     connection,
+		"key new-seal":   connection,
+		"mail templates": connection,
+		"epp hello":      "password-file",
 	}
 }
 

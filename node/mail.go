@@ -1,0 +1,191 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"cadastre/admin"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/cluster/identity"
+	"cadastre/outbox"
+	"cadastre/outbox/mail"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// findingsTimeout bounds each of the two calls by which a node reads the findings.
+const findingsTimeout = 10 * time.Second
+
+// openMail gives a node with [mail] its mailer.
+func (n *node) openMail() error {
+	c := &n.cfg.Mail
+	if !c.isOn() {
+		return nil
+	}
+	from, _, err := c.addresses()
+	n.mailer = &mail.Mailer{
+		NodeID: n.cfg.NodeID, Transport: c.transport(), From: from, Language: cmp.Or(c.Language, "en"), TemplateDir: c.TemplateDir,
+		Console: n.cfg.Console.baseURL(), Interval: c.interval(), Log: n.logger.With("part", "mail"),
+	}
+	if err != nil || n.desk != nil {
+		return err
+	}
+	return n.openEPPService() // for the sentences of poll messages
+}
+
+// mailTester is nil on a node that sends no mail.
+func (n *node) mailTester() func(ctx context.Context, address, language string) (string, error) {
+	if n.mailer == nil {
+		return nil
+	}
+	return n.mailer.Test
+}
+
+// startMail has this node compete for sending notices, and mail findings.
+func (n *node) startMail(s *stage, service *admin.Service) {
+	if n.mailer == nil {
+		return
+	}
+	keepAt := func(part string, do func(context.Context)) {
+		s.start(func(ctx context.Context) error {
+			n.keepAt(ctx, part, do)
+			return nil
+		})
+	}
+	sender := &mail.Sender{
+		Mailer: n.mailer, Store: n.store, Cluster: n.forwarder,
+		Certificates: func(ctx context.Context) map[registry.RegistrarID]time.Time {
+			return registrarCertificates(ctx, service)
+		},
+		MessageText: func(tx *store.ReadTx, m *registry.PollMessage) string {
+			text, _, _ := n.desk.Message(tx, m) // without its sentence, the message is still listed
+			return cmp.Or(text, m.Key)
+		},
+	}
+	job := outbox.Job{Name: "mail", Run: func(ctx context.Context, _ *outbox.Turn) { sender.Run(ctx) }}
+	if n.cfg.Mail.Dir != "" { // a trial is spared the entries of the lease
+		job.Wanted = mail.HasWork
+	}
+	n.startOutboxJob(s, job)
+	keepAt("mail results", sender.KeepRecording)
+	if _, operators, _ := n.cfg.Mail.addresses(); len(operators) > 0 { // openMail has had the error
+		reporter := &mail.Reporter{
+			Mailer: n.mailer, To: operators, Publish: n.watch.SetMailed, File: filepath.Join(n.cfg.DataDir, "mailed-findings.json"),
+			Read: func(ctx context.Context) (*mail.Status, error) { return n.readFindings(ctx, service) },
+		}
+		keepAt("mail of findings", reporter.Run)
+	}
+}
+
+// registrarCertificates returns the latest end of the certificates that each registrar has shown to
+// any node, as "cadastre status" judges it.
+func registrarCertificates(ctx context.Context, service *admin.Service) map[registry.RegistrarID]time.Time {
+	ctx, cancel := context.WithTimeout(ctx, findingsTimeout)
+	defer cancel()
+	overview, _ := service.Overview(ctx, &clusterpb.OverviewRequest{}) // the next round asks again
+	ends := map[registry.RegistrarID]time.Time{}
+	for _, m := range overview.GetMembers().GetMembers() {
+		for _, c := range m.GetHealth().GetClients() {
+			if id, at := registry.RegistrarID(c.GetName()), time.UnixMilli(c.GetExpiresAtMs()); c.GetKind() == string(identity.KindRegistrar) && at.After(ends[id]) {
+				ends[id] = at
+			}
+		}
+	}
+	return ends
+}
+
+// readFindings returns the findings of "cadastre status" as this node sees them. It needs no leader.
+func (n *node) readFindings(ctx context.Context, service *admin.Service) (*mail.Status, error) {
+	err := n.store.View(func(tx *store.ReadTx) error {
+		if tx.ClusterID() == "" || tx.Outbox().IsHeld() {
+			return errors.New("nothing may be sent")
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	asking, cancel := context.WithTimeout(ctx, findingsTimeout)
+	defer cancel()
+	overview, err := service.Overview(asking, &clusterpb.OverviewRequest{})
+	if err != nil {
+		return nil, err
+	}
+	reading := health.Reading{Members: overview.GetMembers(), Zones: overview.GetZones(), Secondaries: overview.GetSecondaries()}
+	status := &mail.Status{IsPartial: true, Mailed: map[string][]string{}}
+	if reading.Members.GetLeaderId() != "" {
+		asking, cancel := context.WithTimeout(ctx, findingsTimeout)
+		defer cancel()
+		reading.Escrow, err = service.EscrowStatus(asking, &clusterpb.EscrowStatusRequest{})
+		if status.IsPartial = err != nil; status.IsPartial {
+			reading.Escrow = nil
+		}
+	}
+	for _, m := range reading.Members.GetMembers() {
+		if !m.GetReachable() {
+			status.Silent = append(status.Silent, m.GetId())
+		} else if m.GetHealth().GetMailsFindings() && m.GetId() != n.cfg.NodeID {
+			status.Mailed[m.GetId()] = m.GetHealth().GetMailedFindings()
+		}
+	}
+	for _, f := range reading.Findings(time.Now()) {
+		status.Findings = append(status.Findings, mail.Finding{Subject: subjectOf(&f), Urgency: f.Severity(), About: f.About, Text: f.Text, Command: f.Command})
+	}
+	return status, nil
+}
+
+// subjectOf returns what stays the same of a finding while it lasts: not the figures in its text, and
+// not the stage of a certificate's end.
+func subjectOf(f *health.Finding) string {
+	alert, _, _ := strings.Cut(f.Alert, "Expire")
+	words, _, _ := strings.Cut(f.Text, ":")
+	if at := strings.IndexAny(words, "0123456789"); at >= 0 {
+		words = words[:at]
+	}
+	return f.About + " " + cmp.Or(alert, words)
+}
+
+// mailDescs describes the numbers about mail. Those of notices come from the state, so that every
+// node tells when no node sends.
+type mailDescs struct{ notices, late, messages, broken *prometheus.Desc }
+
+func newMailDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *mailDescs {
+	return &mailDescs{
+		notices:  desc("mail_notices", "Notices that wait to be mailed, or that have failed within the last 45 days.", "state"),
+		late:     desc("mail_late_seconds", "Time for which the oldest notice has been due to be mailed; 0 if none is, or while the outbox is held."),
+		messages: desc("mail_messages_total", "Attempts of this node to send a mail: sent, deferred, or failed for good.", "result"),
+		broken:   desc("mail_broken", "1 if this node's last attempt to send mail failed at the connection, the login or the templates, else 0."),
+	}
+}
+
+func (d *mailDescs) collect(out chan<- prometheus.Metric, n *node) {
+	gauge, counter := gauges(out), counters(out)
+	var stats mail.Stats
+	if n.mailer != nil {
+		stats = n.mailer.Stats()
+	}
+	counter(d.messages, stats.Sent, "sent")
+	counter(d.messages, stats.Deferred, "deferred")
+	counter(d.messages, stats.Failed, "failed")
+	gauge(d.broken, boolValue(stats.IsBroken))
+	_ = n.store.View(func(tx *store.ReadTx) error { // it fails while the state is replaced
+		var late time.Duration
+		if !tx.Outbox().IsHeld() {
+			tx.EachNotice(store.OpenNotices, func(first *registry.Notice) bool {
+				late = max(0, time.Since(first.At))
+				return false
+			})
+		}
+		gauge(d.late, late.Seconds())
+		gauge(d.notices, float64(tx.CountNotices(store.OpenNotices)), "waiting")
+		gauge(d.notices, float64(tx.CountNotices(store.FailedNotices)), "failed")
+		return nil
+	})
+}

@@ -1,0 +1,26 @@
+package node
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestMailSettingsAreChecked(t *testing.T) {
+	for want, change := range map[string]func(*MailConfig){
+		"":                   func(*MailConfig) {},
+		"mail.relay":         func(c *MailConfig) { c.Relay = "" },
+		"mail.dir":           func(c *MailConfig) { c.Dir = "mail" },
+		"mail.password_file": func(c *MailConfig) { c.PasswordFile = "" },
+		"mail.tls":           func(c *MailConfig) { c.TLS = "none" },
+		"mail.from":          func(c *MailConfig) { c.From = "Registry" },
+		"mail.operators":     func(c *MailConfig) { c.Operators = []string{"a@nic.example, b@nic.example"} },
+		"mail.language":      func(c *MailConfig) { c.Language = "../en" },
+		"mail.interval":      func(c *MailConfig) { c.Interval = 1 },
+	} {
+		c := MailConfig{Relay: "relay.test:587", User: "u", PasswordFile: "p", From: "Régistre <notices@nic.example>"}
+		change(&c)
+		if err := c.validate(); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error that names %q", err, want)
+		}
+	}
+}

@@ -1,0 +1,74 @@
+package mail
+
+import (
+	"cmp"
+
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// kind is a kind of notice. Its name is that of its template.
+type kind struct {
+	name string
+	// isAlone gives each notice a mail of its own.
+	isAlone bool
+	// find lists what is owed now; it is nil where the state machine queues the notices. An occasion
+	// that is still listed after registry.NoticeMemory is mailed again.
+	find func(*Sender, *store.ReadTx) []occasion
+	// describe runs just before a notice is sent, and reports false if its reason has gone.
+	describe func(*Sender, *store.ReadTx, *registry.Notice) (Item, bool)
+}
+
+// occasion is a notice that may not be queued yet.
+type occasion struct {
+	to           registry.Recipient
+	key, subject string
+}
+
+func kinds() []kind {
+	return []kind{
+		{name: registry.NoticeExpiry, describe: ofName(describeExpiry)},
+		{name: registry.NoticeExpired, describe: ofName(describeExpired)},
+		{name: registry.NoticeTransferRequested, describe: ofName(describeTransferRequest)},
+		{name: registry.NoticeTransferred, describe: ofName(describeTransfer)},
+		{name: registry.NoticeVerification, describe: ofName(describeDeadline)},
+		{name: registry.NoticeLowBalance, find: findLowBalances, describe: describeBalance},
+		{name: "certificate", find: findCertificates, describe: describeCertificate},
+		{name: "digest", isAlone: true, find: findDigests, describe: describeDigest},
+		{name: "approval", find: findApprovals, describe: describeApproval},
+		{name: "case", find: findOverdueCases, describe: describeCase},
+	}
+}
+
+// mailboxOf returns where a recipient gets mail, unchecked, and in which language. The address is
+// empty for somebody who gets none.
+func mailboxOf(tx *store.ReadTx, to registry.Recipient) (box Mailbox, language string) {
+	kind, id := to.Parts()
+	if kind == registry.ToContact {
+		c, found := tx.Contact(registry.ContactID(id))
+		if !found {
+			return box, ""
+		}
+		for _, postal := range c.Postal {
+			if box.Name == "" || postal.Type == "loc" {
+				box.Name = postal.Name
+			}
+		}
+		box.Address = c.MailAddress()
+		return box, ""
+	}
+	settings := tx.MailSettings(to)
+	if registrar, found := tx.Registrar(registry.RegistrarID(id)); found && kind == registry.ToRegistrar {
+		return Mailbox{registrar.Name, cmp.Or(settings.Address, registrar.Email)}, settings.Language
+	}
+	if fsm.RecipientExists(tx, to) {
+		box = Mailbox{id, settings.Address}
+	}
+	return box, settings.Language
+}
+
+// HasWork reports whether a notice waits, or a registrar or a member of staff could get one.
+func HasWork(tx *store.ReadTx) bool {
+	return tx.FeatureLevel() >= registry.LevelMail && (tx.CountNotices(store.OpenNotices) > 0 || len(mailedRegistrars(tx)) > 0 || len(mailedStaff(tx)) > 0)
+}

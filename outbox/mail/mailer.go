@@ -1,0 +1,151 @@
+package mail
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"cadastre/internal/durable"
+	"cadastre/registry"
+)
+
+// Transport takes mail: a *Relay or a Directory.
+type Transport interface {
+	fmt.Stringer
+	open(ctx context.Context, from Mailbox) (session, error)
+}
+
+type session interface {
+	// send returns a *refusal if only this mail failed. After any other error the session is lost.
+	send(*message) error
+	close()
+}
+
+// Directory gets each mail as a file, and nothing leaves the machine.
+type Directory string
+
+func (d Directory) String() string { return string(d) }
+
+func (d Directory) open(context.Context, Mailbox) (session, error) {
+	return d, os.MkdirAll(string(d), 0o700)
+}
+
+func (d Directory) send(m *message) error {
+	return durable.WriteFile(filepath.Join(string(d), m.date.UTC().Format("20060102-150405-")+m.id+".eml"), m.encode(true), 0o600)
+}
+
+func (Directory) close() {}
+
+// Mailer is what all mail of a node has in common.
+type Mailer struct {
+	NodeID    string
+	Transport Transport
+	From      Mailbox
+	// Language is for recipients who have none of their own, and TemplateDir may be empty.
+	Language, TemplateDir string
+	// Console is the URL of the console with a trailing slash, or empty.
+	Console string
+	// Interval is how often there is a look for mail to send, and how long a notice waits for others.
+	Interval time.Duration
+	Log      *slog.Logger
+
+	sent, deferred, failed atomic.Uint64
+	isBroken               atomic.Bool
+}
+
+// Stats are the numbers of a Mailer since the start.
+type Stats struct {
+	Sent, Deferred, Failed uint64
+	// IsBroken says that the last attempt failed for a reason that holds for all mail.
+	IsBroken bool
+}
+
+// Stats returns the present numbers.
+func (m *Mailer) Stats() Stats {
+	return Stats{m.sent.Load(), m.deferred.Load(), m.failed.Load(), m.isBroken.Load()}
+}
+
+// broken records a failure that holds for all mail.
+func (m *Mailer) broken(err error) error {
+	if !m.isBroken.Swap(true) {
+		m.Log.Error("this node cannot send mail", "via", m.Transport.String(), "error", err)
+	}
+	return err
+}
+
+// deliver sends a mail and counts the result. It returns either a refusal, or the loss of the session.
+func (m *Mailer) deliver(s session, mail *message) (*refusal, error) {
+	err := s.send(mail)
+	refused, isRefused := errors.AsType[*refusal](err)
+	switch {
+	case err == nil:
+		m.sent.Add(1)
+	case !isRefused:
+		m.deferred.Add(1)
+		return nil, m.broken(err)
+	case refused.isPermanent():
+		m.failed.Add(1)
+	default:
+		m.deferred.Add(1)
+	}
+	if isRefused {
+		m.Log.Warn("a mail was not accepted", "message_id", mail.id, "code", refused.code)
+	}
+	if m.isBroken.Swap(false) {
+		m.Log.Info("this node can send mail again")
+	}
+	return refused, nil
+}
+
+// write fills the template of a kind. The mail has no id yet.
+func (m *Mailer) write(t templates, kind, language string, to Mailbox, items []Item) (*message, error) {
+	mail := &message{from: m.From, to: to, date: time.Now()}
+	data := &letter{Registry: cmp.Or(m.From.Name, m.From.domain()), Recipient: oneLine(to.Name, maxHeaderChars), Console: m.Console, Node: m.NodeID, Items: items}
+	var err error
+	mail.language = t.languageOf(kind, language, m.Language)
+	mail.subject, mail.body, err = t.fill(kind, mail.language, data)
+	return mail, err
+}
+
+// Test sends a test mail. Its errors are for the operator who asked, and have the relay's own words.
+func (m *Mailer) Test(ctx context.Context, address, language string) (via string, err error) {
+	if address, err = registry.ParseMailAddress(address); err != nil {
+		return "", err
+	}
+	if err := m.test(ctx, address, cmp.Or(language, m.Language)); err != nil {
+		return "", &registry.Error{Code: registry.CodeParameterPolicy, Field: "node", Value: m.NodeID, Reason: "the test mail was not sent: " + err.Error()}
+	}
+	return m.Transport.String(), nil
+}
+
+func (m *Mailer) test(ctx context.Context, address, language string) error {
+	t, err := loadTemplates(m.TemplateDir)
+	if err != nil {
+		return err
+	}
+	if t[language] == nil {
+		return fmt.Errorf("there are no templates in the language %q", language)
+	}
+	mail, err := m.write(t, kindTest, language, Mailbox{Address: address}, nil)
+	if err != nil {
+		return err
+	}
+	mail.id = messageID(rand.Text())
+	s, err := m.Transport.open(ctx, m.From)
+	if err != nil {
+		return err
+	}
+	defer s.close()
+	if err := s.send(mail); err != nil {
+		return err
+	}
+	m.isBroken.Store(false)
+	return nil
+}

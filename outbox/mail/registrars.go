@@ -1,0 +1,92 @@
+package mail
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxDigestLines bounds the messages that a digest lists.
+const maxDigestLines = 200
+
+// certificateDays are how many days before its end a certificate is mailed about, the fewest first.
+var certificateDays = []int{3, 14, 30}
+
+// mailedRegistrars returns those that have an address and may log in.
+func mailedRegistrars(tx *store.ReadTx) []*registry.Registrar {
+	return slices.DeleteFunc(slices.Clone(tx.Registrars()), func(r *registry.Registrar) bool {
+		return r.State == registry.RegistrarDisabled || r.Email == "" && tx.MailSettings(registry.RegistrarRecipient(r.ID)).Address == ""
+	})
+}
+
+func findLowBalances(s *Sender, tx *store.ReadTx) (found []occasion) {
+	for _, r := range mailedRegistrars(tx) {
+		for _, account := range r.Accounts() {
+			n := &registry.Notice{Recipient: registry.RegistrarRecipient(r.ID), Subject: account.Currency}
+			if _, isLow := describeBalance(s, tx, n); isLow {
+				found = append(found, occasion{n.Recipient, account.Currency, account.Currency})
+			}
+		}
+	}
+	return found
+}
+
+func describeBalance(_ *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
+	_, id := n.Recipient.Parts()
+	r, found := tx.Registrar(registry.RegistrarID(id))
+	if !found {
+		return Item{}, false
+	}
+	account, _ := r.Account(n.Subject) // one that is closed has no warning level
+	balance := tx.BalanceMinor(store.RegistrarAccount(r.ID), account.Currency)
+	item := Item{Name: id, Amount: registry.FormatMinorUnits(balance) + " " + account.Currency, Limit: registry.FormatMinorUnits(account.LowBalanceMinor) + " " + account.Currency}
+	return item, account.LowBalanceMinor > 0 && balance < account.LowBalanceMinor
+}
+
+func findCertificates(s *Sender, tx *store.ReadTx) (found []occasion) {
+	for _, r := range mailedRegistrars(tx) {
+		ends := s.certificates[r.ID]
+		stage := slices.IndexFunc(certificateDays, func(days int) bool { return ends.Before(s.now().Add(time.Duration(days) * day)) })
+		if stage >= 0 && ends.After(s.now()) {
+			date := ends.UTC().Format(time.RFC3339)
+			found = append(found, occasion{registry.RegistrarRecipient(r.ID), fmt.Sprint(date, "/", certificateDays[stage]), date})
+		}
+	}
+	return found
+}
+
+func describeCertificate(s *Sender, _ *store.ReadTx, n *registry.Notice) (Item, bool) {
+	_, id := n.Recipient.Parts()
+	ends, err := time.Parse(time.RFC3339, n.Subject)
+	isRenewed := s.certificates[registry.RegistrarID(id)].Truncate(time.Second).After(ends)
+	return Item{Name: id, Date: ends}, err == nil && !isRenewed
+}
+
+func findDigests(_ *Sender, tx *store.ReadTx) (found []occasion) {
+	today := tx.Now().UTC().Format(time.DateOnly)
+	for _, r := range mailedRegistrars(tx) {
+		if to := registry.RegistrarRecipient(r.ID); tx.MailSettings(to).WantsDigest && tx.PollQueue(r.ID).Count > 0 {
+			found = append(found, occasion{to, today, today})
+		}
+	}
+	return found
+}
+
+// describeDigest lists the messages that wait. It acknowledges none.
+func describeDigest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
+	_, name := n.Recipient.Parts()
+	id := registry.RegistrarID(name)
+	queue := tx.PollQueue(id)
+	item := Item{Name: name, Count: queue.Count}
+	for number := queue.Head; len(item.Lines) < maxDigestLines; number = tx.PollSequenceAfter(id, number) {
+		m, found := tx.PollMessage(id, number)
+		if !found {
+			break
+		}
+		item.Lines = append(item.Lines, m.At.UTC().Format("2006-01-02 15:04 ")+s.MessageText(tx, m))
+	}
+	return item, queue.Count > 0 && tx.MailSettings(n.Recipient).WantsDigest
+}

@@ -1,0 +1,219 @@
+package mail
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"net/smtp"
+	"net/textproto"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/registry"
+)
+
+const (
+	// connectTimeout bounds the connection, TLS and the login together.
+	connectTimeout = 20 * time.Second
+	// mailTimeout bounds one mail. It is the ten minutes that RFC 5321 section 4.5.3.2.6 asks for,
+	// because giving up while the relay works on a mail sends it twice.
+	mailTimeout = 10 * time.Minute
+	// stopGrace is how long a mail that is under way may still take when the sender has to stop.
+	stopGrace = 3 * time.Second
+	// codeNeedsLogin is about the session, whichever command gets it (RFC 4954 section 6).
+	codeNeedsLogin = 530
+	// firstPermanentCode begins the replies that say not to try again.
+	firstPermanentCode = 500
+)
+
+// Relay is an SMTP server that takes all mail. Its files are read for each connection.
+type Relay struct {
+	// Address is host:port. The relay's certificate must be for that host.
+	Address string
+	// HasImplicitTLS says that TLS begins at once (RFC 8314), and not with STARTTLS.
+	HasImplicitTLS bool
+	// CAFile is empty for the system's authorities.
+	CAFile             string
+	User, PasswordFile string
+}
+
+// refusal is the failure of one mail, after which others can be sent.
+type refusal struct {
+	// code is a registry.Notice.Code.
+	code uint32
+	// text may quote the address, so it is never logged or stored.
+	text string
+}
+
+func (r *refusal) Error() string { return r.text }
+
+func (r *refusal) isPermanent() bool {
+	return r.code >= firstPermanentCode || r.code == registry.MailNeedsUTF8
+}
+
+func (r *Relay) String() string { return r.Address }
+
+func (r *Relay) tlsConfig() (*tls.Config, error) {
+	host, _, err := net.SplitHostPort(r.Address)
+	config := &tls.Config{ServerName: host, MinVersion: tls.VersionTLS12}
+	if err != nil || r.CAFile == "" {
+		return config, err
+	}
+	content, err := os.ReadFile(r.CAFile)
+	if config.RootCAs = x509.NewCertPool(); err == nil && !config.RootCAs.AppendCertsFromPEM(content) {
+		err = fmt.Errorf("%s holds no certificate in PEM form", r.CAFile)
+	}
+	return config, err
+}
+
+func (r *Relay) open(ctx context.Context, from Mailbox) (session, error) {
+	config, err := r.tlsConfig()
+	if err != nil {
+		return nil, fmt.Errorf("mail.ca_file: %w", err)
+	}
+	password, err := os.ReadFile(r.PasswordFile)
+	if err != nil {
+		return nil, fmt.Errorf("mail.password_file: %w", err)
+	}
+	deadline := time.Now().Add(connectTimeout)
+	conn, err := (&net.Dialer{Deadline: deadline}).DialContext(ctx, "tcp", r.Address)
+	if err != nil {
+		return nil, fmt.Errorf("connect to the relay: %w", err)
+	}
+	s := &smtpSession{conn: conn}
+	s.release = context.AfterFunc(ctx, func() { time.AfterFunc(stopGrace, func() { _ = conn.Close() }) })
+	_ = conn.SetDeadline(deadline) // fails only if the connection has
+	if err := s.greet(config, r.HasImplicitTLS, from.domain()); err != nil {
+		s.drop()
+		return nil, err
+	}
+	if err := s.logIn(r.User, strings.TrimRight(string(password), "\r\n")); err != nil {
+		s.drop()
+		return nil, fmt.Errorf("log in at the relay: %w; check mail.user and mail.password_file", err)
+	}
+	return s, nil
+}
+
+type smtpSession struct {
+	conn    net.Conn
+	client  *smtp.Client
+	release func() bool
+}
+
+// greet returns once the connection has TLS.
+func (s *smtpSession) greet(config *tls.Config, isImplicit bool, ownName string) (err error) {
+	conn := s.conn
+	if isImplicit {
+		conn = tls.Client(conn, config)
+	}
+	if s.client, err = smtp.NewClient(conn, config.ServerName); err == nil {
+		err = s.client.Hello(ownName)
+	}
+	if err != nil {
+		return fmt.Errorf("greet the relay: %w; check mail.relay, mail.tls and mail.ca_file", err)
+	}
+	if isImplicit {
+		return nil
+	}
+	if isOffered, _ := s.client.Extension("STARTTLS"); !isOffered {
+		return errors.New("the relay does not offer STARTTLS, and nothing is sent without TLS")
+	}
+	if err := s.client.StartTLS(config); err != nil {
+		return fmt.Errorf("start TLS with the relay: %w; if its certificate is from a CA of your own, set mail.ca_file", err)
+	}
+	return nil
+}
+
+func (s *smtpSession) logIn(user, password string) error {
+	switch _, offered := s.client.Extension("AUTH"); {
+	case slices.Contains(strings.Fields(strings.ToUpper(offered)), "PLAIN"):
+		return s.client.Auth(&login{mechanism: "PLAIN", first: []byte("\x00" + user + "\x00" + password)})
+	case slices.Contains(strings.Fields(strings.ToUpper(offered)), "LOGIN"):
+		return s.client.Auth(&login{mechanism: "LOGIN", answers: []string{user, password}})
+	default:
+		return errors.New("it offers neither AUTH PLAIN nor AUTH LOGIN")
+	}
+}
+
+// login is an smtp.Auth that gives fixed answers.
+type login struct {
+	mechanism string
+	first     []byte
+	answers   []string
+}
+
+func (l *login) Start(*smtp.ServerInfo) (string, []byte, error) { return l.mechanism, l.first, nil }
+
+func (l *login) Next(_ []byte, isAsked bool) ([]byte, error) {
+	if !isAsked {
+		return nil, nil
+	}
+	if len(l.answers) == 0 {
+		return nil, errors.New("it asks for more than a user and a password")
+	}
+	answer := l.answers[0]
+	l.answers = l.answers[1:]
+	return []byte(answer), nil
+}
+
+func (s *smtpSession) send(m *message) error {
+	_ = s.conn.SetDeadline(time.Now().Add(mailTimeout)) // fails only if the connection has
+	parameter := ""
+	if !isASCII(m.from.Address + m.to.Address) {
+		if isOffered, _ := s.client.Extension("SMTPUTF8"); !isOffered {
+			return &refusal{registry.MailNeedsUTF8, "the address needs SMTPUTF8, which the relay does not offer"}
+		}
+		parameter = " BODY=8BITMIME SMTPUTF8"
+	}
+	// Client.Mail would ask for SMTPUTF8 with every mail, which then cannot reach servers without it.
+	err := s.client.Text.PrintfLine("MAIL FROM:<%s>%s", m.from.Address, parameter)
+	if err == nil {
+		_, _, err = s.client.Text.ReadResponse(2)
+	}
+	if err != nil {
+		return fmt.Errorf("give the relay the sender %s: %w", m.from.Address, err)
+	}
+	err = s.transfer(m)
+	reply, isReply := errors.AsType[*textproto.Error](err)
+	switch {
+	case isReply && reply.Code == codeNeedsLogin:
+		return errors.New("the relay wants another login (530)")
+	case isReply:
+		_ = s.client.Reset() // if the session is lost, the next mail finds out
+		return &refusal{uint32(reply.Code), fmt.Sprintf("the relay answers %d %s", reply.Code, oneLine(reply.Msg, maxHeaderChars))}
+	case errors.As(err, new(textproto.ProtocolError)): // its text may quote the address
+		return errors.New("the relay's answer is not SMTP")
+	default:
+		return err
+	}
+}
+
+func (s *smtpSession) transfer(m *message) error {
+	if err := s.client.Rcpt(m.to.Address); err != nil {
+		return err
+	}
+	w, err := s.client.Data()
+	if err != nil {
+		return err
+	}
+	if _, err := w.Write(m.encode(false)); err != nil {
+		return err
+	}
+	return w.Close()
+}
+
+func (s *smtpSession) close() {
+	_ = s.conn.SetDeadline(time.Now().Add(stopGrace))
+	_ = s.client.Quit() // each mail has had its answer
+	s.drop()
+}
+
+func (s *smtpSession) drop() {
+	s.release()
+	_ = s.conn.Close() // it may be closed already
+}

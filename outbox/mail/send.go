@@ -1,0 +1,175 @@
+package mail
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// retryDelays are the waits after the first failures of a mail. The last one is repeated.
+var retryDelays = []time.Duration{5 * time.Minute, 15 * time.Minute, 30 * time.Minute, time.Hour, 2 * time.Hour, 4 * time.Hour}
+
+// draft is a mail as the state has it just before it is sent.
+type draft struct {
+	to       Mailbox
+	items    []Item
+	refs     []*fsmpb.NoticeRef
+	attempts uint32
+	id       string
+}
+
+// sendAll sends mails in one session, which is opened for the first that needs it.
+func (s *Sender) sendAll(ctx context.Context, t templates, groups []*group) error {
+	var relay session
+	defer func() {
+		if relay != nil {
+			relay.close()
+		}
+	}()
+	for _, g := range groups {
+		d, err := s.draft(g)
+		if err := cmp.Or(ctx.Err(), err); err != nil {
+			return err
+		}
+		if len(d.refs) == 0 {
+			continue
+		}
+		mail, instead := s.prepare(t, g, d)
+		if instead != nil {
+			instead.Notices = d.refs
+			if err := s.propose(ctx, instead); err != nil {
+				return err
+			}
+			continue
+		}
+		if relay == nil {
+			opened, err := s.Transport.open(ctx, s.From)
+			if err != nil {
+				return s.broken(err)
+			}
+			relay = opened
+		}
+		if err := s.send(ctx, relay, g, d, mail); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// draft reads a group again, and leaves out the notices that belong to another by now.
+func (s *Sender) draft(g *group) (*draft, error) {
+	d, k := &draft{}, kindNamed(kinds(), g.kind)
+	slices.SortFunc(g.notices, func(a, b *registry.Notice) int {
+		return cmp.Or(strings.Compare(string(a.Recipient), string(b.Recipient)), strings.Compare(a.Key, b.Key))
+	})
+	err := s.Store.View(func(tx *store.ReadTx) error {
+		about, links := []string{tx.ClusterID(), g.kind}, map[registry.Recipient]string{}
+		for _, n := range g.notices {
+			now := s.describe(tx, k, n)
+			if now.groupKey != g.groupKey {
+				continue
+			}
+			ref := &fsmpb.NoticeRef{Recipient: string(n.Recipient), Kind: n.Kind, Key: n.Key, QueuedAtMs: n.QueuedAt.UnixMilli(), Attempts: n.Attempts}
+			if _, isMade := links[n.Recipient]; now.item.wantsLink && !isMade {
+				links[n.Recipient], ref.LinkSha256 = s.newLink(tx, n.Recipient, cmp.Or(g.language, s.Language))
+				now.item.Link = links[n.Recipient]
+			}
+			d.to, d.items, d.refs, d.attempts = cmp.Or(d.to, now.to), append(d.items, now.item), append(d.refs, ref), max(d.attempts, n.Attempts)
+			about = append(about, ref.GetRecipient(), ref.GetKey(), fmt.Sprint(ref.GetQueuedAtMs()))
+		}
+		d.id = cmp.Or(g.messageID, messageID(about...))
+		return nil
+	})
+	return d, err
+}
+
+// newLink returns a link that verifies the address of a contact, and its hash.
+func (s *Sender) newLink(tx *store.ReadTx, to registry.Recipient, language string) (link string, hash []byte) {
+	_, id := to.Parts()
+	c, found := tx.Contact(registry.ContactID(id))
+	if !found || !fsm.MayConfirmByLink(tx, c) {
+		return "", nil
+	}
+	if s.Console == "" {
+		s.Log.Error("a mail goes without its link, because this node's configuration has no console.base_url")
+		return "", nil
+	}
+	secret := rand.Text()
+	return s.Console + "confirm-email?" + url.Values{"id": {id}, "code": {secret}, "lang": {language}}.Encode(), registry.LinkHash(secret, c.MailAddress())
+}
+
+// prepare returns the mail of a draft, or else what becomes of its notices.
+func (s *Sender) prepare(t templates, g *group, d *draft) (*message, *fsmpb.MailStep) {
+	if g.address == "" {
+		return nil, &fsmpb.MailStep{Step: fsmpb.MailStep_DROP}
+	}
+	address, err := registry.ParseMailAddress(d.to.Address)
+	if err != nil {
+		s.failed.Add(1)
+		return nil, &fsmpb.MailStep{Step: fsmpb.MailStep_FAILED, Code: registry.MailBadAddress}
+	}
+	bound := maxDailyToOthers
+	if kind, _ := g.notices[0].Recipient.Parts(); kind == registry.ToContact {
+		bound = maxDailyToContact
+	}
+	if times := s.recent[g.address]; d.attempts == 0 && len(times) >= bound {
+		wait := slices.MinFunc(times, time.Time.Compare).Add(day).Sub(s.now())
+		return nil, &fsmpb.MailStep{Step: fsmpb.MailStep_LATER, DelaySeconds: uint32(max(wait, 0)/time.Second) + 1}
+	}
+	mail, err := s.write(t, g.kind, g.language, Mailbox{d.to.Name, address}, d.items)
+	for _, item := range d.items {
+		if item.attach != nil && err == nil {
+			var files []Attachment
+			files, err = item.attach()
+			mail.attachments = append(mail.attachments, files...)
+		}
+	}
+	if err != nil {
+		s.failed.Add(1)
+		s.Log.Error("a mail cannot be written", "kind", g.kind, "error", err)
+		return nil, &fsmpb.MailStep{Step: fsmpb.MailStep_FAILED, Code: registry.MailNotWritten}
+	}
+	mail.id = d.id
+	return mail, nil
+}
+
+// send hands a mail to the relay, between the two steps that record it.
+func (s *Sender) send(ctx context.Context, relay session, g *group, d *draft, mail *message) error {
+	err := s.propose(ctx, &fsmpb.MailStep{Step: fsmpb.MailStep_BEGIN, Notices: d.refs, MessageId: d.id})
+	if errors.Is(err, registry.CodeConflict) { // the next round sees them as they are
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if d.attempts == 0 {
+		s.recent[g.address] = append(s.recent[g.address], s.now())
+	}
+	result := &fsmpb.MailStep{Step: fsmpb.MailStep_SENT}
+	for _, ref := range d.refs {
+		result.Notices = append(result.Notices, &fsmpb.NoticeRef{
+			Recipient: ref.GetRecipient(), Kind: ref.GetKind(), Key: ref.GetKey(), QueuedAtMs: ref.GetQueuedAtMs(), Attempts: ref.GetAttempts() + 1,
+		})
+	}
+	refused, lost := s.deliver(relay, mail)
+	if refused != nil || lost != nil {
+		result.Step, result.DelaySeconds = fsmpb.MailStep_LATER, uint32(retryDelays[min(int(d.attempts), len(retryDelays)-1)]/time.Second)
+	}
+	if refused != nil {
+		if result.Code = refused.code; refused.isPermanent() {
+			result.Step = fsmpb.MailStep_FAILED
+		}
+	}
+	return errors.Join(lost, s.record(ctx, result))
+}

@@ -1,0 +1,271 @@
+package mail
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pause"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const day = 24 * time.Hour
+
+const (
+	// maxNoticesOfRound bounds the notices that are grouped at a time: a day's expiries of a large registry.
+	maxNoticesOfRound = 50_000
+	// maxMailsOfSession stays below what relays commonly allow one connection.
+	maxMailsOfSession = 20
+	// maxDailyToContact and maxDailyToOthers bound the mails to one address within 24 hours. Any
+	// registrar can put any address into a contact, so the first is low.
+	maxDailyToContact, maxDailyToOthers = 10, 100
+	// proposeTimeout bounds one attempt to record a step.
+	proposeTimeout = 5 * time.Second
+)
+
+// Cluster is the way to the log.
+type Cluster interface {
+	Propose(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
+	// Linearizable returns once this node's state holds all that was acknowledged anywhere.
+	Linearizable(context.Context) error
+}
+
+// Sender turns notices into mail. It records the beginning of each mail in the log before the relay
+// gets it, and the result afterwards, so a mail is repeated only if a node ends between the two.
+type Sender struct {
+	*Mailer
+	Store   *store.Store
+	Cluster Cluster
+	// Certificates returns when the certificates that registrars use end.
+	Certificates func(context.Context) map[registry.RegistrarID]time.Time
+	// MessageText returns the sentence of a poll message.
+	MessageText func(*store.ReadTx, *registry.PollMessage) string
+	// Now is the machine's clock; nil stands for time.Now.
+	Now func() time.Time
+
+	certificates map[registry.RegistrarID]time.Time
+	// recent has the times of the last day's mails, by address in lower case. It is nil until it
+	// has been read from the state.
+	recent map[string][]time.Time
+
+	mu sync.Mutex
+	// unrecorded are results that the log lacks. Nothing is sent while there is one.
+	unrecorded []*fsmpb.MailStep
+}
+
+func (s *Sender) now() time.Time {
+	if s.Now == nil {
+		return time.Now()
+	}
+	return s.Now()
+}
+
+// Run sends until ctx ends, or until this node cannot, so that another gets its turn. It is meant for
+// one node at a time.
+func (s *Sender) Run(ctx context.Context) {
+	s.recent = nil // another node may have sent meanwhile
+	for {
+		err := s.round(ctx)
+		if err != nil && ctx.Err() == nil {
+			s.Log.Debug("mail waits", "error", err)
+		}
+		if pause.For(ctx, s.Interval) != nil || err != nil && s.isBroken.Load() {
+			return
+		}
+	}
+}
+
+// KeepRecording records the results that could not be recorded at once, until ctx ends. It goes on
+// when another node has taken over, which would otherwise send those mails again.
+func (s *Sender) KeepRecording(ctx context.Context) {
+	for pause.For(ctx, min(s.Interval, proposeTimeout)) == nil {
+		_ = s.record(ctx, nil) // it is tried again
+	}
+}
+
+func (s *Sender) record(ctx context.Context, step *fsmpb.MailStep) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if step != nil {
+		s.unrecorded = append(s.unrecorded, step)
+	}
+	for ; len(s.unrecorded) > 0; s.unrecorded = s.unrecorded[1:] {
+		if err := s.propose(ctx, s.unrecorded[0]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// propose is not cut short by the end of ctx, so that a node that stops still records its last mail.
+func (s *Sender) propose(ctx context.Context, step *fsmpb.MailStep) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), proposeTimeout)
+	defer cancel()
+	result, err := s.Cluster.Propose(ctx, &fsmpb.Command{
+		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "mail"}, Body: &fsmpb.Command_MailStep{MailStep: step},
+	})
+	if err != nil {
+		return err
+	}
+	return fsm.ResultError(result)
+}
+
+// round queues what is owed, and sends what is due.
+func (s *Sender) round(ctx context.Context) error {
+	if err := s.record(ctx, nil); err != nil {
+		return err
+	}
+	if err := s.Cluster.Linearizable(ctx); err != nil {
+		return err
+	}
+	s.certificates = s.Certificates(ctx)
+	if err := s.queue(ctx); err != nil {
+		return err
+	}
+	var groups []*group
+	err := s.Store.View(func(tx *store.ReadTx) error {
+		s.countRecent(tx)
+		groups = s.dueGroups(tx)
+		return nil
+	})
+	if err != nil || len(groups) == 0 {
+		return err
+	}
+	t, err := loadTemplates(s.TemplateDir)
+	if err != nil {
+		return s.broken(err)
+	}
+	for some := range slices.Chunk(groups, maxMailsOfSession) {
+		if err := s.sendAll(ctx, t, some); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// queue adds the occasions that the state does not know yet.
+func (s *Sender) queue(ctx context.Context) error {
+	var fresh []*fsmpb.NoticeRef
+	err := s.Store.View(func(tx *store.ReadTx) error {
+		for _, k := range kinds() {
+			if k.find == nil || tx.FeatureLevel() < registry.LevelMail {
+				continue
+			}
+			for _, o := range k.find(s, tx) {
+				if _, isKnown := tx.Notice(o.to, k.name, o.key); !isKnown {
+					fresh = append(fresh, &fsmpb.NoticeRef{Recipient: string(o.to), Kind: k.name, Key: o.key, Subject: o.subject})
+				}
+			}
+		}
+		return nil
+	})
+	for some := range slices.Chunk(fresh, fsm.MaxNoticesOfStep) {
+		err = errors.Join(err, s.propose(ctx, &fsmpb.MailStep{Step: fsmpb.MailStep_QUEUE, Notices: some}))
+	}
+	if errors.Is(err, registry.CodeParameterSyntax) || errors.Is(err, registry.CodeParameterPolicy) { // it must not keep other mail back
+		s.Log.Error("notices cannot be queued", "error", err)
+		return nil
+	}
+	return err
+}
+
+// countRecent brings the counts for the daily bound up to date.
+func (s *Sender) countRecent(tx *store.ReadTx) {
+	since := s.now().Add(-day)
+	if s.recent == nil {
+		s.recent = map[string][]time.Time{}
+		isCounted := map[string]bool{}
+		tx.EachNoticeBack(store.DoneNotices, func(n *registry.Notice) bool {
+			if n.State == registry.NoticeSent && !isCounted[n.MessageID] {
+				box, _ := mailboxOf(tx, n.Recipient)
+				address := addressKey(box.Address)
+				s.recent[address], isCounted[n.MessageID] = append(s.recent[address], n.At), true
+			}
+			return n.At.After(since)
+		})
+	}
+	for address, times := range s.recent {
+		if s.recent[address] = slices.DeleteFunc(times, func(at time.Time) bool { return !at.After(since) }); len(s.recent[address]) == 0 {
+			delete(s.recent, address)
+		}
+	}
+}
+
+// addressKey is the same for all spellings of an address.
+func addressKey(address string) string {
+	parsed, _ := registry.ParseMailAddress(address) // one that is not valid stays as it is
+	return strings.ToLower(cmp.Or(parsed, address))
+}
+
+// groupKey is what the notices of one mail have in common. Those that were tried before stay together.
+type groupKey struct {
+	kind, address, language, messageID string
+	// alone is the recipient and key of a notice that shares its mail with none.
+	alone string
+}
+
+// group is the notices of one mail.
+type group struct {
+	groupKey
+	notices []*registry.Notice
+}
+
+// described is a notice with all that its mail needs.
+type described struct {
+	groupKey
+	item Item
+	to   Mailbox
+}
+
+// describe returns nothing but the kind for a notice whose reason or address has gone.
+func (s *Sender) describe(tx *store.ReadTx, k *kind, n *registry.Notice) described {
+	item, isOwed := k.describe(s, tx, n)
+	to, language := mailboxOf(tx, n.Recipient)
+	if to.Address = cmp.Or(item.address, to.Address); !isOwed || to.Address == "" {
+		return described{groupKey: groupKey{kind: k.name}}
+	}
+	d := described{groupKey{k.name, addressKey(to.Address), cmp.Or(item.language, language), n.MessageID, ""}, item, to}
+	if k.isAlone {
+		d.alone = string(n.Recipient) + "\x00" + n.Key
+	}
+	return d
+}
+
+func kindNamed(all []kind, name string) *kind {
+	if at := slices.IndexFunc(all, func(k kind) bool { return k.name == name }); at >= 0 {
+		return &all[at]
+	}
+	return nil
+}
+
+// dueGroups returns the mails whose first notice has waited for others long enough, the oldest first.
+func (s *Sender) dueGroups(tx *store.ReadTx) (groups []*group) {
+	now, all, open, seen := s.now(), kinds(), map[groupKey]*group{}, 0
+	tx.EachNotice(store.OpenNotices, func(n *registry.Notice) bool {
+		if seen++; n.At.After(now) || seen > maxNoticesOfRound {
+			return false
+		}
+		k := kindNamed(all, n.Kind)
+		if k == nil { // it is for a node with a newer program
+			return true
+		}
+		key := s.describe(tx, k, n).groupKey
+		if g := open[key]; g == nil || len(g.notices) == fsm.MaxNoticesOfStep {
+			if now.Sub(n.At) < s.Interval {
+				return true
+			}
+			open[key] = &group{groupKey: key}
+			groups = append(groups, open[key])
+		}
+		open[key].notices = append(open[key].notices, n)
+		return true
+	})
+	return groups
+}

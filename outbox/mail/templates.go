@@ -1,0 +1,183 @@
+package mail
+
+import (
+	"embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"text/template"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/registry/idn"
+)
+
+//go:embed templates
+var builtIn embed.FS
+
+// Templates that belong to no notice. The footer ends every mail.
+const (
+	kindTest     = "test"
+	kindFindings = "findings"
+	footer       = "footer"
+)
+
+// fallbackLanguage has every template.
+const fallbackLanguage = "en"
+
+// letter is what a template is filled with. Operators' templates rely on its fields and on those of Item.
+type letter struct {
+	Registry, Recipient, Console, Node string
+	Items                              []Item
+}
+
+// Item is one thing that a mail tells of. docs/operators/mail.md says what its fields mean for each kind.
+type Item struct {
+	Name, Registrar, Text  string
+	Amount, Limit, Urgency string
+	Date, Until            time.Time
+	// IsOver says that Date has passed: the name is on hold or deleted, or the finding has ended.
+	IsOver bool
+	Lines  []string
+	Count  uint64
+	Link   string
+
+	// address and language, if set, take the place of the recipient's.
+	address, language string
+	// wantsLink asks for a link that verifies the recipient's address.
+	wantsLink bool
+	// attach, if set, is called outside of any view of the state.
+	attach func() ([]Attachment, error)
+}
+
+// templates are by language and kind.
+type templates map[string]map[string]*template.Template
+
+// BuiltInTemplates returns the files LANGUAGE/KIND.txt that the program has.
+func BuiltInTemplates() fs.FS {
+	files, _ := fs.Sub(builtIn, "templates") // the name is valid
+	return files
+}
+
+// loadTemplates reads the built-in templates, and over them those of the directory, if one is named.
+func loadTemplates(dir string) (templates, error) {
+	t := templates{}
+	if err := t.read(BuiltInTemplates(), nil); err != nil || dir == "" {
+		return t, err
+	}
+	if err := t.read(os.DirFS(dir), t[fallbackLanguage]); err != nil {
+		return nil, fmt.Errorf("mail.template_dir %s: %w", dir, err)
+	}
+	return t, nil
+}
+
+// read adds files, which must be of the known kinds unless that is nil.
+func (t templates) read(files fs.FS, known map[string]*template.Template) error {
+	return fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch isHidden := name != "." && strings.HasPrefix(path.Base(name), "."); {
+		case err == nil && isHidden && entry.IsDir():
+			return fs.SkipDir
+		case err != nil || entry.IsDir() || isHidden || !strings.HasSuffix(name, ".txt"):
+			return err
+		}
+		language, kind := path.Dir(name), strings.TrimSuffix(path.Base(name), ".txt")
+		if !registry.IsLanguage(language) || known != nil && known[kind] == nil {
+			return fmt.Errorf("%s is no template: name it LANGUAGE/KIND.txt like those that cadastre mail templates writes", name)
+		}
+		content, err := fs.ReadFile(files, name)
+		if err != nil {
+			return err
+		}
+		if t[language] == nil {
+			t[language] = map[string]*template.Template{}
+		}
+		t[language][kind], err = parseTemplate(name, string(content), kind != footer)
+		return err
+	})
+}
+
+// parseTemplate also tries the template, so that a wrong field shows before a mail needs it.
+func parseTemplate(name, content string, hasSubject bool) (*template.Template, error) {
+	content = strings.ReplaceAll(strings.TrimPrefix(content, "\ufeff"), "\r\n", "\n")
+	parsed, err := template.New(name).Funcs(template.FuncMap{
+		"date":    func(at time.Time) string { return at.UTC().Format(time.DateOnly) },
+		"time":    func(at time.Time) string { return at.UTC().Format("2006-01-02 15:04 UTC") },
+		"unicode": idn.Display,
+		"domain":  bothForms,
+	}).Parse(content)
+	if err != nil {
+		return nil, err
+	}
+	at := time.Unix(1, 0)
+	full := Item{Name: "a.example", Registrar: "r", Text: "t", Amount: "1", Limit: "1", Date: at, Until: at, IsOver: true, Lines: []string{"email"}, Count: 2, Link: "l"}
+	for _, items := range [][]Item{{full}, {full, {}}} {
+		var out strings.Builder
+		if err := parsed.Execute(&out, &letter{Registry: "r", Recipient: "r", Console: "c", Items: items}); err != nil {
+			return nil, err
+		}
+		if _, _, err := cutSubject(out.String()); hasSubject && err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return parsed, nil
+}
+
+// bothForms writes an internationalised name with its ASCII form, by which it can be told from a
+// name that looks the same.
+func bothForms(name string) string {
+	if shown := idn.Display(name); shown != name {
+		return shown + " (" + name + ")"
+	}
+	return name
+}
+
+func cutSubject(text string) (subject, body string, err error) {
+	head, body, isCut := strings.Cut(text, "\n\n")
+	subject, hasSubject := strings.CutPrefix(head, "Subject:")
+	if !isCut || !hasSubject || strings.Contains(subject, "\n") {
+		return "", "", errors.New(`a template begins with one line "Subject: ..." and an empty line`)
+	}
+	return subject, body, nil
+}
+
+// languageOf returns the first of the languages that has the kind. "de" stands in for "de-ch".
+func (t templates) languageOf(kind string, wanted ...string) string {
+	for _, language := range wanted {
+		general, _, _ := strings.Cut(language, "-")
+		for _, candidate := range []string{language, general} {
+			if t[candidate][kind] != nil {
+				return candidate
+			}
+		}
+	}
+	return fallbackLanguage
+}
+
+// maxValueChars bounds one value in the text of a mail.
+const maxValueChars = 1000
+
+// fill gives a template no value of more than one line, so that none can pass for a part of the text.
+func (t templates) fill(kind, language string, data *letter) (subject, body string, err error) {
+	data.Items = slices.Clone(data.Items)
+	for i := range data.Items {
+		item := &data.Items[i]
+		item.Name, item.Registrar, item.Text = oneLine(item.Name, maxValueChars), oneLine(item.Registrar, maxValueChars), oneLine(item.Text, maxValueChars)
+		item.Lines = slices.Clone(item.Lines)
+		for j, line := range item.Lines {
+			item.Lines[j] = oneLine(line, maxValueChars)
+		}
+	}
+	if t[language][kind] == nil {
+		return "", "", fmt.Errorf("there is no template for %s", kind)
+	}
+	var out strings.Builder
+	err = errors.Join(t[language][kind].Execute(&out, data), t[t.languageOf(footer, language)][footer].Execute(&out, data))
+	if err != nil {
+		return "", "", err
+	}
+	return cutSubject(out.String())
+}

@@ -1,0 +1,80 @@
+"""An SMTP server on loopback that writes each mail to a file and relays nothing.
+
+It ends when its standard input does. Python's own parser reads the mail, so that tests compare with
+what another program makes of it.
+"""
+import asyncio
+import base64
+import email
+import email.policy
+import json
+import logging
+import os
+import ssl
+import sys
+import warnings
+
+from aiosmtpd.smtp import SMTP, AuthResult
+
+directory, user, password, *options = sys.argv[1:]
+warnings.simplefilter("ignore")
+logging.disable(logging.CRITICAL)
+
+
+def text(value):
+    return str(value).encode("utf-8", "surrogateescape").decode("utf-8", "replace")
+
+
+class Handler:
+    count = 0
+    deferred = set()
+
+    async def handle_RCPT(self, server, session, envelope, address, rcpt_options):
+        if address.startswith("unknown"):
+            return f"550 5.1.1 <{address}> is not known here"
+        if address.startswith("later") and address not in self.deferred:
+            self.deferred.add(address)
+            return f"451 4.7.1 <{address}> try again later"
+        envelope.rcpt_tos.append(address)
+        return "250 OK"
+
+    async def handle_DATA(self, server, session, envelope):
+        if envelope.rcpt_tos[0].startswith("spam"):
+            return "554 5.7.1 the content is refused"
+        message = email.message_from_string(envelope.content.decode("utf-8"), policy=email.policy.default)
+        self.count += 1
+        path = os.path.join(directory, f"{self.count:06}")
+        with open(path, "w") as file:
+            json.dump({
+                "From": envelope.mail_from,
+                "To": envelope.rcpt_tos,
+                "SMTPUTF8": envelope.smtp_utf8,
+                "Raw": envelope.content.decode("utf-8"),
+                "Header": {name: text(value) for name, value in message.items()},
+                "Body": message.get_body().get_content().replace("\r\n", "\n"),
+                "Attachments": {part.get_filename(): base64.b64encode(part.get_payload(decode=True)).decode() for part in message.iter_attachments()},
+            }, file)
+        os.rename(path, path + ".json")
+        return "250 OK"
+
+
+def authenticate(server, session, envelope, mechanism, data):
+    return AuthResult(success=(data.login, data.password) == (user.encode(), password.encode()), handled=False)
+
+
+async def main():
+    loop, handler = asyncio.get_running_loop(), Handler()
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(os.path.join(directory, "cert.pem"), os.path.join(directory, "key.pem"))
+    implicit = "implicit-tls" in options
+    starttls = not implicit and "no-tls" not in options
+    server = await loop.create_server(lambda: SMTP(
+        handler, hostname="relay.test", tls_context=tls if starttls else None, require_starttls=starttls,
+        authenticator=authenticate, auth_required=True, auth_require_tls=starttls,
+        auth_exclude_mechanism=["PLAIN"] if "login-only" in options else [], enable_SMTPUTF8="no-smtputf8" not in options,
+    ), "127.0.0.1", 0, ssl=tls if implicit else None)
+    print(server.sockets[0].getsockname()[1], flush=True)
+    await loop.run_in_executor(None, sys.stdin.read)
+
+
+asyncio.run(main())
