@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -74,6 +75,9 @@ type accountMoney struct {
 	Month    monthSums
 	Previous report.Month
 	Warning  string
+	// Others are the accounts in further currencies, and Tasks what else the viewer may do with money.
+	Others []otherAccount
+	Tasks  []link
 }
 
 func accountPage(req *request) error {
@@ -172,6 +176,10 @@ func (req *request) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *led
 		Plot: plotBalance(r, a, req.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},
 		Month: sumsOfMonth(r, a.Month(month), req.now), Previous: month.Add(-1), Warning: registry.FormatMinorUnits(r.LowBalanceMinor),
 	}
+	m.Others, m.Tasks = req.otherAccounts(tx, r), req.allowed([]link{
+		{Text: "Invoices", URL: accountPath(r, "invoices")}, {Text: "Billing details", URL: accountPath(r, "billing")},
+		{Text: "Book a fee or a credit", URL: accountPath(r, "book")}, {Text: "Open an account in another currency", URL: accountPath(r, "currency")},
+	})
 	isLinked := req.may("/domains")
 	a.Before(tx, a.Last+1, 0, func(e *report.Entry) bool {
 		if len(m.Latest.Rows) == accountRows {
@@ -190,8 +198,23 @@ func accountPayIn(req *request) error {
 		return err
 	}
 	h := accountHead(r, "How to pay in", "The registry books a payment when it has arrived. It can be spent from then on.")
-	return req.render("account_pay_in.html", h, struct {
+	page := struct {
 		*registry.Registrar
-		Details string
-	}{r, req.server.cfg.PayIn})
+		Details, Reference string
+	}{r, "", registry.PaymentReference(r.ID)}
+	err = req.view(func(tx *store.ReadTx) error {
+		if settings, found := tx.BillingSettings(0); found {
+			for _, a := range settings.BankAccounts {
+				if r.HasAccount(a.Currency) {
+					page.Details += settings.Seller.Name + ", " + a.Currency + ": " + a.IBAN + " " + a.BIC + "\n"
+				}
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	page.Details = cmp.Or(page.Details, req.server.cfg.PayIn) // the accounts on the invoices come first
+	return req.render("account_pay_in.html", h, page)
 }

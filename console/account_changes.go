@@ -20,19 +20,26 @@ func (req *request) parseAmount() (int64, error) {
 
 func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
-		Head:   accountHead(r, "Pay in", "Book a payment that has arrived. Entries are never changed: correct one with a negative amount."),
-		Fields: []field{{Name: "amount", Label: "Amount in " + r.Currency, Required: true}}, Back: accountPath(r), Subject: r.ROID,
+		Head: accountHead(r, "Pay in", "Book a payment that has arrived. Entries are never changed: a wrong one is reversed. A negative amount is a payout."),
+		Fields: currencyFields(r, field{Name: "amount", Label: "Amount in " + r.Currency, Required: true},
+			field{Name: "reference", Label: "Reference", Hint: "Such as the bank's. A reference is booked only once, ever."}),
+		Back: accountPath(r), Subject: r.ROID,
 		Plan: func() (*plan, error) {
 			minor, err := req.parseAmount()
 			if err != nil || minor == 0 {
 				return nil, cmp.Or(err, invalid("amount", "There is nothing to book"))
 			}
 			amount := signedAmount(minor) + " " + r.Currency
-			p := registrarPlan(r, &fsmpb.RegistrarUpdate{DepositMinor: &minor}, "Book "+amount, "Booked "+amount+".",
-				[]difference{{Subject: "Payment", After: amount}}, "--deposit="+registry.FormatMinorUnits(minor))
+			update := &fsmpb.RegistrarUpdate{DepositMinor: &minor, DepositReference: req.value("reference"), AccountCurrency: otherCurrency(r)}
+			rows, flags := []difference{{Subject: "Payment", After: amount}}, currencyFlags(r, "--deposit="+registry.FormatMinorUnits(minor))
+			if reference := update.GetDepositReference(); reference != "" {
+				rows, flags = append(rows, difference{Subject: "Reference", After: reference}), append(flags, "--reference", reference)
+			}
+			p := registrarPlan(r, update, "Book "+amount, "Booked "+amount+".", rows, flags...)
 			p.Dangerous = true
 			return p, req.view(func(tx *store.ReadTx) error { // not a row, or every registration meanwhile would be a conflict
-				p.Notes = []string{"The balance goes from " + formatAmount(tx.Balance(r.ID)) + " to " + formatAmount(tx.Balance(r.ID)+minor) + "."}
+				balance := tx.BalanceMinor(store.RegistrarAccount(r.ID), r.Currency)
+				p.Notes = []string{"The balance goes from " + formatAmount(balance) + " to " + formatAmount(balance+minor) + "."}
 				return nil
 			})
 		},
@@ -52,9 +59,10 @@ func accountWarning(req *request, r *registry.Registrar) (*change, error) {
 // accountLimit changes the one amount that the update has.
 func (req *request) accountLimit(r *registry.Registrar, what, subtitle, flag string, update *fsmpb.RegistrarUpdate, minor *int64) *change {
 	before := *minor
+	update.AccountCurrency = otherCurrency(r)
 	return &change{
 		Head: accountHead(r, "Change the "+what, subtitle), Back: accountPath(r), Subject: r.ROID,
-		Fields: []field{{Name: "amount", Label: "Amount in " + r.Currency, Value: registry.FormatMinorUnits(before), Required: true}},
+		Fields: currencyFields(r, field{Name: "amount", Label: "Amount in " + r.Currency, Value: registry.FormatMinorUnits(before), Required: true}),
 		Plan: func() (_ *plan, err error) {
 			if *minor, err = req.parseAmount(); err != nil || *minor < 0 {
 				return nil, cmp.Or(err, invalid("amount", "The amount cannot be negative"))
@@ -63,7 +71,7 @@ func (req *request) accountLimit(r *registry.Registrar, what, subtitle, flag str
 			if *minor != before {
 				rows = []difference{{Subject: "The " + what, Before: formatAmount(before), After: formatAmount(*minor)}}
 			}
-			p := registrarPlan(r, update, "Change the "+what, "The "+what+" is changed.", rows, flag, registry.FormatMinorUnits(*minor))
+			p := registrarPlan(r, update, "Change the "+what, "The "+what+" is changed.", rows, currencyFlags(r, flag, registry.FormatMinorUnits(*minor))...)
 			p.Dangerous = update.CreditLimitMinor != nil
 			return p, nil
 		},

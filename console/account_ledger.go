@@ -42,6 +42,14 @@ func ledgerKindNames(kind store.LedgerKind) (one, all string) {
 		return "Released", "Released"
 	case store.LedgerRecharge:
 		return "Reversal", "Refunds reversed"
+	case store.LedgerFee:
+		return "Fee", "Fees"
+	case store.LedgerCredit:
+		return "Credit", "Credits"
+	case store.LedgerReversal:
+		return "Reversal", "Reversals"
+	case store.LedgerTax:
+		return "Tax", "Tax"
 	default:
 		return kind.String(), kind.String()
 	}
@@ -59,6 +67,7 @@ func entryColumns() []column {
 	return []column{
 		{Name: "number", Label: "No."}, {Name: "at", Label: "Time"}, {Name: "kind", Label: "What"}, {Name: "object", Label: "Name"}, {Name: "years", Label: "For"},
 		{Name: "amount", Label: "Amount", Right: true}, {Name: "balance", Label: "Balance", Right: true}, {Name: "currency"}, {Name: "undoes"},
+		{Name: "reference"}, {Name: "reason"}, {Name: "invoice"},
 	}
 }
 
@@ -91,9 +100,14 @@ func entryRow(e *report.Entry, isLinked bool) row {
 		undoes.Text = strconv.FormatUint(e.Undoes, 10)
 		what += " of no. " + undoes.Text
 	}
+	for _, more := range []string{e.Invoice, e.Reference, e.Text} {
+		if more != "" {
+			what += ", " + more
+		}
+	}
 	return row{Cursor: number, Cells: []cell{
 		{Text: number, Class: "soft"}, {Text: formatMinute(e.At), Value: formatISO(e.At), Class: "soft nw"}, {Text: what, Value: e.Kind.String()},
-		name, years, amount, priceCell(e.BalanceMinor), {Text: e.Currency}, undoes,
+		name, years, amount, priceCell(e.BalanceMinor), {Text: e.Currency}, undoes, {Text: e.Reference}, {Text: e.Text}, {Text: e.Invoice},
 	}}
 }
 
@@ -115,16 +129,17 @@ func accountLedger(req *request, r *registry.Registrar) (*list, error) {
 		return nil, err
 	}
 	kinds := []option{{Label: "All"}}
-	for kind := store.LedgerDeposit; kind <= store.LedgerRecharge; kind++ {
+	for kind := store.LedgerDeposit; kind <= store.LedgerTax; kind++ {
 		_, text := ledgerKindNames(kind)
 		kinds = append(kinds, option{kind.String(), text})
 	}
 	return &list{
-		Head: accountHead(r, "Ledger", "Every entry with the balance after it, in "+r.Currency+". A refund names the charge that it undoes."),
-		Filters: []field{
-			{Name: "q", Label: "Name or no."}, {Name: "kind", Label: "What", Kind: fieldSelect, Options: kinds},
-			{Name: "month", Label: "Month", Hint: "YYYY-MM"},
-		},
+		Head: accountHead(r, "Ledger", "Every entry with the balance after it, in "+r.Currency+". A refund names the charge that it undoes.",
+			link{Text: "Reverse an entry", URL: accountPath(r, "reverse")}),
+		Filters: currencyFields(r,
+			field{Name: "q", Label: "Name or no."}, field{Name: "kind", Label: "What", Kind: fieldSelect, Options: kinds},
+			field{Name: "month", Label: "Month", Hint: "YYYY-MM"},
+		),
 		Columns: entryColumns(), NewestFirst: true, Empty: "No such entries.",
 		Each: func(after string, yield func(row) bool) error { return req.searchLedger(a, after, yield) },
 	}, nil
@@ -148,14 +163,14 @@ func (req *request) searchLedger(a *ledger.Account, after string, yield func(row
 	if ascii, err := idn.ASCII(search); err == nil {
 		search = ascii
 	}
-	only := store.LedgerRecharge
+	only := store.LedgerTax
 	for only > 0 && only.String() != kind {
 		only--
 	}
 	number, _ := strconv.ParseUint(search, 10, 64) // 0 for a name
 	return req.view(func(tx *store.ReadTx) (stop error) {
 		a.Before(tx, before, only, func(e *report.Entry) bool {
-			matches := strings.HasPrefix(e.Object, search) || number > 0 && (e.Number == number || e.Undoes == number)
+			matches := strings.HasPrefix(e.Object, search) || strings.EqualFold(e.Reference, search) || number > 0 && (e.Number == number || e.Undoes == number)
 			if e.Number <= span.After || matches && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(e, isLinked && req.seesChargedName(tx, e))) {
 				return false
 			}
@@ -185,7 +200,7 @@ func sumsOfMonth(r *registry.Registrar, m ledger.Month, now time.Time) monthSums
 	for i, sum := range m.ByKind {
 		if kind := store.LedgerKind(i); sum.Count > 0 {
 			_, text := ledgerKindNames(kind)
-			address := withQuery(accountPath(r, "ledger"), "kind", kind.String(), "month", m.String())
+			address := withQuery(accountPath(r, "ledger"), "kind", kind.String(), "month", m.String(), "currency", otherCurrency(r))
 			sums.Kinds = append(sums.Kinds, kindSum{text, address, signedAmount(sum.Minor), sum.Count})
 		}
 	}
@@ -203,7 +218,7 @@ func accountMonths(req *request, r *registry.Registrar) (*list, error) {
 	}
 	for month := report.MonthOf(req.now); month >= report.MonthOf(r.CreatedAt); month-- {
 		m := a.Month(month)
-		name := cell{Text: formatTime(m.Begin(), "January 2006"), Value: m.String(), URL: accountPath(r, "statements", m.String())}
+		name := cell{Text: formatTime(m.Begin(), "January 2006"), Value: m.String(), URL: statementPath(r, month)}
 		l.Rows = append(l.Rows, row{Cells: []cell{name, priceCell(m.OpeningMinor), priceCell(m.ClosingMinor)}})
 	}
 	return l, nil

@@ -78,7 +78,7 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 	usual, isLinked := req.now.AddDate(0, 0, renewalDays), req.may("/domains")
 	return &list{
 		Head:    accountHead(r, "Coming renewals", "Names that expire before the date below, and what another year will cost, in "+r.Currency+". Those that are being transferred away first are under Transfers."),
-		Filters: []field{nameFilter(), {Name: "before", Label: "Before", Hint: formatTime(usual, time.DateOnly)}},
+		Filters: currencyFields(r, nameFilter(), field{Name: "before", Label: "Before", Hint: formatTime(usual, time.DateOnly)}),
 		Columns: []column{
 			{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Paid until"}, {Name: "then", Label: "Then"},
 			{Name: "price", Label: "A year", Right: true}, {Name: "sum", Label: "Sum so far", Right: true},
@@ -97,6 +97,9 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 					return true // unless the transfer is refused, another registrar renews it
 				}
 				tld, _ := tx.TLD(d.TLD) // none with names is removed
+				if tld.Policy.Currency != r.Currency {
+					return true
+				}
 				prices, then := policy.PricesOf(tx, tld, d, d.ExpiresAt), cell{Text: "Renewed automatically"}
 				if !tld.Policy.AutoRenew {
 					then = cell{Text: "Deleted unless renewed", Class: "st warn"}

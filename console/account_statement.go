@@ -21,13 +21,22 @@ type statementView struct {
 	Path, Next string
 }
 
+// statementPath ends like 2027-03, or like 2027-03_USD for an account in a further currency.
+func statementPath(r *registry.Registrar, month report.Month) string {
+	return accountPath(r, "statements", strings.TrimSuffix(month.String()+"_"+otherCurrency(r), "_"))
+}
+
 func accountStatement(req *request) error {
 	text, ending, _ := strings.Cut(req.path("month"), ".")
+	text, currency, _ := strings.Cut(text, "_")
 	month, err := report.ParseMonth(text)
 	if err != nil || month.Begin().After(req.now) || !slices.Contains([]string{"", "csv", "json"}, ending) {
 		return notFound("There is no such statement. A month is written as 2027-03")
 	}
 	r, err := req.pathRegistrar()
+	if err == nil {
+		r, err = inCurrency(r, currency)
+	}
 	if err != nil {
 		return err
 	}
@@ -44,7 +53,7 @@ func accountStatement(req *request) error {
 			return req.eachEntryOf(a, &m, after, func(e *report.Entry) bool { return yield(entryRow(e, false)) })
 		}}, ".json")
 	}
-	page := &statementView{Registrar: r, Month: sumsOfMonth(r, m, req.now), Path: accountPath(r, "statements", text)}
+	page := &statementView{Registrar: r, Month: sumsOfMonth(r, m, req.now), Path: statementPath(r, month)}
 	if err := page.readEntries(req, a); err != nil {
 		return err
 	}
@@ -52,7 +61,7 @@ func accountStatement(req *request) error {
 	if page.Month.IsOpen {
 		subtitle += " The month has not ended."
 	}
-	h := accountHead(r, "Statement for "+formatTime(month.Begin(), "January 2006"), subtitle, link{Text: "Other months", URL: accountPath(r, "statements")})
+	h := accountHead(r, "Statement for "+formatTime(month.Begin(), "January 2006"), subtitle, link{Text: "Other months", URL: withQuery(accountPath(r, "statements"), "currency", otherCurrency(r))})
 	return req.render("account_statement.html", h, page)
 }
 
@@ -69,7 +78,7 @@ func (req *request) eachEntryOf(a *ledger.Account, m *ledger.Month, after string
 
 func (page *statementView) readEntries(req *request, a *ledger.Account) error {
 	balance := func(text string, minor int64) row {
-		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: priceCell(minor), 8: {}}}
+		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: priceCell(minor), 11: {}}}
 	}
 	m, first := &page.Month.Month, "Opening balance"
 	if req.value("after") != "" {
@@ -93,8 +102,8 @@ func (page *statementView) readEntries(req *request, a *ledger.Account) error {
 
 // sendStatement answers with the very file that the command line writes.
 func (req *request) sendStatement(r *registry.Registrar, month report.Month) error {
-	in := &report.Request{Kind: report.AccountStatement, Registrar: r.ID, Month: month}
-	stream, err := req.admin.ReportShow(req.ctx, &clusterpb.ReportRequest{Kind: "statement", RegistrarId: string(r.ID), Month: month.String()})
+	in := &report.Request{Kind: report.AccountStatement, Registrar: r.ID, Month: month, Currency: otherCurrency(r)}
+	stream, err := req.admin.ReportShow(req.ctx, &clusterpb.ReportRequest{Kind: "statement", RegistrarId: string(r.ID), Month: month.String(), Currency: in.Currency})
 	if err != nil {
 		return err
 	}

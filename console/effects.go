@@ -199,7 +199,8 @@ func presentFields(tx *store.ReadTx, body proto.Message) map[string]string {
 		present["list_rows"], present["lapse_days"] = fmt.Sprint(rules.ListRows), fmt.Sprint(rules.LapseDays)
 	case *fsmpb.RegistrarUpdate:
 		if r, found := tx.Registrar(registry.RegistrarID(c.GetId())); found && c.CreditLimitMinor != nil {
-			present["credit_limit_minor"] = fmt.Sprint(r.CreditLimit)
+			account, _ := r.Account(c.GetAccountCurrency())
+			present["credit_limit_minor"] = fmt.Sprint(account.CreditLimitMinor)
 		}
 	}
 	return present
@@ -235,6 +236,9 @@ func fieldText(f protoreflect.FieldDescriptor, value protoreflect.Value) string 
 		}
 		return "(" + strings.Join(parts, ", ") + ")"
 	case []byte:
+		if f.Name() == "logo" {
+			return describeFile(known)
+		}
 		return hex.EncodeToString(known)
 	case int64:
 		if strings.HasSuffix(string(f.Name()), "_at_ms") {
@@ -244,6 +248,8 @@ func fieldText(f protoreflect.FieldDescriptor, value protoreflect.Value) string 
 		switch f.Name() {
 		case "roles":
 			return registry.PersonRole(known).String()
+		case "rate":
+			return registry.FormatMinorUnits(int64(known)) + " %"
 		case "groups":
 			return registry.ApprovalGroup(known).String()
 		}

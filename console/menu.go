@@ -36,6 +36,7 @@ var staffMenu = []menuGroup{
 	{"Objects", objectItems},
 	{"Accounts", []menuItem{
 		{Text: "Registrars", URL: "/registrars"},
+		{Text: "Billing", URL: "/billing"},
 		{Text: "People", URL: "/people"},
 	}},
 	{"To decide", []menuItem{
@@ -75,6 +76,7 @@ func registrarMenu(home string) []menuGroup {
 		{"Money", []menuItem{
 			{Text: "Ledger", URL: home + "/ledger"},
 			{Text: "Statements", URL: home + "/statements"},
+			{Text: "Invoices", URL: home + "/invoices"},
 			{Text: "Renewals", URL: home + "/renewals"},
 			{Text: "Prices", URL: home + "/prices"},
 		}},

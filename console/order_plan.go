@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 const (
@@ -69,7 +71,7 @@ func (o *ordering) plan() (*plan, error) {
 	}
 	o.years = uint32(years)
 	var items []*orderItem
-	var balanceMinor int64
+	balances := map[string]int64{}
 	err = o.within(func() error {
 		names, err := o.parseNames()
 		for _, listed := range names {
@@ -78,7 +80,9 @@ func (o *ordering) plan() (*plan, error) {
 				return err
 			}
 		}
-		balanceMinor = o.tx.Balance(o.Registrar)
+		for _, a := range o.registrar.Accounts() {
+			balances[a.Currency] = o.tx.BalanceMinor(store.RegistrarAccount(o.Registrar), a.Currency)
+		}
 		return err
 	})
 	if err != nil {
@@ -89,7 +93,7 @@ func (o *ordering) plan() (*plan, error) {
 			return nil, err
 		}
 	}
-	return o.planOf(items, balanceMinor), nil
+	return o.planOf(items, balances), nil
 }
 
 func possibleItems(items []*orderItem) []*orderItem {
@@ -212,8 +216,8 @@ func (i *orderItem) rows(isAlone bool) []difference {
 // only looks alike.
 func displayOrderName(name string) string { return objectCell(registry.KindDomain, name).Text }
 
-func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {
-	p, possible, sum := &plan{Notes: append(o.listNotes, o.notes...), Dangerous: o.isDangerous}, possibleItems(items), int64(0)
+func (o *ordering) planOf(items []*orderItem, balances map[string]int64) *plan {
+	p, possible := &plan{Notes: append(o.listNotes, o.notes...), Dangerous: o.isDangerous}, possibleItems(items)
 	for _, i := range items {
 		p.Rows = append(p.Rows, i.rows(len(items) == 1)...)
 	}
@@ -224,7 +228,6 @@ func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {
 		p.Notes, p.Lines = append(p.Notes, "The host "+name+" is created first."), append(p.Lines, commandLine("epp", "create", "host", name))
 	}
 	for _, i := range possible {
-		sum += i.priceMinor
 		if i.hasNoLine {
 			continue
 		}
@@ -235,10 +238,24 @@ func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {
 		p.Button, p.Do = o.action+" "+displayOrderName(items[0].name), func() (*outcome, error) { return o.sendOne(items[0]) }
 	}
 	if o.fee != "" {
-		p.Button += " for " + formatAmount(sum) + " " + o.registrar.Currency
-		if sum > max(0, balanceMinor+o.registrar.CreditLimit) {
-			p.Warnings = append(p.Warnings, "The account does not cover this. What cannot be paid will be refused.")
-		}
+		o.addPrices(p, possible, balances)
 	}
 	return p
+}
+
+// addPrices puts the sum in each currency on the button, and warns if an account does not cover its own.
+func (o *ordering) addPrices(p *plan, items []*orderItem, balances map[string]int64) {
+	sums, isCovered := map[string]int64{}, true
+	for _, i := range items {
+		sums[i.tld.Policy.Currency] += i.priceMinor
+	}
+	var amounts []string
+	for _, currency := range slices.Sorted(maps.Keys(sums)) {
+		account, _ := o.registrar.Account(currency)
+		amounts = append(amounts, formatAmount(sums[currency])+" "+currency)
+		isCovered = isCovered && sums[currency] <= max(0, balances[currency]+account.CreditLimitMinor)
+	}
+	if p.Button += " for " + strings.Join(amounts, " and "); !isCovered {
+		p.Warnings = append(p.Warnings, "The account does not cover this. What cannot be paid will be refused.")
+	}
 }

@@ -54,6 +54,7 @@ func routes() []route {
 		erasureRoutes(),
 		mailRoutes(),
 		webhookRoutes(),
+		billingRoutes(),
 		peopleRoutes(),
 	)
 }

@@ -20,11 +20,22 @@ import (
 // furnished returns a site with something on every page, and with hostile text wherever people
 // write.
 func furnished(t *testing.T) *site {
-	s := newSite(t, 1)
+	s := newSite(t, 1, "--clock", "2027-02-27T09:41:07Z")
 	file := func(content string) string {
 		path := filepath.Join(t.TempDir(), "file")
 		must(t, os.WriteFile(path, []byte(content), 0o600))
 		return path
+	}
+	for _, line := range [][]string{
+		{"billing", "settings", "-f", file("[seller]\nname = 'Registry'\ncountry = 'NL'\nregistration_number = '1'\n[tax]\ncategory = 'O'\n")},
+		{"billing", "details", "registrar-a", "--country", "BE", "--name", hostile},
+		{"billing", "details", "registrar-b", "--country", "FI", "--name", "Bert Hidden"},
+		{"billing", "fee", "registrar-a", "--amount", "5", "--reason", hostile, "--reference", hostile},
+		{"registrar", "set", "registrar-a", "--add-currency", "USD"},
+		{"clock", "set", "2027-03-16T09:41:07Z"},
+		{"billing", "close", "--month", "2027-02"},
+	} {
+		s.run(t, line...)
 	}
 	s.epp(t, "registrar-a", "create", "org", "reseller-a", "--role", "reseller", "--name", hostile)
 	s.epp(t, "registrar-b", "create", "org", "reseller-b", "--role", "reseller", "--name", "Bert Hidden")
@@ -116,7 +127,7 @@ func unlinked(t *testing.T, s *site) []string {
 	return []string{
 		key + "retire", "/cluster/leader", "/tlds/example/release", "/reports/example/deposits", "/reports/example/deposits/send", "/reports/example/months/send",
 		"/login", "/search?q=ns1", "/registrars/registrar-a/access/certificate", "/domains/meadow.example/unlock", "/domains/meadow.example/restore",
-		"/contacts/holder-a/withdraw-verification",
+		"/contacts/holder-a/withdraw-verification", "/billing/incomplete", "/billing/resume",
 		"/hosts/ns1.hoster.invalid/status?add=serverUpdateProhibited", "/contacts/holder-a/status?add=serverUpdateProhibited", "/orgs/reseller-a/status?add=serverUpdateProhibited",
 	}
 }

@@ -97,6 +97,11 @@ func (c *content) countAccounts() {
 		return c.canContinue()
 	})
 	c.notHeld.add("rows of the ledger", rows)
+	c.tx.InvoicesBack("", func(i *store.Invoice) bool {
+		_, isHeld := balances[store.RegistrarAccount(i.Registrar)]
+		c.notHeld.count("invoices and credit notes", isHeld && c.hasHappened(i.IssuedAt))
+		return c.canContinue()
+	})
 	for _, balance := range balances {
 		c.notHeld.count("registrars' balances", balance != 0)
 	}

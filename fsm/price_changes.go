@@ -40,7 +40,7 @@ func priceChangesToProto(changes []registry.PriceChange) []*fsmpb.PriceChange {
 }
 
 // checkCurrencyChange says whether a TLD can have the currency of its new policy. Registrations
-// are renewed at the cost of their registrars, whose accounts are in one currency for good.
+// are renewed at the cost of their registrars, from their accounts in the currency of the TLD.
 func (r *applier) checkCurrencyChange(old, next *registry.TLD) error {
 	if old.Policy.Currency == next.Policy.Currency {
 		return nil

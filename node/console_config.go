@@ -14,7 +14,7 @@ type ConsoleConfig struct {
 	Listen         string         `toml:"listen" is:"address" doc:"The node serves the console over HTTPS at this address. If it is empty, the console is off."`
 	CertListen     string         `toml:"cert_listen,omitempty" is:"address" doc:"The node serves the same pages at this second address to users who log in with a client certificate."`
 	BaseURL        string         `toml:"base_url,omitempty" omitted:"https://localhost:PORT/" doc:"Users reach the console at this URL, which has no path. Use the same URL on all nodes."`
-	PayIn          string         `toml:"pay_in,omitempty" doc:"The console shows this text to registrars as the bank details for payments."`
+	PayIn          string         `toml:"pay_in,omitempty" doc:"The console shows this text to registrars as the bank details for payments, unless the billing settings have an account in their currency."`
 	TestRegistries int            `toml:"test_registries" range:"0 to 100" doc:"The node may run this many test registries for registrars. Run them on a replica if you can."`
 	TestPort       int            `toml:"test_port,omitempty" doc:"The EPP ports of the test registries start at this number. It is required if test_registries is above 0."`
 	TestURL        string         `toml:"test_url,omitempty" doc:"This is the base_url of the node that runs the test registries. The other nodes link to it."`

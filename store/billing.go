@@ -1,6 +1,9 @@
 package store
 
 import (
+	"cmp"
+	"time"
+
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"cadastre/registry"
@@ -75,18 +78,30 @@ func (tx *Tx) PutBooks(b *Books) { tx.set(tableMeta.key().tail(metaBooks), write
 // AwaitsResume reports whether no invoice may be issued, because a restore may have lost some.
 func (b *Books) AwaitsResume() bool { return b.IsHeld && b.IssuesInvoices }
 
+// NextMonth returns the month to close next. Before the first closing that is a matter of choice,
+// unless months close by themselves or a restore has lost the invoices of one.
+func (tx *ReadTx) NextMonth(b *Books) registry.Month {
+	month := registry.MonthOf(tx.Now()).Add(-1)
+	switch {
+	case b.Closed != 0:
+		return b.Closed.Add(1)
+	case b.CloseOnDay != 0:
+		month = b.AutoFrom
+	}
+	return min(month, cmp.Or(b.FirstRecovered, month))
+}
+
+// ClosesAt returns when a month closes by itself, if months do.
+func (b *Books) ClosesAt(month registry.Month) time.Time {
+	return month.End().AddDate(0, 0, int(b.CloseOnDay)-1)
+}
+
 // MonthToClose returns the month that is due to close by itself, 0 if there is none.
 func (tx *ReadTx) MonthToClose(b *Books) registry.Month {
-	month := b.AutoFrom
-	if b.Closed != 0 {
-		month = b.Closed.Add(1)
-	} else if b.FirstRecovered != 0 {
-		month = min(month, b.FirstRecovered)
-	}
-	if b.CloseOnDay == 0 || b.Closing != nil || b.AwaitsResume() || tx.Now().Before(month.End().AddDate(0, 0, int(b.CloseOnDay)-1)) {
+	if b.CloseOnDay == 0 || b.Closing != nil || b.AwaitsResume() || tx.Now().Before(b.ClosesAt(tx.NextMonth(b))) {
 		return 0
 	}
-	return month
+	return tx.NextMonth(b)
 }
 
 // CanCarryOn reports whether a month is being closed and waits for nobody.

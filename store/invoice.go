@@ -1,6 +1,7 @@
 package store
 
 import (
+	"math"
 	"time"
 
 	"cadastre/registry"
@@ -73,11 +74,16 @@ func (tx *ReadTx) Invoice(number string) (*Invoice, bool) {
 // InvoicesBack calls fn for the documents of a registrar, or of all if id is empty, the newest first,
 // until it returns false.
 func (tx *ReadTx) InvoicesBack(id registry.RegistrarID, fn func(*Invoice) bool) {
+	tx.InvoicesBefore(id, math.MaxUint64, fn)
+}
+
+// InvoicesBefore is InvoicesBack for those before a place in the sequence.
+func (tx *ReadTx) InvoicesBefore(id registry.RegistrarID, sequence uint64, fn func(*Invoice) bool) {
 	if id == "" {
-		tx.scanBack(tableInvoice.key(), nil, func(_, value []byte) bool { return fn(decodeInvoice(value)) })
+		tx.scanBack(tableInvoice.key(), tableInvoice.key().uint(sequence), func(_, value []byte) bool { return fn(decodeInvoice(value)) })
 		return
 	}
-	tx.scanBack(tableInvoiceByRegistrar.key().str(string(id)), nil, tx.indexedInvoices(fn))
+	tx.scanBack(tableInvoiceByRegistrar.key().str(string(id)), tableInvoiceByRegistrar.key().str(string(id)).uint(sequence), tx.indexedInvoices(fn))
 }
 
 // InvoicesOf calls fn for the documents of a month, by number, until it returns false.

@@ -28,6 +28,9 @@ type LedgerEntry struct {
 	Counterparty string `json:"counterparty"`
 	Undoes       uint64 `json:"undoes"`
 	RaftIndex    uint64 `json:"raft_index"`
+	Reference    string `json:"reference"`
+	Reason       string `json:"reason"`
+	Invoice      string `json:"invoice"`
 }
 
 // LedgerEntryOf converts a row of an account.
@@ -35,6 +38,6 @@ func LedgerEntryOf(e *clusterpb.LedgerEntry) LedgerEntry {
 	return LedgerEntry{
 		Number: e.GetNumber(), At: Time(e.GetAtMs()), Kind: store.LedgerKind(e.GetKind()).String(), Object: e.GetObject(), Years: e.GetYears(),
 		Amount: registry.FormatMinorUnits(e.GetAmountMinor()), Balance: registry.FormatMinorUnits(e.GetBalanceMinor()),
-		Counterparty: e.GetCounterparty(), Undoes: e.GetUndoes(), RaftIndex: e.GetIndex(),
+		Counterparty: e.GetCounterparty(), Undoes: e.GetUndoes(), RaftIndex: e.GetIndex(), Reference: e.GetReference(), Reason: e.GetText(), Invoice: e.GetInvoice(),
 	}
 }

@@ -36,6 +36,16 @@ type Registrar struct {
 
 	Public    RegistrarPublic `json:"public"`
 	UpdatedAt string          `json:"updated_at"`
+
+	PaymentReference string         `json:"payment_reference"`
+	OtherAccounts    []OtherAccount `json:"other_accounts"`
+}
+
+// OtherAccount is a registrar's account in a further currency.
+type OtherAccount struct {
+	Currency    string `json:"currency"`
+	Balance     string `json:"balance"`
+	CreditLimit string `json:"credit_limit"`
 }
 
 // RegistrarOf converts a registrar.
@@ -46,6 +56,10 @@ func RegistrarOf(r *clusterpb.Registrar) Registrar {
 		Balance: registry.FormatMinorUnits(r.GetBalanceMinor()), CreditLimit: registry.FormatMinorUnits(r.GetCreditLimitMinor()), LowBalance: registry.FormatMinorUnits(r.GetLowBalanceMinor()),
 		Sources: append([]string{}, r.GetSources()...), ThinTLDs: append([]string{}, r.GetThinTlds()...), QueryRate: r.GetQueryRate(), TransformRate: r.GetTransformRate(), ChangeLimit: r.GetChangeLimit(), NoAutomation: r.GetNoAutomation(),
 		Public: registrarPublicOf(r.GetPublic()), Certificates: []string{}, PinsCertificates: r.GetPinsCertificates() || len(r.GetCertificateSha256()) > 0, CreatedAt: Time(r.GetCreatedAtMs()), UpdatedAt: Time(r.GetUpdatedAtMs()),
+	}
+	d.PaymentReference, d.OtherAccounts = registry.PaymentReference(registry.RegistrarID(d.ID)), []OtherAccount{}
+	for _, a := range r.GetOtherAccounts() {
+		d.OtherAccounts = append(d.OtherAccounts, OtherAccount{a.GetCurrency(), registry.FormatMinorUnits(a.GetBalanceMinor()), registry.FormatMinorUnits(a.GetCreditLimitMinor())})
 	}
 	for _, fingerprint := range r.GetCertificateSha256() {
 		d.Certificates = append(d.Certificates, hex.EncodeToString(fingerprint))

@@ -44,7 +44,7 @@ func operatorPages() []string {
 }
 
 func staffPages() []string {
-	return pagesIn("staff", "policy", "registrars", "prices", "launches", "direct-registration", "support", "cases", "billing",
+	return pagesIn("staff", "policy", "registrars", "prices", "launches", "direct-registration", "support", "cases", "billing", "invoices",
 		"verification", "data-requests", "erasure", "model-policies", "people", "approvals")
 }
 

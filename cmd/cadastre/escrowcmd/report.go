@@ -91,6 +91,7 @@ func newReportShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	}
 	registerReportFlags(cmd, request)
 	cmd.Flags().StringVar(&request.RegistrarId, "registrar", "", "whose statement it is")
+	cmd.Flags().StringVar(&request.Currency, "currency", "", "currency of the statement's account (default: the main account)")
 	return cmd
 }
 

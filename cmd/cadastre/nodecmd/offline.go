@@ -154,6 +154,7 @@ func soleText(cfg *node.Config, r *node.RecoveryReport) string {
 	if r.RepeatedErasures > 0 {
 		text += fmt.Sprintf("Erasures of personal data that were repeated: %d, from %s.\n", r.RepeatedErasures, strings.Join(r.ErasureLists, ", "))
 	}
+	text += "No invoice is issued until a bookkeeper has confirmed the last number: cadastre billing resume\n"
 	if r.Trusted > 0 {
 		text += fmt.Sprintf("The cluster now trusts the CAs in %s, which differ from those it trusted before.\n", cfg.TLS.CA)
 	}

@@ -46,6 +46,9 @@ func newRegistrarListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					d := jsondoc.RegistrarOf(r)
 					documents = append(documents, d)
 					rows = append(rows, []string{d.ID, d.Name, d.State, strings.Join(d.TLDs, ","), d.Balance, d.CreditLimit, d.Currency})
+					for _, other := range d.OtherAccounts {
+						rows = append(rows, []string{d.ID, "", "", "", other.Balance, other.CreditLimit, other.Currency})
+					}
 				}
 				return a.PrintResult(documents, cli.FormatTable(rows))
 			})

@@ -3,6 +3,7 @@ package registrarcmd
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,7 +16,7 @@ import (
 )
 
 func newRegistrarLedgerCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	var from, to string
+	var from, to, currency string
 	cmd := &cobra.Command{
 		Use:   "ledger ID",
 		Short: "Show the statement of a registrar's account",
@@ -24,7 +25,7 @@ transfer is reserved first; its end releases and, if it was approved, charges it
 		Example: "  cadastre registrar ledger acme --from 2027-01-01 --to 2027-02-01",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			request := &clusterpb.LedgerRequest{RegistrarId: args[0]}
+			request := &clusterpb.LedgerRequest{RegistrarId: args[0], Currency: currency}
 			for _, bound := range []struct {
 				flag, text string
 				into       *int64
@@ -49,6 +50,7 @@ transfer is reserved first; its end releases and, if it was approved, charges it
 	}
 	cmd.Flags().StringVar(&from, "from", "", "only rows from this time on")
 	cmd.Flags().StringVar(&to, "to", "", "only rows before this time")
+	cmd.Flags().StringVar(&currency, "currency", "", "currency of the account (default: the main account)")
 	return cmd
 }
 
@@ -76,10 +78,11 @@ func readStatement(ctx context.Context, client *cli.Client, request *clusterpb.L
 }
 
 func statementText(d *jsondoc.Statement) string {
-	rows := [][]string{{"ROW", "TIME", "KIND", "OBJECT", "YEARS", "AMOUNT", "BALANCE", "UNDOES"}}
-	rows = append(rows, []string{"", "", "opening balance", "", "", "", d.Opening, ""})
+	rows := [][]string{{"ROW", "TIME", "KIND", "OBJECT", "YEARS", "AMOUNT", "BALANCE", "UNDOES", "NOTE"}}
+	rows = append(rows, []string{"", "", "opening balance", "", "", "", d.Opening, "", ""})
 	for _, e := range d.Entries {
-		rows = append(rows, []string{fmt.Sprint(e.Number), e.At, e.Kind, e.Object, cli.FormatNonZero(uint64(e.Years)), e.Amount, e.Balance, cli.FormatNonZero(e.Undoes)})
+		note := slices.DeleteFunc([]string{e.Invoice, e.Reference, e.Reason}, func(text string) bool { return text == "" })
+		rows = append(rows, []string{fmt.Sprint(e.Number), e.At, e.Kind, e.Object, cli.FormatNonZero(uint64(e.Years)), e.Amount, e.Balance, cli.FormatNonZero(e.Undoes), strings.Join(note, ", ")})
 	}
 	return strings.TrimRight(cli.FormatTable(rows), "\n") + fmt.Sprintf("\nThe statement ends at %s %s; the account holds %s now.", d.Closing, d.Currency, d.Balance)
 }

@@ -1,6 +1,7 @@
 package registrarcmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -25,7 +26,8 @@ type registrarChange struct {
 	addCerts, removeFingerprints          []string
 	addTLDs, removeTLDs                   []string
 	credit, deposit, changeReason         string
-	lowBalance                            string
+	lowBalance, reference, currency       string
+	addCurrencies                         []string
 	noAutomation                          bool
 	addSources, removeSources             []string
 	addThin, removeThin                   []string
@@ -39,7 +41,7 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:     "set ID",
 		Short:   "Change a registrar, or book a payment",
 		Long:    "Changes only the values that you give with flags.",
-		Example: "  cadastre registrar set acme --deposit 1000.00\n  cadastre registrar set acme --state suspended --reason 'unpaid'\n  cadastre registrar set acme --source 192.0.2.0/24 --add-epp-cert acme/next.crt",
+		Example: "  cadastre registrar set acme --deposit 1000.00 --reference R-1\n  cadastre registrar set acme --state suspended --reason 'unpaid'\n  cadastre registrar set acme --source 192.0.2.0/24 --add-epp-cert acme/next.crt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			update, err := registrarUpdate(a, cmd, args[0], &change)
@@ -84,6 +86,9 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringVar(&change.credit, "credit-limit", "", "how far the account may go below zero")
 	f.StringVar(&change.lowBalance, "low-balance", "", "tell the registrar when the balance falls below this; 0: never")
 	f.StringVar(&change.deposit, "deposit", "", "payment to book to the account; negative for a payout")
+	f.StringVar(&change.reference, "reference", "", "reference of the payment, which is then booked only once, ever")
+	f.StringVar(&change.currency, "currency", "", "currency of the account that --deposit, --credit-limit and --low-balance are for (default: the main account)")
+	f.StringSliceVar(&change.addCurrencies, "add-currency", nil, "currency in which to open a further account (repeatable)")
 	f.StringVar(&change.changeReason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
@@ -117,7 +122,7 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 	}
 	update := &fsmpb.RegistrarUpdate{
 		Id: id, AddTlds: c.addTLDs, RemoveTlds: c.removeTLDs, AddThinTlds: c.addThin, RemoveThinTlds: c.removeThin,
-		AddSources: c.addSources, RemoveSources: c.removeSources,
+		AddSources: c.addSources, RemoveSources: c.removeSources, DepositReference: c.reference, AccountCurrency: c.currency, AddCurrencies: c.addCurrencies,
 	}
 	given := cmd.Flags().Changed
 	update.Public = c.public.message(given)
@@ -190,8 +195,10 @@ func registrarChangedText(ctx context.Context, client *cli.Client, update *fsmpb
 	// The payment is booked. An error here must not look like a failure, or it would be booked again.
 	list, _ := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
 	for _, r := range list.GetRegistrars() {
-		if r.GetId() == update.GetId() {
-			return fmt.Sprintf("%s Booked %s %s; the balance is %s %[3]s.", changed, amount, r.GetCurrency(), registry.FormatMinorUnits(r.GetBalanceMinor()))
+		for _, a := range append(r.GetOtherAccounts(), &fsmpb.Account{Currency: r.GetCurrency(), BalanceMinor: r.GetBalanceMinor()}) {
+			if r.GetId() == update.GetId() && a.GetCurrency() == cmp.Or(update.GetAccountCurrency(), r.GetCurrency()) {
+				return fmt.Sprintf("%s Booked %s %s; the balance is %s %[3]s.", changed, amount, a.GetCurrency(), registry.FormatMinorUnits(a.GetBalanceMinor()))
+			}
 		}
 	}
 	return fmt.Sprintf("%s Booked %s.", changed, amount)

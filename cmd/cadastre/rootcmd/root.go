@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/cmd/cadastre/billingcmd"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/clustercmd"
 	"cadastre/cmd/cadastre/devcmd"
@@ -140,6 +141,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		objectcmd.NewFreezeCommand(a),
 		objectcmd.NewNoteCommand(a),
 		registrarcmd.NewRegistrarCommand(a),
+		billingcmd.NewBillingCommand(a),
 		registrarcmd.NewMaintenanceCommand(a),
 		staffcmd.NewAuditCommand(a),
 		staffcmd.NewConsoleCommand(a), staffcmd.NewAPICommand(a),

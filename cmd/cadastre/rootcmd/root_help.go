@@ -15,7 +15,7 @@ var commandGroups = []commandGroup{
 	{"Set up and run a node", "setup server backup restore node"},
 	{"Operate the cluster", "status doctor check cluster ca operator gossip clock"},
 	{"TLDs, prices and launches", "tld premium reserved launch token"},
-	{"Registrars", "registrar maintenance"},
+	{"Registrars", "registrar billing maintenance"},
 	{"Domains, hosts and contacts", "domain host contact org history show note freeze retention disclosure"},
 	{"Staff, approvals and cases", "person approval audit case console mail api"},
 	{"Connect other systems", "events webhook outbox"},

@@ -1,0 +1,87 @@
+// Package billingcmd has the command "billing": bookings, closed months and invoices.
+//
+// Start with billing.go.
+package billingcmd
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+)
+
+// NewBillingCommand returns the command "billing".
+func NewBillingCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	cmd := &cobra.Command{
+		Use:     "billing",
+		Short:   "Book fees and credits, close months and issue invoices",
+		Long:    `The work of the registry's bookkeepers. Changes need the role finance. Payments are booked with "registrar set --deposit".`,
+		Example: "  cadastre billing close --month 2027-03\n  cadastre billing invoices --month 2027-03 --out invoices",
+	}
+	flags.AddFlags(cmd)
+	cmd.AddCommand(
+		newSettingsCommand(a, flags), newDetailsCommand(a, flags),
+		newFeeCommand(a, flags), newCreditCommand(a, flags), newReverseCommand(a, flags),
+		newStatusCommand(a, flags), newCloseCommand(a, flags), newExportCommand(a, flags),
+		newInvoicesCommand(a, flags), newOverdueCommand(a, flags), newResumeCommand(a, flags),
+	)
+	return cmd
+}
+
+// withClient is WithAdmin without a time limit, for what takes longer the larger the registry is.
+func withClient(cmd *cobra.Command, flags *cli.ConnFlags, fn func(ctx context.Context, client *cli.Client) error) error {
+	client, err := flags.Dial(cmd.Context())
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	return fn(cmd.Context(), client)
+}
+
+// answer reads what a node sends. It ends with an error unless the node said that it is whole.
+type answer struct {
+	stream grpc.ServerStreamingClient[clusterpb.ReportChunk]
+	chunk  *clusterpb.ReportChunk
+}
+
+func ask(ctx context.Context, client *cli.Client, request *clusterpb.BillingRequest) (io.Reader, error) {
+	stream, err := client.Billing(ctx, request)
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	return &answer{stream: stream}, nil
+}
+
+func (r *answer) Read(p []byte) (n int, err error) {
+	for len(r.chunk.GetData()) == 0 {
+		if r.chunk.GetSummary() != nil {
+			return 0, io.EOF
+		}
+		if r.chunk, err = cli.NextChunk(r.stream); err != nil {
+			return 0, err
+		}
+	}
+	n = copy(p, r.chunk.GetData())
+	r.chunk.Data = r.chunk.GetData()[n:]
+	return n, nil
+}
+
+// read returns an answer that is one JSON value.
+func read[T any](ctx context.Context, client *cli.Client, request *clusterpb.BillingRequest) (value T, err error) {
+	in, err := ask(ctx, client, request)
+	if err != nil {
+		return value, err
+	}
+	content, err := io.ReadAll(in)
+	if err != nil {
+		return value, err
+	}
+	err = json.Unmarshal(content, &value)
+	return value, err
+}

@@ -1,0 +1,90 @@
+package billingcmd
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy/document"
+)
+
+func newFeeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return withBooking(a, flags, &fsmpb.BillingBook{Kind: fsm.BookFee}, &cobra.Command{
+		Use:     "fee ID",
+		Short:   "Charge a registrar a fee",
+		Long:    "Takes an amount from the account, even beyond its credit limit. The fee is a line of the month's invoice, which adds the tax.",
+		Example: "  cadastre billing fee acme --amount 150.00 --reason 'Annual accreditation fee'",
+		Args:    cobra.ExactArgs(1),
+	})
+}
+
+func newCreditCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	book := &fsmpb.BillingBook{Kind: fsm.BookCredit}
+	cmd := withBooking(a, flags, book, &cobra.Command{
+		Use:   "credit ID",
+		Short: "Credit a registrar, or correct an invoice with a credit note",
+		Long: `Gives an amount to the account. It is taken off the month's invoice. With --invoice, a credit note for that
+invoice is issued at once, and gives back the tax as well; without --amount it is for all that is left of the invoice.`,
+		Example: "  cadastre billing credit acme --amount 20.00 --reason 'Outage on 3 March'\n  cadastre billing credit acme --invoice INV-000017 --reason 'Charged in error'",
+		Args:    cobra.ExactArgs(1),
+	})
+	cmd.Flags().StringVar(&book.Invoice, "invoice", "", "number of the invoice to correct")
+	return cmd
+}
+
+func newReverseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return withBooking(a, flags, &fsmpb.BillingBook{Kind: fsm.BookReversal}, &cobra.Command{
+		Use:   "reverse ID ROW",
+		Short: "Undo a payment, fee or credit",
+		Long: `Books the opposite of a row that "registrar ledger" shows. Each row can be reversed once. The row and its
+reference stay in the ledger, so the right booking needs a new reference.`,
+		Example: "  cadastre billing reverse acme 4711 --reason 'Returned by the bank'",
+		Args:    cobra.ExactArgs(2),
+	})
+}
+
+// withBooking gives a command the flags and the work that all bookings share.
+func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd *cobra.Command) *cobra.Command {
+	var amount string
+	if book.GetKind() != fsm.BookReversal {
+		cmd.Flags().StringVar(&amount, "amount", "", "amount without tax")
+		cmd.Flags().StringVar(&book.Currency, "currency", "", "currency of the account (default: the main account)")
+	}
+	cmd.Flags().StringVar(&book.Text, "reason", "", "what it is for; the registrar sees this on its statement and invoice")
+	cmd.Flags().StringVar(&book.Reference, "reference", "", "your own reference, which is booked only once, ever")
+	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		if book.Registrar = args[0]; cmd.Flags().Changed("amount") {
+			if book.AmountMinor, err = document.ParseAmount(amount); err != nil || book.GetAmountMinor() <= 0 {
+				return &cli.UsageError{Reason: fmt.Sprintf("--amount %q: want an amount above zero, such as 150.00", amount)}
+			}
+		}
+		if len(args) > 1 {
+			if book.Undoes, err = strconv.ParseUint(args[1], 10, 64); err != nil {
+				return &cli.UsageError{Reason: fmt.Sprintf("%q is no number of a row; see: cadastre registrar ledger %s", args[1], args[0])}
+			}
+		}
+		command := &fsmpb.Command{Reason: book.GetText(), Body: &fsmpb.Command_BillingBook{BillingBook: book}}
+		if err := fsm.Validate(command); err != nil {
+			return &cli.UsageError{Reason: err.Error()}
+		}
+		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+			result, err := client.Commit(ctx, command)
+			if err != nil {
+				return err
+			}
+			balance, currency := registry.FormatMinorUnits(result.GetAccount().GetBalanceMinor()), result.GetAccount().GetCurrency()
+			text := fmt.Sprintf("Booked the %s as row %d; the balance is %s %s.", book.GetKind(), result.GetLedgerRow(), balance, currency)
+			if result.GetInvoice() != "" {
+				text += " Issued the credit note " + result.GetInvoice() + "."
+			}
+			return a.PrintResult(map[string]any{"row": result.GetLedgerRow(), "balance": balance, "currency": currency, "credit_note": result.GetInvoice()}, text)
+		})
+	}
+	return cmd
+}

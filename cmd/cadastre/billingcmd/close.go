@@ -1,0 +1,159 @@
+package billingcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pause"
+	"cadastre/query/invoice"
+)
+
+const (
+	// closePollPause lies between two looks at a closing.
+	closePollPause = 500 * time.Millisecond
+	// maxCloseWait is enough for a first closing that reads a hundred million rows.
+	maxCloseWait = 2 * time.Hour
+)
+
+func readStatus(ctx context.Context, client *cli.Client) (*invoice.BillingStatus, error) {
+	return read[*invoice.BillingStatus](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatStatus})
+}
+
+func newStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return &cobra.Command{
+		Use:     "status",
+		Short:   "Show the closed months and what comes next",
+		Long:    "Lists the closed months, and the registrars whose invoices would lack something.",
+		Example: "  cadastre billing status",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				status, err := readStatus(ctx, client)
+				if err != nil {
+					return err
+				}
+				text, rows := "", [][]string{{"MONTH", "CLOSED", "BY", "ACCOUNTS", "INVOICES"}}
+				for _, m := range status.Months {
+					rows = append(rows, []string{m.Month, m.ClosedAt, cmp.Or(m.By, "(automatic)"), fmt.Sprint(m.Accounts), fmt.Sprint(m.Invoices)})
+				}
+				if len(rows) > 1 {
+					text = strings.TrimRight(cli.FormatTable(rows), "\n") + "\n"
+				}
+				return a.PrintResult(status, text+statusText(status))
+			})
+		},
+	}
+}
+
+func statusText(status *invoice.BillingStatus) string {
+	text := status.Summary
+	if status.Held {
+		text += " See: cadastre billing resume --help"
+	}
+	for _, r := range status.Incomplete {
+		text += fmt.Sprintf("\nAn invoice for %s would lack %s; see: cadastre billing details %[1]s", r.Registrar, r.Missing)
+	}
+	return text
+}
+
+func newCloseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var month, reason string
+	cmd := &cobra.Command{
+		Use:   "close --month MONTH",
+		Short: "Close a month and issue its invoices",
+		Long: `Fixes a month for good, records each account's balance, and issues an invoice for each account with charges.
+Months are in UTC and are closed in order. What was charged before the first closed month is on no invoice.
+
+The cluster does the work in small steps, and goes on if this command is interrupted. Run it again to go on waiting.`,
+		Example: "  cadastre billing close --month 2027-03",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if month == "" {
+				return &cli.UsageError{Reason: "name the month, such as --month 2027-03; see: cadastre billing status"}
+			}
+			return withClient(cmd, flags, func(ctx context.Context, client *cli.Client) error {
+				ctx, cancel := context.WithTimeout(ctx, maxCloseWait)
+				defer cancel()
+				status, err := readStatus(ctx, client)
+				if err == nil && status.Closing != month {
+					_, err = client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_BillingClose{BillingClose: &fsmpb.BillingClose{Month: month}}})
+				}
+				if err != nil {
+					return err
+				}
+				return awaitClosed(ctx, a, client, month)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&month, "month", "", "such as 2027-03")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log")
+	return cmd
+}
+
+func awaitClosed(ctx context.Context, a *cli.App, client *cli.Client, month string) error {
+	for {
+		status, err := readStatus(ctx, client)
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return fmt.Errorf("the cluster goes on closing %s, but this command cannot follow it (%w); see: cadastre billing status", month, err)
+		}
+		if at := slices.IndexFunc(status.Months, func(m invoice.ClosedMonth) bool { return m.Month == month }); at >= 0 {
+			m := status.Months[at]
+			return a.PrintResult(m, fmt.Sprintf("Closed %s. Accounts: %d. Invoices and credit notes: %d.", month, m.Accounts, m.Invoices))
+		}
+		if status.WaitsFor != "" || status.Held {
+			return errors.New(statusText(status))
+		}
+		_ = pause.For(ctx, closePollPause) // the next round reports an ended context
+	}
+}
+
+func newExportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	request := &clusterpb.BillingRequest{}
+	cmd := &cobra.Command{
+		Use:   "export",
+		Short: "Print a closed month as CSV for an accounting system",
+		Long: `Prints one of four files. All amounts are without tax unless their column says otherwise.
+
+  lines     quantity, unit price and sum by registrar, TLD, operation, term and price class, with refunds apart
+  balances  each account's opening balance, payments, charges, tax and closing balance
+  revenue   the month's charges, spread over the months of service that they pay for
+  rows      the single ledger rows without reservations, each with its invoice`,
+		Example: "  cadastre billing export --month 2027-03 > lines.csv\n  cadastre billing export --month 2027-03 --what revenue",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if !slices.Contains(invoice.Exports(), request.GetWhat()) {
+				return &cli.UsageError{Reason: fmt.Sprintf("--what %q: want one of %s", request.GetWhat(), strings.Join(invoice.Exports(), ", "))}
+			}
+			return withClient(cmd, flags, func(ctx context.Context, client *cli.Client) error {
+				in, err := ask(ctx, client, request)
+				if err != nil {
+					return err
+				}
+				if !a.JSON {
+					_, err = io.Copy(a.Stdout, in)
+					return err
+				}
+				content, err := io.ReadAll(in)
+				if err != nil {
+					return err
+				}
+				return a.PrintResult(map[string]any{"csv": string(content)}, "")
+			})
+		},
+	}
+	cmd.Flags().StringVar(&request.Month, "month", "", "such as 2027-03 (default: the last closed month)")
+	cmd.Flags().StringVar(&request.What, "what", "lines", "lines, balances, revenue or rows")
+	cmd.Flags().StringVar(&request.RegistrarId, "registrar", "", "only this registrar")
+	return cmd
+}

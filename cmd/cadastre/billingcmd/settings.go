@@ -1,0 +1,199 @@
+package billingcmd
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm"
+	"cadastre/internal/tomlfile"
+	"cadastre/query/invoice"
+)
+
+// keptLogo stands in a file of settings for the logo that is set.
+const keptLogo = "keep"
+
+// settingsFile is the TOML file of the settings.
+type settingsFile struct {
+	// LogoFile is relative to the file.
+	LogoFile string `toml:"logo"`
+	invoice.BillingSettings
+}
+
+func newSettingsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var path, reason string
+	cmd := &cobra.Command{
+		Use:   "settings",
+		Short: "Show or set the registry's details for invoices",
+		Long: `Prints the settings as a TOML file. With -f it replaces all of them by those of a file; invoices that were issued
+stay as they are. docs/staff/invoices.md has an example.`,
+		Example: "  cadastre billing settings > billing.toml\n  cadastre billing settings -f billing.toml",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				if path != "" {
+					return setSettings(ctx, a, client, path, reason)
+				}
+				settings, err := readSettings(ctx, client)
+				if err != nil {
+					return err
+				}
+				file := settingsFile{BillingSettings: *settings}
+				if len(settings.Logo) > 0 {
+					file.LogoFile = keptLogo
+				}
+				text, err := toml.Marshal(file)
+				if err != nil {
+					return err
+				}
+				return a.PrintResult(settings, string(text))
+			})
+		},
+	}
+	cmd.Flags().StringVarP(&path, "file", "f", "", "TOML file with all settings")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log")
+	return cmd
+}
+
+func readSettings(ctx context.Context, client *cli.Client) (*invoice.BillingSettings, error) {
+	return read[*invoice.BillingSettings](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatSettings})
+}
+
+func setSettings(ctx context.Context, a *cli.App, client *cli.Client, path, reason string) error {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	file := &settingsFile{}
+	if err := tomlfile.Decode(bytes.NewReader(content), path, file); err != nil {
+		return &cli.UsageError{Reason: err.Error()}
+	}
+	switch logo := file.LogoFile; {
+	case logo == keptLogo:
+		old, err := readSettings(ctx, client)
+		if err != nil {
+			return err
+		}
+		file.Logo = old.Logo
+	case logo != "":
+		if !filepath.IsAbs(logo) {
+			logo = filepath.Join(filepath.Dir(path), logo)
+		}
+		if file.Logo, err = os.ReadFile(logo); err != nil {
+			return err
+		}
+	}
+	command, err := file.Command()
+	if err == nil {
+		command.Reason = reason
+		err = fsm.Validate(command)
+	}
+	if err != nil {
+		return &cli.UsageError{Reason: fmt.Sprintf("%s: %v", path, err)}
+	}
+	if _, err := client.Commit(ctx, command); err != nil {
+		return err
+	}
+	status, err := readStatus(ctx, client)
+	if err != nil {
+		return err
+	}
+	return a.PrintResult(status, "The billing settings are set. "+statusText(status))
+}
+
+func newDetailsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var reason string
+	given := &invoice.BillingDetails{}
+	cmd := &cobra.Command{
+		Use:   "details ID",
+		Short: "Show or change what invoices say of a registrar",
+		Long: `Shows a registrar's billing address, tax, payment terms and payment reference. Flags change only what they name, and an
+empty value removes it. Name, address and e-mail then come from the registrar's record; tax and terms from the settings.
+--tax-category replaces the rate and the note as well.`,
+		Example: "  cadastre billing details acme --street 'Main Street 1' --postal-code 10115 --city Berlin --country DE\n  cadastre billing details acme --tax-category AE --tax-number DE123456789",
+		Args:    cobra.ExactArgs(1),
+	}
+	own := pflag.NewFlagSet("details", pflag.ContinueOnError)
+	addDetailsFlags(own, given)
+	cmd.Flags().AddFlagSet(own)
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+			request := &clusterpb.BillingRequest{What: invoice.WhatDetails, RegistrarId: args[0]}
+			details, err := read[*invoice.RegistrarBilling](ctx, client, request)
+			if err != nil {
+				return err
+			}
+			if changeDetails(&details.Own, given, own) {
+				command, err := details.Own.Command(args[0])
+				if err != nil {
+					return &cli.UsageError{Reason: err.Error()}
+				}
+				command.Reason = reason
+				if _, err := client.Commit(ctx, command); err != nil {
+					return err
+				}
+				if details, err = read[*invoice.RegistrarBilling](ctx, client, request); err != nil {
+					return err
+				}
+			}
+			return a.PrintResult(details, detailsText(details))
+		})
+	}
+	return cmd
+}
+
+func addDetailsFlags(f *pflag.FlagSet, d *invoice.BillingDetails) {
+	for _, text := range d.Texts() {
+		f.StringVar(text.Value, text.Name, "", text.Help)
+	}
+	f.StringArrayVar(&d.Party.Street, "street", nil, "line of the address (up to three times)")
+	f.Uint32Var(&d.TermsDays, "terms-days", 0, "days to pay an invoice; 0 selects those of the settings")
+}
+
+// changeDetails takes over the flags that were given, and reports whether there were any.
+func changeDetails(d, given *invoice.BillingDetails, f *pflag.FlagSet) (isChanged bool) {
+	if f.Changed("tax-category") {
+		d.Tax = invoice.BillingTax{}
+	}
+	for i, text := range given.Texts() {
+		if f.Changed(text.Name) {
+			*d.Texts()[i].Value, isChanged = *text.Value, true
+		}
+	}
+	if f.Changed("street") {
+		d.Party.Street, isChanged = slices.DeleteFunc(given.Party.Street, func(line string) bool { return line == "" }), true
+	}
+	if f.Changed("terms-days") {
+		d.TermsDays, isChanged = given.TermsDays, true
+	}
+	return isChanged
+}
+
+func detailsText(details *invoice.RegistrarBilling) string {
+	d := &details.Effective
+	var rows [][]string
+	for i, text := range d.Texts() {
+		if *text.Value != "" {
+			rows = append(rows, []string{text.Label, *text.Value})
+		}
+		if i == 0 && len(d.Party.Street) > 0 {
+			rows = append(rows, []string{"Street", strings.Join(d.Party.Street, ", ")})
+		}
+	}
+	text := cli.FormatTable(append(rows, []string{"Days to pay", fmt.Sprint(d.TermsDays)}, []string{"Payment reference", details.PaymentReference}))
+	if details.Missing != "" {
+		text = strings.TrimRight(text, "\n") + "\nAn invoice would lack " + details.Missing + "."
+	}
+	return text
+}

@@ -1,0 +1,177 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// inCurrency returns the registrar as the pages about one of its accounts need it: a copy in which
+// that account takes the place of the main one.
+func inCurrency(r *registry.Registrar, currency string) (*registry.Registrar, error) {
+	account, found := r.Account(currency)
+	if !found {
+		return nil, notFound("The registrar has no account in this currency")
+	}
+	view := *r
+	view.Currency, view.CreditLimit, view.LowBalanceMinor = account.Currency, account.CreditLimitMinor, account.LowBalanceMinor
+	return &view, nil
+}
+
+// otherCurrency returns the currency of such a copy, "" for the main account.
+func otherCurrency(r *registry.Registrar) string {
+	if slices.ContainsFunc(r.OtherAccounts, func(a registry.Account) bool { return a.Currency == r.Currency }) {
+		return r.Currency
+	}
+	return ""
+}
+
+// ofAccount is ofRegistrar for the account that ?currency= names.
+func ofAccount[T any](describe func(*request, *registry.Registrar) (*T, error)) func(*request) (*T, error) {
+	return ofRegistrar(func(req *request, r *registry.Registrar) (*T, error) {
+		view, err := inCurrency(r, req.value("currency"))
+		if err != nil {
+			return nil, err
+		}
+		return describe(req, view)
+	})
+}
+
+// currencyFields carry the account through a form or a filter.
+func currencyFields(r *registry.Registrar, fields ...field) []field {
+	if otherCurrency(r) == "" {
+		return fields
+	}
+	return append(fields, field{Name: "currency", Kind: fieldHidden, Value: r.Currency})
+}
+
+// currencyFlags add the account to the flags of a command.
+func currencyFlags(r *registry.Registrar, flags ...string) []string {
+	if otherCurrency(r) == "" {
+		return flags
+	}
+	return append(flags, "--currency", r.Currency)
+}
+
+// otherAccount is an account in a further currency on a registrar's first page.
+type otherAccount struct {
+	Balance string
+	Links   []link
+}
+
+func (req *request) otherAccounts(tx *store.ReadTx, r *registry.Registrar) (accounts []otherAccount) {
+	for _, a := range r.OtherAccounts {
+		var links []link
+		for _, page := range [][2]string{
+			{"Ledger", "ledger"}, {"Statements", "statements"}, {"Renewals", "renewals"}, {"Warning", "warning"}, {"Credit limit", "credit"}, {"Payment", "deposit"}, {"Fee or credit", "book"},
+		} {
+			links = append(links, link{Text: page[0], URL: withQuery(accountPath(r, page[1]), "currency", a.Currency)})
+		}
+		accounts = append(accounts, otherAccount{formatAmount(tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency)) + " " + a.Currency, req.allowed(links)})
+	}
+	return accounts
+}
+
+func accountOpen(req *request, r *registry.Registrar) (*change, error) {
+	return &change{
+		Head: accountHead(r, "Open an account", "The registrar needs an account in the currency of each of its TLDs. An account cannot be closed again."), Back: accountPath(r), Subject: r.ROID,
+		Fields: []field{{Name: "code", Label: "Currency", Hint: "Three letters, such as USD.", Required: true}},
+		Plan: func() (*plan, error) {
+			code := strings.ToUpper(req.value("code"))
+			if r.HasAccount(code) {
+				return nil, invalid("code", "Name a currency in which the registrar has no account yet")
+			}
+			return registrarPlan(r, &fsmpb.RegistrarUpdate{AddCurrencies: []string{code}}, "Open the account", "The account is open.",
+				[]difference{{Subject: "Account in " + code, After: "0.00, without credit"}}, "--add-currency", code), nil
+		},
+	}, nil
+}
+
+func accountBook(req *request, r *registry.Registrar) (*change, error) {
+	return &change{
+		Head: accountHead(r, "Book a fee or a credit", "It is a line of the month's invoice, unless it corrects an invoice."), Back: accountPath(r),
+		Fields: currencyFields(r,
+			field{Name: "kind", Label: "What", Kind: fieldSelect, Options: []option{{fsm.BookFee, "Fee"}, {fsm.BookCredit, "Credit"}}},
+			field{Name: "amount", Label: "Amount without tax", Hint: "In " + r.Currency + ", or in the currency of the invoice. Empty credits all that is left of the invoice."},
+			field{Name: "text", Label: "What it is for", Hint: "The registrar sees this. Put no personal data here.", Required: true},
+			field{Name: "invoice", Label: "Invoice to correct", Hint: "With a number, a credit note is issued at once.", Mono: true},
+			field{Name: "reference", Label: "Reference", Hint: "Optional. A reference is booked only once, ever."},
+		),
+		Plan: func() (_ *plan, err error) {
+			book := &fsmpb.BillingBook{
+				Registrar: string(r.ID), Kind: req.value("kind"), Currency: r.Currency, Text: req.value("text"), Invoice: req.value("invoice"), Reference: req.value("reference"),
+			}
+			if book.GetKind() != fsm.BookFee && book.GetKind() != fsm.BookCredit {
+				return nil, invalid("kind", "Choose a fee or a credit")
+			}
+			if req.value("amount") != "" || book.GetInvoice() == "" {
+				if book.AmountMinor, err = req.parseAmount(); err != nil || book.GetAmountMinor() <= 0 {
+					return nil, cmp.Or(err, invalid("amount", "The amount is above zero"))
+				}
+			}
+			subject, line := keyText(book.GetKind()), []string{"billing", book.GetKind(), string(r.ID)}
+			if book.GetInvoice() != "" {
+				subject, line = "Credit note for "+book.GetInvoice(), append(line, "--invoice", book.GetInvoice())
+				if err := req.completeCreditNote(book); err != nil {
+					return nil, err
+				}
+			}
+			return bookingPlan(book, subject, append(line, "--amount", registry.FormatMinorUnits(book.GetAmountMinor()), "--currency", book.GetCurrency()))
+		},
+	}, nil
+}
+
+// completeCreditNote takes the currency from the invoice, and the amount if the form has none.
+func (req *request) completeCreditNote(book *fsmpb.BillingBook) error {
+	return req.view(func(tx *store.ReadTx) error {
+		i, err := invoice.Find(tx, registry.RegistrarID(book.GetRegistrar()), book.GetInvoice())
+		if err == nil {
+			book.Currency, book.AmountMinor = i.Currency, cmp.Or(book.GetAmountMinor(), max(0, tx.CreditableMinor(i)))
+		}
+		return err
+	})
+}
+
+func bookingPlan(book *fsmpb.BillingBook, subject string, line []string) (*plan, error) {
+	amount := formatAmount(book.GetAmountMinor()) + " " + book.GetCurrency()
+	command := &fsmpb.Command{Reason: book.GetText(), Body: &fsmpb.Command_BillingBook{BillingBook: book}}
+	if book.GetReference() != "" {
+		line = append(line, "--reference", book.GetReference())
+	}
+	return &plan{
+		Button: "Book " + amount, Done: "Booked " + amount + ".", Dangerous: true, NoReason: true, Commands: []*fsmpb.Command{command},
+		Rows: []difference{{Subject: subject, After: amount + ": " + book.GetText()}}, Lines: []string{commandLine(append(line, "--reason", book.GetText())...)},
+	}, fsm.Validate(command)
+}
+
+func accountReverse(req *request, r *registry.Registrar) (*change, error) {
+	return &change{
+		Head: accountHead(r, "Reverse an entry", "The opposite of a payment, fee or credit is booked. The entry and its reference stay in the ledger."), Back: accountPath(r),
+		Fields: []field{
+			{Name: "row", Label: "Number of the entry", Required: true},
+			{Name: "text", Label: "Why", Hint: "The registrar sees this. Put no personal data here.", Required: true},
+		},
+		Plan: func() (p *plan, err error) {
+			number, _ := strconv.ParseUint(req.value("row"), 10, 63) // no row has the number 0
+			err = req.view(func(tx *store.ReadTx) error {
+				row, found := tx.LedgerRow(number)
+				if account := store.RegistrarAccount(r.ID); !found || row.From != account && row.To != account || !row.IsReversible() {
+					return invalid("row", "The account has no payment, fee or credit with this number")
+				}
+				what, _ := ledgerKindNames(row.Kind)
+				book := &fsmpb.BillingBook{Registrar: string(r.ID), Kind: fsm.BookReversal, Undoes: number, AmountMinor: row.AmountMinor, Currency: row.Currency, Text: req.value("text")}
+				p, err = bookingPlan(book, "Reversal of the "+strings.ToLower(what)+" of "+formatMinute(row.At), []string{"billing", "reverse", string(r.ID), fmt.Sprint(number)})
+				return err
+			})
+			return p, err
+		},
+	}, nil
+}

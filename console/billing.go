@@ -1,0 +1,220 @@
+package console
+
+import (
+	"archive/zip"
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxUnpackedBytes bounds what is read from an archive of UBL files: some ten thousand invoices.
+const maxUnpackedBytes = 64 << 20
+
+func billingRoutes() []route {
+	const one = "/registrars/{registrar}"
+	staff, finance, money := access{Staff: registry.ViewerRole}, access{Staff: registry.FinanceRole}, forAccountants(registry.ViewerRole)
+	return []route{
+		{Path: "/billing", Access: staff, List: listClosedMonths},
+		{Path: "/billing/export", Access: staff, Page: downloadExport},
+		{Path: "/billing/invoices", Access: staff, List: listAllInvoices},
+		{Path: "/billing/unpaid", Access: staff, List: listUnpaid},
+		{Path: "/billing/incomplete", Access: staff, List: listIncomplete},
+		{Path: "/billing/close", Access: finance, Change: closeMonth},
+		{Path: "/billing/settings", Access: finance, Change: changeBillingSettings},
+		{Path: "/billing/resume", Access: finance, Change: resumeInvoices},
+		{Path: one + "/invoices", Access: money, List: ofRegistrar(accountInvoices)},
+		{Path: one + "/invoices/{file}", Access: money, Page: downloadInvoice},
+		{Path: one + "/billing", Access: finance, Change: ofRegistrar(changeBillingDetails)},
+		{Path: one + "/book", Access: finance, Change: ofAccount(accountBook)},
+		{Path: one + "/reverse", Access: finance, Change: ofRegistrar(accountReverse)},
+		{Path: one + "/currency", Access: finance, Change: ofRegistrar(accountOpen)},
+	}
+}
+
+func billingCrumbs() []link { return []link{{Text: "Billing", URL: "/billing"}} }
+
+func (req *request) billingStatus() (status *invoice.BillingStatus, err error) {
+	err = req.view(func(tx *store.ReadTx) error { status = invoice.ReadStatus(tx); return nil })
+	return status, err
+}
+
+func listClosedMonths(req *request) (*list, error) {
+	status, err := req.billingStatus()
+	if err != nil {
+		return nil, err
+	}
+	next := link{Text: "Close a month", URL: "/billing/close", Main: true}
+	if status.Held {
+		next = link{Text: "Resume invoices", URL: "/billing/resume", Main: true}
+	}
+	l := &list{
+		Head: head{Title: "Billing", Subtitle: status.Summary, Actions: []link{
+			{Text: "Invoices", URL: "/billing/invoices"}, {Text: "Overdue", URL: "/billing/unpaid"}, {Text: "Settings", URL: "/billing/settings"}, next,
+		}},
+		Columns: []column{
+			{Name: "month", Label: "Month"}, {Name: "closed_at", Label: "Closed"}, {Name: "by", Label: "By"}, {Name: "invoices", Label: "Invoices", Right: true},
+			{Label: "Lines"}, {Label: "Balances"}, {Label: "Revenue"}, {Label: "Rows"},
+		},
+		NewestFirst: true, Empty: "No month is closed yet.",
+	}
+	if count := len(status.Incomplete); count > 0 {
+		l.Head.Actions = slices.Insert(l.Head.Actions, 0, link{Text: counted(count, "registrar lacks", "registrars lack") + " details", URL: "/billing/incomplete"})
+	}
+	for _, m := range slices.Backward(status.Months) {
+		cells := []cell{
+			{Text: m.Month, Class: "nw"}, {Text: m.ClosedAt[:len("2027-04-01")], Value: m.ClosedAt, Class: "nw"}, {Text: cmp.Or(m.By, "automatically")},
+			{Text: formatCount(m.Invoices), Value: fmt.Sprint(m.Invoices), URL: withQuery("/billing/invoices", "month", m.Month)},
+		}
+		for _, what := range invoice.Exports() {
+			cells = append(cells, cell{Text: what + ".csv", URL: withQuery("/billing/export", "month", m.Month, "what", what)})
+		}
+		l.Rows = append(l.Rows, row{Cells: cells})
+	}
+	return l, nil
+}
+
+func listIncomplete(req *request) (*list, error) {
+	status, err := req.billingStatus()
+	if err != nil {
+		return nil, err
+	}
+	l := &list{
+		Head:    head{Title: "Missing billing details", Subtitle: "Closing a month waits when it comes to one of these registrars and has charges for it.", Crumbs: billingCrumbs()},
+		Columns: []column{{Name: "registrar", Label: "Registrar"}, {Name: "missing", Label: "An invoice would lack"}, {Label: "To do"}}, Empty: "Nothing is missing.",
+	}
+	for _, r := range status.Incomplete {
+		l.Rows = append(l.Rows, row{Cells: []cell{{Text: r.Registrar}, {Text: r.Missing}, linkCell(req.allowedLink("Set the details", pathTo("registrars", r.Registrar, "billing")))}})
+	}
+	return l, nil
+}
+
+// downloadExport answers with the very file that the command line writes.
+func downloadExport(req *request) error {
+	in := &clusterpb.BillingRequest{What: cmp.Or(req.value("what"), "lines"), Month: req.value("month")}
+	if !slices.Contains(invoice.Exports(), in.GetWhat()) {
+		return notFound("There is no such export")
+	}
+	ctx, cancel := context.WithCancel(req.ctx)
+	defer cancel()
+	stream, err := req.admin.Billing(ctx, in)
+	if err != nil {
+		return err
+	}
+	var out io.Writer
+	var unsent error
+	err = receive(stream, func(chunk *clusterpb.ReportChunk) bool {
+		if out == nil { // a refusal is still a page
+			out = req.download(in.GetWhat()+"-"+cmp.Or(in.GetMonth(), "last")+".csv", "text/csv; charset=utf-8")
+		}
+		_, unsent = out.Write(chunk.GetData())
+		return unsent == nil
+	})
+	return cmp.Or(err, unsent)
+}
+
+func closeMonth(req *request) (*change, error) {
+	status, err := req.billingStatus()
+	if err != nil {
+		return nil, err
+	}
+	return &change{
+		Head: head{Title: "Close a month", Subtitle: status.Summary, Crumbs: billingCrumbs()}, Back: "/billing",
+		Fields: []field{{Name: "month", Label: "Month", Hint: "YYYY-MM", Value: status.NextMonth, Required: true}},
+		Plan: func() (*plan, error) {
+			month, err := registry.ParseMonth(req.value("month"))
+			p := &plan{
+				Button: "Close " + month.String(), Done: month.String() + " is being closed.", Dangerous: true, NoReason: true,
+				Rows:     []difference{{Subject: formatTime(month.Begin(), "January 2006"), Before: "Open", After: "Closed for good"}},
+				Notes:    []string{"Each account's balance is recorded. Unless the settings say otherwise, each account with charges gets an invoice, and its tax is booked."},
+				Lines:    []string{commandLine("billing", "close", "--month", month.String())},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_BillingClose{BillingClose: &fsmpb.BillingClose{Month: month.String()}}}},
+			}
+			if len(status.Months) == 0 {
+				p.Warnings = append(p.Warnings, "This is the first closing. What was charged before this month will be on no invoice.")
+			}
+			if count := len(status.Incomplete); count > 0 {
+				p.Warnings = append(p.Warnings, counted(count, "registrar lacks", "registrars lack")+" billing details. The closing waits for those that have charges.")
+			}
+			return p, err
+		},
+	}, nil
+}
+
+func resumeInvoices(req *request) (*change, error) {
+	status, err := req.billingStatus()
+	if err != nil {
+		return nil, err
+	}
+	return &change{
+		Head: head{Title: "Resume invoices after a restore", Subtitle: status.Summary, Crumbs: billingCrumbs()}, Back: "/billing",
+		Fields: []field{
+			{Name: "last", Label: "Last number that was ever issued", Hint: `Of an invoice or a credit note, or "none".`, Required: true, Mono: true},
+			{Name: "files", Label: "The lost documents", Hint: "A UBL file, or a ZIP archive of them.", Kind: fieldFile},
+			{Name: "void", Label: "Lost numbers whose documents nobody has", Kind: fieldLines, Mono: true},
+		},
+		Plan: func() (*plan, error) {
+			files, err := unpackUBL(req.file("files"))
+			if err != nil {
+				return nil, err
+			}
+			void := strings.Fields(req.value("void"))
+			command, err := invoice.Resume(status.LastNumber, req.value("last"), files, void)
+			line := []string{"billing", "resume", "--last", req.value("last"), "--from", "DIR"}
+			for _, number := range void {
+				line = append(line, "--void", number)
+			}
+			p := &plan{
+				Button: "Resume invoices", Done: "The documents are entered.", Dangerous: true, Commands: []*fsmpb.Command{command}, Lines: []string{req.reasoned(line...)},
+				Rows: []difference{{Subject: "Last number", Before: fmt.Sprint(status.LastNumber), After: fmt.Sprint(command.GetBillingResume().GetLastNumber())}},
+			}
+			for _, i := range command.GetBillingResume().GetInvoices() {
+				after := "Void"
+				if i.GetRegistrar() != "" {
+					after = i.GetRegistrar() + ", " + formatAmount(i.GetNetMinor()+i.GetTaxMinor()) + " " + i.GetCurrency()
+				}
+				p.Rows = append(p.Rows, difference{Subject: i.GetNumber(), Before: "Lost", After: after})
+			}
+			return p, err
+		},
+	}, nil
+}
+
+// unpackUBL returns the XML files of an archive, or else the upload itself, if there is one.
+func unpackUBL(upload []byte) (map[string][]byte, error) {
+	files, left := map[string][]byte{}, int64(maxUnpackedBytes)
+	if !bytes.HasPrefix(upload, []byte("PK")) {
+		if len(upload) > 0 {
+			files["the file"] = upload
+		}
+		return files, nil
+	}
+	archive, err := zip.NewReader(bytes.NewReader(upload), int64(len(upload)))
+	if err != nil {
+		return nil, invalid("files", "The archive cannot be read")
+	}
+	for _, file := range archive.File {
+		if !strings.EqualFold(path.Ext(file.Name), ".xml") {
+			continue
+		}
+		content, err := file.Open()
+		if err == nil {
+			files[file.Name], err = io.ReadAll(io.LimitReader(content, left))
+			err = cmp.Or(err, content.Close())
+		}
+		if left -= int64(len(files[file.Name])); err != nil || left <= 0 {
+			return nil, invalid("files", "The archive is damaged or too large; the command line takes any number of files")
+		}
+	}
+	return files, nil
+}

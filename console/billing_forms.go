@@ -1,0 +1,187 @@
+package console
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// textFields returns a field for each text. That for the street follows the first.
+func textFields(texts []invoice.Text, street []string) (fields []field) {
+	for _, t := range texts {
+		fields = append(fields, field{Name: t.Name, Label: t.Label, Hint: strings.ToUpper(t.Help[:1]) + t.Help[1:] + ".", Value: *t.Value})
+	}
+	return slices.Insert(fields, 1, field{Name: "street", Label: "Street", Kind: fieldLines, Value: strings.Join(street, "\n")})
+}
+
+func (req *request) readTexts(texts []invoice.Text) {
+	for _, t := range texts {
+		*t.Value = req.value(t.Name)
+	}
+}
+
+// linesOf returns the lines of a field that are not empty.
+func (req *request) linesOf(name string) (lines []string) {
+	for line := range strings.Lines(req.value(name)) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// wholeNumbers reads fields that hold numbers; an empty one is 0.
+func (req *request) wholeNumbers(names ...string) ([]uint32, error) {
+	numbers := make([]uint32, len(names))
+	for i, name := range names {
+		number, err := strconv.ParseUint(cmp.Or(req.value(name), "0"), 10, 32)
+		if numbers[i] = uint32(number); err != nil {
+			return nil, invalid(name, "This is a whole number")
+		}
+	}
+	return numbers, nil
+}
+
+// changedFields has a row for each field whose value the form changes.
+func (req *request) changedFields(fields []field) (rows []difference) {
+	for _, f := range fields {
+		if after := req.value(f.Name); after != f.Value && f.Kind != fieldFile {
+			rows = append(rows, difference{Subject: f.Label, Before: f.Value, After: after})
+		}
+	}
+	return rows
+}
+
+func changeBillingDetails(req *request, r *registry.Registrar) (*change, error) {
+	var details *invoice.RegistrarBilling
+	if err := req.view(func(tx *store.ReadTx) (err error) { details, err = invoice.ReadDetails(tx, r.ID); return err }); err != nil {
+		return nil, err
+	}
+	subtitle := "Without values of their own, name, address and e-mail come from the registrar's record, and tax and terms from the settings."
+	if details.Missing != "" {
+		subtitle += " An invoice would lack " + details.Missing + "."
+	}
+	fields := append(textFields(details.Own.Texts(), details.Own.Party.Street),
+		field{Name: "terms-days", Label: "Days to pay", Hint: "0 selects those of the settings.", Value: fmt.Sprint(details.Own.TermsDays)})
+	return &change{
+		Head: accountHead(r, "Billing details", subtitle), Back: accountPath(r, "invoices"), Subject: r.ROID, Fields: slices.Clone(fields),
+		Plan: func() (*plan, error) {
+			days, err := req.wholeNumbers("terms-days")
+			if err != nil {
+				return nil, err
+			}
+			next := &invoice.BillingDetails{Party: invoice.BillingParty{Street: req.linesOf("street")}, TermsDays: days[0]}
+			req.readTexts(next.Texts())
+			line := []string{"billing", "details", string(r.ID), "--terms-days", fmt.Sprint(next.TermsDays), "--street="}
+			for _, street := range next.Party.Street {
+				line = append(line, "--street="+street)
+			}
+			for _, t := range next.Texts() {
+				line = append(line, "--"+t.Name+"="+*t.Value)
+			}
+			command, err := next.Command(string(r.ID))
+			return billingPlan(command, err, "Change the details", "The billing details are changed.", req.changedFields(fields), commandLine(line...))
+		},
+	}, nil
+}
+
+func billingPlan(command *fsmpb.Command, err error, button, done string, rows []difference, line string) (*plan, error) {
+	if err != nil {
+		return nil, err
+	}
+	if len(rows) == 0 {
+		return &plan{Notes: []string{"Nothing would change."}, NoReason: true}, nil
+	}
+	return &plan{
+		Button: button, Done: done, Rows: rows, Lines: []string{line}, Commands: []*fsmpb.Command{command}, Dangerous: true,
+		Notes: []string{"Invoices that were issued stay as they are."},
+	}, fsm.Validate(command)
+}
+
+func settingsFields(s *invoice.BillingSettings) []field {
+	var accounts []string
+	for _, a := range s.BankAccounts {
+		accounts = append(accounts, strings.TrimSpace(a.Currency+" "+a.IBAN+" "+a.BIC))
+	}
+	return append(textFields(slices.Concat(s.Seller.Texts(), s.Tax.Texts()), s.Seller.Street),
+		field{Name: "terms-days", Label: "Days to pay", Value: fmt.Sprint(s.TermsDays)},
+		field{Name: "accounts", Label: "Bank accounts", Hint: "One on each line: currency, IBAN without spaces, and BIC.", Kind: fieldLines, Mono: true, Value: strings.Join(accounts, "\n")},
+		field{Name: "prefix", Label: "Prefix of the numbers", Hint: "Such as INV- or {year}-.", Mono: true, Value: s.NumberPrefix},
+		field{Name: "first", Label: "First number", Value: fmt.Sprint(max(1, s.FirstNumber))},
+		field{Name: "day", Label: "Close automatically on day", Hint: "Of the following month. With 0, months are closed by hand.", Value: fmt.Sprint(s.CloseOnDay)},
+		field{Name: "invoices", Label: "Invoices are issued", Kind: fieldSelect, Options: []option{{"here", "Here"}, {"elsewhere", "Elsewhere, by an accounting system"}},
+			Value: map[bool]string{false: "here", true: "elsewhere"}[s.NoInvoices]},
+		field{Name: "footer", Label: "Footer", Kind: fieldLines, Value: strings.Join(s.Footer, "\n")},
+		field{Name: "logo", Label: "New logo", Hint: "PNG or JPEG, up to 128 KiB.", Kind: fieldFile},
+		field{Name: "present-logo", Label: "Present logo", Kind: fieldSelect, Options: []option{{"keep", "Keep"}, {"remove", "Remove"}}, Value: "keep"},
+	)
+}
+
+// readSettings returns what the form says. The logo is kept unless the form has another or removes it.
+func (req *request) readSettings(logo []byte) (*invoice.BillingSettings, error) {
+	numbers, err := req.wholeNumbers("terms-days", "day")
+	first, notNumber := strconv.ParseUint(cmp.Or(req.value("first"), "0"), 10, 64)
+	if err != nil || notNumber != nil {
+		return nil, cmp.Or(err, invalid("first", "This is a whole number"))
+	}
+	s := &invoice.BillingSettings{
+		Seller: invoice.BillingParty{Street: req.linesOf("street")}, TermsDays: numbers[0], CloseOnDay: numbers[1], FirstNumber: first,
+		NumberPrefix: req.value("prefix"), NoInvoices: req.value("invoices") == "elsewhere", Footer: req.linesOf("footer"), Logo: req.file("logo"),
+	}
+	if len(s.Logo) == 0 && req.value("present-logo") != "remove" {
+		s.Logo = logo
+	}
+	req.readTexts(slices.Concat(s.Seller.Texts(), s.Tax.Texts()))
+	for _, line := range req.linesOf("accounts") {
+		words := strings.Fields(line)
+		if len(words) < 2 || len(words) > 3 {
+			return nil, invalid("accounts", "A line has a currency, an IBAN without spaces, and perhaps a BIC")
+		}
+		s.BankAccounts = append(s.BankAccounts, invoice.BillingBankAccount{Currency: words[0], IBAN: words[1], BIC: strings.Join(words[2:], "")})
+	}
+	return s, nil
+}
+
+func changeBillingSettings(req *request) (*change, error) {
+	old, revision := &invoice.BillingSettings{TermsDays: 30, NumberPrefix: "INV-"}, uint64(0)
+	err := req.view(func(tx *store.ReadTx) (err error) {
+		if revision = tx.Books().SettingsRevision; revision != 0 {
+			old, err = invoice.ReadSettings(tx, revision)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &change{
+		Head: head{Title: "Billing settings", Subtitle: "The registry's own details on invoices. Tax and terms hold for registrars that have none of their own.", Crumbs: billingCrumbs()},
+		Back: "/billing", BaseVersion: fmt.Sprint(revision), Fields: settingsFields(old),
+		Plan: func() (*plan, error) {
+			next, err := req.readSettings(old.Logo)
+			if err != nil {
+				return nil, err
+			}
+			rows := req.changedFields(settingsFields(old))
+			if len(req.file("logo")) > 0 {
+				rows = append(rows, difference{Subject: "Logo", After: describeFile(next.Logo)})
+			}
+			command, err := next.Command()
+			return billingPlan(command, err, "Change the settings", "The billing settings are changed.", rows, commandLine("billing", "settings", "-f", "FILE"))
+		},
+	}, nil
+}
+
+// describeFile tells files apart that cannot be shown.
+func describeFile(content []byte) string {
+	sum := sha256.Sum256(content)
+	return fmt.Sprintf("A file of %s bytes whose SHA-256 begins with %x", formatCount(len(content)), sum[:4])
+}

@@ -1,0 +1,138 @@
+package console
+
+import (
+	"fmt"
+	"path"
+	"strings"
+
+	"cadastre/query/invoice"
+	"cadastre/query/invoice/pdf"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func listAllInvoices(req *request) (*list, error) {
+	return req.invoiceList(head{Title: "Invoices", Subtitle: "Invoices and credit notes of all registrars.", Crumbs: billingCrumbs()}, "")
+}
+
+func accountInvoices(req *request, r *registry.Registrar) (*list, error) {
+	h := accountHead(r, "Invoices", "One for each closed month and currency with charges. Quote "+registry.PaymentReference(r.ID)+" when you pay.",
+		link{Text: "Billing details", URL: accountPath(r, "billing")})
+	return req.invoiceList(h, r.ID)
+}
+
+// invoiceList lists the documents of a registrar, or of all if id is empty.
+func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) {
+	open := map[string]invoice.OpenInvoice{}
+	l := &list{
+		Head: h, NewestFirst: true, Empty: "There is no " + req.such() + "invoice.",
+		Filters: []field{{Name: "q", Label: "Number or registrar"}, {Name: "month", Label: "Month", Hint: "YYYY-MM"}},
+		Columns: []column{
+			{Name: "number", Label: "Number"}, {Name: "type", Label: "What"}, {Name: "registrar", Label: "Registrar"}, {Name: "month", Label: "Month"}, {Name: "issued_on"},
+			{Name: "net"}, {Name: "tax"}, {Name: "total", Label: "Total", Right: true}, {Name: "currency", Label: "Currency"}, {Name: "state", Label: "State"}, {Label: "UBL"}, {Label: "To do"},
+		},
+	}
+	if !req.may("/billing/close") {
+		l.Columns[len(l.Columns)-1].Label = ""
+	}
+	l.Each = func(after string, yield func(row) bool) error {
+		before, err := numberCursor(after, 1<<63)
+		month, search := req.value("month"), strings.ToLower(req.value("q"))
+		if month != "" && err == nil {
+			_, err = registry.ParseMonth(month)
+		}
+		if err != nil {
+			return err
+		}
+		return req.view(func(tx *store.ReadTx) error {
+			tx.InvoicesBefore(id, before, func(i *store.Invoice) bool {
+				matches := (month == "" || month == i.Month.String()) && strings.Contains(strings.ToLower(i.Number+" "+string(i.Registrar)), search)
+				return req.ctx.Err() == nil && (!matches || yield(req.invoiceRow(i, open[i.Number])))
+			})
+			return req.ctx.Err()
+		})
+	}
+	return l, req.view(func(tx *store.ReadTx) error {
+		for _, i := range invoice.Open(tx, id) {
+			open[i.Number] = i
+		}
+		return nil
+	})
+}
+
+func (req *request) invoiceRow(i *store.Invoice, open invoice.OpenInvoice) row {
+	s, home := invoice.Summary(i), pathTo("registrars", string(i.Registrar))
+	what, state := cell{Text: keyText(s.Type), Value: s.Type}, cell{Text: "Settled", Value: "settled", Class: "st"}
+	if s.Corrects != "" {
+		what.Text += " for " + s.Corrects
+	}
+	switch {
+	case open.DaysOverdue > 0:
+		state = cell{Text: open.Open + " overdue since " + open.DueOn, Value: "overdue", Class: "st stop"}
+	case open.Number != "":
+		state = cell{Text: open.Open + " due by " + open.DueOn, Value: "open", Class: "st wait"}
+	}
+	number, ubl, correct := cell{Text: s.Number, Class: "m nw"}, cell{Text: "Lost in a restore", Class: "soft"}, cell{}
+	if !s.Recovered {
+		number.URL, ubl = home+pathTo("invoices", s.Number+".pdf"), cell{Text: "XML", URL: home + pathTo("invoices", s.Number+".xml")}
+	}
+	if i.NetMinor > 0 {
+		correct = linkCell(req.allowedLink("Credit note", withQuery(home+"/book", "kind", "credit", "invoice", s.Number)))
+	}
+	return row{Cursor: fmt.Sprint(i.Sequence), Cells: []cell{
+		number, what, {Text: s.Registrar}, {Text: s.Month, Class: "nw"}, {Text: s.IssuedOn},
+		{Text: s.Net}, {Text: s.Tax}, priceCell(i.GrossMinor()), {Text: s.Currency}, state, ubl, correct,
+	}}
+}
+
+func listUnpaid(req *request) (*list, error) {
+	l := &list{
+		Head:    head{Title: "Overdue invoices", Subtitle: "Payments settle the oldest invoices of their account first.", Crumbs: billingCrumbs()},
+		Filters: []field{{Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{{"", "Overdue"}, {"all", "All unpaid"}}}, {Name: "q", Label: "Number or registrar"}},
+		Columns: []column{
+			{Name: "number", Label: "Number"}, {Name: "registrar", Label: "Registrar"}, {Name: "due_on", Label: "Due on"}, {Name: "days_overdue", Label: "Days overdue", Right: true},
+			{Name: "total", Label: "Total", Right: true}, {Name: "open", Label: "Open", Right: true}, {Name: "currency", Label: "Currency"},
+		},
+		Empty: "There is no such invoice.",
+	}
+	return l, req.view(func(tx *store.ReadTx) error {
+		for _, i := range invoice.Open(tx, "") {
+			if i.DaysOverdue > 0 || req.value("show") == "all" {
+				l.Rows = append(l.Rows, row{Cells: []cell{
+					{Text: i.Number, Class: "m nw"}, {Text: i.Registrar, URL: pathTo("registrars", i.Registrar, "invoices")}, {Text: i.DueOn, Class: "nw"}, {Text: fmt.Sprint(i.DaysOverdue)},
+					{Text: groupDigits(i.Total), Value: i.Total}, {Text: groupDigits(i.Open), Value: i.Open}, {Text: i.Currency},
+				}})
+			}
+		}
+		return nil
+	})
+}
+
+func downloadInvoice(req *request) error {
+	name := req.path("file")
+	ending := path.Ext(name)
+	if ending != ".pdf" && ending != ".xml" {
+		return notFound("An invoice is a .pdf or an .xml file")
+	}
+	if !req.server.exports.take(req.Registrar) { // drawing takes a processor for a moment
+		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many downloads are under way. Try again when one has ended"}
+	}
+	defer req.server.exports.release(req.Registrar)
+	var d *invoice.InvoiceDocument
+	err := req.view(func(tx *store.ReadTx) (err error) {
+		d, err = invoice.Read(tx, registry.RegistrarID(req.path("registrar")), strings.TrimSuffix(name, ending))
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	content, contentType := d.UBL(), "application/xml"
+	if ending == ".pdf" {
+		contentType = "application/pdf"
+		if content, _, err = pdf.NewPrinter().Print(d); err != nil {
+			return err
+		}
+	}
+	_, err = req.download(name, contentType).Write(content)
+	return err
+}

@@ -1,0 +1,174 @@
+package invoice
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"cadastre/query/listing"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Exports lists the CSV files of a closed month.
+func Exports() []string { return []string{"lines", "balances", "revenue", "rows"} }
+
+// export is one such file.
+type export struct {
+	ctx    context.Context
+	tx     *store.ReadTx
+	closed store.ClosedMonth
+	only   registry.RegistrarID
+	write  func([]string) error
+	err    error
+	// numbers has the invoice of each account that was asked for.
+	numbers map[account]string
+}
+
+// Export writes one of the Exports, for one registrar or, if id is empty, for all.
+func Export(ctx context.Context, tx *store.ReadTx, what string, month registry.Month, id registry.RegistrarID, w io.Writer) error {
+	out := listing.NewCSV(w)
+	e := &export{ctx: ctx, tx: tx, only: id, write: out.Write, numbers: map[account]string{}}
+	run := map[string]func(){"lines": e.lines, "balances": e.balances, "revenue": e.revenue, "rows": e.rows}[what]
+	if run == nil {
+		return refuse(registry.CodeParameterSyntax, "what", what, "the exports are lines, balances, revenue and rows")
+	}
+	var isClosed bool
+	if e.closed, isClosed = tx.ClosedMonth(month); !isClosed {
+		return errNotClosed(month)
+	}
+	if run(); e.err != nil {
+		return e.err
+	}
+	return out.Flush()
+}
+
+func errNotClosed(month registry.Month) error {
+	return refuse(registry.CodeObjectDoesNotExist, "month", month.String(), "this month is not closed; see: cadastre billing status")
+}
+
+// row writes a row and reports whether to go on.
+func (e *export) row(cells ...string) bool {
+	if e.err == nil {
+		e.err = cmp.Or(e.ctx.Err(), e.write(cells))
+	}
+	return e.err == nil
+}
+
+func (e *export) covers(id registry.RegistrarID) bool { return e.only == "" || e.only == id }
+
+// invoiceOf returns the number of the document that a charge is on.
+func (e *export) invoiceOf(line *store.BillingLine) string {
+	if line.Group != store.LinesCharges {
+		return line.Invoice
+	}
+	k := account{line.Registrar, line.Currency}
+	number, isKnown := e.numbers[k]
+	if !isKnown {
+		a, _ := e.tx.AccountMonth(k.id, k.currency, e.closed.Month)
+		if i, found := e.tx.InvoiceAt(a.Invoice); found {
+			number = i.Number
+		}
+		e.numbers[k] = number
+	}
+	return number
+}
+
+func isRevenue(line *store.BillingLine) bool {
+	return line.Group == store.LinesCharges || line.Group == store.LinesCreditNotes
+}
+
+// serviceMonths is over how many months the income of a line is spread.
+func serviceMonths(p *store.Product) int { return max(1, 12*int(p.Years)) }
+
+func unlessZero[N uint32 | uint64](n N) string {
+	if n == 0 {
+		return ""
+	}
+	return strconv.FormatUint(uint64(n), 10)
+}
+
+func undoing(p *store.Product) string {
+	if p.Undoing == 0 {
+		return ""
+	}
+	return p.Undoing.String()
+}
+
+func (e *export) lines() {
+	e.row("month", "registrar", "currency", "invoice", "tld", "operation", "undoing", "years", "price_class", "service_from", "service_to", "quantity", "unit_price", "sum", "reason")
+	e.tx.EachBillingLine(e.closed.Month, func(l *store.BillingLine) bool {
+		return !isRevenue(l) || !e.covers(l.Registrar) || e.row(
+			l.Month.String(), string(l.Registrar), l.Currency, e.invoiceOf(l), string(l.TLD), l.Operation.String(), undoing(&l.Product), unlessZero(l.Years), l.Class,
+			l.ServiceFrom.String(), l.ServiceFrom.Add(serviceMonths(&l.Product)-1).String(), strconv.FormatInt(l.Quantity, 10), amount(l.UnitMinor), amount(l.SumMinor), l.Text)
+	})
+}
+
+func (e *export) balances() {
+	e.row("month", "registrar", "name", "currency", "opening", "payments", "charges", "credit_notes", "tax_booked", "reserved", "closing", "invoice", "invoice_tax", "tax_category", "tax_number")
+	e.tx.EachAccountMonth(e.closed.Month, func(a *store.AccountMonth) bool {
+		i, found := e.tx.InvoiceAt(a.Invoice)
+		if !found {
+			i = &store.Invoice{}
+		}
+		name := i.Details.Party.Name
+		if r, found := e.tx.Registrar(a.Registrar); found {
+			name = cmp.Or(name, r.Name)
+		}
+		return !e.covers(a.Registrar) || e.row(
+			a.Month.String(), string(a.Registrar), name, a.Currency, amount(a.OpeningMinor), amount(a.PaymentsMinor), amount(a.ChargesMinor), amount(a.CreditNotesMinor),
+			amount(a.TaxMinor), amount(a.ReservedMinor), amount(a.ClosingMinor), i.Number, amount(i.TaxMinor), string(i.Details.Tax.Category), i.Details.Party.TaxNumber)
+	})
+}
+
+// revenue spreads each line evenly over the months of its term. The parts add up to the line exactly.
+func (e *export) revenue() {
+	type period struct {
+		currency string
+		tld      registry.DomainName
+		month    registry.Month
+	}
+	sums := map[period]int64{}
+	e.tx.EachBillingLine(e.closed.Month, func(l *store.BillingLine) bool {
+		if isRevenue(l) && e.covers(l.Registrar) {
+			months := int64(serviceMonths(&l.Product))
+			share, rest := l.SumMinor/months, l.SumMinor%months
+			for n := range months {
+				sums[period{l.Currency, l.TLD, l.ServiceFrom.Add(int(n))}] += share + rest*(n+1)/months - rest*n/months
+			}
+		}
+		return e.ctx.Err() == nil
+	})
+	e.row("month", "currency", "tld", "service_month", "revenue")
+	for _, p := range slices.SortedFunc(maps.Keys(sums), func(a, b period) int {
+		return cmp.Or(cmp.Compare(a.currency, b.currency), cmp.Compare(a.tld, b.tld), cmp.Compare(a.month, b.month))
+	}) {
+		e.row(e.closed.Month.String(), p.currency, string(p.tld), p.month.String(), amount(sums[p]))
+	}
+}
+
+func (e *export) rows() {
+	e.row("number", "at", "registrar", "currency", "invoice", "kind", "object", "years", "price_class", "term_begins", "charged", "undoes", "reference", "reason")
+	write := func(r *store.LedgerRow) bool {
+		if r.Number > e.closed.LastRow {
+			return false
+		}
+		line, _ := e.tx.LineOf(r, e.closed.Month)
+		begins := ""
+		if r.Years > 0 && r.Undoes == 0 {
+			begins = cmp.Or(r.PaysFrom, r.At).UTC().Format(time.DateOnly)
+		}
+		return line.Group == store.LinesReserved || e.row(
+			unlessZero(r.Number), r.At.UTC().Format(time.RFC3339), string(line.Registrar), r.Currency, cmp.Or(r.Invoice, e.invoiceOf(&line)), r.Kind.String(), r.Object,
+			unlessZero(r.Years), line.Class, begins, amount(line.SumMinor), unlessZero(r.Undoes), r.Reference, r.Text)
+	}
+	if e.only == "" {
+		e.tx.LedgerAfter(e.closed.AfterRow, write)
+	} else {
+		e.tx.AccountRowsAfter(store.RegistrarAccount(e.only), e.closed.AfterRow, write)
+	}
+}

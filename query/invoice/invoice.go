@@ -1,0 +1,211 @@
+// Package invoice reads what closed months have recorded: invoices, what is still owed on them, and
+// the files for an accounting system. It also writes and reads invoices as UBL. Its types are what
+// the command line and the API show, with amounts as decimal text.
+//
+// Start with invoice.go.
+package invoice
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/store"
+)
+
+// The types of documents.
+const (
+	TypeInvoice    = "invoice"
+	TypeCreditNote = "credit_note"
+	TypeVoid       = "void"
+)
+
+// Invoice is an invoice or a credit note in a list. The amounts of a credit note are negative.
+type Invoice struct {
+	Number    string `json:"number"`
+	Type      string `json:"type" enum:"invoice,credit_note,void"`
+	Registrar string `json:"registrar"`
+	Month     string `json:"month" doc:"The month that it covers; for a correction, the one in which it was booked."`
+	IssuedOn  string `json:"issued_on"`
+	DueOn     string `json:"due_on" doc:"The last day to pay. Empty if nothing was due."`
+	Currency  string `json:"currency"`
+	Net       string `json:"net"`
+	Tax       string `json:"tax"`
+	Total     string `json:"total"`
+	Due       string `json:"due" doc:"The part of the total that earlier payments did not cover."`
+	Corrects  string `json:"corrects" doc:"The invoice that a credit note corrects."`
+	Recovered bool   `json:"recovered" doc:"A restore lost the document, and only its totals were entered again."`
+}
+
+// InvoiceDocument is all that an invoice or a credit note says.
+type InvoiceDocument struct {
+	Invoice          Invoice              `json:"invoice"`
+	Seller           BillingParty         `json:"seller"`
+	Buyer            BillingDetails       `json:"buyer"`
+	Lines            []InvoiceLine        `json:"lines"`
+	Prepaid          string               `json:"prepaid"`
+	PaymentReference string               `json:"payment_reference"`
+	BankAccounts     []BillingBankAccount `json:"bank_accounts"`
+	Footer           []string             `json:"footer"`
+	// Letterhead is the revision of the settings that has the logo.
+	Letterhead uint64 `json:"letterhead"`
+	Logo       []byte `json:"-"`
+}
+
+// InvoiceLine is one product. A refund has a negative quantity.
+type InvoiceLine struct {
+	Description string `json:"description"`
+	Quantity    int64  `json:"quantity"`
+	UnitPrice   string `json:"unit_price"`
+	Sum         string `json:"sum"`
+}
+
+func refuse(code registry.Code, field, value, reason string) error {
+	return &registry.Error{Code: code, Field: field, Value: value, Reason: reason}
+}
+
+func amount(minor int64) string { return registry.FormatMinorUnits(minor) }
+
+// Summary returns a document as lists show it.
+func Summary(i *store.Invoice) Invoice {
+	s := Invoice{
+		Number: i.Number, Type: TypeInvoice, Registrar: string(i.Registrar), Month: i.Month.String(), IssuedOn: i.IssuedAt.UTC().Format(time.DateOnly), Currency: i.Currency,
+		Net: amount(i.NetMinor), Tax: amount(i.TaxMinor), Total: amount(i.GrossMinor()), Due: amount(i.DueMinor), Corrects: i.Corrects, Recovered: i.IsRecovered,
+	}
+	switch {
+	case i.Registrar == "":
+		s.Type = TypeVoid
+	case i.NetMinor < 0:
+		s.Type = TypeCreditNote
+	case i.DueMinor > 0:
+		s.DueOn = i.DueAt().Format(time.DateOnly)
+	}
+	return s
+}
+
+// Find returns the document with the number. If id is not empty, it must be that registrar's.
+func Find(tx *store.ReadTx, id registry.RegistrarID, number string) (*store.Invoice, error) {
+	i, found := tx.Invoice(number)
+	if !found || id != "" && i.Registrar != id {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "invoice", number, "there is no such invoice or credit note")
+	}
+	return i, nil
+}
+
+// Read is Find with all that the document says.
+func Read(tx *store.ReadTx, id registry.RegistrarID, number string) (*InvoiceDocument, error) {
+	i, err := Find(tx, id, number)
+	if err != nil {
+		return nil, err
+	}
+	settings, found := tx.BillingSettings(i.SettingsRevision)
+	if !found || i.IsRecovered {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "invoice", number, "a restore lost this document, and only its totals are known; use the copy that was sent")
+	}
+	d := &InvoiceDocument{
+		Invoice: Summary(i), Seller: partyOf(&settings.Seller), Buyer: detailsOf(&i.Details), Lines: linesOf(tx, i), Prepaid: amount(max(0, i.GrossMinor()) - i.DueMinor),
+		PaymentReference: registry.PaymentReference(i.Registrar), BankAccounts: []BillingBankAccount{}, Footer: append([]string{}, settings.Footer...),
+		Letterhead: settings.Revision, Logo: settings.Logo,
+	}
+	for _, a := range settings.BankAccounts {
+		if a.Currency == i.Currency {
+			d.BankAccounts = append(d.BankAccounts, BillingBankAccount(a))
+		}
+	}
+	return d, nil
+}
+
+// linesOf joins the lines that differ only in when their terms begin.
+func linesOf(tx *store.ReadTx, i *store.Invoice) []InvoiceLine {
+	if i.Corrects != "" {
+		return []InvoiceLine{{Description: i.Text, Quantity: -1, UnitPrice: amount(-i.NetMinor), Sum: amount(i.NetMinor)}}
+	}
+	var joined []store.BillingLine
+	tx.AccountLinesAfter(i.Month, i.Registrar, i.Currency, nil, func(_ []byte, line *store.BillingLine) bool {
+		switch line.ServiceFrom = 0; {
+		case line.Group != store.LinesCharges && line.Group != store.LinesRecovered:
+		case len(joined) > 0 && joined[len(joined)-1].Product == line.Product:
+			joined[len(joined)-1].Quantity += line.Quantity
+		default:
+			joined = append(joined, *line)
+		}
+		return true
+	})
+	lines := make([]InvoiceLine, len(joined))
+	for n, line := range joined {
+		lines[n] = InvoiceLine{Description: describe(&line.Product), Quantity: line.Quantity, UnitPrice: amount(line.UnitMinor), Sum: amount(line.Quantity * line.UnitMinor)}
+	}
+	return lines
+}
+
+func describe(p *store.Product) string {
+	switch {
+	case p.Group == store.LinesRecovered:
+		return "Already billed with " + p.Invoice
+	case p.Undoing == store.LedgerReversal:
+		return "Reversal of a " + p.Operation.String() + ": " + p.Text
+	case p.Row != 0:
+		return p.Text
+	}
+	text := map[store.LedgerKind]string{
+		store.LedgerCreate: "Registration", store.LedgerRenew: "Renewal", store.LedgerAutoRen: "Automatic renewal", store.LedgerTransfer: "Transfer", store.LedgerRestore: "Restore",
+	}[p.Operation]
+	if p.Years == 1 {
+		text += ", 1 year"
+	} else if p.Years > 1 {
+		text += fmt.Sprintf(", %d years", p.Years)
+	}
+	if p.Class != "" {
+		text += ", price class " + p.Class
+	}
+	text += ", ." + idn.Display(string(p.TLD)) // last, because a number after a right-to-left name would join it
+	return map[store.LedgerKind]string{store.LedgerRefund: "Refund: ", store.LedgerRecharge: "Refund taken back: "}[p.Undoing] + text
+}
+
+// IsCreditNote reports whether the registry owes the total.
+func (d *InvoiceDocument) IsCreditNote() bool { return d.Invoice.Type == TypeCreditNote }
+
+// Printed returns an amount or a quantity as the document prints it: a credit note has the opposite
+// signs, so that its total is positive.
+func (d *InvoiceDocument) Printed(number string) string {
+	if !d.IsCreditNote() || strings.Trim(number, "0.") == "" {
+		return number
+	}
+	if positive, isNegative := strings.CutPrefix(number, "-"); isNegative {
+		return positive
+	}
+	return "-" + number
+}
+
+// Period returns the first and the last day that the document covers; both are empty for a correction.
+func (d *InvoiceDocument) Period() (first, last string) {
+	month, err := registry.ParseMonth(d.Invoice.Month)
+	if err != nil || d.Invoice.Corrects != "" {
+		return "", ""
+	}
+	return month.Begin().Format(time.DateOnly), month.End().AddDate(0, 0, -1).Format(time.DateOnly)
+}
+
+// Terms says in a sentence what the registrar has to do.
+func (d *InvoiceDocument) Terms() string {
+	switch i := &d.Invoice; {
+	case d.IsCreditNote():
+		return "The total has been credited to your account with the registry."
+	case i.DueOn == "":
+		return "Nothing is due. The total has been taken from your account with the registry."
+	default:
+		return fmt.Sprintf("Please pay %s %s by %s, and quote the reference %s.", i.Due, i.Currency, i.DueOn, d.PaymentReference)
+	}
+}
+
+// TaxNote says why no tax is charged; it is empty where that needs no reason.
+func (d *InvoiceDocument) TaxNote() string {
+	if d.Buyer.Tax.Note != "" {
+		return d.Buyer.Tax.Note
+	}
+	return map[registry.TaxCategory]string{
+		registry.TaxReverseCharge: "Reverse charge: the customer accounts for the VAT.", registry.TaxOutside: "Not subject to VAT.",
+	}[registry.TaxCategory(d.Buyer.Tax.Category)]
+}

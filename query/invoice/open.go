@@ -1,0 +1,73 @@
+package invoice
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// OpenInvoice is an invoice that is not wholly paid.
+type OpenInvoice struct {
+	Number      string `json:"number"`
+	Registrar   string `json:"registrar"`
+	DueOn       string `json:"due_on"`
+	DaysOverdue int    `json:"days_overdue" doc:"0 until the last day to pay has passed."`
+	Currency    string `json:"currency"`
+	Total       string `json:"total"`
+	Open        string `json:"open"`
+}
+
+type account struct {
+	id       registry.RegistrarID
+	currency string
+}
+
+// Open returns the unpaid invoices of a registrar, or of all if id is empty, the oldest first.
+// Payments settle the oldest invoices of their account; a credit note settles the one that it corrects.
+func Open(tx *store.ReadTx, id registry.RegistrarID) []OpenInvoice {
+	books, paidSince := tx.Books(), map[account]int64{}
+	open := []OpenInvoice{}
+	if books.LastInvoice == 0 {
+		return open
+	}
+	tx.AccountRowsAfter(store.AccountBank, books.LastRow, func(row *store.LedgerRow) bool {
+		payer, _ := row.Registrar()
+		if row.From == store.AccountBank {
+			paidSince[account{payer, row.Currency}] += row.AmountMinor
+		} else {
+			paidSince[account{payer, row.Currency}] -= row.AmountMinor
+		}
+		return true
+	})
+	for owner, currency, found := tx.AccountAfter(id, ""); found && (id == "" || owner == id); owner, currency, found = tx.AccountAfter(owner, currency) {
+		closed, _ := tx.AccountMonth(owner, currency, books.Closed)
+		if owed := tx.BilledMinor(owner, currency) - closed.PaidMinor - paidSince[account{owner, currency}]; owed > 0 {
+			open = append(open, openOf(tx, account{owner, currency}, owed)...)
+		}
+	}
+	slices.SortFunc(open, func(a, b OpenInvoice) int {
+		return cmp.Compare(registry.InvoiceSequence(a.Number), registry.InvoiceSequence(b.Number))
+	})
+	return open
+}
+
+func openOf(tx *store.ReadTx, a account, owed int64) (open []OpenInvoice) {
+	credited := map[string]int64{}
+	tx.InvoicesBack(a.id, func(i *store.Invoice) bool {
+		if i.Corrects != "" {
+			credited[i.Corrects] -= i.GrossMinor()
+		}
+		if part := min(owed, i.GrossMinor()-credited[i.Number]); part > 0 && i.Currency == a.currency {
+			owed -= part
+			open = append(open, OpenInvoice{
+				Number: i.Number, Registrar: string(a.id), DueOn: i.DueAt().Format(time.DateOnly), DaysOverdue: max(0, int(tx.Now().Sub(i.DueAt())/(24*time.Hour))),
+				Currency: i.Currency, Total: amount(i.GrossMinor()), Open: amount(part),
+			})
+		}
+		return owed > 0
+	})
+	return open
+}

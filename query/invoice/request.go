@@ -1,0 +1,121 @@
+package invoice
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"io"
+	"slices"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// What a Request can ask for beside the Exports. The answers are JSON.
+const (
+	WhatStatus   = "status"   // a BillingStatus
+	WhatSettings = "settings" // the BillingSettings
+	WhatDetails  = "details"  // a RegistrarBilling
+	WhatOpen     = "open"     // a list of OpenInvoice
+	WhatInvoices = "invoices" // a list of Invoice
+	WhatFiles    = "files"    // one File after the other
+)
+
+// Request is what the command line asks a node for. Its filters may be zero.
+type Request struct {
+	What      string
+	Month     registry.Month
+	Registrar registry.RegistrarID
+	Number    string
+}
+
+// File is what is needed to write the files of a document. Document is nil for a recovered one, and
+// Logo is sent only with the first document of its letterhead.
+type File struct {
+	Invoice  Invoice
+	Document *InvoiceDocument
+	Logo     []byte
+}
+
+// List returns the documents that pass the filters of the request, by number.
+func List(tx *store.ReadTx, r *Request) ([]Invoice, error) {
+	list := []Invoice{}
+	add := func(i *store.Invoice) bool {
+		if (r.Month == 0 || r.Month == i.Month) && (r.Registrar == "" || r.Registrar == i.Registrar) {
+			list = append(list, Summary(i))
+		}
+		return true
+	}
+	switch {
+	case r.Number != "":
+		i, err := Find(tx, r.Registrar, r.Number)
+		if err != nil {
+			return nil, err
+		}
+		add(i)
+	case r.Registrar == "" && r.Month != 0:
+		tx.InvoicesOf(r.Month, add)
+	default:
+		tx.InvoicesBack(r.Registrar, add)
+		slices.Reverse(list)
+	}
+	return list, nil
+}
+
+// Write answers the request.
+func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) (err error) {
+	if r.Registrar != "" {
+		if _, err := findRegistrar(tx, r.Registrar); err != nil {
+			return err
+		}
+	}
+	var answer any
+	switch {
+	case r.Registrar != "" && (r.What == WhatStatus || r.What == WhatSettings):
+		return refuse(registry.CodeAuthorization, "registrar", string(r.Registrar), "this is about the whole registry, and for its staff only")
+	case r.What == WhatStatus:
+		answer = ReadStatus(tx)
+	case r.What == WhatSettings:
+		answer, err = ReadSettings(tx, 0)
+	case r.What == WhatDetails:
+		answer, err = ReadDetails(tx, r.Registrar)
+	case r.What == WhatOpen:
+		answer = Open(tx, r.Registrar)
+	case r.What == WhatInvoices:
+		answer, err = List(tx, r)
+	case r.What == WhatFiles:
+		return writeFiles(ctx, tx, r, json.NewEncoder(w))
+	default:
+		return Export(ctx, tx, r.What, cmp.Or(r.Month, tx.Books().Closed, registry.MonthOf(tx.Now()).Add(-1)), r.Registrar, w)
+	}
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(w).Encode(answer)
+}
+
+func writeFiles(ctx context.Context, tx *store.ReadTx, r *Request, out *json.Encoder) error {
+	if c := tx.Books().Closing; c != nil && c.Month == r.Month { // or the folder would silently lack some
+		return errNotClosed(r.Month)
+	}
+	list, err := List(tx, r)
+	if err != nil {
+		return err
+	}
+	isSent := map[uint64]bool{}
+	for _, i := range list {
+		file := File{Invoice: i}
+		if !i.Recovered {
+			if file.Document, err = Read(tx, "", i.Number); err != nil {
+				return err
+			}
+			if !isSent[file.Document.Letterhead] {
+				file.Logo, isSent[file.Document.Letterhead] = file.Document.Logo, true
+			}
+		}
+		if err := cmp.Or(ctx.Err(), out.Encode(file)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,106 @@
+package invoice
+
+import (
+	"cmp"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// ublTotals is what a restored registry needs of a document that it wrote.
+type ublTotals struct {
+	XMLName   xml.Name
+	Number    string   `xml:"ID"`
+	IssueDate string   `xml:"IssueDate"`
+	DueDate   string   `xml:"DueDate"`
+	Currency  string   `xml:"DocumentCurrencyCode"`
+	Start     string   `xml:"InvoicePeriod>StartDate"`
+	Corrects  string   `xml:"BillingReference>InvoiceDocumentReference>ID"`
+	Registrar string   `xml:"AccountingCustomerParty>Party>PartyIdentification>ID"`
+	Tax       string   `xml:"TaxTotal>TaxAmount"`
+	Category  string   `xml:"TaxTotal>TaxSubtotal>TaxCategory>ID"`
+	Rate      string   `xml:"TaxTotal>TaxSubtotal>TaxCategory>Percent"`
+	Note      string   `xml:"TaxTotal>TaxSubtotal>TaxCategory>TaxExemptionReason"`
+	Net       string   `xml:"LegalMonetaryTotal>TaxExclusiveAmount"`
+	Payable   string   `xml:"LegalMonetaryTotal>PayableAmount"`
+	Credited  []string `xml:"CreditNoteLine>Item>Name"`
+}
+
+// ParseUBL reads the totals of a document that UBL wrote.
+func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
+	var u ublTotals
+	notXML := xml.Unmarshal(file, &u)
+	issued, noDate := time.Parse(time.DateOnly, u.IssueDate)
+	due, noDueDate := time.Parse(time.DateOnly, cmp.Or(u.DueDate, u.IssueDate))
+	tax, noRate := (&BillingTax{Category: u.Category, Rate: u.Rate, Note: u.Note}).message()
+	net, noNet := registry.ParseMinorUnits(u.Net)
+	taxMinor, noTax := registry.ParseMinorUnits(u.Tax)
+	payable, noPayable := registry.ParseMinorUnits(u.Payable)
+	if errors.Join(notXML, noDate, noDueDate, noRate, noNet, noTax, noPayable) != nil || u.Registrar == "" || due.Before(issued) || registry.InvoiceSequence(u.Number) == 0 {
+		return nil, refuse(registry.CodeParameterSyntax, "file", "", "this is not the whole UBL file of an invoice or credit note of this registry")
+	}
+	c := &fsmpb.RecoveredInvoice{
+		Number: u.Number, Registrar: u.Registrar, Currency: u.Currency, Month: u.Start[:min(len(u.Start), len("2027-03"))], Corrects: u.Corrects,
+		IssuedAtMs: issued.UnixMilli(), TermsDays: uint32(due.Sub(issued) / (24 * time.Hour)), Tax: tax, NetMinor: net, TaxMinor: taxMinor, DueMinor: payable,
+	}
+	if u.XMLName.Local == "CreditNote" {
+		c.NetMinor, c.TaxMinor, c.DueMinor = -net, -taxMinor, 0
+	}
+	if u.Corrects != "" && len(u.Credited) > 0 {
+		c.Text = u.Credited[0]
+	}
+	return c, nil
+}
+
+// Resume returns the command that lets a restored registry issue invoices again. known is the last
+// number that it has, and last the last that was ever issued, "none" if there was none. files are UBL
+// files by name, of which those that it knows are passed over. void are numbers whose documents nobody has.
+func Resume(known uint64, last string, files map[string][]byte, void []string) (*fsmpb.Command, error) {
+	c := &fsmpb.BillingResume{LastNumber: registry.InvoiceSequence(last)}
+	if c.GetLastNumber() == 0 && last != "none" {
+		return nil, refuse(registry.CodeParameterSyntax, "last", last, `give the number of the last invoice or credit note that was ever issued, or "none"`)
+	}
+	lost := map[uint64]*fsmpb.RecoveredInvoice{}
+	add := func(source string, i *fsmpb.RecoveredInvoice) error {
+		switch sequence := registry.InvoiceSequence(i.GetNumber()); {
+		case sequence > c.GetLastNumber():
+			return refuse(registry.CodeParameterRange, "last", last, fmt.Sprintf("%s has the later number %s", source, i.GetNumber()))
+		case sequence == 0, lost[sequence] != nil && !proto.Equal(lost[sequence], i):
+			return refuse(registry.CodeParameterSyntax, "invoice", i.GetNumber(), "this is no number of an invoice, or two different documents are given for it")
+		case sequence > known:
+			lost[sequence] = i
+		}
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		i, err := ParseUBL(files[name])
+		if bad, is := errors.AsType[*registry.Error](err); is {
+			bad.Value = name
+			return nil, bad
+		}
+		if err := add(name, i); err != nil {
+			return nil, err
+		}
+	}
+	for _, number := range void {
+		if sequence := registry.InvoiceSequence(number); sequence != 0 && sequence <= known {
+			return nil, refuse(registry.CodeParameterRange, "void", number, "the registry has this document; only a lost number can be void")
+		}
+		if err := add("a void document", &fsmpb.RecoveredInvoice{Number: number}); err != nil {
+			return nil, err
+		}
+	}
+	for _, sequence := range slices.Sorted(maps.Keys(lost))[:min(len(lost), fsm.MaxRecoveredInvoices)] {
+		c.Invoices = append(c.Invoices, lost[sequence])
+	}
+	return &fsmpb.Command{Body: &fsmpb.Command_BillingResume{BillingResume: c}}, nil
+}

@@ -1,0 +1,218 @@
+package invoice
+
+import (
+	"bytes"
+	"cmp"
+	"image"
+	_ "image/jpeg" // the formats of a logo
+	_ "image/png"
+	"slices"
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxLogoPixels bounds the memory that drawing a logo takes.
+const maxLogoPixels = 2000 * 2000
+
+// BillingParty is a registry.Party as people write and read it.
+type BillingParty struct {
+	Name               string   `json:"name,omitempty" toml:"name"`
+	Street             []string `json:"street,omitempty" toml:"street"`
+	PostalCode         string   `json:"postal_code,omitempty" toml:"postal_code"`
+	City               string   `json:"city,omitempty" toml:"city"`
+	Region             string   `json:"region,omitempty" toml:"region"`
+	Country            string   `json:"country,omitempty" toml:"country" doc:"Two capital letters of ISO 3166-1."`
+	TaxNumber          string   `json:"tax_number,omitempty" toml:"tax_number" doc:"A VAT number begins with its country's code."`
+	RegistrationNumber string   `json:"registration_number,omitempty" toml:"registration_number"`
+	Email              string   `json:"email,omitempty" toml:"email"`
+	ElectronicAddress  string   `json:"electronic_address,omitempty" toml:"electronic_address" example:"0208:0123456749"`
+}
+
+// BillingTax is a registry.Tax.
+type BillingTax struct {
+	Category string `json:"category,omitempty" toml:"category" doc:"S, Z, E, AE or O."`
+	Rate     string `json:"rate,omitempty" toml:"rate" doc:"Percent, for category S." example:"21"`
+	Note     string `json:"note,omitempty" toml:"note" doc:"Why no tax is charged."`
+}
+
+// BillingBankAccount is a registry.BankAccount.
+type BillingBankAccount struct {
+	Currency string `json:"currency" toml:"currency"`
+	IBAN     string `json:"iban" toml:"iban"`
+	BIC      string `json:"bic,omitempty" toml:"bic"`
+}
+
+// BillingDetails are a registry.BillingDetails.
+type BillingDetails struct {
+	Party          BillingParty `json:"party,omitempty"`
+	Tax            BillingTax   `json:"tax,omitempty"`
+	TermsDays      uint32       `json:"terms_days,omitempty"`
+	BuyerReference string       `json:"buyer_reference,omitempty"`
+}
+
+// RegistrarBilling is what was set for a registrar, and what its invoices say as a result.
+type RegistrarBilling struct {
+	Own              BillingDetails `json:"own"`
+	Effective        BillingDetails `json:"effective"`
+	Missing          string         `json:"missing" doc:"What an invoice would lack. Empty if nothing."`
+	PaymentReference string         `json:"payment_reference"`
+}
+
+// BillingSettings are the registry.BillingSettings.
+type BillingSettings struct {
+	TermsDays    uint32               `json:"terms_days,omitempty" toml:"terms_days"`
+	NumberPrefix string               `json:"number_prefix,omitempty" toml:"number_prefix"`
+	FirstNumber  uint64               `json:"first_number,omitempty" toml:"first_number"`
+	CloseOnDay   uint32               `json:"close_on_day,omitempty" toml:"close_on_day"`
+	NoInvoices   bool                 `json:"no_invoices,omitempty" toml:"no_invoices"`
+	Footer       []string             `json:"footer,omitempty" toml:"footer"`
+	Seller       BillingParty         `json:"seller,omitempty" toml:"seller"`
+	Tax          BillingTax           `json:"tax,omitempty" toml:"tax"`
+	BankAccounts []BillingBankAccount `json:"bank_accounts,omitempty" toml:"bank_account"`
+	Logo         []byte               `json:"logo,omitempty" toml:"-" doc:"A PNG or JPEG file, in base64."`
+}
+
+func partyOf(p *registry.Party) BillingParty { return BillingParty(*p) }
+
+func taxOf(t registry.Tax) BillingTax {
+	out := BillingTax{Category: string(t.Category), Note: t.Note}
+	if t.Rate != 0 {
+		out.Rate = strings.TrimSuffix(strings.TrimRight(amount(int64(t.Rate)), "0"), ".")
+	}
+	return out
+}
+
+func detailsOf(d *registry.BillingDetails) BillingDetails {
+	return BillingDetails{Party: partyOf(&d.Party), Tax: taxOf(d.Tax), TermsDays: d.TermsDays, BuyerReference: d.BuyerReference}
+}
+
+// ReadSettings returns a revision of the settings; 0 stands for the one in force.
+func ReadSettings(tx *store.ReadTx, revision uint64) (*BillingSettings, error) {
+	s, found := tx.BillingSettings(revision)
+	if !found {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "settings", "", "the registry's details are not set yet: cadastre billing settings -f FILE")
+	}
+	out := &BillingSettings{
+		TermsDays: s.TermsDays, NumberPrefix: s.NumberPrefix, FirstNumber: s.FirstNumber, CloseOnDay: s.CloseOnDay, NoInvoices: s.NoInvoices,
+		Footer: s.Footer, Seller: partyOf(&s.Seller), Tax: taxOf(s.Tax), Logo: s.Logo,
+	}
+	for _, a := range s.BankAccounts {
+		out.BankAccounts = append(out.BankAccounts, BillingBankAccount(a))
+	}
+	return out, nil
+}
+
+func findRegistrar(tx *store.ReadTx, id registry.RegistrarID) (*registry.Registrar, error) {
+	r, found := tx.Registrar(id)
+	if !found {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "registrar", string(id), "there is no such registrar")
+	}
+	return r, nil
+}
+
+// ReadDetails returns the billing details of a registrar.
+func ReadDetails(tx *store.ReadTx, id registry.RegistrarID) (*RegistrarBilling, error) {
+	r, err := findRegistrar(tx, id)
+	if err != nil {
+		return nil, err
+	}
+	settings, found := tx.BillingSettings(0)
+	effective, missing := cmp.Or(settings, &registry.BillingSettings{}).DetailsOf(r)
+	if !found {
+		missing = "the registry's own details"
+	}
+	return &RegistrarBilling{
+		Own: detailsOf(cmp.Or(r.Billing, &registry.BillingDetails{})), Effective: detailsOf(&effective), Missing: missing, PaymentReference: registry.PaymentReference(id),
+	}, nil
+}
+
+func (p *BillingParty) message() *fsmpb.BillingParty {
+	return &fsmpb.BillingParty{
+		Name: p.Name, Street: p.Street, PostalCode: p.PostalCode, City: p.City, Region: p.Region, Country: p.Country,
+		TaxNumber: p.TaxNumber, RegistrationNumber: p.RegistrationNumber, Email: p.Email, ElectronicAddress: p.ElectronicAddress,
+	}
+}
+
+func (t *BillingTax) message() (*fsmpb.BillingTax, error) {
+	rate, err := registry.ParseMinorUnits(cmp.Or(t.Rate, "0"))
+	if err != nil || rate < 0 || rate > registry.WholeTaxRate {
+		return nil, refuse(registry.CodeParameterSyntax, "tax_rate", t.Rate, "a rate is a percentage with at most two decimals, such as 21 or 8.1")
+	}
+	return &fsmpb.BillingTax{Category: t.Category, Rate: uint32(rate), Note: t.Note}, nil
+}
+
+// Command returns the command that gives a registrar these details in the place of all that it has.
+func (d *BillingDetails) Command(registrar string) (*fsmpb.Command, error) {
+	tax, err := d.Tax.message()
+	details := &fsmpb.BillingDetails{Party: d.Party.message(), Tax: tax, TermsDays: d.TermsDays, BuyerReference: d.BuyerReference}
+	return &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: registrar, Billing: details}}}, err
+}
+
+// Command returns the command that sets them.
+func (s *BillingSettings) Command() (*fsmpb.Command, error) {
+	if _, err := DecodeLogo(s.Logo); err != nil {
+		return nil, err
+	}
+	tax, err := s.Tax.message()
+	c := &fsmpb.BillingSettings{
+		Seller: s.Seller.message(), Tax: tax, TermsDays: s.TermsDays, NumberPrefix: s.NumberPrefix, FirstNumber: s.FirstNumber,
+		CloseOnDay: s.CloseOnDay, NoInvoices: s.NoInvoices, Footer: s.Footer, Logo: s.Logo,
+	}
+	for _, a := range s.BankAccounts {
+		c.BankAccounts = append(c.BankAccounts, &fsmpb.BillingBankAccount{Currency: a.Currency, Iban: strings.ReplaceAll(a.IBAN, " ", ""), Bic: a.BIC})
+	}
+	return &fsmpb.Command{Body: &fsmpb.Command_BillingSettings{BillingSettings: c}}, err
+}
+
+// DecodeLogo returns the picture in a file, nil for an empty one.
+func DecodeLogo(file []byte) (picture image.Image, err error) {
+	if len(file) == 0 {
+		return nil, nil
+	}
+	size, _, err := image.DecodeConfig(bytes.NewReader(file))
+	if err == nil && size.Width > 0 && size.Height > 0 && size.Width <= maxLogoPixels/size.Height {
+		picture, _, err = image.Decode(bytes.NewReader(file))
+	}
+	if err != nil || picture == nil {
+		return nil, refuse(registry.CodeParameterSyntax, "logo", "", "want a whole PNG or JPEG file of at most 2000 by 2000 pixels")
+	}
+	return picture, nil
+}
+
+// Text is a field that is one line of text, as flags and forms show it.
+type Text struct {
+	Name, Label, Help string
+	Value             *string
+}
+
+// Texts returns the fields of a party but for its street.
+func (p *BillingParty) Texts() []Text {
+	return []Text{
+		{"name", "Name", "legal name", &p.Name},
+		{"postal-code", "Postal code", "postal code", &p.PostalCode},
+		{"city", "City", "city", &p.City},
+		{"region", "Region", "state or province", &p.Region},
+		{"country", "Country", "two capital letters, such as NL", &p.Country},
+		{"tax-number", "Tax number", "VAT number with its country prefix, or another tax number", &p.TaxNumber},
+		{"registration-number", "Registration number", "number in the register of companies", &p.RegistrationNumber},
+		{"email", "E-mail", "e-mail address for invoices", &p.Email},
+		{"electronic-address", "Electronic address", "address in a network for e-invoices, such as 0208:0123456749", &p.ElectronicAddress},
+	}
+}
+
+// Texts returns the fields of a tax.
+func (t *BillingTax) Texts() []Text {
+	return []Text{
+		{"tax-category", "Tax category", "S standard rate, Z zero rate, E exempt, AE reverse charge, O outside VAT", &t.Category},
+		{"tax-rate", "Tax rate", "percent, for category S", &t.Rate},
+		{"tax-note", "Tax note", "why no tax is charged, for the categories E, AE and O", &t.Note},
+	}
+}
+
+// Texts returns the fields of the details but for the street and the terms.
+func (d *BillingDetails) Texts() []Text {
+	return slices.Concat(d.Party.Texts(), d.Tax.Texts(), []Text{{"buyer-reference", "Buyer's reference", "what the registrar wants quoted, such as an order number", &d.BuyerReference}})
+}

@@ -1,0 +1,76 @@
+package invoice
+
+import (
+	"fmt"
+	"time"
+
+	"cadastre/store"
+)
+
+// BillingStatus says how far the bookkeeping has come.
+type BillingStatus struct {
+	Summary    string              `json:"summary" doc:"The state in a sentence or two."`
+	NextMonth  string              `json:"next_month" doc:"The month to close next. Before the first closing, the last one that is over."`
+	Closing    string              `json:"closing" doc:"The month that is being closed, if any."`
+	WaitsFor   string              `json:"waits_for" doc:"The registrar whose billing details the closing waits for."`
+	Held       bool                `json:"held" doc:"The registry was restored, and issues nothing until invoices are resumed."`
+	LastNumber uint64              `json:"last_number" doc:"The place in the sequence of the last invoice or credit note."`
+	Months     []ClosedMonth       `json:"months"`
+	Incomplete []IncompleteDetails `json:"incomplete" doc:"Registrars whose invoices would lack something."`
+}
+
+// ClosedMonth is a month that is fixed for good.
+type ClosedMonth struct {
+	Month    string `json:"month"`
+	ClosedAt string `json:"closed_at"`
+	By       string `json:"by" doc:"Empty if it closed automatically."`
+	Accounts uint32 `json:"accounts"`
+	Invoices uint32 `json:"invoices"`
+}
+
+// IncompleteDetails names what the invoice of a registrar would lack.
+type IncompleteDetails struct {
+	Registrar string `json:"registrar"`
+	Missing   string `json:"missing"`
+}
+
+// ReadStatus returns it.
+func ReadStatus(tx *store.ReadTx) *BillingStatus {
+	books := tx.Books()
+	next := tx.NextMonth(&books)
+	s := &BillingStatus{NextMonth: next.String(), Held: books.AwaitsResume(), LastNumber: books.LastInvoice, Months: []ClosedMonth{}, Incomplete: []IncompleteDetails{}}
+	for _, m := range tx.ClosedMonths() {
+		s.Months = append(s.Months, ClosedMonth{Month: m.Month.String(), ClosedAt: m.ClosedAt.UTC().Format(time.RFC3339), By: m.By, Accounts: m.Accounts, Invoices: m.Invoices})
+	}
+	lacks := ""
+	if c := books.Closing; c != nil {
+		s.Closing, s.NextMonth, s.WaitsFor = c.Month.String(), c.Month.String(), string(c.WaitsFor)
+	}
+	if settings, found := tx.BillingSettings(0); found && !settings.NoInvoices {
+		for _, r := range tx.Registrars() {
+			if _, missing := settings.DetailsOf(r); missing != "" {
+				s.Incomplete = append(s.Incomplete, IncompleteDetails{Registrar: string(r.ID), Missing: missing})
+				if string(r.ID) == s.WaitsFor {
+					lacks = missing
+				}
+			}
+		}
+	}
+	switch {
+	case books.SettingsRevision == 0:
+		s.Summary = "No month can be closed until the registry's details are set."
+	case s.Held:
+		s.Summary = fmt.Sprintf("The registry was restored. It knows documents up to number %d, and issues none until invoices are resumed.", books.LastInvoice)
+	case s.WaitsFor != "":
+		s.Summary = fmt.Sprintf("Closing %s waits, because the invoice for %s lacks %s. It goes on by itself once that is set.", s.Closing, s.WaitsFor, lacks)
+	case s.Closing != "":
+		s.Summary = fmt.Sprintf("%s is being closed: %d accounts are done.", s.Closing, books.Closing.Accounts)
+	case books.CloseOnDay != 0:
+		s.Summary = fmt.Sprintf("%s closes automatically on %s.", next, books.ClosesAt(next).Format(time.DateOnly))
+	case tx.Now().Before(next.End()):
+		s.Summary = fmt.Sprintf("%s can be closed from %s on.", next, next.End().Format(time.DateOnly))
+	default:
+		s.Summary = fmt.Sprintf("%s is over and can be closed.", next)
+	}
+	return s
+}

@@ -1,0 +1,132 @@
+package invoice
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/xml"
+	"slices"
+	"strconv"
+	"strings"
+
+	"cadastre/registry"
+)
+
+const (
+	ublCustomization = "urn:cen.eu:en16931:2017#compliant#urn:fdc:peppol.eu:2017:poacc:billing:3.0"
+	ublProfile       = "urn:fdc:peppol.eu:2017:poacc:billing:01:1.0"
+	ublNamespace     = "urn:oasis:names:specification:ubl:schema:xsd:"
+)
+
+// element is a part of a UBL document. One with neither text nor such a child is left out, because
+// UBL allows no empty elements.
+type element struct {
+	name, text string
+	attributes []string // pairs of name and value
+	children   []element
+}
+
+func basic(name, text string, attributes ...string) element {
+	return element{name: "cbc:" + name, text: text, attributes: attributes}
+}
+
+func aggregate(name string, children ...element) element {
+	return element{name: "cac:" + name, children: children}
+}
+
+func (e element) isSet() bool { return e.text != "" || slices.ContainsFunc(e.children, element.isSet) }
+
+func (e element) write(b *bytes.Buffer, indent string) {
+	if !e.isSet() {
+		return
+	}
+	b.WriteString(indent + "<" + e.name)
+	for pair := range slices.Chunk(e.attributes, 2) {
+		b.WriteString(" " + pair[0] + `="`)
+		_ = xml.EscapeText(b, []byte(pair[1])) // a buffer cannot fail
+		b.WriteString(`"`)
+	}
+	b.WriteString(">")
+	if _ = xml.EscapeText(b, []byte(e.text)); e.text == "" {
+		b.WriteString("\n")
+		for _, child := range e.children {
+			child.write(b, indent+"  ")
+		}
+		b.WriteString(indent)
+	}
+	b.WriteString("</" + e.name + ">\n")
+}
+
+// UBL returns the document as UBL 2.1 by EN 16931.
+func (d *InvoiceDocument) UBL() []byte {
+	i := &d.Invoice
+	root, code, quantity, payable := "Invoice", "380", "InvoicedQuantity", i.Due
+	if d.IsCreditNote() {
+		root, code, quantity, payable = "CreditNote", "381", "CreditedQuantity", d.Printed(i.Total)
+	}
+	money := func(name, value string) element { return basic(name, value, "currencyID", i.Currency) }
+	first, last := d.Period()
+	parts := []element{
+		basic("CustomizationID", ublCustomization), basic("ProfileID", ublProfile), basic("ID", i.Number), basic("IssueDate", i.IssuedOn), basic("DueDate", i.DueOn),
+		basic(root+"TypeCode", code), basic("DocumentCurrencyCode", i.Currency), basic("BuyerReference", d.Buyer.BuyerReference),
+		aggregate("InvoicePeriod", basic("StartDate", first), basic("EndDate", last)),
+		aggregate("BillingReference", aggregate("InvoiceDocumentReference", basic("ID", i.Corrects))),
+		aggregate("AccountingSupplierParty", d.ublParty(&d.Seller, "")), aggregate("AccountingCustomerParty", d.ublParty(&d.Buyer.Party, i.Registrar)),
+	}
+	if len(d.BankAccounts) > 0 && !d.IsCreditNote() {
+		a := d.BankAccounts[0]
+		parts = append(parts, aggregate("PaymentMeans", basic("PaymentMeansCode", "30"), basic("PaymentID", d.PaymentReference), // 30 is a credit transfer
+			aggregate("PayeeFinancialAccount", basic("ID", a.IBAN), aggregate("FinancialInstitutionBranch", basic("ID", a.BIC)))))
+	}
+	net, tax := d.Printed(i.Net), d.Printed(i.Tax)
+	parts = append(parts,
+		aggregate("PaymentTerms", basic("Note", d.Terms())),
+		aggregate("TaxTotal", money("TaxAmount", tax), aggregate("TaxSubtotal", money("TaxableAmount", net), money("TaxAmount", tax), d.ublTax("TaxCategory", d.TaxNote()))),
+		aggregate("LegalMonetaryTotal", money("LineExtensionAmount", net), money("TaxExclusiveAmount", net), money("TaxInclusiveAmount", d.Printed(i.Total)),
+			money("PrepaidAmount", d.Prepaid), money("PayableAmount", payable)),
+	)
+	for n, line := range d.Lines {
+		parts = append(parts, aggregate(root+"Line",
+			basic("ID", strconv.Itoa(n+1)), basic(quantity, d.Printed(strconv.FormatInt(line.Quantity, 10)), "unitCode", "C62"), // C62 is a piece
+			money("LineExtensionAmount", d.Printed(line.Sum)), aggregate("Item", basic("Name", line.Description), d.ublTax("ClassifiedTaxCategory", "")),
+			aggregate("Price", money("PriceAmount", line.UnitPrice))))
+	}
+	b := bytes.NewBufferString(xml.Header)
+	element{name: root, children: parts, attributes: []string{
+		"xmlns", ublNamespace + root + "-2", "xmlns:cac", ublNamespace + "CommonAggregateComponents-2", "xmlns:cbc", ublNamespace + "CommonBasicComponents-2",
+	}}.write(b, "")
+	return b.Bytes()
+}
+
+func (d *InvoiceDocument) isOutsideVAT() bool {
+	return d.Buyer.Tax.Category == string(registry.TaxOutside)
+}
+
+func (d *InvoiceDocument) ublTax(name, note string) element {
+	percent := cmp.Or(d.Buyer.Tax.Rate, "0")
+	if d.isOutsideVAT() {
+		percent = "" // BR-O-05
+	}
+	return aggregate(name, basic("ID", d.Buyer.Tax.Category), basic("Percent", percent), basic("TaxExemptionReason", note), aggregate("TaxScheme", basic("ID", "VAT")))
+}
+
+// ublParty returns the seller, or the buyer with its id as a registrar.
+func (d *InvoiceDocument) ublParty(p *BillingParty, id string) element {
+	street := append(slices.Clone(p.Street), "", "", "")
+	scheme, address, _ := strings.Cut(p.ElectronicAddress, ":")
+	var taxNumber element
+	registration := p.RegistrationNumber
+	switch isVAT := (*registry.Party)(p).HasVATNumber(); {
+	case p.TaxNumber == "", isVAT && d.isOutsideVAT(): // BR-O-02
+	case isVAT:
+		taxNumber = aggregate("PartyTaxScheme", basic("CompanyID", p.TaxNumber), aggregate("TaxScheme", basic("ID", "VAT")))
+	case id == "":
+		taxNumber = aggregate("PartyTaxScheme", basic("CompanyID", p.TaxNumber), aggregate("TaxScheme", basic("ID", "FC")))
+	default: // a buyer has no field for other tax numbers
+		registration = cmp.Or(registration, p.TaxNumber)
+	}
+	return aggregate("Party",
+		basic("EndpointID", address, "schemeID", scheme), aggregate("PartyIdentification", basic("ID", id)),
+		aggregate("PostalAddress", basic("StreetName", street[0]), basic("AdditionalStreetName", street[1]), basic("CityName", p.City), basic("PostalZone", p.PostalCode),
+			basic("CountrySubentity", p.Region), aggregate("AddressLine", basic("Line", street[2])), aggregate("Country", basic("IdentificationCode", p.Country))),
+		taxNumber, aggregate("PartyLegalEntity", basic("RegistrationName", p.Name), basic("CompanyID", registration)), aggregate("Contact", basic("ElectronicMail", p.Email)))
+}
