@@ -35,6 +35,9 @@ func isHot(t table) bool {
 	return false
 }
 
+// appliedKey is the one local row that every transaction reads; it is kept with the hot rows.
+const appliedKey = string(rune(tableLocal)) + localApplied
+
 // isMissed says whether rows of the hot table are looked for though they are seldom there.
 // Names of hosts are not among them: there is no end of those that do not exist.
 func isMissed(t table) bool {
@@ -143,7 +146,7 @@ func (m *txCache) getCommitted(k []byte) ([]byte, bool) {
 	}
 	value, found := m.read(k)
 	switch {
-	case found && isHot(table(k[0])) || isMissed(table(k[0])):
+	case found && (isHot(table(k[0])) || string(k) == appliedKey) || isMissed(table(k[0])):
 		if len(m.hot) >= maxHotRows {
 			clear(m.hot)
 		}
@@ -282,7 +285,7 @@ func decoded[T any](tx *ReadTx, k key, value []byte, decode func([]byte) T) T {
 func (m *txCache) committed() {
 	for i := range m.rows {
 		row := &m.rows[i]
-		if !isHot(table(row.key[0])) {
+		if !isHot(table(row.key[0])) && row.key != appliedKey {
 			continue
 		}
 		_, known := m.hot[row.key]
