@@ -11,6 +11,10 @@ import (
 	"cadastre/store"
 )
 
+// usualDataBytes holds the data or the fees in the answer to a create, so that their buffer need
+// not grow.
+const usualDataBytes = 384
+
 // call is one command being answered.
 type call struct {
 	server    *Server

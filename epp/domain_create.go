@@ -62,7 +62,7 @@ func (c *call) createDomain(ctx context.Context, command *fsmpb.DomainCreate) (*
 	if err != nil {
 		return nil, err
 	}
-	a := c.done(result, eppxml.AppendDomainCreData(nil, &eppxml.DomainCreData{
+	a := c.done(result, eppxml.AppendDomainCreData(make([]byte, 0, usualDataBytes), &eppxml.DomainCreData{
 		Name: command.GetName(), CrDate: fromMillis(result.GetCreatedAtMs()), ExDate: fromMillis(result.GetExpiresAtMs()),
 	}))
 	a.extensions = append(a.extensions, shownIDN(command.GetName(), result.GetIdnTable())...)

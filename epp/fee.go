@@ -143,6 +143,6 @@ func (c *call) withFees(a *commandResult, element string, fee eppxml.Fee, result
 	case minor > 0 || c.extensions.fee != nil:
 		fees.Fees = []eppxml.Fee{fee}
 	}
-	a.extensions = append(a.extensions, extensionData{uri: eppxml.NSFee, xml: eppxml.AppendFeeResult(nil, element, fees)})
+	a.extensions = append(a.extensions, extensionData{uri: eppxml.NSFee, xml: eppxml.AppendFeeResult(make([]byte, 0, usualDataBytes), element, fees)})
 	return a
 }

@@ -269,15 +269,20 @@ func (s *session) note(c *call, verb eppxml.Verb, a *commandResult, took time.Du
 	case isTransform(verb) || verb == eppxml.VerbLogin:
 		level = slog.LevelInfo
 	}
-	attrs := []slog.Attr{
+	if !s.log.Enabled(context.Background(), level) {
+		return
+	}
+	// Logger.LogAttrs would also walk the stack for the caller's line, which the log does not show.
+	line := slog.NewRecord(time.Now(), level, "epp command", 0)
+	line.AddAttrs(
 		slog.String("verb", string(verb)), slog.String("object", c.object.Text), slog.Int("code", a.code), slog.String("registrar", string(s.registrar)),
 		slog.String("cltrid", c.clTRID), slog.String("svtrid", a.svTRID), slog.Int64("duration_ms", took.Milliseconds()),
-	}
+	)
 	if sec := c.extensions.loginSec; sec != nil && sec.UserAgent != nil {
-		attrs = append(attrs, slog.Group("user_agent", "app", sec.UserAgent.App, "tech", sec.UserAgent.Tech, "os", sec.UserAgent.OS))
+		line.AddAttrs(slog.Group("user_agent", "app", sec.UserAgent.App, "tech", sec.UserAgent.Tech, "os", sec.UserAgent.OS))
 	}
 	if a.cause != nil {
-		attrs = append(attrs, slog.Any("error", a.cause))
+		line.AddAttrs(slog.Any("error", a.cause))
 	}
-	s.log.LogAttrs(context.Background(), level, "epp command", attrs...)
+	_ = s.log.Handler().Handle(context.Background(), line) // as in Logger, a line that cannot be written is dropped
 }

@@ -3,7 +3,6 @@ package epp
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"strconv"
 	"sync/atomic"
 
@@ -39,5 +38,7 @@ func logTRID(r *fsmpb.Result) string {
 }
 
 func placeTRID(term, index uint64, position uint32) string {
-	return fmt.Sprintf("%d-%d-%d", term, index, position)
+	id := strconv.AppendUint(make([]byte, 0, 64), term, 10)
+	id = strconv.AppendUint(append(id, '-'), index, 10)
+	return string(strconv.AppendUint(append(id, '-'), uint64(position), 10))
 }
