@@ -66,6 +66,9 @@ func TestLeaderDiesBetweenReplicationAndItsOwnSync(t *testing.T) {
 	if told := follower.node.raft.Load().CommitIndex(); told > onDisk {
 		t.Errorf("the follower takes %d for committed, but the leader's disk ends at %d", told, onDisk)
 	}
+	if index, err := leader.node.ReadIndex(testContext(t)); err != nil || index != onDisk {
+		t.Errorf("a read waits for index %d, but the leader's disk ends at %d: %v", index, onDisk, err)
+	}
 	resume(errKilled)
 	for _, wait := range waits {
 		if err := wait(testContext(t)); !errors.Is(err, registry.CodeOutcomeUnknown) {

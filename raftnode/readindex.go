@@ -167,7 +167,7 @@ func (n *Node) readRound(ctx context.Context, r *raft.Raft, asked *sync.WaitGrou
 
 // committedIndex returns an index that covers all that is committed, and that states get to see.
 func (n *Node) committedIndex(r *raft.Raft, current term) (uint64, error) {
-	index, err := n.log.visibleUpTo(r.CommitIndex(), current.openedAt)
+	index, err := n.log.visibleUpTo(n.log.onDisk(r.CommitIndex()), current.openedAt)
 	if errors.Is(err, raft.ErrLogNotFound) { // truncated by now, so it is in the state
 		return n.applied.get(), nil
 	}
