@@ -16,7 +16,7 @@
 // The log is kept in segments that are appended to, with one sync for each append and a checksum
 // in each record that is looked at whenever it is read. raft-boltdb syncs twice, and raft-wal
 // takes a damaged record for the end of the log. Term and vote, which seldom change, are in a
-// file of bbolt.
+// file of bbolt. A leader syncs its commands while it sends them; logqueue.go says why that is safe.
 //
 // Snapshots are virtual. The state is on disk and carries its own applied index, so "taking
 // a snapshot" only makes the state durable before raft truncates its log; data is
