@@ -72,6 +72,20 @@ test-console: ## Drive the console in Chromium. PICTURES=DIR saves screenshots.
 	@set -o pipefail; CADASTRE_TEST_CONSOLE=1 CADASTRE_TEST_PICTURES=$(abspath $(PICTURES)) CADASTRE_TEST_MANUAL=$(MANUAL) \
 	  $(GO) test -v -count 1 -timeout 40m ./console/... 2>&1 | awk -f .ci/report.awk
 
+# The third-party tools that judge the HTTP API, in fixed versions.
+API_TOOLS := schemathesis==4.32.5 openapi-python-client==0.29.1
+# How many requests `make test-api` generates for each route.
+API_EXAMPLES ?= 100
+
+.PHONY: api-tools
+api-tools: ## Install Schemathesis and a generator of clients into bin/api-tools (needs Python with venv).
+	test -d bin/api-tools || python3 -m venv bin/api-tools
+	bin/api-tools/bin/pip install --quiet $(API_TOOLS)
+
+.PHONY: test-api
+test-api: api-tools ## All stories of the HTTP API, with Schemathesis at length against a dev cluster of its own.
+	CADASTRE_API_EXAMPLES=$(API_EXAMPLES) CADASTRE_API_PHASES=examples,coverage,fuzzing $(GO) test -v -count 1 -timeout 60m ./api
+
 .PHONY: race
 race: ## Run all tests under the race detector.
 	$(GO) test -race -timeout 30m ./...

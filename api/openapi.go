@@ -122,9 +122,7 @@ func (s *schemas) parameters(r *route) (parameters []object) {
 func (s *schemas) responses(r *route) object {
 	responses, success := object{}, strconv.Itoa(r.status)
 	for status := range problemStatuses {
-		if r.isWrite() || status != http.StatusPaymentRequired && status != http.StatusPreconditionFailed {
-			responses[strconv.Itoa(status)] = problemResponse(status)
-		}
+		responses[strconv.Itoa(status)] = problemResponse(status)
 	}
 	if r.contentType != "" {
 		schema := object{"type": "string"}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 )
 
 // defaultPageSize is the number of items on a page unless the caller asks for another.
@@ -30,7 +29,7 @@ func (p paging) size() int { return cmp.Or(p.Limit, defaultPageSize) }
 // key returns the key of the last item of the page before, "" for the first page.
 func (p paging) key() (string, error) {
 	key, err := base64.RawURLEncoding.DecodeString(p.After)
-	if err != nil || !utf8.Valid(key) {
+	if err != nil {
 		return "", errCursor()
 	}
 	return string(key), nil

@@ -14,6 +14,9 @@ import (
 func routes() []route {
 	return slices.Concat(
 		callerRoutes(),
+		objectRoutes(), listRoutes(), statusRoutes(), personalDataRoutes(), tldRoutes(), allocationTokenRoutes(),
+		registrarRoutes(), messageRoutes(), approvalRoutes(),
+		domainOrderRoutes(), hostOrderRoutes(), contactOrderRoutes(), transferRoutes(),
 		caseRoutes(),
 		mailRoutes(),
 		eventRoutes(), webhookRoutes(),

@@ -69,6 +69,9 @@ func textSchema(t reflect.Type, r rules, isInput bool) object {
 	case reflect.TypeFor[instant]():
 		schema["description"] = "A time by RFC 3339, or a date."
 	}
+	if isInput && r.pattern == "" {
+		r.pattern = `^[^\x00-\x1f\x7f-\x9f]*$` // no control characters
+	}
 	if r.pattern != "" {
 		schema["pattern"] = r.pattern
 	}

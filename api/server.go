@@ -61,6 +61,7 @@ type Config struct {
 
 	State   State
 	Cluster Cluster
+	EPP     EPPService
 	Logger  *slog.Logger
 	Panics  *panics.Guard
 }
@@ -111,6 +112,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err := new(http.CrossOriginProtection).Check(r); err != nil {
 		s.fail(w, r, forbidden("the pages of other sites may not call the API"))
 		return
+	}
+	if strings.HasPrefix(r.URL.Path, "//") { // a base URL that ends in a slash, and then a path of the OpenAPI file
+		r = r.Clone(r.Context())
+		r.URL.Path, r.URL.RawPath = r.URL.Path[1:], strings.TrimPrefix(r.URL.RawPath, "/")
 	}
 	if !s.hasRoute(r.Method, r.URL) {
 		s.fail(w, r, s.noRoute(w, r))

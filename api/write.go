@@ -48,6 +48,8 @@ type Outcome struct {
 	ExpiresAt     string            `json:"expires_at,omitempty" format:"date-time"`
 	Charged       string            `json:"charged,omitempty" doc:"The amount charged or reserved. A refund is negative."`
 	Currency      string            `json:"currency,omitempty"`
+	LedgerRow     uint64            `json:"ledger_row,omitempty" doc:"The number of a booking in the ledger."`
+	Balance       string            `json:"balance,omitempty" doc:"The balance after a booking."`
 	CheckedFields []string          `json:"checked_fields,omitempty" doc:"The fields that a check, or a request for one, is about."`
 	LeftOut       []jsondoc.LeftOut `json:"left_out,omitempty" doc:"The names that did not go into a case."`
 }
@@ -68,6 +70,9 @@ func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
 	}
 	if out.Currency != "" {
 		out.Charged = registry.FormatMinorUnits(result.GetChargedMinor())
+	}
+	if out.LedgerRow = result.GetLedgerRow(); out.LedgerRow != 0 {
+		out.Balance, out.Currency = registry.FormatMinorUnits(result.GetAccount().GetBalanceMinor()), result.GetAccount().GetCurrency()
 	}
 	for _, e := range result.GetErrors() {
 		out.LeftOut = append(out.LeftOut, jsondoc.LeftOut{Name: e.GetValue(), Message: e.GetReason()})

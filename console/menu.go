@@ -38,6 +38,7 @@ var staffMenu = []menuGroup{
 		{Text: "Registrars", URL: "/registrars"},
 		{Text: "Billing", URL: "/billing"},
 		{Text: "People", URL: "/people"},
+		{Text: "API tokens", URL: "/api-tokens"},
 	}},
 	{"To decide", []menuItem{
 		{Text: "Approvals", URL: "/approvals", count: countProposals},
@@ -86,6 +87,7 @@ func registrarMenu(home string) []menuGroup {
 			{Text: "Mail", URL: home + "/mail"},
 			{Text: "Webhooks", URL: home + "/webhooks"},
 			{Text: "People", URL: "/people"},
+			{Text: "API tokens", URL: "/api-tokens"},
 			{Text: "Maintenance", URL: "/maintenance"},
 			{Text: "Audit log", URL: "/audit"},
 			{Text: "Test registry", URL: "/test"},

@@ -1,13 +1,13 @@
 package console
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
 	"cadastre/registry"
 )
 
@@ -104,10 +104,7 @@ func composeNewContact(o *ordering, i *orderItem) error {
 	if chars := utf8.RuneCountInString(i.name); chars < minContactIDChars || chars > maxContactIDChars {
 		return invalid("name", "A contact's id has 3 to 16 characters")
 	}
-	postal := o.parsePostal("")
-	if postal.Type = eppxml.PostalInt; strings.ContainsFunc(fmt.Sprint(postal), func(r rune) bool { return r > '~' }) {
-		postal.Type = eppxml.PostalLoc
-	}
+	postal := orders.Postal(o.parsePostal(""))
 	create := &eppxml.ContactCreate{ID: i.name, PostalInfos: []eppxml.PostalInfo{postal}, Email: o.value("email"), AuthInfo: &eppxml.AuthInfo{}}
 	i.body, i.flags = create, []string{"--type", postal.Type}
 	for _, f := range contactFormFields(blankContact()) {

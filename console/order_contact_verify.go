@@ -3,7 +3,7 @@ package console
 import (
 	"strings"
 
-	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
 	"cadastre/query/history"
 	"cadastre/registry"
 )
@@ -23,15 +23,9 @@ func composeCheck(o *ordering, i *orderItem) error {
 	if err != nil {
 		return err
 	}
-	check := eppxml.RegistrantCheck{Fields: report.GetFields(), Result: "verified", Method: report.GetMethod(), Reference: report.GetReference()}
-	if report.GetFailed() {
-		check.Result = "failed"
-	}
-	i.changes, i.body = rows, &eppxml.ContactUpdate{ID: i.name}
-	i.extensions = [][]byte{eppxml.AppendRegistrant(nil, "update", &eppxml.Registrant{Checks: []eppxml.RegistrantCheck{check}})}
-	i.flags = []string{"--" + check.Result, strings.Join(check.Fields, ","), "--method", check.Method}
-	if check.Reference != "" {
-		i.flags = append(i.flags, "--reference", check.Reference)
-	}
+	i.sends(orders.Check(i.name, report))
+	result := map[bool]string{false: "--verified", true: "--failed"}[report.GetFailed()]
+	i.changes, i.flags = rows, []string{result, strings.Join(report.GetFields(), ","), "--method", report.GetMethod()}
+	i.flags = append(i.flags, flagEach("--reference", []string{report.GetReference()})...)
 	return nil
 }

@@ -5,24 +5,18 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
 	"cadastre/registry"
-	"cadastre/registry/idn"
 	"cadastre/registry/policy"
-	"cadastre/store"
 )
 
-const (
-	// maxOrderYears is the longest registration that any TLD allows.
-	maxOrderYears = 10
-	// maxRestoreVersions is the number of versions searched for the deletion of a restored name.
-	maxRestoreVersions = 100
-)
+// maxOrderYears is the longest registration that any TLD allows.
+const maxOrderYears = 10
 
 func domainOrders() []order {
 	const kind = registry.KindDomain
@@ -80,21 +74,6 @@ func registrationFields(o *ordering, _ *orderItem) []field {
 	return append(fields, field{Name: "token", Label: "Allocation token", Hint: "Only if the registry gave you one."})
 }
 
-func (o *ordering) tokenElement() [][]byte {
-	if o.entry("token") == "" {
-		return nil
-	}
-	return [][]byte{eppxml.AppendAllocationToken(nil, &eppxml.AllocationToken{Token: o.entry("token")})}
-}
-
-func (o *ordering) launchPhase() *eppxml.LaunchPhase {
-	kind, name, _ := strings.Cut(o.entry("phase"), "/")
-	if kind == "" {
-		return nil
-	}
-	return &eppxml.LaunchPhase{Type: kind, Name: name}
-}
-
 // paidUntil returns the end of the order's period. One that the TLD does not allow is refused by
 // the quote.
 func (o *ordering) paidUntil(i *orderItem, from time.Time) string {
@@ -102,32 +81,26 @@ func (o *ordering) paidUntil(i *orderItem, from time.Time) string {
 	return formatDay(policy.AddYears(from, years))
 }
 
-// composeRegistration sets no transfer code: one is made when it is needed (RFC 9154 section 5.1).
 func composeRegistration(o *ordering, i *orderItem) error {
 	parts, err := o.parseParts("", i.tld)
 	if err != nil {
 		return err
 	}
-	parts[partStatuses] = nil // a create has none
-	o.foretell(i, parts[partServers], o.value("registrant"))
-	add, security := o.partElements(i, parts, "--")
+	parts[orders.Statuses] = nil // a create has none
+	o.foretell(i, parts[orders.Servers], o.value("registrant"))
+	o.noteNewHosts(i, parts[orders.Servers])
 	holder := o.value("registrant")
-	i.body = &eppxml.DomainCreate{Name: i.name, Period: o.period(), NS: add.NS, Registrant: holder, Contacts: add.Contacts, AuthInfo: &eppxml.AuthInfo{}}
+	registration := &orders.Registration{Name: i.name, Registrant: holder, Years: o.years, Parts: parts, Token: o.entry("token"), Phase: o.entry("phase"), IDNTable: o.entry("table")}
+	if i.body, i.extensions = registration.Command(i.tld); registration.Phase != "" {
+		o.next = "/domains"
+	}
+	i.addFlags(parts, "--")
 	i.flags = slices.Concat(i.flags, flagEach("--registrant", []string{holder}), flagEach("--phase", o.values("phase")), flagEach("--token", o.values("token")))
-	if i.extensions = o.tokenElement(); security != nil {
-		i.extensions = append(i.extensions, eppxml.AppendSecDNSCreate(nil, security))
-	}
-	if phase := o.launchPhase(); phase != nil {
-		i.extensions, o.next = append(i.extensions, eppxml.AppendLaunchCreate(nil, &eppxml.LaunchCreate{Phase: *phase})), "/domains"
-	}
-	if table := o.entry("table"); table != "" && idn.HasPrefix(i.name) {
-		i.extensions = append(i.extensions, eppxml.AppendIDNData(nil, &eppxml.IDNData{Table: table}))
-	}
 	i.shows("Paid until", "", o.paidUntil(i, o.now))
 	if i.shows("Registrant", "", holder); holder == "" && i.tld.Policy.RegistrantRequired && i.tld.Policy.DataModel == registry.DataModelThick {
 		o.notes = []string{"It needs a registrant: name one under “Change the entries”."}
 	}
-	i.showParts(domainParts{}, parts)
+	i.showParts(orders.Parts{}, parts)
 	return nil
 }
 
@@ -137,7 +110,7 @@ func composeRenewal(o *ordering, i *orderItem) error {
 	if known := i.listed.ExpiresAt; !known.IsZero() && formatDay(known) != formatDay(expires) {
 		i.problem = "It is paid until " + formatDay(expires) + " by now"
 	}
-	i.body, i.flags = &eppxml.DomainRenew{Name: i.name, CurExpDate: expires, Period: o.period()}, []string{"--expires", formatTime(expires, time.DateOnly)}
+	i.body, i.flags = &eppxml.DomainRenew{Name: i.name, CurExpDate: expires, Period: orders.Period(o.years)}, []string{"--expires", formatTime(expires, time.DateOnly)}
 	i.shows("Paid until", formatDay(expires), o.paidUntil(i, expires))
 	return nil
 }
@@ -153,8 +126,9 @@ func composeDeletion(o *ordering, i *orderItem) error {
 	return nil
 }
 
-func (i *orderItem) restores(restore *eppxml.RGPRestore) {
-	i.body, i.extensions = &eppxml.DomainUpdate{Name: i.name, Chg: &eppxml.DomainChg{}}, [][]byte{eppxml.AppendRGPUpdate(nil, restore)}
+// sends gives the item a command with one extension.
+func (i *orderItem) sends(body eppxml.Body, extension []byte) {
+	i.body, i.extensions = body, [][]byte{extension}
 }
 
 func composeRestore(o *ordering, i *orderItem) error {
@@ -163,35 +137,19 @@ func composeRestore(o *ordering, i *orderItem) error {
 		return nil
 	}
 	o.next = cmp.Or(o.next, "/do/domain/report?") + "&name=" + i.name
-	i.restores(&eppxml.RGPRestore{Op: eppxml.RestoreRequest})
+	i.sends(orders.Restore(i.name, nil))
 	i.shows("State", "Deleted", "Restored, if the report comes by "+formatDay(policy.AddDays(o.now, policy.RestoreReportDays(i.tld))))
 	return nil
 }
 
-// composeRestoreReport takes data and times from the history. The statements are those that RFC
-// 3915 section 4.2.5 asks for.
 func composeRestoreReport(o *ordering, i *orderItem) error {
 	if i.domain.Phase != registry.PhasePendingRestore {
 		i.problem = "No restore waits for a report"
 		return nil
 	}
-	data := func(d *registry.Domain) string {
-		return fmt.Sprintf("registrant: %s; name servers: %s", d.Registrant, strings.Join(asTexts(d.NameServerNames()), " "))
-	}
-	o.notes = []string{"We have not restored the name to use or sell it ourselves.", "This report is true as far as we know."}
-	r := &eppxml.RGPReport{PostData: data(i.domain), ResTime: i.domain.RestoreRequestedAt, ResReason: o.value("cause"), Statements: o.notes}
-	r.PreData, r.DelTime = r.PostData, r.ResTime
-	read := 0
-	o.tx.HistoryBack(i.roid, func(version *store.Version) bool {
-		if read++; version.Deleted || version.Domain().Phase == registry.PhaseNone {
-			return false
-		}
-		if version.At.Before(r.DelTime) {
-			r.PreData, r.DelTime = data(version.Domain()), version.At
-		}
-		return read < maxRestoreVersions
-	})
-	i.restores(&eppxml.RGPRestore{Op: eppxml.RestoreReport, Report: r})
+	r := orders.RestoreReport(o.tx, i.domain, o.value("cause"))
+	o.notes = r.Statements
+	i.sends(orders.Restore(i.name, r))
 	i.flags = append(flagEach("--statement", r.Statements),
 		"--deleted", formatISO(r.DelTime), "--restored", formatISO(r.ResTime), "--reason", r.ResReason, "--pre", r.PreData, "--post", r.PostData)
 	i.shows("State", "Waits for the report", "Registered")

@@ -6,23 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
 	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 )
-
-// The parts of a domain that are lists.
-const (
-	partServers = iota
-	partContacts
-	partSigners
-	partStatuses
-	partCount
-)
-
-// domainParts has each list as people write it, in one spelling.
-type domainParts [partCount][]string
 
 func domainUpdateOrders() []order {
 	const kind = registry.KindDomain
@@ -55,15 +43,15 @@ func domainUpdateOrders() []order {
 // domainPartFields returns a field for each part, named as its flag; how is "add", "remove", or ""
 // for the whole.
 func domainPartFields(how string, d *registry.Domain) []field {
-	have := partsOfDomain(d)
+	have := orders.PartsOf(d)
 	fields := []field{
-		partServers:  {Name: "ns", Label: "Name servers", Hint: "With spaces between them.", Value: strings.Join(have[partServers], " ")},
-		partContacts: {Name: "contact", Label: "Contacts", Hint: "Such as admin:jd1 tech:jd2.", Value: strings.Join(have[partContacts], " ")},
-		partSigners: {
+		orders.Servers:  {Name: "ns", Label: "Name servers", Hint: "With spaces between them.", Value: strings.Join(have[orders.Servers], " ")},
+		orders.Contacts: {Name: "contact", Label: "Contacts", Hint: "Such as admin:jd1 tech:jd2.", Value: strings.Join(have[orders.Contacts], " ")},
+		orders.Signers: {
 			Name: "ds", Label: "DS records", Hint: "Only for DNSSEC. One a line, such as 12345 13 2 49FD…; DNSKEY records where the TLD takes keys.", Kind: fieldLines,
-			Value: strings.Join(have[partSigners], "\n"),
+			Value: strings.Join(have[orders.Signers], "\n"),
 		},
-		partStatuses: clientStatusField(registry.KindDomain, d.Statuses),
+		orders.Statuses: clientStatusField(registry.KindDomain, d.Statuses),
 	}
 	for i := range fields {
 		if how != "" {
@@ -79,28 +67,7 @@ func clientStatusField(kind registry.ObjectKind, have registry.Statuses) field {
 		{string(registry.StatusClientRenewProhibited), "Cannot be renewed"}, {string(registry.StatusClientTransferProhibited), "Cannot change registrar"},
 		{string(registry.StatusClientUpdateProhibited), "Cannot be changed"},
 	}, func(o option) bool { return !registry.IsClientStatus(kind, registry.Status(o.Value)) })
-	return field{Name: "status", Label: "Locks", Kind: fieldTicks, Options: options, Values: clientStatuses(kind, have)}
-}
-
-func clientStatuses(kind registry.ObjectKind, all registry.Statuses) []string {
-	return slices.DeleteFunc(asTexts(all), func(s string) bool { return !registry.IsClientStatus(kind, registry.Status(s)) })
-}
-
-func partsOfDomain(d *registry.Domain) (p domainParts) {
-	p[partServers], p[partStatuses] = asTexts(d.NameServers), clientStatuses(registry.KindDomain, d.Statuses)
-	for _, server := range d.HostAttributes {
-		p[partServers] = append(p[partServers], strings.Join(append([]string{string(server.Name)}, asTexts(server.Addresses)...), " "))
-	}
-	for _, c := range d.Contacts {
-		p[partContacts] = append(p[partContacts], string(c.Role)+":"+string(c.ID))
-	}
-	for _, ds := range d.DS {
-		p[partSigners] = append(p[partSigners], eppxml.FormatDS(&eppxml.DSData{KeyTag: ds.KeyTag, Alg: ds.Algorithm, DigestType: ds.DigestType, Digest: ds.Digest}))
-	}
-	for _, k := range d.Keys {
-		p[partSigners] = append(p[partSigners], eppxml.FormatKey(&eppxml.KeyData{Flags: k.Flags, Protocol: k.Protocol, Alg: k.Algorithm, PublicKey: k.Data}))
-	}
-	return p
+	return field{Name: "status", Label: "Locks", Kind: fieldTicks, Options: options, Values: orders.ClientStatuses(kind, have)}
 }
 
 // parseServers reads names, each with its addresses behind it where name servers are attributes.
@@ -122,79 +89,53 @@ func (o *ordering) parseServers(fieldName string, tld *registry.TLD) (servers []
 	return servers, nil
 }
 
-func (o *ordering) parseParts(subtitle string, tld *registry.TLD) (p domainParts, err error) {
-	p[partContacts], p[partStatuses] = splitWords(o.value(subtitle+"contact")), o.values(subtitle+"status")
-	for _, text := range p[partContacts] {
+func (o *ordering) parseParts(subtitle string, tld *registry.TLD) (p orders.Parts, err error) {
+	p[orders.Contacts], p[orders.Statuses] = splitWords(o.value(subtitle+"contact")), o.values(subtitle+"status")
+	for _, text := range p[orders.Contacts] {
 		if role, id, _ := strings.Cut(text, ":"); id == "" || !slices.Contains([]string{"admin", "tech", "billing"}, role) {
 			return p, invalid(subtitle+"contact", "A contact is written as admin:ID, tech:ID or billing:ID")
 		}
 	}
 	for _, line := range splitLines(o.value(subtitle + "ds")) {
-		if key, ok := eppxml.ParseKey(line); ok && tld.Policy.KeyDataInterface {
-			p[partSigners] = append(p[partSigners], eppxml.FormatKey(&key))
-		} else if ds, ok := eppxml.ParseDS(line); ok && !tld.Policy.KeyDataInterface {
-			p[partSigners] = append(p[partSigners], eppxml.FormatDS(&ds))
-		} else {
+		signer, isSigner := orders.Signer(tld, line)
+		if !isSigner {
 			return p, invalid(subtitle+"ds", "A record has three numbers and then its digest or key, unlike “"+line+"”")
 		}
+		p[orders.Signers] = append(p[orders.Signers], signer)
 	}
-	p[partServers], err = o.parseServers(subtitle+"ns", tld)
+	p[orders.Servers], err = o.parseServers(subtitle+"ns", tld)
 	return p, err
 }
 
-// partElements turns parts that were checked into elements, and into flags that begin with the
-// prefix.
-func (o *ordering) partElements(i *orderItem, p domainParts, prefix string) (*eppxml.DomainAddRem, *eppxml.SecDNS) {
+// addFlags turns parts into flags that begin with the prefix.
+func (i *orderItem) addFlags(p orders.Parts, prefix string) {
 	for part, f := range domainPartFields("", &registry.Domain{}) {
 		i.flags = append(i.flags, flagEach(prefix+f.Name, p[part])...)
 	}
-	out := &eppxml.DomainAddRem{Statuses: eppxml.StatusesOf(p[partStatuses]), NS: o.serverElement(i, p[partServers])}
-	for _, text := range p[partContacts] {
-		role, id, _ := strings.Cut(text, ":")
-		out.Contacts = append(out.Contacts, eppxml.DomainContact{Type: role, ID: id})
-	}
-	var security *eppxml.SecDNS
-	for _, text := range p[partSigners] {
-		security = cmp.Or(security, &eppxml.SecDNS{})
-		if ds, isDS := eppxml.ParseDS(text); isDS { // no key is made of hexadecimal digits alone
-			security.DS = append(security.DS, ds)
-		} else if key, isKey := eppxml.ParseKey(text); isKey {
-			security.Keys = append(security.Keys, key)
-		}
-	}
-	return out, security
 }
 
-// serverElement also notes the hosts that have to be created.
-func (o *ordering) serverElement(i *orderItem, servers []string) (ns *eppxml.NameServers) {
-	for _, server := range servers {
-		ns = cmp.Or(ns, &eppxml.NameServers{})
-		if words := strings.Fields(server); i.tld.Policy.HostAttributes {
-			ns.HostAttrs = append(ns.HostAttrs, eppxml.HostAttr{Name: words[0], Addrs: addressElements(words[1:])})
-			continue
-		}
-		ns.HostObjs = append(ns.HostObjs, server)
-		if o.tx.HasHost(registry.DomainName(server)) || slices.Contains(o.newHosts, server) {
-			continue
-		}
-		if _, needsGlue := o.tx.TLDOf(registry.DomainName(server)); needsGlue {
-			i.problem = "Create the host " + server + " with its addresses first; its domain must be registered by then"
-		} else {
+// noteNewHosts notes the hosts that have to be created for these name servers.
+func (o *ordering) noteNewHosts(i *orderItem, servers []string) {
+	outside, inside := orders.MissingHosts(o.tx, i.tld, servers)
+	for _, server := range outside {
+		if !slices.Contains(o.newHosts, server) {
 			o.newHosts = append(o.newHosts, server)
 		}
 	}
-	return ns
+	if len(inside) > 0 {
+		i.problem = "Create the host " + inside[0] + " with its addresses first; its domain must be registered by then"
+	}
 }
 
 // showsList returns what is to be added and removed; the order means nothing.
 func (i *orderItem) showsList(what string, have, want []string) (added, removed []string) {
-	if added, removed = missingItems(have, want), missingItems(want, have); len(added)+len(removed) > 0 {
+	if added, removed = orders.Missing(have, want), orders.Missing(want, have); len(added)+len(removed) > 0 {
 		i.shows(what, strings.Join(have, ", "), strings.Join(want, ", "))
 	}
 	return added, removed
 }
 
-func (i *orderItem) showParts(have, want domainParts) (added, removed domainParts) {
+func (i *orderItem) showParts(have, want orders.Parts) (added, removed orders.Parts) {
 	for part, f := range domainPartFields("", &registry.Domain{}) {
 		added[part], removed[part] = i.showsList(f.Label, have[part], want[part])
 	}
@@ -211,29 +152,23 @@ func (o *ordering) foretell(i *orderItem, servers []string, holder string) {
 	}
 }
 
-func (o *ordering) composeUpdate(i *orderItem, want domainParts, holder string) {
-	added, removed := i.showParts(partsOfDomain(i.domain), want)
+func (o *ordering) composeUpdate(i *orderItem, want orders.Parts, holder string) {
+	added, removed := i.showParts(orders.PartsOf(i.domain), want)
 	i.unless(registry.StatusServerUpdateProhibited, registry.StatusPendingDelete)
-	if slices.Contains(want[partStatuses], string(registry.StatusClientUpdateProhibited)) {
+	if slices.Contains(want[orders.Statuses], string(registry.StatusClientUpdateProhibited)) {
 		i.unless(registry.StatusClientUpdateProhibited)
 	}
-	if len(added[partServers])+len(removed[partServers]) > 0 {
-		o.foretell(i, want[partServers], holder)
+	if len(added[orders.Servers])+len(removed[orders.Servers]) > 0 {
+		o.foretell(i, want[orders.Servers], holder)
 	}
-	update, security := &eppxml.DomainUpdate{Name: i.name}, &eppxml.SecDNSUpdate{}
-	var toRemove *eppxml.SecDNS
-	update.Add, security.Add = o.partElements(i, added, "--add-")
-	if update.Rem, toRemove = o.partElements(i, removed, "--rem-"); toRemove != nil {
-		security.Rem = &eppxml.SecDNSRem{DS: toRemove.DS, Keys: toRemove.Keys}
-	}
-	if security.Add != nil || toRemove != nil {
-		i.extensions = append(i.extensions, eppxml.AppendSecDNSUpdate(nil, security))
-	}
+	o.noteNewHosts(i, added[orders.Servers])
+	i.addFlags(added, "--add-")
+	i.addFlags(removed, "--rem-")
 	if before := string(i.domain.Registrant); holder != before {
-		update.Chg, i.flags = &eppxml.DomainChg{Registrant: &holder}, append(i.flags, "--registrant", holder)
+		i.flags = append(i.flags, "--registrant", holder)
 		i.shows("Registrant", before, holder)
 	}
-	i.body = update
+	i.body, i.extensions = orders.Update(i.tld, i.domain, &want, holder)
 }
 
 // withoutItems takes items out of a list. A name server goes by its name, with whatever addresses.
@@ -244,11 +179,11 @@ func withoutItems(have, removed []string) []string {
 	})
 }
 
-func (o *ordering) composeDifference(i *orderItem, add, remove domainParts) {
-	want := partsOfDomain(i.domain)
+func (o *ordering) composeDifference(i *orderItem, add, remove orders.Parts) {
+	want := orders.PartsOf(i.domain)
 	for part := range want {
 		want[part] = withoutItems(want[part], remove[part])
-		want[part] = append(want[part], missingItems(want[part], add[part])...)
+		want[part] = append(want[part], orders.Missing(want[part], add[part])...)
 	}
 	o.composeUpdate(i, want, cmp.Or(o.entry("registrant"), string(i.domain.Registrant)))
 }
@@ -263,7 +198,7 @@ func composeChangeOfMany(o *ordering, i *orderItem) error {
 func composeReplacement(o *ordering, i *orderItem) error {
 	old, errOld := o.parseServers("old", i.tld)
 	next, errNew := o.parseServers("new", i.tld)
-	o.composeDifference(i, domainParts{partServers: next}, domainParts{partServers: old})
+	o.composeDifference(i, orders.Parts{orders.Servers: next}, orders.Parts{orders.Servers: old})
 	return cmp.Or(errOld, errNew)
 }
 

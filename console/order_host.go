@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
 	"cadastre/query/listing"
 	"cadastre/registry"
 )
@@ -55,13 +56,6 @@ func (o *ordering) parseAddresses() ([]string, error) {
 	return words, nil
 }
 
-func addressElements(checked []string) (elements []eppxml.HostAddr) {
-	for _, text := range checked {
-		elements = append(elements, eppxml.HostAddrOf(netip.MustParseAddr(text)))
-	}
-	return elements
-}
-
 func composeNewHost(o *ordering, i *orderItem) error {
 	addresses, err := o.parseAddresses()
 	if i.tld == nil && len(addresses) > 0 {
@@ -70,7 +64,7 @@ func composeNewHost(o *ordering, i *orderItem) error {
 	if i.host != nil {
 		i.problem = "You have this host already"
 	}
-	i.body, i.flags = &eppxml.HostCreate{Name: i.name, Addrs: addressElements(addresses)}, flagEach("--ip", addresses)
+	i.body, i.flags = &eppxml.HostCreate{Name: i.name, Addrs: orders.Addresses(addresses)}, flagEach("--ip", addresses)
 	i.shows("Host", "", i.name)
 	i.showsList("Addresses", nil, addresses)
 	return err
@@ -78,7 +72,7 @@ func composeNewHost(o *ordering, i *orderItem) error {
 
 // changeLocks compares the statuses of a host or a contact with those that are ticked.
 func (o *ordering) changeLocks(i *orderItem) (add, remove []eppxml.Status) {
-	added, removed := i.showsList("Locks", clientStatuses(o.kind, i.statuses), o.values("status"))
+	added, removed := i.showsList("Locks", orders.ClientStatuses(o.kind, i.statuses), o.values("status"))
 	i.flags = slices.Concat(i.flags, flagEach("--add-status", added), flagEach("--rem-status", removed))
 	return eppxml.StatusesOf(added), eppxml.StatusesOf(removed)
 }
@@ -90,7 +84,7 @@ func composeHostUpdate(o *ordering, i *orderItem) error {
 	}
 	want, err := o.parseAddresses()
 	added, removed := i.showsList("Addresses", asTexts(i.host.Addresses), want)
-	update := &eppxml.HostUpdate{Name: i.name, Add: &eppxml.HostAddRem{Addrs: addressElements(added)}, Rem: &eppxml.HostAddRem{Addrs: addressElements(removed)}}
+	update := &eppxml.HostUpdate{Name: i.name, Add: &eppxml.HostAddRem{Addrs: orders.Addresses(added)}, Rem: &eppxml.HostAddRem{Addrs: orders.Addresses(removed)}}
 	i.body, i.flags = update, append(flagEach("--add-addr", added), flagEach("--rem-addr", removed)...)
 	if update.Add.Statuses, update.Rem.Statuses = o.changeLocks(i); name != i.host.Name {
 		update.NewName, i.flags, o.next = string(name), append(i.flags, "--new-name", string(name)), pathTo("hosts", string(name))

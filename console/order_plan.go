@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"strings"
 
 	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -28,16 +28,12 @@ const (
 
 // exchange sends an EPP command in the viewer's name. A refusal is an error beside its answer.
 func (req *request) exchange(in *fsmpb.RequestID, body eppxml.Body, extensions ...[]byte) (*eppxml.ParsedResponse, error) {
-	command := &eppxml.Command{Body: body, ClTRID: "console"}
-	for _, xml := range extensions {
-		element, err := eppxml.ParseElement(xml)
-		if err != nil {
-			return nil, invalid("", "An entry is too long, or has characters that EPP cannot carry")
-		}
-		command.Extensions = append(command.Extensions, element)
+	frame, err := orders.Frame("console", body, extensions...)
+	if err != nil {
+		return nil, err
 	}
 	from := &EPPSender{Registrar: req.Registrar, Name: req.Name, Reason: req.reason(), Request: in, Seen: req.seen}
-	answer, err := eppxml.ParseResponse(req.server.cfg.EPPService.Exchange(req.ctx, from, eppxml.AppendCommand(nil, command)))
+	answer, err := eppxml.ParseResponse(req.server.cfg.EPPService.Exchange(req.ctx, from, frame))
 	if err != nil || answer.OK() {
 		return answer, err
 	}
@@ -50,13 +46,6 @@ func (req *request) exchange(in *fsmpb.RequestID, body eppxml.Body, extensions .
 		refusal.Code, refusal.Reason = registry.CodeOutcomeUnknown, strings.TrimPrefix(refusal.Reason, "Not done: ")
 	}
 	return answer, refusal
-}
-
-func (o *ordering) period() eppxml.Period {
-	if o.years == 0 {
-		return eppxml.Period{}
-	}
-	return eppxml.Period{Count: int(o.years), Unit: eppxml.UnitYear}
 }
 
 func (o *ordering) plan() (*plan, error) {
@@ -130,65 +119,41 @@ func (o *ordering) quote(items []*orderItem) error {
 	if o.fee == "" {
 		return nil
 	}
-	check := &eppxml.DomainCheck{}
+	var names []string
 	for _, i := range items {
-		check.Names = append(check.Names, i.name)
+		names = append(names, i.name)
 	}
-	extensions := append(o.tokenElement(), eppxml.AppendFeeCheck(nil, &eppxml.FeeCheck{Commands: []eppxml.FeeCommand{{Name: o.fee, Period: o.period()}}}))
-	if phase := o.launchPhase(); phase != nil {
+	check, fees := orders.CheckWithFees(names, o.years, o.fee)
+	extensions := append(orders.Token(o.entry("token")), fees)
+	if phase := orders.Phase(o.entry("phase")); phase != nil {
 		extensions = append(extensions, eppxml.AppendLaunchCheck(nil, &eppxml.LaunchCheck{Form: eppxml.LaunchAvail, Phase: phase}))
 	}
 	answer, err := o.exchange(nil, check, extensions...)
 	if err != nil {
 		return err
 	}
-	at := slices.IndexFunc(answer.Extensions, func(e eppxml.Element) bool { return e.NS == eppxml.NSFee })
-	names := answer.Data(eppxml.NSDomain, "chkData")
-	if at < 0 || names == nil || len(names.Children) != len(items) || len(answer.Extensions[at].Children) != 1+len(items) {
-		return errors.New("a check was not answered for each name")
-	}
-	for n, i := range items {
+	checked, err := orders.ReadCheck(answer, len(items))
+	for n, name := range checked {
 		if o.fee == eppxml.FeeCreate {
-			i.problem = childText(&names.Children[n], "reason")
+			items[n].problem = name.Obstacle
 		}
-		if err := o.agree(i, &answer.Extensions[at].Children[1+n]); err != nil { // the currency comes first
-			return err
-		}
+		o.agree(items[n], name.Quotes[0])
 	}
-	return nil
+	return err
 }
 
-func childText(e *eppxml.Element, name string) string {
-	return cmp.Or(e.Child(name), &eppxml.Element{}).Text
-}
-
-func (o *ordering) agree(i *orderItem, fees *eppxml.Element) error {
-	quote := cmp.Or(fees.Child("command"), fees)
-	i.problem, i.priceClass = cmp.Or(i.problem, childText(quote, "reason")), childText(fees, "class")
-	for _, part := range quote.Children {
-		if part.Name != "fee" {
-			continue
-		}
-		minor, err := registry.ParseMinorUnits(part.Text)
-		if err != nil {
-			return err
-		}
-		i.priceMinor += minor
-	}
-	amount, verb, currency := registry.FormatMinorUnits(i.priceMinor), string(o.fee), i.tld.Policy.Currency
-	if o.fee == eppxml.FeeRestore {
-		verb = "update"
-	}
+func (o *ordering) agree(i *orderItem, quote orders.Quote) {
+	i.problem, i.priceClass, i.priceMinor = cmp.Or(i.problem, quote.Reason), quote.Class, quote.PriceMinor
+	amount, currency := registry.FormatMinorUnits(i.priceMinor), i.tld.Policy.Currency
 	price := formatAmount(i.priceMinor) + " " + currency
 	if i.priceClass != "standard" {
 		price += " (" + i.priceClass + ")"
 	}
 	i.shows("Price", "", price)
-	i.extensions = append(i.extensions, eppxml.AppendFeeTransform(nil, verb, &eppxml.FeeTransform{Currency: currency, Fees: []eppxml.Fee{{Amount: amount}}}))
+	i.extensions = append(i.extensions, orders.Agreement(o.fee, i.priceMinor, currency))
 	if i.flags = append(i.flags, "--fee", amount); o.years > 0 {
 		i.flags = append(i.flags, "--period", fmt.Sprint(o.years, "y"))
 	}
-	return nil
 }
 
 // rows returns a row for each change of an item that is alone, and one that can be unticked among

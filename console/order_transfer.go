@@ -2,10 +2,10 @@ package console
 
 import (
 	"cmp"
-	"crypto/rand"
 	"strings"
 
 	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 )
@@ -42,9 +42,9 @@ func transferOrders() (all []order) {
 }
 
 func (o *ordering) composeTransfer(i *orderItem, op eppxml.TransferOp, code *eppxml.AuthInfo) {
-	i.body, o.next = &eppxml.DomainTransfer{Op: op, Name: i.name, Period: o.period(), AuthInfo: code}, accountPath(o.registrar, "transfers")
+	i.body, o.next = orders.Transfer(o.kind, i.name, op, o.years, code), accountPath(o.registrar, "transfers")
 	if o.kind == registry.KindContact {
-		i.body, o.next = &eppxml.ContactTransfer{Op: op, ID: i.name, AuthInfo: code}, o.next+"?of=contacts"
+		o.next += "?of=contacts"
 	}
 }
 
@@ -78,16 +78,8 @@ func composeTransferCode(o *ordering, i *orderItem) error {
 	if i.tld != nil {
 		tlds = []*registry.TLD{i.tld}
 	}
-	i.secret, i.flags = rand.Text(), []string{"--auth", "CODE"}
-	for _, tld := range tlds {
-		for len(i.secret) < int(tld.Policy.AuthInfoCharacters) {
-			i.secret += rand.Text()[:1]
-		}
-	}
-	code := &eppxml.AuthInfo{Password: i.secret}
-	if i.body = (&eppxml.DomainUpdate{Name: i.name, Chg: &eppxml.DomainChg{AuthInfo: code}}); i.contact != nil {
-		i.body = &eppxml.ContactUpdate{ID: i.name, Chg: &eppxml.ContactChg{AuthInfo: code}}
-	}
+	i.secret, i.body = orders.NewTransferCode(o.kind, i.name, tlds)
+	i.flags = []string{"--auth", "CODE"}
 	i.unless(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited)
 	i.shows("Transfer code", "Any earlier one", "A new one, valid until "+formatDay(policy.AuthInfoExpiry(o.now, tlds...)))
 	return nil

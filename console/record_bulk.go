@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
 	"cadastre/registry"
@@ -76,11 +77,11 @@ func (action bulkAction) plan(req *request) (*plan, error) {
 				p.Rows = append(p.Rows, difference{Subject: name, Problem: "There is no such name"})
 				continue
 			}
-			add, remove := missingItems(asTexts(d.OwnStatuses()), asTexts(action.Add)), []string(nil)
+			add, remove := orders.Missing(asTexts(d.OwnStatuses()), asTexts(action.Add)), []string(nil)
 			if action.Add == nil {
 				remove = serverLocks(registry.KindDomain, d.OwnStatuses())
 			}
-			after := slices.Concat(missingItems(missingItems(asTexts(d.CaseStatuses), remove), asTexts(d.Statuses)), add)
+			after := slices.Concat(orders.Missing(orders.Missing(asTexts(d.CaseStatuses), remove), asTexts(d.Statuses)), add)
 			r := difference{Subject: name, Key: name, Before: locksText(d.Statuses), After: locksText(after)}
 			if len(add)+len(remove) == 0 {
 				r.Problem = "Nothing to do"

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -37,7 +38,7 @@ func chooseLocks(req *request, r *record) *change {
 	return &change{
 		Head: head{Title: "Change the locks of " + r.Key}, Fields: []field{locks},
 		Plan: func() (*plan, error) {
-			return req.planLocks(r, req.values("lock"), missingItems(req.values("lock"), r.ownLocks()))
+			return req.planLocks(r, req.values("lock"), orders.Missing(req.values("lock"), r.ownLocks()))
 		},
 	}
 }
@@ -61,7 +62,7 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 		}
 	}
 	own := r.ownLocks()
-	add, remove = missingItems(own, add), missingItems(missingItems(remove, own), own)
+	add, remove = orders.Missing(own, add), orders.Missing(orders.Missing(remove, own), own)
 	if len(add)+len(remove) == 0 {
 		return &plan{Notes: []string{"Nothing: the locks are so already."}}, nil
 	}

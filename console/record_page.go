@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cadastre/admin/diagnose"
+	"cadastre/epp/orders"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -258,7 +259,7 @@ func (p *recordPage) lifting(status registry.Status) link {
 	case !p.isPresent:
 		return link{}
 	case registry.IsClientStatus(p.r.Kind, status):
-		others := url.Values{"status": namedValues(missingItems([]string{string(status)}, clientStatuses(p.r.Kind, p.r.Statuses))), "preview": {"1"}}
+		others := url.Values{"status": namedValues(orders.Missing([]string{string(status)}, orders.ClientStatuses(p.r.Kind, p.r.Statuses))), "preview": {"1"}}
 		return p.action("Lift the lock", p.registrarForm("update")+"&"+others.Encode(), "Its registrar can")
 	case c == nil && status == registry.StatusServerHold && p.r.Domain != nil && p.r.Domain.Verification.Holds():
 		return p.v.reportingLink(p.tx, p.r.Domain)

@@ -5,9 +5,9 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"slices"
 	"strings"
 
+	"cadastre/epp/orders"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -113,7 +113,7 @@ func registrarNetworks(req *request, r *registry.Registrar) (*change, error) {
 				}
 				want[i] = network.String()
 			}
-			update := &fsmpb.RegistrarUpdate{AddSources: missingItems(have, want), RemoveSources: missingItems(want, have)}
+			update := &fsmpb.RegistrarUpdate{AddSources: orders.Missing(have, want), RemoveSources: orders.Missing(want, have)}
 			flags := append(flagEach("--source", update.AddSources), flagEach("--remove-source", update.RemoveSources)...)
 			var rows []difference
 			if len(flags) > 0 {
@@ -140,11 +140,6 @@ func splitLines(text string) (lines []string) {
 		}
 	}
 	return lines
-}
-
-// missingItems returns the items of want that are not in have.
-func missingItems(have, want []string) []string {
-	return slices.DeleteFunc(slices.Clone(want), func(text string) bool { return slices.Contains(have, text) })
 }
 
 func asTexts[T any](values []T) (texts []string) {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
 	"cadastre/query/disclose"
@@ -149,7 +150,7 @@ func (req *request) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 	}
 	compare := func(name, label string, have []string) (added, removed []string) {
 		want := req.values(name)
-		if added, removed = missingItems(have, want), missingItems(want, have); len(added)+len(removed) > 0 {
+		if added, removed = orders.Missing(have, want), orders.Missing(want, have); len(added)+len(removed) > 0 {
 			rows = append(rows, difference{Subject: label, Before: strings.Join(have, ", "), After: strings.Join(want, ", ")})
 			flags = slices.Concat(flags, flagEach("--add-"+name, added), flagEach("--remove-"+name, removed))
 		}

@@ -55,7 +55,7 @@ func routes() []route {
 		mailRoutes(),
 		webhookRoutes(),
 		billingRoutes(),
-		peopleRoutes(),
+		peopleRoutes(), apiTokenRoutes(),
 	)
 }
 

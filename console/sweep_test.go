@@ -56,6 +56,8 @@ func furnished(t *testing.T) *site {
 		{"note", "add", "secret-b.test", "Bert Hidden called"},
 		{"premium", "load", "--tld", "example", "-f", file("gold,tier-1,500.00,500.00,80.00\n")},
 		{"reserved", "load", "--tld", "test", "-f", file("kept-in-test\n")},
+		{"api", "token", "create", "--person", "manager-a", "--label", hostile},
+		{"api", "token", "create", "--person", "manager-b", "--label", "of Bert Hidden"},
 		{"token", "create", "--tld", "test", "--registrar", "registrar-b"},
 		{"maintenance", "create", "--name", hostile, "--start", "2027-04-01", "--end", "2027-04-02", "--system", "EPP=full"},
 	} {
@@ -127,7 +129,7 @@ func unlinked(t *testing.T, s *site) []string {
 	return []string{
 		key + "retire", "/cluster/leader", "/tlds/example/release", "/reports/example/deposits", "/reports/example/deposits/send", "/reports/example/months/send",
 		"/login", "/search?q=ns1", "/registrars/registrar-a/access/certificate", "/domains/meadow.example/unlock", "/domains/meadow.example/restore",
-		"/contacts/holder-a/withdraw-verification", "/billing/incomplete", "/billing/resume",
+		"/contacts/holder-a/withdraw-verification", "/billing/incomplete", "/billing/resume", "/api-tokens/resume",
 		"/hosts/ns1.hoster.invalid/status?add=serverUpdateProhibited", "/contacts/holder-a/status?add=serverUpdateProhibited", "/orgs/reseller-a/status?add=serverUpdateProhibited",
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/epp/orders"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
@@ -139,7 +140,7 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 			if c.Name == "statuses" {
 				before, after = explainedStatuses(before), explainedStatuses(after)
 			}
-			m.Removed, m.Added = append(m.Removed, missingItems(after, before)...), append(m.Added, missingItems(before, after)...)
+			m.Removed, m.Added = append(m.Removed, orders.Missing(after, before)...), append(m.Added, orders.Missing(before, after)...)
 		case c.Name == "expires_at":
 			m.Removed, m.Added = append(m.Removed, "until "+formatDay(old.Domain.ExpiresAt)), append(m.Added, "until "+formatDay(r.Domain.ExpiresAt))
 		default:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/epp/orders"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
@@ -26,7 +27,7 @@ func (since changedSince) add(facts []history.Difference, labels map[string]stri
 			continue
 		}
 		before, after := strings.Fields(strings.Join(c.Before, " ")), strings.Fields(strings.Join(c.After, " "))
-		for _, status := range append(missingItems(before, after), missingItems(after, before)...) {
+		for _, status := range append(orders.Missing(before, after), orders.Missing(after, before)...) {
 			if strings.HasPrefix(status, "server") {
 				changed = append(changed, status)
 			} else if strings.HasPrefix(status, "client") {
@@ -72,8 +73,8 @@ func (p *recordPage) undoingAlone(old, r *record) link {
 		return p.action("Give it back", withQuery(p.Address+"/transfer", "to", string(old.Sponsor), "preview", "1"), staffCan)
 	case strings.HasSuffix(verb, "_server_update"):
 		now := p.r.ownLocks()
-		added, removed := missingItems(old.ownLocks(), r.ownLocks()), missingItems(r.ownLocks(), old.ownLocks())
-		back := url.Values{"add": missingItems(now, removed), "remove": missingItems(missingItems(now, added), added)}
+		added, removed := orders.Missing(old.ownLocks(), r.ownLocks()), orders.Missing(r.ownLocks(), old.ownLocks())
+		back := url.Values{"add": orders.Missing(now, removed), "remove": orders.Missing(orders.Missing(now, added), added)}
 		if back.Encode() == "" {
 			return link{Text: undoneSince}
 		}

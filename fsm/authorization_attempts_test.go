@@ -33,7 +33,7 @@ func clusterAttempts() []attempt {
 		{"login_refuse", "a stranger", rightSystem, `{"way": 1, "code": 15}`},
 		{"login_end", "another person", rightOperator, `{"name": "known"}`},
 		{"api_token_create", "another person", rightOperator, `{"name": "known", "token_sha256": ` + sumOf("api") + `, "lifetime_seconds": 60}`},
-		{"api_token_revoke", "a missing token", rightOperator, `{"name": "known", "id": "00"}`},
+		{"api_token_revoke", "a token of operator", rightOperator, `{"name": "operator", "id": "da925a30e31f7fda"}`},
 		{"api_tokens_resume", "all tokens", rightOperator, `{}`},
 		{"passkey_add", "a session of operator", rightOperator, passkeyJSON("key", "token")},
 		{"person_remove", "a missing person", rightOperator, `{"name": "nobody"}`},

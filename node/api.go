@@ -9,6 +9,8 @@ import (
 	"cadastre/api"
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
+	"cadastre/epp"
+	"cadastre/fsm/fsmpb"
 	"cadastre/internal/webserver"
 )
 
@@ -43,7 +45,7 @@ func (n *node) openAPI() error {
 	}
 	n.apiPort = webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, true)}
 	n.api = api.New(api.Config{
-		NodeID: n.cfg.NodeID, RequestsPerSecond: int(c.RequestsPerSecond), State: n.store, Cluster: apiCluster{consoleCluster{n}},
+		NodeID: n.cfg.NodeID, RequestsPerSecond: int(c.RequestsPerSecond), State: n.store, Cluster: apiCluster{consoleCluster{n}}, EPP: apiEPPService{consoleEPPService{n}},
 		Logger: n.logger.With("service", "api"), Panics: n.panics,
 	})
 	return nil
@@ -64,3 +66,12 @@ func (c apiCluster) Admit(ctx context.Context, caller api.AdminCaller, method st
 
 // CatchUp waits for an election to end, since a program has no page to look at meanwhile.
 func (c apiCluster) CatchUp(ctx context.Context) error { return c.n.forwarder.Linearizable(ctx) }
+
+// apiEPPService is the EPP server as the API sees it.
+type apiEPPService struct{ consoleEPPService }
+
+func (d apiEPPService) Exchange(ctx context.Context, from *api.Sender, frame []byte) ([]byte, *fsmpb.Result, error) {
+	person := &epp.Person{Registrar: from.Registrar, Name: from.Name, Reason: from.Reason, Request: from.Request, Seen: from.Seen}
+	response := d.n.desk.Exchange(ctx, person, frame)
+	return response, person.Result, person.Refusal
+}

@@ -85,6 +85,7 @@ func rules() []rule {
 		{"outbox/mail", machine, "mail is made from the state, and gets findings and the way to the log through functions of its own"},
 		{"epp", with(services, "epp/eppxml"), edge},
 		{"epp/eppxml", types, "the console uses the codec too, which must not bring the server along"},
+		{"epp/orders", with(machine, "epp/eppxml"), "the console and the API give the same orders, without bringing the server along"},
 		{"epp/sandbox", with(services, "epp", "epp/eppxml"), "a test registry is the state machine behind EPP, without a cluster or a prober"},
 		{"whois", services, edge},
 		{"rdap", services, edge},
@@ -102,8 +103,8 @@ func rules() []rule {
 		{"admin/jsondoc", with(machine, "cluster/clusterpb", "admin/diagnose", "query/events", "query/history"), "programs get the same shapes from the command line and from the API"},
 		{"admin/labellist", with(state, "registry/policy/document", "fsm/fsmpb"), "a file of labels means the same wherever it is handed in"},
 		{"admin", with(operators, "cluster", "escrow/courier", "outbox/webhook"), "the operators' API reaches Raft through cluster and knows no other service"},
-		{"api", with(operators, "admin/jsondoc", "epp/eppxml", "epp/order"), "of the cluster and of other services the API knows only the messages"},
-		{"console", with(operators, "epp/eppxml"), "of the cluster and of other services the console knows only the messages"},
+		{"api", with(operators, "admin/jsondoc", "epp/eppxml", "epp/orders"), "of the cluster and of other services the API knows only the messages"},
+		{"console", with(operators, "epp/orders", "epp/eppxml"), "of the cluster and of other services the console knows only the messages"},
 	}
 }
 

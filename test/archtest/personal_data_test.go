@@ -16,7 +16,7 @@ func TestPersonalDataNeedALook(t *testing.T) {
 		"query/listing/objects.go", // the names of organisation objects, which are public
 	}
 	for _, s := range sources(t) {
-		if s.test || s.made || slices.Contains(exempt, s.path) || !slices.ContainsFunc([]string{"admin", "console", "query/listing", "query/report", "query/check", "query/contactcopy"}, func(p string) bool { return within(s.pkg, p) }) {
+		if s.test || s.made || slices.Contains(exempt, s.path) || !slices.ContainsFunc([]string{"admin", "api", "console", "query/listing", "query/report", "query/check", "query/contactcopy"}, func(p string) bool { return within(s.pkg, p) }) {
 			continue
 		}
 		ast.Inspect(s.file, func(n ast.Node) bool {

@@ -1,0 +1,100 @@
+package api
+
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
+	"slices"
+
+	"cadastre/admin/jsondoc"
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+func allocationTokenRoutes() []route {
+	return []route{
+		handle("GET /v1/allocation-tokens", "listAllocationTokens", "List allocation tokens", access{staff: registry.ViewerRole}, listAllocationTokens),
+		handle("POST /v1/allocation-tokens", "createAllocationToken", "Create an allocation token (RFC 8495)", access{staff: registry.PolicyRole, scoped: true}, createAllocationToken).
+			created().showsSecret().explained("Give either name or tld."),
+		handle("DELETE /v1/allocation-tokens/{id}", "revokeAllocationToken", "Revoke an allocation token", access{staff: registry.PolicyRole}, revokeAllocationToken),
+	}
+}
+
+// eachAllocationToken calls fn for the tokens in the order of their hashes, until it returns false.
+func (c *call) eachAllocationToken(fn func(*clusterpb.AllocationToken) bool) error {
+	stream, err := c.admin().AllocationTokens(c.ctx, &clusterpb.AllocationTokensRequest{})
+	if err != nil {
+		return err
+	}
+	return receive(stream, func(chunk *clusterpb.AllocationTokensChunk) bool {
+		return !slices.ContainsFunc(chunk.GetTokens(), func(t *clusterpb.AllocationToken) bool { return !fn(t) })
+	})
+}
+
+func listAllocationTokens(c *call, in *paging) (*Page[jsondoc.AllocationToken], error) {
+	after, err := in.key()
+	if err != nil {
+		return nil, err
+	}
+	page := &pager[jsondoc.AllocationToken]{size: in.size()}
+	return &page.Page, c.eachAllocationToken(func(t *clusterpb.AllocationToken) bool {
+		sum := string(t.GetTokenSha256())
+		return sum <= after || page.add(sum, jsondoc.AllocationTokenOf(t))
+	})
+}
+
+type createAllocationTokenInput struct {
+	Name            registry.DomainName  `json:"name,omitempty" example:"gold.example" doc:"The one name that it is for."`
+	TLD             registry.DomainName  `json:"tld,omitempty" doc:"The TLD that it is for."`
+	Registrar       registry.RegistrarID `json:"registrar,omitempty" doc:"The one registrar that may use it."`
+	Unlimited       bool                 `json:"unlimited,omitempty" doc:"Allow any number of uses."`
+	ValidFrom       instant              `json:"valid_from,omitempty"`
+	ValidUntil      instant              `json:"valid_until,omitempty"`
+	Price           *amount              `json:"price,omitempty" doc:"What a year costs with it."`
+	DiscountPercent uint32               `json:"discount_percent,omitempty" max:"100"`
+	UnlocksReserved bool                 `json:"unlocks_reserved,omitempty"`
+	Premium         bool                 `json:"premium,omitempty" doc:"With tld: apply the price or discount to premium names too."`
+	Reason          string               `json:"reason,omitempty"`
+}
+
+// NewAllocationToken is the only answer that has the token itself.
+type NewAllocationToken struct {
+	Outcome
+	ID    string `json:"id"`
+	Token string `json:"token"`
+}
+
+func createAllocationToken(c *call, in *createAllocationTokenInput) (*NewAllocationToken, error) {
+	token := rand.Text() // 130 bits, beyond guessing
+	sum := sha256.Sum256([]byte(token))
+	outcome, err := c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: &fsmpb.AllocationTokenCreate{
+		TokenSha256: sum[:], Name: string(in.Name), Tld: string(in.TLD), Registrar: string(in.Registrar), Unlimited: in.Unlimited,
+		ValidFromMs: in.ValidFrom.unixMilli(), ValidUntilMs: in.ValidUntil.unixMilli(), PriceMinor: (*int64)(in.Price),
+		DiscountPercent: in.DiscountPercent, UnlocksReserved: in.UnlocksReserved, IncludesPremium: in.Premium,
+	}}})
+	if err != nil {
+		return nil, err
+	}
+	return &NewAllocationToken{Outcome: *outcome, ID: policy.TokenID(sum[:]), Token: token}, nil
+}
+
+type revokeAllocationTokenInput struct {
+	ID string `path:"id" pattern:"^[0-9a-f]{16}$" example:"5f16f4c7f149ac4f"`
+	orderedByQuery
+}
+
+func revokeAllocationToken(c *call, in *revokeAllocationTokenInput) (*Outcome, error) {
+	revoke := &fsmpb.AllocationTokenRevoke{}
+	err := c.eachAllocationToken(func(t *clusterpb.AllocationToken) bool {
+		if policy.TokenID(t.GetTokenSha256()) == in.ID {
+			revoke.TokenSha256 = t.GetTokenSha256()
+		}
+		return revoke.TokenSha256 == nil
+	})
+	if err != nil || revoke.TokenSha256 == nil {
+		return nil, cmp.Or(err, notFound("token", in.ID))
+	}
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenRevoke{AllocationTokenRevoke: revoke}})
+}

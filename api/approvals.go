@@ -1,0 +1,86 @@
+package api
+
+import (
+	"fmt"
+
+	"cadastre/admin/jsondoc"
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func approvalRoutes() []route {
+	staff := access{staff: registry.ViewerRole, scoped: true}
+	const rule = "It needs the roles that the proposed command needs, and nobody approves their own proposal."
+	return []route{
+		handle("GET /v1/approvals", "listApprovals", "List what waits for a second person, the oldest first", staff, listApprovals),
+		handle("GET /v1/approvals/{number}", "getApproval", "Show a proposal", staff, getApproval),
+		handle("POST /v1/approvals/{number}/approve", "approveProposal", "Approve a proposal, which carries it out", staff, decideProposal(true)).explained(rule),
+		handle("POST /v1/approvals/{number}/refuse", "refuseProposal", "Refuse a proposal, or withdraw one's own", staff, decideProposal(false)).explained(rule),
+	}
+}
+
+type proposalPath struct {
+	Number uint64 `path:"number" example:"1"`
+}
+
+type listApprovalsInput struct {
+	All bool `query:"all" doc:"List those that have ended too."`
+	paging
+}
+
+func listApprovals(c *call, in *listApprovalsInput) (*Page[jsondoc.Proposal], error) {
+	after, err := in.number()
+	if err != nil {
+		return nil, err
+	}
+	response, err := c.admin().ListProposals(c.ctx, &clusterpb.ListProposalsRequest{Paged: true, After: after, OpenOnly: !in.All})
+	page := &pager[jsondoc.Proposal]{size: in.size()}
+	for _, p := range response.GetProposals() {
+		page.add(p.GetNumber(), jsondoc.ProposalOf(p))
+	}
+	if page.Next == "" && response.GetNextAfter() != 0 {
+		page.Next = cursorOf(response.GetNextAfter())
+	}
+	return &page.Page, err
+}
+
+func getApproval(c *call, in *proposalPath) (*jsondoc.Proposal, error) {
+	response, err := c.admin().ListProposals(c.ctx, &clusterpb.ListProposalsRequest{Number: in.Number, RulesOnly: in.Number == 0})
+	if err != nil {
+		return nil, err
+	}
+	if len(response.GetProposals()) == 0 {
+		return nil, notFound("proposal", fmt.Sprint(in.Number))
+	}
+	return new(jsondoc.ProposalOf(response.GetProposals()[0])), nil
+}
+
+type decisionInput struct {
+	proposalPath
+	Reason string `json:"reason,omitempty" example:"checked by phone"`
+}
+
+// decideProposal returns the function of a route. A proposal about nodes or keys is made by a call,
+// and is left to the command line and the console.
+func decideProposal(approves bool) func(*call, *decisionInput) (*Outcome, error) {
+	return func(c *call, in *decisionInput) (*Outcome, error) {
+		err := c.view(func(tx *store.ReadTx) error {
+			if p, found := tx.Proposal(in.Number); found && (p.Group == registry.ApproveNodes || p.Group == registry.ApproveKeys) {
+				return forbidden("proposals about nodes and keys are decided on the command line or in the console")
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+		if _, err := c.admin().DecideProposal(c.ctx, &clusterpb.DecideProposalRequest{Number: in.Number, Approve: approves, Reason: in.Reason}); err != nil {
+			return nil, err
+		}
+		result, err := c.firstResult() // the call has waited for this node to apply it
+		if err != nil {
+			return nil, err
+		}
+		return c.outcomeOf(result)
+	}
+}

@@ -1,0 +1,121 @@
+package api
+
+import (
+	"cmp"
+
+	"cadastre/admin/jsondoc"
+	"cadastre/cluster/clusterpb"
+	"cadastre/query/history"
+	"cadastre/query/listing"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxScannedRows bounds what is read for one page, to about a tenth of a second.
+const maxScannedRows = 50_000
+
+func listRoutes() []route {
+	readers, ofAllTLDs := access{staff: registry.ViewerRole, scoped: true, people: technicians()}, access{staff: registry.ViewerRole, people: technicians()}
+	const own = "A registrar's people get only that registrar's."
+	return []route{
+		handle("GET /v1/domains", "listDomains", "List the domains that pass all filters", readers, listDomains).
+			explained(own + " Those of one registrar come in the order of their creation, unless ns or contact is given. Other lists come by name."),
+		handle("GET /v1/hosts", "listHosts", "List hosts, by name", ofAllTLDs, listHosts).explained(own),
+		handle("GET /v1/contacts", "listContacts", "List contacts without their personal data, by id", ofAllTLDs, listContacts).explained(own),
+		handle("GET /v1/statistics/domains", "countDomains", "Count domains by TLD, registrar and status", readers, countDomains).
+			explained(own + ` A domain may have several statuses; the status "any" counts each domain once.`),
+	}
+}
+
+// The filters of lists are those of package listing, which reads and checks them.
+
+type registrarFilter struct {
+	Registrar string `query:"registrar" doc:"Only those of this registrar."`
+}
+
+type domainFilter struct {
+	registrarFilter
+	TLD           string `query:"tld" example:"example" doc:"Only names in this TLD. Staff of some TLDs must give it."`
+	Status        string `query:"status" doc:"Only names with this status, such as serverHold or redemptionPeriod."`
+	NameServer    string `query:"ns" doc:"Only names with this name server."`
+	Contact       string `query:"contact" doc:"Only names with this contact, in any role."`
+	ExpiresBefore string `query:"expires_before" doc:"Only names that expire before this date or time."`
+	CreatedSince  string `query:"created_since" doc:"Only names registered since this date or time."`
+	ChangedSince  string `query:"changed_since" doc:"Only names registered, changed or transferred since this date or time."`
+	Verification  string `query:"verification" enum:"due,held" doc:"Only names whose registrant has to be verified, or that are on hold for that."`
+}
+
+// listParameters returns the filters that the query has.
+func (c *call) listParameters(kind registry.ObjectKind) (given []*clusterpb.ListParameter) {
+	query := c.r.URL.Query()
+	for _, p := range listing.Parameters(kind) {
+		if query.Has(p.Name) {
+			given = append(given, &clusterpb.ListParameter{Name: p.Name, Value: query.Get(p.Name)})
+		}
+	}
+	return given
+}
+
+// listObjects reads one page of what the command line would list for the caller.
+func listObjects[T any](c *call, kind registry.ObjectKind, in paging, convert func(*store.ReadTx, *listing.Row) T) (*Page[T], error) {
+	request := &clusterpb.ListObjectsRequest{Kind: uint32(kind), Parameters: c.listParameters(kind)}
+	after, errCursor := in.key()
+	filter, err := listing.NewFilter(kind)
+	if err := cmp.Or(c.admit(clusterpb.Admin_ListObjects_FullMethodName, request), errCursor, err); err != nil {
+		return nil, err
+	}
+	for _, p := range request.GetParameters() {
+		if err := filter.Set(p.GetName(), p.GetValue()); err != nil {
+			return nil, err
+		}
+	}
+	page := &pager[T]{size: in.size()}
+	return &page.Page, c.view(func(tx *store.ReadTx) error {
+		part := &listing.Part{After: after, CreationOrder: true, MaxRead: maxScannedRows}
+		stoppedAt, err := filter.EachIn(c.ctx, tx, part, func(row *listing.Row) bool { return page.add(row.Place, convert(tx, row)) })
+		if stoppedAt != "" {
+			page.Next = cursorOf(stoppedAt)
+		}
+		return err
+	})
+}
+
+func listDomains(c *call, in *struct {
+	domainFilter
+	paging
+}) (*Page[Domain], error) {
+	return listObjects(c, registry.KindDomain, in.paging, func(tx *store.ReadTx, row *listing.Row) Domain { return domainOf(tx, row.Domain) })
+}
+
+func listHosts(c *call, in *struct {
+	registrarFilter
+	paging
+}) (*Page[Host], error) {
+	return listObjects(c, registry.KindHost, in.paging, func(tx *store.ReadTx, row *listing.Row) Host {
+		h, _ := tx.Host(registry.DomainName(row.Cells[0])) // the row was made from it
+		return hostOf(tx, h)
+	})
+}
+
+type listContactsInput struct {
+	registrarFilter
+	Verification string `query:"verification" enum:"due,failed" doc:"Only contacts with an open request for verification, or with a failed check."`
+	paging
+}
+
+func listContacts(c *call, in *listContactsInput) (*Page[Contact], error) {
+	return listObjects(c, registry.KindContact, in.paging, func(tx *store.ReadTx, row *listing.Row) Contact {
+		contact, _ := tx.Contact(registry.ContactID(row.Cells[0])) // the row was made from it
+		return contactOf(tx, contact, history.Look{})
+	})
+}
+
+// DomainCounts has a row for each TLD, registrar and status.
+type DomainCounts struct {
+	Counts []jsondoc.DomainCount `json:"counts"`
+}
+
+func countDomains(c *call, _ *domainFilter) (*DomainCounts, error) {
+	counted, err := c.admin().CountDomains(c.ctx, &clusterpb.CountDomainsRequest{Parameters: c.listParameters(registry.KindDomain)})
+	return &DomainCounts{Counts: converted(counted.GetCounts(), jsondoc.DomainCountOf)}, err
+}

@@ -1,0 +1,118 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// EPPService is the node's EPP server, through which the people of registrars act: with its checks,
+// its rates and its count of wrong transfer codes.
+type EPPService interface {
+	// Exchange answers an EPP frame. It also returns what the log answered if the command got that
+	// far, and why the command failed if it did.
+	Exchange(ctx context.Context, from *Sender, frame []byte) (response []byte, result *fsmpb.Result, refusal error)
+	// Message returns the sentence and the frame of a message in a queue.
+	Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error)
+}
+
+// Sender is the sender of an EPP command, with the reason. Request, if set, makes it happen once,
+// and Seen only to that version of an object.
+type Sender struct {
+	Registrar registry.RegistrarID
+	Name      string
+	Reason    string
+	Request   *fsmpb.RequestID
+	Seen      *fsmpb.Seen
+}
+
+// ordered is the part of an order that says why.
+type ordered struct {
+	Reason string `json:"reason,omitempty" max:"256" doc:"The history keeps it."`
+}
+
+// orderedByQuery is ordered for a DELETE, which has no body.
+type orderedByQuery struct {
+	Reason string `query:"reason" max:"256" doc:"The history keeps it."`
+}
+
+// order sends a registrar's command, once for the request's key.
+func (c *call) order(why ordered, body eppxml.Body, extensions ...[]byte) (*Outcome, error) {
+	_, result, err := c.exchange(&Sender{Reason: why.Reason, Request: c.requestID, Seen: c.seen}, body, extensions...)
+	if err != nil {
+		return nil, err
+	}
+	return c.outcomeOf(result)
+}
+
+// exchange sends an EPP command in the caller's name. A refusal is an error.
+func (c *call) exchange(from *Sender, body eppxml.Body, extensions ...[]byte) (*eppxml.ParsedResponse, *fsmpb.Result, error) {
+	frame, err := orders.Frame(c.clTRID(), body, extensions...)
+	if err != nil {
+		return nil, nil, err
+	}
+	from.Registrar, from.Name = c.person.Registrar, c.person.Name
+	response, result, refusal := c.server.cfg.EPP.Exchange(c.ctx, from, frame)
+	answer, err := eppxml.ParseResponse(response)
+	if err != nil || answer.OK() {
+		return answer, result, err
+	}
+	return nil, nil, orderProblem(&answer.Results[0], refusal)
+}
+
+// orderProblem has the words of the EPP answer, which say no more than a registrar may learn.
+func orderProblem(result *eppxml.ParsedResult, refusal error) *Problem {
+	// Result codes of RFC 5730 section 3.
+	const lastSyntaxError, commandFailed, failedClosing, limitExceeded = 2005, 2400, 2500, 2502
+	refused, isRefusal := errors.AsType[*registry.Error](refusal)
+	switch {
+	case isRefusal:
+	case result.Code <= lastSyntaxError:
+		refused = &registry.Error{Code: registry.CodeParameterSyntax}
+	case result.Code == commandFailed:
+		refused = &registry.Error{Code: registry.CodeInternal, Err: refusal}
+	case result.Code == failedClosing:
+		refused = &registry.Error{Code: registry.CodeOutcomeUnknown}
+	case result.Code == limitExceeded:
+		refused = &registry.Error{Code: registry.CodeOverloaded}
+	default:
+		refused = &registry.Error{Code: registry.CodeParameterPolicy}
+	}
+	shown := &registry.Error{Code: refused.Code, Field: refused.Field, Reason: cmp.Or(strings.Join(result.Reasons, "; "), result.Msg), Err: refused.Err}
+	if len(result.Values) > 0 {
+		shown.Value = result.Values[0].Text
+	}
+	p := problemOf(shown)
+	p.EPPCode = result.Code
+	return p
+}
+
+// own refuses an object that is missing or another registrar's, and has the order build on the
+// version that is read now.
+func (c *call) own(tx *store.ReadTx, kind registry.ObjectKind, key string, p *registry.Provenance) error {
+	if p.Sponsor != c.person.Registrar {
+		return notFound(kind.String(), key)
+	}
+	c.seen = cmp.Or(c.seen, versionOf(tx, p.ROID))
+	return nil
+}
+
+// changedStatuses compares the client statuses of a host or a contact with those that are wanted;
+// nil wants no change.
+func changedStatuses(kind registry.ObjectKind, all registry.Statuses, want []string) (add, remove []eppxml.Status) {
+	if want == nil {
+		return nil, nil
+	}
+	have := orders.ClientStatuses(kind, all)
+	return eppxml.StatusesOf(orders.Missing(have, want)), eppxml.StatusesOf(orders.Missing(want, have))
+}
+
+// unchanged answers an update that asks for what is so already.
+func unchanged() *Outcome { return &Outcome{Status: statusDone} }

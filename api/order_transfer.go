@@ -1,0 +1,99 @@
+package api
+
+import (
+	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func transferRoutes() []route {
+	const domain, contact = registry.KindDomain, registry.KindContact
+	const steps = "The present registrar approves or rejects, and the one that asked cancels."
+	own := access{people: technicians()}
+	return []route{
+		handle("POST /v1/domains/{name}/transfer-code", "makeDomainTransferCode", "Make a transfer code for a domain", own, makeDomainTransferCode).about(domain).showsSecret(),
+		handle("POST /v1/domains/{name}/transfer", "requestDomainTransfer", "Ask for the transfer of a domain", own, requestDomainTransfer),
+		handle("POST /v1/domains/{name}/transfer/{step}", "answerDomainTransfer", "End the transfer of a domain", own, answerDomainTransfer).about(domain).explained(steps),
+		handle("POST /v1/contacts/{id}/transfer-code", "makeContactTransferCode", "Make a transfer code for a contact", own, makeContactTransferCode).about(contact).showsSecret(),
+		handle("POST /v1/contacts/{id}/transfer", "requestContactTransfer", "Ask for the transfer of a contact", own, requestContactTransfer),
+		handle("POST /v1/contacts/{id}/transfer/{step}", "answerContactTransfer", "End the transfer of a contact", own, answerContactTransfer).about(contact).explained(steps),
+	}
+}
+
+// TransferCode is the only answer that has the code. It replaces any earlier one.
+type TransferCode struct {
+	Outcome
+	Code string `json:"code"`
+}
+
+// makeTransferCode makes a code that is good for all TLDs.
+func (c *call) makeTransferCode(kind registry.ObjectKind, key string, why ordered) (*TransferCode, error) {
+	var tlds []*registry.TLD
+	if err := c.view(func(tx *store.ReadTx) error { tlds = tx.TLDs(); return nil }); err != nil {
+		return nil, err
+	}
+	code, body := orders.NewTransferCode(kind, key, tlds)
+	outcome, err := c.order(why, body)
+	if err != nil {
+		return nil, err
+	}
+	return &TransferCode{Outcome: *outcome, Code: code}, nil
+}
+
+func makeDomainTransferCode(c *call, in *struct {
+	domainPath
+	ordered
+}) (*TransferCode, error) {
+	return c.makeTransferCode(registry.KindDomain, string(in.Name), in.ordered)
+}
+
+func makeContactTransferCode(c *call, in *struct {
+	contactPath
+	ordered
+}) (*TransferCode, error) {
+	return c.makeTransferCode(registry.KindContact, string(in.ID), in.ordered)
+}
+
+type transferRequest struct {
+	Code string `json:"code" doc:"The transfer code that the registrant got from the present registrar."`
+	ordered
+}
+
+type requestDomainTransferInput struct {
+	domainPath
+	transferRequest
+	Years uint32 `json:"years,omitempty" max:"10" doc:"The default is the TLD's."`
+	priced
+}
+
+func requestDomainTransfer(c *call, in *requestDomainTransferInput) (*Outcome, error) {
+	body := orders.Transfer(registry.KindDomain, string(in.Name), eppxml.TransferRequest, in.Years, &eppxml.AuthInfo{Password: in.Code})
+	return c.order(in.ordered, body, in.agreement(eppxml.FeeTransfer)...)
+}
+
+func requestContactTransfer(c *call, in *struct {
+	contactPath
+	transferRequest
+}) (*Outcome, error) {
+	return c.order(in.ordered, orders.Transfer(registry.KindContact, string(in.ID), eppxml.TransferRequest, 0, &eppxml.AuthInfo{Password: in.Code}))
+}
+
+type transferStep struct {
+	Step eppxml.TransferOp `path:"step" enum:"approve,reject,cancel"`
+	ordered
+}
+
+func answerDomainTransfer(c *call, in *struct {
+	domainPath
+	transferStep
+}) (*Outcome, error) {
+	return c.order(in.ordered, orders.Transfer(registry.KindDomain, string(in.Name), in.Step, 0, nil))
+}
+
+func answerContactTransfer(c *call, in *struct {
+	contactPath
+	transferStep
+}) (*Outcome, error) {
+	return c.order(in.ordered, orders.Transfer(registry.KindContact, string(in.ID), in.Step, 0, nil))
+}

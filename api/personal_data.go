@@ -1,0 +1,110 @@
+package api
+
+import (
+	"cadastre/admin/jsondoc"
+	"cadastre/cluster/clusterpb"
+	"cadastre/epp/orders"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+func personalDataRoutes() []route {
+	const kind = registry.KindContact
+	support, readers := access{staff: registry.SupportRole, scoped: true}, access{staff: registry.ViewerRole}
+	return []route{
+		handle("POST /v1/contacts/{id}/checks", "reportCheck", "Report the result of checking a contact", access{staff: registry.SupportRole, scoped: true, people: technicians()}, reportCheck).
+			about(kind).explained("With If-Match, the check counts only for the values that were read."),
+		handle("POST /v1/contacts/{id}/verification-request", "requestVerification", "Ask for a contact to be verified, or take that back", support, requestVerification).
+			about(kind).explained("The contact's names get the deadline of their TLDs."),
+		handle("GET /v1/contacts/{id}/erasure", "planErasure", "Show what erasing a contact would do", readers, planErasure),
+		handle("POST /v1/contacts/{id}/erasure", "eraseContact", "Erase the personal data of a contact for good", access{staff: registry.SupportRole}, eraseContact).
+			explained("The erasure goes on by itself; the list of erasures says when it is done."),
+		handle("GET /v1/erasures", "listErasures", "List the erasures that staff has ordered, the oldest first", readers, listErasures),
+	}
+}
+
+type reportCheckInput struct {
+	contactPath
+	Fields    []string `json:"fields" enum:"name,address,email,phone" max:"4"`
+	Method    string   `json:"method" enum:"electronic_id,document,register,reachability,payment,in_person,other"`
+	Failed    bool     `json:"failed,omitempty" doc:"The check showed that the data are wrong. Staff must give a reason."`
+	Reference string   `json:"reference,omitempty" doc:"Where you keep the evidence."`
+	ordered
+}
+
+func reportCheck(c *call, in *reportCheckInput) (*Outcome, error) {
+	report := &fsmpb.CheckReport{Fields: in.Fields, Failed: in.Failed, Method: in.Method, Reference: in.Reference}
+	if c.isStaff() {
+		return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_ContactVerify{ContactVerify: &fsmpb.ContactVerify{Id: string(in.ID), Check: report}}})
+	}
+	body, extension := orders.Check(string(in.ID), report)
+	return c.order(in.ordered, body, extension)
+}
+
+type requestVerificationInput struct {
+	contactPath
+	Fields   []string `json:"fields,omitempty" enum:"name,address,email,phone" max:"4" doc:"The default is all that the contact has or, with withdraw, all that are requested."`
+	Withdraw bool     `json:"withdraw,omitempty"`
+	reasoned
+}
+
+func requestVerification(c *call, in *requestVerificationInput) (*Outcome, error) {
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_ContactVerificationRequest{ContactVerificationRequest: &fsmpb.ContactVerificationRequest{
+		Id: string(in.ID), Fields: in.Fields, Withdraw: in.Withdraw,
+	}}})
+}
+
+type erasurePath struct {
+	ID string `path:"id" max:"100" example:"holder-a" doc:"The contact's id or its ROID. An id can pass to another contact; a ROID cannot."`
+}
+
+// ErasurePlan is what an erasure would do.
+type ErasurePlan struct {
+	Contacts        []ErasedContact `json:"contacts" doc:"The contact and its copies."`
+	UnrelatedQuotes uint64          `json:"unrelated_quotes" doc:"How many notes, reasons and cases about other objects also lose this person's data."`
+}
+
+// ErasedContact is a contact that an erasure reaches.
+type ErasedContact struct {
+	ID      string `json:"id"`
+	ROID    string `json:"roid"`
+	Sponsor string `json:"sponsor"`
+	Erased  string `json:"erased" enum:"all,former"`
+}
+
+type planErasureInput struct {
+	erasurePath
+	Former bool `query:"former" doc:"Keep the contact, and erase only the values that it no longer has."`
+}
+
+func planErasure(c *call, in *planErasureInput) (*ErasurePlan, error) {
+	plan, err := c.admin().ErasurePlan(c.ctx, &clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former}})
+	return &ErasurePlan{UnrelatedQuotes: uint64(plan.GetUnrelatedQuotes()), Contacts: converted(plan.GetContacts(), func(p *clusterpb.PlannedErasure) ErasedContact {
+		return ErasedContact{ID: p.GetId(), ROID: p.GetRoid(), Sponsor: p.GetSponsor(), Erased: map[bool]string{true: "former", false: "all"}[p.GetStays()]}
+	})}, err
+}
+
+type eraseContactInput struct {
+	erasurePath
+	Former bool `json:"former,omitempty" doc:"Keep the contact, and erase only the values that it no longer has."`
+	reasoned
+}
+
+func eraseContact(c *call, in *eraseContactInput) (*Outcome, error) {
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_ContactErase{ContactErase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former}}})
+}
+
+func listErasures(c *call, in *paging) (*Page[jsondoc.Erasure], error) {
+	after, err := in.number()
+	if err != nil {
+		return nil, err
+	}
+	response, err := c.admin().Erasures(c.ctx, &clusterpb.ErasuresRequest{After: after})
+	page := &pager[jsondoc.Erasure]{size: in.size()}
+	for _, r := range response.GetErasures() {
+		if !page.add(r.GetNumber(), jsondoc.ErasureOf(r)) {
+			break
+		}
+	}
+	return &page.Page, err
+}

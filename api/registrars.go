@@ -1,0 +1,208 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/admin/jsondoc"
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/report"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const csvType = "text/csv; charset=utf-8"
+
+func registrarRoutes() []route {
+	const kind = registry.KindRegistrar
+	staff, money := access{staff: registry.ViewerRole}, access{staff: registry.ViewerRole, people: accountants()}
+	return []route{
+		handle("GET /v1/registrars", "listRegistrars", "List the registrars, by id", staff, listRegistrars),
+		handle("GET /v1/registrars/{id}", "getRegistrar", "Show a registrar", staff, getRegistrar),
+		handle("PATCH /v1/registrars/{id}", "updateRegistrar", "Change a registrar's details, state or TLDs", access{staff: registry.PolicyRole}, updateRegistrar).about(kind),
+		handle("GET /v1/registrars/{id}/accounts", "listAccounts", "List a registrar's accounts with their balances", money, listAccounts),
+		handle("PATCH /v1/registrars/{id}/accounts/{currency}", "updateAccount", "Change the credit limit or the warning level of an account",
+			access{staff: registry.FinanceRole, people: accountants()}, updateAccount).about(kind).explained("A registrar's people may change only the warning level."),
+		handle("POST /v1/registrars/{id}/payments", "bookPayment", "Book a payment", access{staff: registry.FinanceRole}, bookPayment).created().
+			explained("A reference can be booked only once, ever, in the whole registry. A second booking gets status 409 with the code exists."),
+		handle("GET /v1/registrars/{id}/ledger", "listLedger", "List the entries of an account, the oldest first", money, listLedger),
+		handle("GET /v1/registrars/{id}/statements/{month}", "getStatement", "Get the statement of a month as CSV", money, getStatement).sends(csvType),
+	}
+}
+
+type registrarPath struct {
+	ID registry.RegistrarID `path:"id" example:"registrar-a"`
+}
+
+func listRegistrars(c *call, in *paging) (*Page[jsondoc.Registrar], error) {
+	response, err := c.admin().ListRegistrars(c.ctx, &clusterpb.ListRegistrarsRequest{})
+	if err != nil {
+		return nil, err
+	}
+	return pageOf(converted(response.GetRegistrars(), jsondoc.RegistrarOf), *in, func(r jsondoc.Registrar) string { return r.ID })
+}
+
+// withRegistrar calls fn with the registrar, within a view, and notes its version for the ETag.
+func (c *call) withRegistrar(id registry.RegistrarID, fn func(*store.ReadTx, *registry.Registrar)) error {
+	return c.view(func(tx *store.ReadTx) error {
+		r, found := tx.Registrar(id)
+		if !found {
+			return notFound("registrar", string(id))
+		}
+		c.version = versionOf(tx, r.ROID)
+		fn(tx, r)
+		return nil
+	})
+}
+
+func getRegistrar(c *call, in *registrarPath) (*jsondoc.Registrar, error) {
+	// The version is read first: with a change in between, If-Match fails rather than passes.
+	if err := c.withRegistrar(in.ID, func(*store.ReadTx, *registry.Registrar) {}); err != nil {
+		return nil, err
+	}
+	r, err := c.admin().GetRegistrar(c.ctx, &clusterpb.GetRegistrarRequest{Id: string(in.ID)})
+	if err != nil {
+		return nil, err
+	}
+	return new(jsondoc.RegistrarOf(r)), nil
+}
+
+type updateRegistrarInput struct {
+	registrarPath
+	Name       *string               `json:"name,omitempty" example:"Registrar A"`
+	Email      *string               `json:"email,omitempty"`
+	URL        *string               `json:"url,omitempty"`
+	State      string                `json:"state,omitempty" enum:"active,suspended,disabled"`
+	AddTLDs    []registry.DomainName `json:"add_tlds,omitempty"`
+	RemoveTLDs []registry.DomainName `json:"remove_tlds,omitempty"`
+	Reason     string                `json:"reason,omitempty"`
+}
+
+func updateRegistrar(c *call, in *updateRegistrarInput) (*Outcome, error) {
+	update := &fsmpb.RegistrarUpdate{
+		Id: string(in.ID), Name: in.Name, Email: in.Email, Url: in.URL, AddTlds: texts(in.AddTLDs), RemoveTlds: texts(in.RemoveTLDs), Disable: in.State == "disabled",
+	}
+	for _, state := range []registry.RegistrarState{registry.RegistrarActive, registry.RegistrarSuspended} {
+		if in.State == state.String() {
+			update.State = new(uint32(state))
+		}
+	}
+	if proto.Equal(update, &fsmpb.RegistrarUpdate{Id: update.GetId()}) {
+		return nil, refuse(registry.CodeParameterMissing, "", "", "give at least one member to change")
+	}
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: update}})
+}
+
+// Account is a registrar's money in one currency.
+type Account struct {
+	Currency    string `json:"currency"`
+	Balance     string `json:"balance"`
+	CreditLimit string `json:"credit_limit"`
+	LowBalance  string `json:"low_balance" doc:"The registrar is warned below this balance. With 0.00 it is never warned."`
+}
+
+// Accounts are those of one registrar, the main one first.
+type Accounts struct {
+	Accounts []Account `json:"accounts"`
+}
+
+func listAccounts(c *call, in *registrarPath) (*Accounts, error) {
+	if err := c.admit(clusterpb.Admin_Ledger_FullMethodName, &clusterpb.LedgerRequest{RegistrarId: string(in.ID)}); err != nil {
+		return nil, err
+	}
+	out := &Accounts{}
+	return out, c.withRegistrar(in.ID, func(tx *store.ReadTx, r *registry.Registrar) {
+		out.Accounts = converted(r.Accounts(), func(a registry.Account) Account {
+			return Account{
+				Currency: a.Currency, Balance: registry.FormatMinorUnits(tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency)),
+				CreditLimit: registry.FormatMinorUnits(a.CreditLimitMinor), LowBalance: registry.FormatMinorUnits(a.LowBalanceMinor),
+			}
+		})
+	})
+}
+
+type updateAccountInput struct {
+	registrarPath
+	Currency    string  `path:"currency" pattern:"^[A-Z]{3}$" example:"EUR"`
+	CreditLimit *amount `json:"credit_limit,omitempty"`
+	LowBalance  *amount `json:"low_balance,omitempty" example:"500.00"`
+	Reason      string  `json:"reason,omitempty"`
+}
+
+func updateAccount(c *call, in *updateAccountInput) (*Outcome, error) {
+	if in.CreditLimit == nil && in.LowBalance == nil {
+		return nil, refuse(registry.CodeParameterMissing, "", "", "give credit_limit or low_balance")
+	}
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{
+		Id: string(in.ID), AccountCurrency: in.Currency, CreditLimitMinor: (*int64)(in.CreditLimit), LowBalanceMinor: (*int64)(in.LowBalance),
+	}}})
+}
+
+type bookPaymentInput struct {
+	registrarPath
+	Amount    amount `json:"amount" example:"100.00" doc:"A negative amount is paid out."`
+	Currency  string `json:"currency" pattern:"^[A-Z]{3}$" example:"EUR"`
+	Reference string `json:"reference" max:"140" example:"R-1" doc:"Such as the bank's id of the transfer."`
+	Text      string `json:"text,omitempty" doc:"What statements say about it."`
+	Reason    string `json:"reason,omitempty"`
+}
+
+func bookPayment(c *call, in *bookPaymentInput) (*Outcome, error) {
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_BillingBook{BillingBook: &fsmpb.BillingBook{
+		Registrar: string(in.ID), Kind: "payment", AmountMinor: int64(in.Amount), Currency: in.Currency, Reference: in.Reference, Text: in.Text,
+	}}})
+}
+
+type accountQuery struct {
+	Currency string `query:"currency" pattern:"^[A-Z]{3}$" doc:"The default is that of the main account."`
+}
+
+type listLedgerInput struct {
+	registrarPath
+	accountQuery
+	From instant `query:"from" doc:"Only entries from then on."`
+	To   instant `query:"to" doc:"Only entries before then."`
+	paging
+}
+
+// listLedger has the time of the last entry in its cursor, so that a page is read from the last
+// month that was closed before it.
+func listLedger(c *call, in *listLedgerInput) (*Page[jsondoc.LedgerEntry], error) {
+	key, err := in.key()
+	var afterMs int64
+	var after uint64
+	if _, unread := fmt.Sscan(cmp.Or(key, "0 0"), &afterMs, &after); err != nil || unread != nil {
+		return nil, errCursor()
+	}
+	stream, err := c.admin().Ledger(c.ctx, &clusterpb.LedgerRequest{
+		RegistrarId: string(in.ID), Currency: in.Currency, FromMs: max(afterMs, in.From.unixMilli()), ToMs: in.To.unixMilli(),
+	})
+	if err != nil {
+		return nil, err
+	}
+	page := &pager[jsondoc.LedgerEntry]{size: in.size()}
+	return &page.Page, receive(stream, func(chunk *clusterpb.LedgerChunk) bool {
+		return !slices.ContainsFunc(chunk.GetEntries(), func(e *clusterpb.LedgerEntry) bool {
+			return e.GetNumber() > after && !page.add(fmt.Sprint(e.GetAtMs(), e.GetNumber()), jsondoc.LedgerEntryOf(e))
+		})
+	})
+}
+
+type getStatementInput struct {
+	registrarPath
+	Month string `path:"month" pattern:"^[0-9]{4}-[0-9]{2}$" example:"2027-03" doc:"A month that is not over has the entries so far."`
+	accountQuery
+}
+
+func getStatement(c *call, in *getStatementInput) (*File, error) {
+	request := &clusterpb.ReportRequest{Kind: report.AccountStatement.String(), RegistrarId: string(in.ID), Month: in.Month, Currency: in.Currency}
+	return &File{Name: fmt.Sprintf("%s-statement-%s.csv", in.ID, in.Month), Write: func(w io.Writer) error {
+		_, err := c.writeReport(w, request)
+		return err
+	}}, nil
+}

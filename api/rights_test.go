@@ -1,0 +1,226 @@
+package api_test
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"net/http"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"cadastre/internal/devcluster"
+	"cadastre/registry"
+)
+
+// right is a request, and how the same is done without the API: by a command line or, where a
+// person cannot do it there, on the page of the console whose path is given.
+type right struct {
+	request, body string
+	// staff is the way of staff, and people that of a registrar's people if it is another.
+	staff, people string
+}
+
+func rightsOfRoutes() []right {
+	const (
+		domain, host, contact = "/v1/domains/meadow.example", "/v1/hosts/ns1.meadow.example", "/v1/contacts/holder-a"
+		registrar, why        = "/v1/registrars/registrar-a", `{"reason": "test"}`
+		status                = `{"add": ["serverDeleteProhibited"], "reason": "test"}`
+	)
+	return slices.Concat(rightsOfOrders(), rightsOfCases(), []right{
+		{"GET /v1/me", "", "api token list", ""},
+		{"GET " + domain, "", "domain status meadow.example", "/domains/meadow.example"},
+		{"GET " + host, "", "host status ns1.meadow.example", "/hosts/ns1.meadow.example"},
+		{"GET " + contact, "", "contact status holder-a", "/contacts/holder-a"},
+		{"GET " + domain + "/history", "", "history meadow.example", ""},
+		{"GET " + host + "/history", "", "history ns1.meadow.example", ""},
+		{"GET " + contact + "/history", "", "history holder-a", ""},
+		{"GET /v1/domains?tld=example", "", "domain list --tld example", ""},
+		{"GET /v1/domains", "", "domain list", ""},
+		{"GET /v1/hosts", "", "host list", ""},
+		{"GET /v1/contacts", "", "contact list", ""},
+		{"GET /v1/statistics/domains?tld=example", "", "domain count --tld example", ""},
+		{"GET " + domain + "/availability", "", "domain status meadow.example", "/do/domain/create"},
+		{"GET /v1/tlds", "", "tld list", "/registrars/registrar-a/prices"},
+		{"GET /v1/tlds/example/failing-delegations", "", "zone health example", ""},
+		{"GET /v1/tlds/example/reports/transactions?month=2027-03", "", "report show transactions --tld example --month 2027-03", ""},
+		{"POST " + domain + "/server-statuses", status, "domain status meadow.example --add serverDeleteProhibited --reason test", ""},
+		{"POST " + host + "/server-statuses", status, "host status ns1.meadow.example --add serverDeleteProhibited --reason test", ""},
+		{"POST " + contact + "/server-statuses", status, "contact status holder-a --add serverDeleteProhibited --reason test", ""},
+		{"POST " + domain + "/lock", why, "domain lock meadow.example --reason test", ""},
+		{"POST " + domain + "/unlock", `{"seconds": 60, "reason": "test"}`, "domain unlock meadow.example --for 60s --reason test", ""},
+		{"POST " + contact + "/checks", `{"fields": ["name"], "method": "other"}`, "contact verify holder-a --method other", "/do/contact/verify"},
+		{"POST " + contact + "/verification-request", why, "contact request-verification holder-a --reason test", ""},
+		{"GET /v1/contacts/spare-a/erasure", "", "contact erasures", ""},
+		{"POST /v1/contacts/spare-a/erasure", why, "contact erase spare-a --reason test --yes", ""},
+		{"GET /v1/erasures", "", "contact erasures", ""},
+		{"GET /v1/allocation-tokens", "", "token list", ""},
+		{"POST /v1/allocation-tokens", `{"tld": "example"}`, "token create --tld example", ""},
+		{"DELETE /v1/allocation-tokens/TOKEN", "", "token revoke TOKEN", ""},
+		{"GET /v1/registrars", "", "registrar list", ""},
+		{"GET " + registrar, "", "registrar list", ""},
+		{"PATCH " + registrar, `{"name": "A"}`, "registrar set registrar-a --name A", ""},
+		{"GET " + registrar + "/accounts", "", "registrar ledger registrar-a", ""},
+		{"PATCH " + registrar + "/accounts/EUR", `{"low_balance": "5"}`, "registrar set registrar-a --low-balance 5", ""},
+		{"PATCH " + registrar + "/accounts/EUR", `{"credit_limit": "5"}`, "registrar set registrar-a --credit-limit 5", ""},
+		{"POST " + registrar + "/payments", `{"amount": "5", "currency": "EUR", "reference": "R"}`, "registrar set registrar-a --deposit 5", ""},
+		{"GET " + registrar + "/ledger", "", "registrar ledger registrar-a", ""},
+		{"GET " + registrar + "/statements/2027-03", "", "report show statement --registrar registrar-a --month 2027-03", ""},
+		{"GET " + registrar + "/messages", "", "/registrars/registrar-a/messages", ""},
+		{"DELETE " + registrar + "/messages/999", "", "/registrars/registrar-a/messages/999", ""},
+	})
+}
+
+func rightsOfCases() []right {
+	const why = `"reason": "test"}`
+	return []right{
+		{"GET /v1/cases", "", "case list", ""},
+		{"POST /v1/cases", `{"id": "C-2", "type": "abuse", "names": ["free.example"], ` + why, "case open C-2 --type abuse --name free.example --reason test", ""},
+		{"GET /v1/cases/C-1", "", "case show C-1", ""},
+		{"GET /v1/cases/C-1/names", "", "case show C-1", ""},
+		{"POST /v1/cases/C-1/names", `{"names": ["more.example"], ` + why, "case open C-1 --name more.example --reason test", ""},
+		{"POST /v1/cases/C-1/actions", `{"action": "lock", ` + why, "case act C-1 lock --reason test", ""},
+		{"POST /v1/cases/C-1/release", `{"action": "lock", ` + why, "case release C-1 lock --reason test", ""},
+		{"POST /v1/cases/C-1/close", `{` + why, "case close C-1 --reason test", ""},
+		{"GET /v1/approvals", "", "approval list", ""},
+		{"GET /v1/approvals/1", "", "approval show 1", ""},
+		{"POST /v1/approvals/1/approve", "", "approval approve 1", ""},
+		{"POST /v1/approvals/1/refuse", `{` + why, "approval refuse 1 --reason test", ""},
+	}
+}
+
+func rightsOfOrders() []right {
+	const domain, host, contact = "/v1/domains/meadow.example", "/v1/hosts/ns1.meadow.example", "/v1/contacts/holder-a"
+	return []right{
+		{"POST /v1/domains", `{"name": "new.example", "registrant": "holder-a"}`, "/do/domain/create", ""},
+		{"PATCH " + domain, `{"client_statuses": ["clientDeleteProhibited"]}`, "/do/domain/update", ""},
+		{"DELETE " + domain, "", "/do/domain/delete", ""},
+		{"POST " + domain + "/renew", `{"expires_at": "2028-03-16"}`, "/do/domain/renew", ""},
+		{"POST " + domain + "/restore", "", "/do/domain/restore", ""},
+		{"POST " + domain + "/restore-report", `{"cause": "test"}`, "/do/domain/report", ""},
+		{"POST " + domain + "/transfer-code", "", "/do/domain/code", ""},
+		{"POST " + domain + "/transfer", `{"code": "not-the-code"}`, "/do/domain/transfer", ""},
+		{"POST " + domain + "/transfer/reject", "", "/do/domain/reject", ""},
+		{"POST /v1/hosts", `{"name": "ns.new.invalid"}`, "/do/host/create", ""},
+		{"PATCH " + host, `{"client_statuses": ["clientDeleteProhibited"]}`, "/do/host/update", ""},
+		{"DELETE " + host, "", "/do/host/delete", ""},
+		{"POST /v1/contacts", `{"id": "new-a", "email": "a@mail.invalid", "postal": [{"name": "A", "city": "B", "country": "BE"}]}`, "/do/contact/create", ""},
+		{"PATCH " + contact, `{"email": "b@mail.invalid"}`, "/do/contact/update", ""},
+		{"DELETE " + contact, "", "/do/contact/delete", ""},
+		{"POST " + contact + "/transfer-code", "", "/do/contact/code", ""},
+		{"POST " + contact + "/transfer", `{"code": "not-the-code"}`, "/do/contact/transfer", ""},
+		{"POST " + contact + "/transfer/reject", "", "/do/contact/reject", ""},
+	}
+}
+
+// role is a person with one role. Those of a registrar work for registrar-a.
+type role struct{ name, flags string }
+
+func roles() []role {
+	all := []role{{"scoped", "--role support,policy --tld example"}}
+	for _, r := range registry.StaffRoles() {
+		all = append(all, role{r.String(), "--role " + r.String()})
+	}
+	for _, r := range registry.RegistrarRoles() {
+		all = append(all, role{r.String(), "--registrar registrar-a --role " + r.String()})
+	}
+	return all
+}
+
+// refusedForRights matches what the command line says when a person lacks a right.
+var refusedForRights = regexp.MustCompile(`needs the role|may not call|may not send|do not allow this|some TLDs only|only, but this command|may see only`)
+
+// mayWithoutAPI tries the other way of a right.
+func (s *site) mayWithoutAPI(r role, way string) (isAllowed bool, output string) {
+	if strings.HasPrefix(way, "/") {
+		browser := s.withCertificate(r.name)
+		browser.url = "https://" + devcluster.Address(s.BasePort, 1, devcluster.PortConsoleCert)
+		page := browser.call("GET "+way, "")
+		return page.StatusCode != http.StatusForbidden, page.Status
+	}
+	result := s.runAs(r.name, way)
+	if result.Code == 2 {
+		s.t.Errorf("cadastre %s: %s", way, result.Stderr)
+	}
+	return !refusedForRights.MatchString(result.Stderr), result.Stderr
+}
+
+// TestStoryAPIRights has each role try each route, and then the same without the API. A request
+// that another rule refuses counts as allowed.
+func TestStoryAPIRights(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1)
+	s.run("case open C-1 --type abuse --name bad.example --reason test")
+	token := strings.NewReplacer("TOKEN", s.as("operator").call("POST /v1/allocation-tokens", `{"tld": "example"}`).text("id"))
+	clients, heading := map[string]*client{}, "| Route | Compared with |"
+	for _, r := range roles() {
+		s.addPerson(r.name, r.flags)
+		clients[r.name], heading = s.as(r.name), heading+" "+r.name+" |"
+	}
+	table := []string{heading, strings.Repeat("|---", 2+len(roles())) + "|"}
+	untried := maps.Clone(s.description.operations)
+	delete(untried, "GET /v1/openapi.json")
+	for _, right := range rightsOfRoutes() {
+		line, pattern := "", ""
+		for _, r := range roles() {
+			way := right.staff
+			if strings.Contains(r.flags, "--registrar") {
+				way = cmp.Or(right.people, way)
+			}
+			a := clients[r.name].call(token.Replace(right.request), right.body)
+			if strings.HasPrefix(way, "contact erase ") { // the command line looks for the contact before it needs the role
+				s.CLI(strings.Fields("epp -r registrar-a create contact spare-a --name Sam --city Ghent --cc BE --email sam@mail.invalid")...)
+			}
+			isAllowed, output := s.mayWithoutAPI(r, token.Replace(way))
+			mayCall := a.StatusCode != http.StatusForbidden || strings.Contains(a.text("detail"), "this needs two of")
+			if mayCall != isAllowed || a.StatusCode == http.StatusUnauthorized || a.StatusCode == http.StatusBadRequest || a.StatusCode > http.StatusUnprocessableEntity {
+				t.Errorf("%s as %s: %d %.200s\nbut %s: %s", right.request, r.name, a.StatusCode, a.raw, way, output)
+			}
+			_, pattern = s.description.mux.Handler(a.Request)
+			line += map[bool]string{true: " yes |", false: " – |"}[mayCall]
+		}
+		delete(untried, pattern)
+		table = append(table, fmt.Sprintf("| `%s` | `%s` |%s", pattern, strings.TrimSuffix(right.staff+"`, `"+right.people, "`, `"), line))
+	}
+	for pattern := range untried {
+		t.Errorf("%s needs a row in rightsOfRoutes", pattern)
+	}
+	s.checkIsolation(clients["manager"], clients["scoped"])
+	checkRightsFile(t, table)
+}
+
+// checkIsolation sends every request about an object of registrar-a in .example for one of
+// registrar-b in .test.
+func (s *site) checkIsolation(manager, scoped *client) {
+	foreign := strings.NewReplacer("meadow.example", "secret-b.test", "holder-a", "holder-b", "registrar-a", "registrar-b")
+	for _, right := range rightsOfRoutes() {
+		request := foreign.Replace(right.request)
+		if request == right.request {
+			continue
+		}
+		for _, c := range []*client{manager, scoped} {
+			a := c.call(request, right.body)
+			if isPublic := c == manager && strings.HasSuffix(request, "/availability"); a.StatusCode < 400 && !isPublic || bytes.Contains(a.raw, []byte("Jane")) {
+				s.t.Errorf("%s: %d %s", request, a.StatusCode, a.raw)
+			}
+		}
+	}
+	manager.call("GET /v1/domains?registrar=registrar-b", "").is(403)
+	scoped.call("GET /v1/domains?tld=test", "").is(403)
+}
+
+func checkRightsFile(t *testing.T, table []string) {
+	const file = "testdata/rights.md"
+	want := "# Who may call which route\n\n`go test ./api -run TestStoryAPIRights -rewrite` writes this table. For each cell, a person with that one role calls the route\n" +
+		"on a real node, and tries the same on the command line. Where a person cannot do it there, the test opens the console's page\n" +
+		"instead. It fails unless both allow it or both refuse it. The person `scoped` has the roles support and policy for one TLD.\n\n" + strings.Join(table, "\n") + "\n"
+	if *rewrite {
+		must(t, os.WriteFile(file, []byte(want), 0o600))
+	}
+	if have, _ := os.ReadFile(file); string(have) != want {
+		t.Errorf("%s is out of date: run this test with -rewrite, and read the difference", file)
+	}
+}

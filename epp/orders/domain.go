@@ -1,0 +1,187 @@
+package orders
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/store"
+)
+
+// The parts of a domain that are lists.
+const (
+	// Servers are names, each with its addresses behind it where name servers are attributes.
+	Servers = iota
+	// Contacts are written like "admin:jd1".
+	Contacts
+	// Signers are DS records or, where the TLD takes keys, DNSKEY records.
+	Signers
+	// Statuses are those that a registrar sets.
+	Statuses
+	partCount
+)
+
+// Parts has each list of a domain as people write it, in one spelling.
+type Parts [partCount][]string
+
+// PartsOf returns the lists that a domain has.
+func PartsOf(d *registry.Domain) (p Parts) {
+	p[Statuses] = ClientStatuses(registry.KindDomain, d.Statuses)
+	for _, name := range d.NameServers {
+		p[Servers] = append(p[Servers], string(name))
+	}
+	for _, server := range d.HostAttributes {
+		p[Servers] = append(p[Servers], Server(server.Name, server.Addresses))
+	}
+	for _, c := range d.Contacts {
+		p[Contacts] = append(p[Contacts], string(c.Role)+":"+string(c.ID))
+	}
+	for _, ds := range d.DS {
+		p[Signers] = append(p[Signers], eppxml.FormatDS(&eppxml.DSData{KeyTag: ds.KeyTag, Alg: ds.Algorithm, DigestType: ds.DigestType, Digest: ds.Digest}))
+	}
+	for _, k := range d.Keys {
+		p[Signers] = append(p[Signers], eppxml.FormatKey(&eppxml.KeyData{Flags: k.Flags, Protocol: k.Protocol, Alg: k.Algorithm, PublicKey: k.Data}))
+	}
+	return p
+}
+
+// Equal reports whether each list has the same items, in whatever order.
+func (p *Parts) Equal(other Parts) bool {
+	for part := range p {
+		if len(Missing(p[part], other[part]))+len(Missing(other[part], p[part])) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// Server returns a name server in the spelling of Parts.
+func Server(name registry.DomainName, addresses []netip.Addr) string {
+	words := []string{string(name)}
+	for _, address := range slices.SortedFunc(slices.Values(addresses), netip.Addr.Compare) {
+		words = append(words, address.String())
+	}
+	return strings.Join(words, " ")
+}
+
+// Signer returns a record in the spelling of Parts, or false if it is not of the kind that the TLD
+// takes.
+func Signer(tld *registry.TLD, text string) (string, bool) {
+	if key, isKey := eppxml.ParseKey(text); isKey && tld.Policy.KeyDataInterface {
+		return eppxml.FormatKey(&key), true
+	}
+	if ds, isDS := eppxml.ParseDS(text); isDS && !tld.Policy.KeyDataInterface {
+		return eppxml.FormatDS(&ds), true
+	}
+	return "", false
+}
+
+// elements turns parts that were checked into elements.
+func (p *Parts) elements(tld *registry.TLD) (out *eppxml.DomainAddRem, security *eppxml.SecDNS) {
+	out = &eppxml.DomainAddRem{Statuses: eppxml.StatusesOf(p[Statuses])}
+	for _, server := range p[Servers] {
+		out.NS = cmp.Or(out.NS, &eppxml.NameServers{})
+		if words := strings.Fields(server); tld.Policy.HostAttributes {
+			out.NS.HostAttrs = append(out.NS.HostAttrs, eppxml.HostAttr{Name: words[0], Addrs: Addresses(words[1:])})
+		} else {
+			out.NS.HostObjs = append(out.NS.HostObjs, server)
+		}
+	}
+	for _, text := range p[Contacts] {
+		role, id, _ := strings.Cut(text, ":")
+		out.Contacts = append(out.Contacts, eppxml.DomainContact{Type: role, ID: id})
+	}
+	for _, text := range p[Signers] {
+		security = cmp.Or(security, &eppxml.SecDNS{})
+		if ds, isDS := eppxml.ParseDS(text); isDS { // no key is made of hexadecimal digits alone
+			security.DS = append(security.DS, ds)
+		} else if key, isKey := eppxml.ParseKey(text); isKey {
+			security.Keys = append(security.Keys, key)
+		}
+	}
+	return out, security
+}
+
+// MissingHosts returns the name servers for which there is no host object yet. Those outside the
+// registry need only their names. Those inside need addresses.
+func MissingHosts(tx *store.ReadTx, tld *registry.TLD, servers []string) (outside, inside []string) {
+	for _, server := range servers {
+		if tld.Policy.HostAttributes || tx.HasHost(registry.DomainName(server)) {
+			continue
+		}
+		if _, needsGlue := tx.TLDOf(registry.DomainName(server)); needsGlue {
+			inside = append(inside, server)
+		} else {
+			outside = append(outside, server)
+		}
+	}
+	return outside, inside
+}
+
+// Registration is what a new domain is to have. Parts has no statuses.
+type Registration struct {
+	Name, Registrant string
+	Years            uint32
+	Parts            Parts
+	// Token is an allocation token, and Phase one of a launch, such as "sunrise" or "custom/name".
+	Token, Phase string
+	IDNTable     string
+}
+
+// Command returns the create. It sets no transfer code: one is made when it is needed (RFC 9154
+// section 5.1).
+func (r *Registration) Command(tld *registry.TLD) (body eppxml.Body, extensions [][]byte) {
+	add, security := r.Parts.elements(tld)
+	if extensions = Token(r.Token); security != nil {
+		extensions = append(extensions, eppxml.AppendSecDNSCreate(nil, security))
+	}
+	if phase := Phase(r.Phase); phase != nil {
+		extensions = append(extensions, eppxml.AppendLaunchCreate(nil, &eppxml.LaunchCreate{Phase: *phase}))
+	}
+	if r.IDNTable != "" && idn.HasPrefix(r.Name) {
+		extensions = append(extensions, eppxml.AppendIDNData(nil, &eppxml.IDNData{Table: r.IDNTable}))
+	}
+	return &eppxml.DomainCreate{Name: r.Name, Period: Period(r.Years), NS: add.NS, Registrant: r.Registrant, Contacts: add.Contacts, AuthInfo: &eppxml.AuthInfo{}}, extensions
+}
+
+// Token returns the extension for an allocation token, or none for "".
+func Token(token string) [][]byte {
+	if token == "" {
+		return nil
+	}
+	return [][]byte{eppxml.AppendAllocationToken(nil, &eppxml.AllocationToken{Token: token})}
+}
+
+// Phase reads the name of a launch phase, and returns nil for "".
+func Phase(text string) *eppxml.LaunchPhase {
+	kind, name, _ := strings.Cut(text, "/")
+	if kind == "" {
+		return nil
+	}
+	return &eppxml.LaunchPhase{Type: kind, Name: name}
+}
+
+// Update returns the command that gives a domain these parts and this registrant.
+func Update(tld *registry.TLD, d *registry.Domain, want *Parts, registrant string) (body eppxml.Body, extensions [][]byte) {
+	var added, removed Parts
+	for part, have := range PartsOf(d) {
+		added[part], removed[part] = Missing(have, want[part]), Missing(want[part], have)
+	}
+	update, security := &eppxml.DomainUpdate{Name: string(d.Name)}, &eppxml.SecDNSUpdate{}
+	var toRemove *eppxml.SecDNS
+	update.Add, security.Add = added.elements(tld)
+	if update.Rem, toRemove = removed.elements(tld); toRemove != nil {
+		security.Rem = &eppxml.SecDNSRem{DS: toRemove.DS, Keys: toRemove.Keys}
+	}
+	if security.Add != nil || toRemove != nil {
+		extensions = append(extensions, eppxml.AppendSecDNSUpdate(nil, security))
+	}
+	if registrant != string(d.Registrant) {
+		update.Chg = &eppxml.DomainChg{Registrant: &registrant}
+	}
+	return update, extensions
+}

@@ -1,0 +1,94 @@
+package orders
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"cadastre/epp/eppxml"
+	"cadastre/registry"
+)
+
+// Quote is what a check says about one command for one name (RFC 8748).
+type Quote struct {
+	Command eppxml.FeeCommandName
+	// Reason says why there is no price, and Class is "standard" unless it is a premium name.
+	Reason, Class string
+	PriceMinor    int64
+}
+
+// CheckedName is the answer of a check with fees about one name.
+type CheckedName struct {
+	// Obstacle says why the name cannot be registered, "" if it can.
+	Obstacle string
+	Currency string
+	// Quotes has at least one, and only those with a reason if any has one.
+	Quotes []Quote
+}
+
+// CheckWithFees returns the command that asks about names and the prices of commands for them.
+func CheckWithFees(names []string, years uint32, commands ...eppxml.FeeCommandName) (body eppxml.Body, extension []byte) {
+	fees := &eppxml.FeeCheck{}
+	for _, name := range commands {
+		command := eppxml.FeeCommand{Name: name}
+		if name != eppxml.FeeRestore {
+			command.Period = Period(years)
+		}
+		fees.Commands = append(fees.Commands, command)
+	}
+	return &eppxml.DomainCheck{Names: names}, eppxml.AppendFeeCheck(nil, fees)
+}
+
+// ReadCheck reads the answer to CheckWithFees for so many names.
+func ReadCheck(answer *eppxml.ParsedResponse, count int) (checked []CheckedName, err error) {
+	at := slices.IndexFunc(answer.Extensions, func(e eppxml.Element) bool { return e.NS == eppxml.NSFee })
+	names := answer.Data(eppxml.NSDomain, "chkData")
+	if at < 0 || names == nil || len(names.Children) != count || len(answer.Extensions[at].Children) != 1+count {
+		return nil, errors.New("a check was not answered for each name")
+	}
+	currency := answer.Extensions[at].Children[0].Text
+	for n, fees := range answer.Extensions[at].Children[1:] {
+		name := CheckedName{Obstacle: childText(&names.Children[n], "reason"), Currency: currency}
+		commands := slices.DeleteFunc(slices.Clone(fees.Children), func(e eppxml.Element) bool { return e.Name != "command" })
+		if len(commands) == 0 {
+			commands = append(commands, fees)
+		}
+		for _, command := range commands {
+			verb, _ := command.Attr("name")
+			quote := Quote{Command: eppxml.FeeCommandName(verb), Reason: childText(&command, "reason"), Class: childText(&fees, "class")}
+			if quote.PriceMinor, err = sumOfFees(&command); err != nil {
+				return nil, err
+			}
+			name.Quotes = append(name.Quotes, quote)
+		}
+		checked = append(checked, name)
+	}
+	return checked, nil
+}
+
+func sumOfFees(command *eppxml.Element) (sum int64, err error) {
+	for _, part := range command.Children {
+		if part.Name != "fee" {
+			continue
+		}
+		minor, err := registry.ParseMinorUnits(part.Text)
+		if err != nil {
+			return 0, err
+		}
+		sum += minor
+	}
+	return sum, nil
+}
+
+func childText(e *eppxml.Element, name string) string {
+	return cmp.Or(e.Child(name), &eppxml.Element{}).Text
+}
+
+// Agreement returns the extension by which a command agrees to no more than the price.
+func Agreement(command eppxml.FeeCommandName, priceMinor int64, currency string) []byte {
+	verb := string(command)
+	if command == eppxml.FeeRestore {
+		verb = "update"
+	}
+	return eppxml.AppendFeeTransform(nil, verb, &eppxml.FeeTransform{Currency: currency, Fees: []eppxml.Fee{{Amount: registry.FormatMinorUnits(priceMinor)}}})
+}
