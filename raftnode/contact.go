@@ -12,7 +12,7 @@ import (
 // after the one before. So the best placed voter wins if its log allows, and votes are not split.
 //
 // None of this bears on safety: it only delays requests for pre-votes, as a slow network might.
-// Voters that disagree about the order may split a vote, and raft's random timeouts then decide.
+// rivals.go has what keeps voters apart that disagree about the order.
 
 const (
 	// turnMargin is the part of the heartbeat timeout by which the followers may differ in when they
@@ -52,20 +52,6 @@ func (n *Node) watchContact(r *raft.Raft) {
 		}
 		timer.Reset(next)
 	}
-}
-
-// awaitTurn waits until this node may ask for pre-votes, and reports whether it still wants them.
-func (n *Node) awaitTurn() bool {
-	r := n.raft.Load()
-	if r == nil {
-		return true
-	}
-	heard := r.LastContact()
-	left := time.Until(heard.Add(n.turnAfter(r)))
-	if left <= 0 {
-		return true
-	}
-	return !n.transport.Load().isClosed(left) && r.State() == raft.Candidate && r.LastContact().Equal(heard)
 }
 
 // turnAfter returns how long after the leader's last message it is this node's turn.

@@ -71,13 +71,13 @@ func TestVotersAskForVotesInTurn(t *testing.T) {
 }
 
 // Voters 200 ms apart lose their leader again and again. Each time one term is enough, and the next
-// in the order of succession wins.
+// in the order of succession wins. One term is also enough when each voter takes itself for the next.
 func TestStoryDistantElectionsDoNotSplit(t *testing.T) {
 	c := newCluster(t, func(cfg *Config) { cfg.Timeouts = Timeouts{} })
 	c.distantVoters(200 * time.Millisecond)
 	c.propose(clusterInit())
 	order := []string{"n3", "n1", "n2"}
-	for range 4 {
+	for round := range 6 {
 		leader := c.leader()
 		c.agree(order...)
 		for id, n := range c.nodes {
@@ -85,12 +85,54 @@ func TestStoryDistantElectionsDoNotSplit(t *testing.T) {
 			n.forgetRoundTrips()
 			eventually(t, id+" knows the others", func() error { return errUnless(len(n.node.RoundTrips()) == 2, "not yet") })
 		}
+		disagree := round%2 == 1
+		for id, n := range c.nodes {
+			if disagree {
+				n.node.SetSuccession([]string{id})
+			}
+		}
 		term := leader.node.Term()
 		leader.kill(t)
 		want := order[slices.IndexFunc(order, func(id string) bool { return id != leader.id })]
-		if next := c.leader(); next.id != want || next.node.Term() != term+1 {
+		if next := c.leader(); next.id != want && !disagree || next.node.Term() != term+1 {
 			t.Errorf("after %s in term %d, %s leads term %d; want %s in the next", leader.id, term, next.id, next.node.Term(), want)
 		}
 		leader.start(t)
+	}
+}
+
+// Of two voters whose requests for pre-votes are both granted, exactly one gives way.
+func TestOneOfTwoRivalsGivesWay(t *testing.T) {
+	const oneWay = 100 * time.Millisecond
+	start := time.Now()
+	request := func(id string, lastIndex uint64) raft.RequestPreVoteRequest {
+		return raft.RequestPreVoteRequest{RPCHeader: raft.RPCHeader{ID: []byte(id)}, Term: 5, LastLogTerm: 4, LastLogIndex: lastIndex}
+	}
+	for _, tt := range []struct {
+		name           string
+		aIndex, bIndex uint64
+		bAfter         time.Duration // b stands so long after a
+		want           string
+	}{
+		{"at once", 9, 9, 0, "b"},
+		{"crossed, b a little sooner", 9, 9, -oneWay / 2, "b"},
+		{"a has heard b before it asks", 9, 9, -2 * oneWay, "a"},
+		{"b has heard a before it asks", 9, 9, 2 * oneWay, "b"},
+		{"b has the longer log", 9, 10, 0, "a"},
+		{"b has the longer log and comes later", 9, 10, 2 * oneWay, "a"},
+	} {
+		a, b := request("a", tt.aIndex), request("b", tt.bIndex)
+		var atA, atB rivals
+		atA.note(b, start.Add(tt.bAfter+oneWay))
+		atB.note(a, start.Add(oneWay))
+		// A request that comes after a voter has its own answer does not stop it any more.
+		givesWay := func(rs *rivals, own raft.RequestPreVoteRequest, sentAt time.Time, isRefused bool) bool {
+			at := rs.ahead(&own, sentAt)
+			return isRefused || !at.IsZero() && at.Before(sentAt.Add(2*oneWay))
+		}
+		aWaits, bWaits := givesWay(&atA, a, start, tt.aIndex < tt.bIndex), givesWay(&atB, b, start.Add(tt.bAfter), false)
+		if aWaits != (tt.want == "a") || bWaits != (tt.want == "b") {
+			t.Errorf("%s: a gives way: %t, b: %t; want only %s", tt.name, aWaits, bWaits, tt.want)
+		}
 	}
 }

@@ -49,6 +49,7 @@ type Node struct {
 	// succession is what SetSuccession was given, and lastLeader the latest leader that was known.
 	succession atomic.Pointer[[]string]
 	lastLeader atomic.Pointer[string]
+	rivals     rivals
 	admission  *admission
 	levels     *levelGate
 	stats      *nodeStats
@@ -178,7 +179,7 @@ func (n *Node) Run(ctx context.Context) error {
 	workers.Go(n.stream.serve)
 	workers.Go(n.stream.recheck)
 	transport := newPeerTransport(n.stream, n.bridge, n.log, n.stopping)
-	transport.stats, transport.awaitTurn = n.stats, n.awaitTurn
+	transport.stats, transport.askInTurn = n.stats, n.askInTurn
 	r, err := raft.NewRaft(n.cfg.raftConfig(n.bridge), n.adapter, raftLog{n.log}, n.log, n.snapshots, transport)
 	if err != nil {
 		n.beginStop()
@@ -186,6 +187,7 @@ func (n *Node) Run(ctx context.Context) error {
 		workers.Wait()
 		return errors.Join(err, n.log.Close())
 	}
+	n.watchRivals(r)
 	n.transport.Store(transport)
 	n.raft.Store(r)
 	workers.Go(func() { n.runLeadership(r) })

@@ -54,8 +54,8 @@ type peerTransport struct {
 
 	dialer pipelineDialer
 	trips  roundTrips
-	// awaitTurn holds back a request for a pre-vote, and reports whether to send it.
-	awaitTurn func() bool
+	// askInTurn is Node.askInTurn.
+	askInTurn func(own *raft.RequestPreVoteRequest, ask func() bool) bool
 
 	contactMu sync.Mutex
 	contacts  map[raft.ServerID]PeerContact
@@ -169,11 +169,15 @@ func (t *peerTransport) RequestVote(id raft.ServerID, target raft.ServerAddress,
 // RequestPreVote asks a voter whether it would vote; raft uses pre-votes only with a
 // transport that has this method.
 func (t *peerTransport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	if !t.awaitTurn() {
-		*resp = raft.RequestPreVoteResponse{Term: args.Term}
-		return nil
+	var err error
+	ask := func() bool {
+		err = t.NetworkTransport.RequestPreVote(id, dialTarget(id, target), args, resp)
+		return err == nil && resp.Granted
 	}
-	return t.NetworkTransport.RequestPreVote(id, dialTarget(id, target), args, resp)
+	if !t.askInTurn(args, ask) {
+		*resp = raft.RequestPreVoteResponse{Term: args.Term}
+	}
+	return err
 }
 
 // InstallSnapshot sends a peer that is behind the log a reference to a held checkpoint, or
