@@ -42,6 +42,14 @@ func billingRoutes() []route {
 	}
 }
 
+// countBillingWaits is 1 while a closing or a restored registry waits for a bookkeeper.
+func countBillingWaits(_ *request, tx *store.ReadTx) int {
+	if books := tx.Books(); books.AwaitsResume() || books.Closing != nil && books.Closing.WaitsFor != "" {
+		return 1
+	}
+	return 0
+}
+
 func billingCrumbs() []link { return []link{{Text: "Billing", URL: "/billing"}} }
 
 func (req *request) billingStatus() (status *invoice.BillingStatus, err error) {

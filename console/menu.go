@@ -36,7 +36,7 @@ var staffMenu = []menuGroup{
 	{"Objects", objectItems},
 	{"Accounts", []menuItem{
 		{Text: "Registrars", URL: "/registrars"},
-		{Text: "Billing", URL: "/billing"},
+		{Text: "Billing", URL: "/billing", count: countBillingWaits},
 		{Text: "People", URL: "/people"},
 		{Text: "API tokens", URL: "/api-tokens"},
 	}},

@@ -34,6 +34,7 @@ func kinds() []kind {
 		{name: registry.NoticeTransferred, describe: ofName(describeTransfer)},
 		{name: registry.NoticeVerification, describe: ofName(describeDeadline)},
 		{name: registry.NoticeLowBalance, find: findLowBalances, describe: describeBalance},
+		{name: "invoice", isAlone: true, find: findInvoices, describe: describeInvoice},
 		{name: "certificate", find: findCertificates, describe: describeCertificate},
 		{name: "digest", isAlone: true, find: findDigests, describe: describeDigest},
 		{name: "approval", find: findApprovals, describe: describeApproval},
@@ -70,5 +71,5 @@ func mailboxOf(tx *store.ReadTx, to registry.Recipient) (box Mailbox, language s
 
 // HasWork reports whether a notice waits, or a registrar or a member of staff could get one.
 func HasWork(tx *store.ReadTx) bool {
-	return tx.FeatureLevel() >= registry.LevelMail && (tx.CountNotices(store.OpenNotices) > 0 || len(mailedRegistrars(tx)) > 0 || len(mailedStaff(tx)) > 0)
+	return tx.FeatureLevel() >= registry.LevelMail && (tx.CountNotices(store.OpenNotices) > 0 || len(mailedRegistrars(tx)) > 0 || len(mailedStaff(tx)) > 0 || hasRecentInvoice(tx))
 }

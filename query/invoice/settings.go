@@ -3,6 +3,7 @@ package invoice
 import (
 	"bytes"
 	"cmp"
+	"encoding/base64"
 	"image"
 	_ "image/jpeg" // the formats of a logo
 	_ "image/png"
@@ -72,7 +73,21 @@ type BillingSettings struct {
 	Seller       BillingParty         `json:"seller,omitempty" toml:"seller"`
 	Tax          BillingTax           `json:"tax,omitempty" toml:"tax"`
 	BankAccounts []BillingBankAccount `json:"bank_accounts,omitempty" toml:"bank_account"`
-	Logo         []byte               `json:"logo,omitempty" toml:"-" doc:"A PNG or JPEG file, in base64."`
+	Logo         Base64               `json:"logo,omitempty" toml:"-" max:"175000" doc:"A PNG or JPEG file of up to 128 KiB, in base64."`
+}
+
+// Base64 is a file that JSON has as text.
+type Base64 []byte
+
+// MarshalText encodes it.
+func (b Base64) MarshalText() ([]byte, error) { return base64.StdEncoding.AppendEncode(nil, b), nil }
+
+// UnmarshalText decodes it.
+func (b *Base64) UnmarshalText(text []byte) (err error) {
+	if *b, err = base64.StdEncoding.AppendDecode(nil, text); err != nil {
+		return refuse(registry.CodeParameterSyntax, "file", "", "want a file in base64")
+	}
+	return nil
 }
 
 func partyOf(p *registry.Party) BillingParty { return BillingParty(*p) }

@@ -82,7 +82,7 @@ func rules() []rule {
 		{"escrow/migration", with(services, "escrow"), "an import reads files and makes commands; its caller sends them to a cluster"},
 		{"outbox", machine, "which node sends does not depend on what is sent"},
 		{"outbox/webhook", with(services, "outbox"), "webhooks are sent from any node, which proposes through an interface"},
-		{"outbox/mail", machine, "mail is made from the state, and gets findings and the way to the log through functions of its own"},
+		{"outbox/mail", with(machine, "query/invoice"), "mail is made from the state, and gets findings and the way to the log through functions of its own"},
 		{"epp", with(services, "epp/eppxml"), edge},
 		{"epp/eppxml", types, "the console uses the codec too, which must not bring the server along"},
 		{"epp/orders", with(machine, "epp/eppxml"), "the console and the API give the same orders, without bringing the server along"},

@@ -1,0 +1,62 @@
+package mail
+
+import (
+	"cadastre/query/invoice"
+	"cadastre/query/invoice/pdf"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// invoiceMailTime is for how long after its issue a document is still mailed. It is shorter than
+// registry.NoticeMemory, so that none is mailed twice.
+const invoiceMailTime = 30 * day
+
+// findInvoices leaves out what a restore lost, which was sent before.
+func findInvoices(_ *Sender, tx *store.ReadTx) (found []occasion) {
+	tx.InvoicesBack("", func(i *store.Invoice) bool {
+		isRecent := tx.Now().Sub(i.IssuedAt) < invoiceMailTime
+		if isRecent && !i.IsRecovered && invoiceAddress(tx, i) != "" {
+			found = append(found, occasion{registry.RegistrarRecipient(i.Registrar), i.Number, i.Number})
+		}
+		return isRecent || i.IsRecovered
+	})
+	return found
+}
+
+// invoiceAddress is the registrar's present one for invoices, and otherwise that for all its mail.
+func invoiceAddress(tx *store.ReadTx, i *store.Invoice) string {
+	if r, found := tx.Registrar(i.Registrar); found && r.Billing != nil && r.Billing.Party.Email != "" {
+		return r.Billing.Party.Email
+	}
+	box, _ := mailboxOf(tx, registry.RegistrarRecipient(i.Registrar))
+	return box.Address
+}
+
+func describeInvoice(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
+	_, id := n.Recipient.Parts()
+	i, found := tx.Invoice(n.Subject)
+	d, err := invoice.Read(tx, registry.RegistrarID(id), n.Subject)
+	if !found || err != nil {
+		return Item{}, false
+	}
+	item := Item{
+		Name: i.Number, Registrar: id, Amount: d.Printed(d.Invoice.Total) + " " + i.Currency, Text: d.PaymentReference, IsOver: d.IsCreditNote(), address: invoiceAddress(tx, i),
+	}
+	if i.DueMinor > 0 {
+		item.Limit, item.Date = d.Invoice.Due+" "+i.Currency, i.DueAt()
+	}
+	item.attach = func() ([]Attachment, error) {
+		content, missing, err := pdf.NewPrinter().Print(d)
+		if len(missing) > 0 {
+			s.Log.Warn("an invoice has characters for which this node has no font", "invoice", i.Number)
+		}
+		return []Attachment{{Name: i.Number + ".pdf", ContentType: "application/pdf", Data: content}, {Name: i.Number + ".xml", ContentType: "application/xml", Data: d.UBL()}}, err
+	}
+	return item, true
+}
+
+// hasRecentInvoice reports whether the last document may still have to be mailed.
+func hasRecentInvoice(tx *store.ReadTx) bool {
+	i, found := tx.InvoiceAt(tx.Books().LastInvoice)
+	return found && tx.Now().Sub(i.IssuedAt) < invoiceMailTime
+}
