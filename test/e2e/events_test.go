@@ -47,7 +47,7 @@ func newFeedClient(t *testing.T, info *devcluster.Info, files devcluster.Files) 
 }
 
 func (c *feedClient) call(node devcluster.Node, method, path, body string, answer any) (status int, _ error) {
-	request, err := http.NewRequest(method, "https://"+strings.TrimPrefix(node.API, "https://")+path, strings.NewReader(body))
+	request, err := http.NewRequest(method, strings.TrimSuffix(node.API, "/")+path, strings.NewReader(body))
 	if err != nil {
 		return 0, err
 	}
@@ -252,7 +252,7 @@ func TestStoryEventsByRole(t *testing.T) {
 	noError(t, json.Unmarshal([]byte(c.MustCLI("api", "token", "create", "--person", "researcher", "--read-only", "--json")), &token))
 	researcher := newFeedClient(t, info, info.Operator)
 	researcher.token, researcher.Transport.(*http.Transport).TLSClientConfig.Certificates = token.Token, nil
-	for _, path := range []string{"/v1/events", "/v1/cases", "/v1/webhooks", "/v1/events?zone=" + info.TLDs[1]} {
+	for _, path := range []string{"/v1/events", "/v1/cases", "/v1/webhooks", "/v1/events?zone=other"} {
 		expect(researcher, 403, "GET", path, "", nil)
 	}
 	expect(researcher, 410, "GET", "/v1/events?serial=7&zone="+tld, "", nil)
