@@ -11,7 +11,7 @@ import (
 // metaRestores lists the restores and recoveries that the state has been through.
 const metaRestores = "restores"
 
-// Restore is a restore or a recovery. The entries after it have indexes that lost ones had too.
+// Restore is a restore or a recovery. It may have undone entries that readers of the feed have seen.
 type Restore struct {
 	// Index is that of the entry that recorded it.
 	Index uint64

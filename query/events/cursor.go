@@ -30,8 +30,8 @@ func Gone(err error) string {
 	return ""
 }
 
-// epochs names the lives of a feed: the first, and one after each restore, which uses the indexes of
-// lost entries again. Cursors and ids have the form EPOCH-INDEX-COUNT, and EPOCH is a hash of the
+// epochs names the lives of a feed: the first, and one after each restore, which may have undone
+// what readers have seen. Cursors and ids have the form EPOCH-INDEX-COUNT, and EPOCH is a hash of the
 // feed followed by a hash of the life.
 type epochs struct {
 	restores []store.Restore
