@@ -77,7 +77,7 @@ func createContact(c *call, in *createContactInput) (*Outcome, error) {
 	for _, address := range in.Addresses {
 		element := address.element()
 		if element.Type == "" {
-			element = orders.Postal(element)
+			element = orders.WithPostalType(element)
 		}
 		create.PostalInfos = append(create.PostalInfos, element)
 	}

@@ -30,7 +30,7 @@ func rightsOfRoutes() []right {
 		registrar, why        = "/v1/registrars/registrar-a", `{"reason": "test"}`
 		status                = `{"add": ["serverDeleteProhibited"], "reason": "test"}`
 	)
-	return slices.Concat(rightsOfOrders(), rightsOfCases(), []right{
+	return slices.Concat(rightsOfOrders(), rightsOfCases(), rightsOfOutbox(), []right{
 		{"GET /v1/me", "", "api token list", ""},
 		{"GET " + domain, "", "domain status meadow.example", "/domains/meadow.example"},
 		{"GET " + host, "", "host status ns1.meadow.example", "/hosts/ns1.meadow.example"},
@@ -92,6 +92,26 @@ func rightsOfCases() []right {
 	}
 }
 
+// rightsOfOutbox gives webhooks the address OWN, which is that of the cluster itself.
+func rightsOfOutbox() []right {
+	return []right{
+		{"GET /v1/events", "", "events", ""},
+		{"GET /v1/events?zone=example", "", "events --zone example", ""},
+		{"GET /v1/webhooks", "", "webhook list", ""},
+		{"POST /v1/webhooks", `{"name": "shop", "url": "OWN"}`, "webhook add shop --url OWN", ""},
+		{"GET /v1/webhooks/none", "", "webhook show none", ""},
+		{"PATCH /v1/webhooks/none", `{"off": true}`, "webhook set none --off", ""},
+		{"POST /v1/webhooks/none/secret", "", "webhook set none --new-secret", ""},
+		{"POST /v1/webhooks/none/test", "", "webhook test none", ""},
+		{"DELETE /v1/webhooks/shop", "", "webhook remove shop", ""},
+		{"GET /v1/mail/notices", "", "mail list", ""},
+		{"GET /v1/registrars/registrar-a/mail", "", "mail show registrar:registrar-a", ""},
+		{"PATCH /v1/registrars/registrar-a/mail", `{"language": "de"}`, "mail set registrar:registrar-a --language de", ""},
+		{"GET /v1/staff/support/mail", "", "mail show staff:support", ""},
+		{"PATCH /v1/staff/support/mail", `{"language": "de"}`, "mail set staff:support --language de", ""},
+	}
+}
+
 func rightsOfOrders() []right {
 	const domain, host, contact = "/v1/domains/meadow.example", "/v1/hosts/ns1.meadow.example", "/v1/contacts/holder-a"
 	return []right{
@@ -120,7 +140,7 @@ func rightsOfOrders() []right {
 type role struct{ name, flags string }
 
 func roles() []role {
-	all := []role{{"scoped", "--role support,policy --tld example"}}
+	all := []role{{"scoped", "--role support,policy --tld example"}, {"zone", "--role zone"}}
 	for _, r := range registry.StaffRoles() {
 		all = append(all, role{r.String(), "--role " + r.String()})
 	}
@@ -131,7 +151,7 @@ func roles() []role {
 }
 
 // refusedForRights matches what the command line says when a person lacks a right.
-var refusedForRights = regexp.MustCompile(`needs the role|may not call|may not send|do not allow this|some TLDs only|only, but this command|may see only`)
+var refusedForRights = regexp.MustCompile(`needs the role|may not call|may not send|do not allow this|do not show the changes|some TLDs only|only, but this command|may see only|the role zone|only an administrator`)
 
 // mayWithoutAPI tries the other way of a right.
 func (s *site) mayWithoutAPI(r role, way string) (isAllowed bool, output string) {
@@ -154,7 +174,7 @@ func TestStoryAPIRights(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	s.run("case open C-1 --type abuse --name bad.example --reason test")
-	token := strings.NewReplacer("TOKEN", s.as("operator").call("POST /v1/allocation-tokens", `{"tld": "example"}`).text("id"))
+	token := strings.NewReplacer("OWN", s.info.Nodes[0].API, "TOKEN", s.as("operator").call("POST /v1/allocation-tokens", `{"tld": "example"}`).text("id"))
 	clients, heading := map[string]*client{}, "| Route | Compared with |"
 	for _, r := range roles() {
 		s.addPerson(r.name, r.flags)
@@ -170,7 +190,7 @@ func TestStoryAPIRights(t *testing.T) {
 			if strings.Contains(r.flags, "--registrar") {
 				way = cmp.Or(right.people, way)
 			}
-			a := clients[r.name].call(token.Replace(right.request), right.body)
+			a := clients[r.name].call(token.Replace(right.request), token.Replace(right.body))
 			if strings.HasPrefix(way, "contact erase ") { // the command line looks for the contact before it needs the role
 				s.CLI(strings.Fields("epp -r registrar-a create contact spare-a --name Sam --city Ghent --cc BE --email sam@mail.invalid")...)
 			}

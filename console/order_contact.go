@@ -104,7 +104,7 @@ func composeNewContact(o *ordering, i *orderItem) error {
 	if chars := utf8.RuneCountInString(i.name); chars < minContactIDChars || chars > maxContactIDChars {
 		return invalid("name", "A contact's id has 3 to 16 characters")
 	}
-	postal := orders.Postal(o.parsePostal(""))
+	postal := orders.WithPostalType(o.parsePostal(""))
 	create := &eppxml.ContactCreate{ID: i.name, PostalInfos: []eppxml.PostalInfo{postal}, Email: o.value("email"), AuthInfo: &eppxml.AuthInfo{}}
 	i.body, i.flags = create, []string{"--type", postal.Type}
 	for _, f := range contactFormFields(blankContact()) {

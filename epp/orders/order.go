@@ -59,8 +59,8 @@ func Addresses(checked []string) (elements []eppxml.HostAddr) {
 	return elements
 }
 
-// Postal returns a contact's only address, of the type that its characters allow.
-func Postal(p eppxml.PostalInfo) eppxml.PostalInfo {
+// WithPostalType gives an address the type that its characters allow.
+func WithPostalType(p eppxml.PostalInfo) eppxml.PostalInfo {
 	if p.Type = eppxml.PostalInt; strings.ContainsFunc(fmt.Sprint(p), func(r rune) bool { return r > '~' }) {
 		p.Type = eppxml.PostalLoc
 	}
