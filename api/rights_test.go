@@ -30,7 +30,7 @@ func rightsOfRoutes() []right {
 		registrar, why        = "/v1/registrars/registrar-a", `{"reason": "test"}`
 		status                = `{"add": ["serverDeleteProhibited"], "reason": "test"}`
 	)
-	return slices.Concat(rightsOfOrders(), rightsOfCases(), rightsOfOutbox(), []right{
+	return slices.Concat(rightsOfOrders(), rightsOfCases(), rightsOfBilling(), rightsOfOutbox(), []right{
 		{"GET /v1/me", "", "api token list", ""},
 		{"GET " + domain, "", "domain status meadow.example", "/domains/meadow.example"},
 		{"GET " + host, "", "host status ns1.meadow.example", "/hosts/ns1.meadow.example"},

@@ -18,6 +18,7 @@ func routes() []route {
 		registrarRoutes(), messageRoutes(), approvalRoutes(),
 		domainOrderRoutes(), hostOrderRoutes(), contactOrderRoutes(), transferRoutes(),
 		caseRoutes(),
+		billingRoutes(),
 		mailRoutes(),
 		eventRoutes(), webhookRoutes(),
 	)

@@ -48,6 +48,7 @@ type Outcome struct {
 	ExpiresAt     string            `json:"expires_at,omitempty" format:"date-time"`
 	Charged       string            `json:"charged,omitempty" doc:"The amount charged or reserved. A refund is negative."`
 	Currency      string            `json:"currency,omitempty"`
+	CreditNote    string            `json:"credit_note,omitempty" doc:"The number of the credit note that a booking issued."`
 	LedgerRow     uint64            `json:"ledger_row,omitempty" doc:"The number of a booking in the ledger."`
 	Balance       string            `json:"balance,omitempty" doc:"The balance after a booking."`
 	CheckedFields []string          `json:"checked_fields,omitempty" doc:"The fields that a check, or a request for one, is about."`
@@ -71,6 +72,7 @@ func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
 	if out.Currency != "" {
 		out.Charged = registry.FormatMinorUnits(result.GetChargedMinor())
 	}
+	out.CreditNote = result.GetInvoice()
 	if out.LedgerRow = result.GetLedgerRow(); out.LedgerRow != 0 {
 		out.Balance, out.Currency = registry.FormatMinorUnits(result.GetAccount().GetBalanceMinor()), result.GetAccount().GetCurrency()
 	}

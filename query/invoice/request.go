@@ -72,7 +72,7 @@ func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) (err 
 	var answer any
 	switch {
 	case r.Registrar != "" && (r.What == WhatStatus || r.What == WhatSettings):
-		return refuse(registry.CodeAuthorization, "registrar", string(r.Registrar), "this is about the whole registry, and for its staff only")
+		return refuse(registry.CodeAuthorization, "registrar", string(r.Registrar), "you may see only your own data, and this is about the whole registry")
 	case r.What == WhatStatus:
 		answer = ReadStatus(tx)
 	case r.What == WhatSettings:
