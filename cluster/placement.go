@@ -101,7 +101,8 @@ func (s *Server) RunPlacement(ctx context.Context) error {
 			continue
 		}
 		if term := s.raft.Term(); term != ledTerm {
-			ledTerm, timer = term, moveTimer{}
+			ledTerm = term
+			timer.beginTerm(time.Now())
 		}
 		s.placeLeader(ctx, &timer, s.contenders(ctx, told))
 	}
@@ -143,10 +144,16 @@ func (s *Server) contenders(ctx context.Context, told map[string]*clusterpb.Stat
 	return askEach(order, func(id string) contender {
 		c := contender{id: id, priority: locations[id].GetLeaderPriority(), toMajority: locations.ToMajority(id, answering, len(order))}
 		// An older program tells no location. A voter that is short of disk would hand leadership back.
-		c.isFit = id == s.nodeID || locations[id] != nil && c.toMajority > 0 &&
+		c.isFit = id == s.nodeID || c.toMajority > 0 && reachesAll(id, locations[id], answering) &&
 			len(told[id].GetUnready()) == 0 && diskOfStatus(told[id]) == diskAmple && s.hasOurKeys(ctx, id)
 		return c
 	})
+}
+
+// reachesAll reports whether a voter has itself reached all the others over the Raft port. As leader
+// it would cut off one that it cannot reach, which takes no commands then.
+func reachesAll(id string, own *clusterpb.Location, voters []string) bool {
+	return !slices.ContainsFunc(voters, func(other string) bool { return other != id && own.GetRoundTripMicroseconds()[other] == 0 })
 }
 
 // hasOurKeys reports whether a voter could sign all zones that this node can.
@@ -182,7 +189,9 @@ func (s *Server) placeLeader(ctx context.Context, timer *moveTimer, voters []con
 	if err := s.raft.TransferLeadership(ctx, target); err != nil && ctx.Err() == nil {
 		s.log.Warn("leadership was not handed over", "error", err)
 		timer.failed(time.Now())
+		return
 	}
+	timer.movedAt = time.Now()
 }
 
 // tellChosen tells a voter that an operator has named it as leader, by asking it to hand over to

@@ -52,6 +52,17 @@ type moveTimer struct {
 	target   string
 	since    time.Time
 	failures int
+	movedAt  time.Time // when this node last handed over; zero if it has led since
+}
+
+// beginTerm is called when this node leads again. If that is soon after it handed over, the move
+// counts as failed: a well placed voter that keeps failing would cost an election each time.
+func (m *moveTimer) beginTerm(now time.Time) {
+	failures := 0
+	if !m.movedAt.IsZero() && now.Sub(m.movedAt) < maxMoveAfter {
+		failures = m.failures + 1
+	}
+	*m = moveTimer{failures: failures}
 }
 
 // look returns the voter that is to take over now, or "". ranked holds the leader too.

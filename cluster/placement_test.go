@@ -60,6 +60,54 @@ func TestLeaderMovesOnlyAfterASteadyMinute(t *testing.T) {
 	}
 }
 
+// The preferred voter fails five minutes after each handover, then stays well for two hours.
+func TestLeaderReturnsLaterToAVoterThatKeepsFailing(t *testing.T) {
+	var timer moveTimer
+	now, voters := time.Now(), []contender{placed("n1", 1, 80), placed("n2", 0, 80)}
+	for i, step := range []struct{ wait, leads int }{ // minutes
+		{1, 5}, {2, 5}, {4, 5}, {8, 5}, {16, 5}, {32, 5}, {60, 5}, {60, 120}, {1, 5},
+	} {
+		timer.beginTerm(now)
+		began := now
+		for timer.look(now, "n2", voters, time.Minute) == "" {
+			now = now.Add(placementInterval)
+		}
+		if waited := now.Sub(began); waited != time.Duration(step.wait)*time.Minute {
+			t.Errorf("handover %d comes after %s, want %d minutes", i+1, waited, step.wait)
+		}
+		timer.movedAt = now
+		now = now.Add(time.Duration(step.leads) * time.Minute)
+	}
+}
+
+// The link between n1 and n3 is cut. While n2 leads, all three work.
+func TestLeaderDoesNotGoWhereItWouldCutAVoterOff(t *testing.T) {
+	const ms = time.Millisecond
+	c := startFakeCluster(t, "n2", "n1", "n2", "n3")
+	c.nodes["n1"].server.SetPlacement(PlacementSettings{Priority: 1})
+	for _, tt := range []struct {
+		name   string
+		n1, n3 map[string]time.Duration
+		silent []string
+		isFit  bool
+	}{
+		{"the link works", map[string]time.Duration{"n2": ms, "n3": ms}, map[string]time.Duration{"n1": ms, "n2": ms}, nil, true},
+		{"it is cut", map[string]time.Duration{"n2": ms}, map[string]time.Duration{"n2": ms}, nil, false},
+		{"only n3 can connect", map[string]time.Duration{"n2": ms}, map[string]time.Duration{"n1": ms, "n2": ms}, nil, false},
+		{"n3 is down for all", map[string]time.Duration{"n2": ms}, nil, []string{"n3"}, true},
+	} {
+		c.group.mu.Lock()
+		c.rafts["n1"].trips, c.rafts["n2"].trips, c.rafts["n3"].trips = tt.n1, map[string]time.Duration{"n1": ms, "n3": ms}, tt.n3
+		c.group.mu.Unlock()
+		c.rafts["n2"].setSilent(tt.silent...)
+		leader, ctx := c.nodes["n2"].server, clustertest.Context(t)
+		voters := leader.contenders(ctx, leader.askVoters(ctx, []string{"n1", "n2", "n3"}))
+		if n1 := voters[0]; n1.id != "n1" || n1.isFit != tt.isFit {
+			t.Errorf("%s: the preferred voter is judged as %+v, want fit: %t", tt.name, n1, tt.isFit)
+		}
+	}
+}
+
 // Whatever the layout, measurements that are off by up to 5 % never bring a leader back.
 func TestLeaderDoesNotFlap(t *testing.T) {
 	for seed := range uint64(200) {
