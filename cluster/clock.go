@@ -9,10 +9,16 @@ import (
 )
 
 // errNoClock is the answer of an older program.
+// clockTimeout is the time that a node has to tell its clock, beside that for the link. It is short,
+// because a new leader serves nothing meanwhile.
+const clockTimeout = time.Second
+
 var errNoClock = errors.New("the node's program does not tell its clock")
 
 // Clock asks node nodeID for the time of its machine's clock.
 func (p *Peers) Clock(ctx context.Context, nodeID string) (time.Time, error) {
+	ctx, cancel := p.withTimeout(ctx, clockTimeout, nodeID)
+	defer cancel()
 	status, err := p.Status(ctx, nodeID)
 	if err != nil {
 		return time.Time{}, err

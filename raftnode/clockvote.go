@@ -16,8 +16,9 @@ import (
 // be wrong by years, and no way back for registry time. Then the clocks of the voters decide.
 
 const (
-	// clockTimeout is how long a new leader waits for the others' clocks, serving nothing.
-	clockTimeout = time.Second
+	// clockTimeout is the longest that a new leader waits for the others' clocks, serving nothing.
+	// After a stop of all nodes it must connect first. AskClock gives a near voter up sooner.
+	clockTimeout = dialTimeout
 	// clockInterval is how often a leader that is in doubt about the time asks again.
 	clockInterval = 5 * time.Second
 	// clockTries is how often a majority is asked for before this machine's clock alone is
@@ -236,7 +237,7 @@ func (n *Node) stampCommands() time.Time {
 		if r == nil || r.State() != raft.Leader || r.CurrentTerm() == term {
 			return n.clock.stamp()
 		}
-		retry := time.NewTimer(clockTimeout) // leadership may end without another term
+		retry := time.NewTimer(n.cfg.Timeouts.Heartbeat) // leadership may end without another term
 		select {
 		case <-changed:
 		case <-retry.C:

@@ -1,9 +1,12 @@
 package raftnode
 
 import (
+	"context"
 	"log/slog"
 	"testing"
 	"time"
+
+	"cadastre/internal/pause"
 )
 
 func TestMajorityOffset(t *testing.T) {
@@ -84,5 +87,22 @@ func TestTimeThatIsAheadGoesSlower(t *testing.T) {
 		if got := c.stamp().Sub(latest); got != want {
 			t.Errorf("time has moved by %s, not %s", got, want)
 		}
+	}
+}
+
+// After a stop of all nodes the question takes four round trips, because it must connect first.
+func TestNewLeaderWaitsForDistantClocks(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	const roundTrip = 300 * time.Millisecond
+	c := newCluster(t, func(cfg *Config) {
+		cfg.AskClock = func(ctx context.Context, _ string) (time.Time, error) {
+			err := pause.For(ctx, 4*roundTrip)
+			return time.Now(), err
+		}
+	})
+	c.voters(2)
+	leader := c.leader().node
+	if offset, agreed := leader.askClocks(leader.raft.Load()); offset != 0 || !agreed {
+		t.Errorf("the voters' clocks are ahead by %s, agreed: %t", offset, agreed)
 	}
 }
