@@ -12,7 +12,6 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // Billing sends the answer to a request about invoices or closed months, and then an empty summary
@@ -34,7 +33,7 @@ func (s *Service) Billing(req *clusterpb.BillingRequest, stream grpc.ServerStrea
 		return err
 	}
 	out := bufio.NewWriterSize(inParts{reportStream{stream}}, cluster.PartBytes)
-	if err := s.store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error { return invoice.Write(ctx, tx, r, out) }); err != nil {
+	if err := s.writeBilling(ctx, req, r, out); err != nil {
 		return err
 	}
 	if err := out.Flush(); err != nil {

@@ -10,6 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/outbox/webhook"
+	"cadastre/query/ledger"
 	"cadastre/store"
 )
 
@@ -58,6 +59,8 @@ type Service struct {
 	surveys     *surveys
 	webhookKey  webhook.Key
 	isStopping  atomic.Bool
+	// ledger is read only when somebody asks for the revenue.
+	ledger ledger.Ledger
 
 	// Semaphores that bound how many of the long calls run at once.
 	zoneExports, lists, deposits, reporting, checks, eventWaiters chan struct{}

@@ -3,6 +3,7 @@ package api_test
 import (
 	"bytes"
 	"cmp"
+	"encoding/base64"
 	"fmt"
 	"maps"
 	"net/http"
@@ -30,7 +31,7 @@ func rightsOfRoutes() []right {
 		registrar, why        = "/v1/registrars/registrar-a", `{"reason": "test"}`
 		status                = `{"add": ["serverDeleteProhibited"], "reason": "test"}`
 	)
-	return slices.Concat(rightsOfOrders(), rightsOfCases(), rightsOfBilling(), rightsOfOutbox(), []right{
+	return slices.Concat(rightsOfOrders(), rightsOfCases(), rightsOfBilling(), rightsOfBank(), rightsOfOutbox(), []right{
 		{"GET /v1/me", "", "api token list", ""},
 		{"GET " + domain, "", "domain status meadow.example", "/domains/meadow.example"},
 		{"GET " + host, "", "host status ns1.meadow.example", "/hosts/ns1.meadow.example"},
@@ -72,6 +73,19 @@ func rightsOfRoutes() []right {
 		{"GET " + registrar + "/messages", "", "/registrars/registrar-a/messages", ""},
 		{"DELETE " + registrar + "/messages/999", "", "/registrars/registrar-a/messages/999", ""},
 	})
+}
+
+func rightsOfBank() []right {
+	file := `{"file": "` + base64.StdEncoding.EncodeToString([]byte("date,amount,currency,text,balance\n2027-03-01,5.00,EUR,x,5.00\n")) + `"}`
+	return []right{
+		{"POST /v1/bank-statements/dry-run", file, "billing payments", ""},
+		{"POST /v1/bank-statements", file, "/billing/import", ""},
+		{"GET /v1/bank-payments", "", "billing payments", ""},
+		{"POST /v1/bank-payments/1/dismiss", `{}`, "/billing/dismiss", ""},
+		{"POST /v1/bank-payments/1/assign", `{"registrar": "registrar-a"}`, "/billing/assign", ""},
+		{"GET /v1/revenue", "", "billing revenue", ""},
+		{"GET /v1/registrars/registrar-a/promotions", "", "/registrars/registrar-a/promotions", ""},
+	}
 }
 
 func rightsOfCases() []right {
@@ -151,7 +165,7 @@ func roles() []role {
 }
 
 // refusedForRights matches what the command line says when a person lacks a right.
-var refusedForRights = regexp.MustCompile(`needs the role|may not call|may not send|do not allow this|do not show the changes|some TLDs only|only, but this command|may see only|the role zone|only an administrator`)
+var refusedForRights = regexp.MustCompile(`needs the role|may not call|may not send|do not allow this|for its staff only|do not show the changes|some TLDs only|only, but this command|may see only|the role zone|only an administrator`)
 
 // mayWithoutAPI tries the other way of a right.
 func (s *site) mayWithoutAPI(r role, way string) (isAllowed bool, output string) {

@@ -18,7 +18,7 @@ func routes() []route {
 		registrarRoutes(), messageRoutes(), approvalRoutes(),
 		domainOrderRoutes(), hostOrderRoutes(), contactOrderRoutes(), transferRoutes(),
 		caseRoutes(),
-		billingRoutes(),
+		billingRoutes(), bankRoutes(),
 		mailRoutes(),
 		eventRoutes(), webhookRoutes(),
 	)

@@ -46,12 +46,20 @@ func (s *Server) advanceLedger() (isComplete bool, err error) {
 
 // account returns the registrar's account as of now.
 func (req *request) account(r *registry.Registrar) (*ledger.Account, error) {
+	if err := req.awaitLedger(); err != nil {
+		return nil, err
+	}
+	return req.server.ledger.Account(r), nil
+}
+
+// awaitLedger returns when the sums have all rows of the ledger.
+func (req *request) awaitLedger() error {
 	for range bookPageSteps {
 		if isComplete, err := req.server.advanceLedger(); isComplete || err != nil {
-			return req.server.ledger.Account(r), err
+			return err
 		}
 	}
-	return nil, &registry.Error{Code: registry.CodeUnavailable, Reason: "This node has just started and is still adding up the ledger. Reload in a moment"}
+	return &registry.Error{Code: registry.CodeUnavailable, Reason: "This node has just started and is still adding up the ledger. Reload in a moment"}
 }
 
 // accountView is the data for account.html.

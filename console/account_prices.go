@@ -23,7 +23,8 @@ func (req *request) dayFilter(name string, fallback time.Time) (time.Time, error
 
 func accountPrices(req *request, r *registry.Registrar) (*list, error) {
 	return &list{
-		Head:    accountHead(r, "Prices", "What holds now, and every change that is announced. The price of a premium name is shown before it is registered."),
+		Head: accountHead(r, "Prices", "What holds now, and every change that is announced. The price of a premium name is shown before it is registered.",
+			link{Text: "Promotions", URL: accountPath(r, "promotions")}),
 		Filters: []field{{Name: "from", Label: "From", Hint: formatTime(req.now, time.DateOnly)}},
 		Columns: []column{
 			{Name: "tld", Label: "TLD"}, {Name: "from", Label: "From"}, {Name: "class", Label: "Names"}, {Name: "currency", Label: "Currency"},
@@ -100,14 +101,14 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 				if tld.Policy.Currency != r.Currency {
 					return true
 				}
-				prices, then := policy.PricesOf(tx, tld, d, d.ExpiresAt), cell{Text: "Renewed automatically"}
+				price, then := policy.Price(tx, tld, policy.Renewal(d, 1, d.ExpiresAt)).Minor, cell{Text: "Renewed automatically"}
 				if !tld.Policy.AutoRenew {
 					then = cell{Text: "Deleted unless renewed", Class: "st warn"}
 				}
 				name := accountNameCell(string(d.Name), isLinked)
-				at.sumMinor += prices.RenewMinor(1)
+				at.sumMinor += price
 				return yield(row{Cursor: at.format(d.Name), Key: string(d.Name), Cells: []cell{
-					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, priceCell(prices.RenewMinor(1)), priceCell(at.sumMinor),
+					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, priceCell(price), priceCell(at.sumMinor),
 				}})
 			})
 		},

@@ -25,6 +25,7 @@ func newActionNames() actionNames {
 		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed automatically", "tld_put": "Policy set",
 		"contact_erase": "Personal data erased", "erasure_repeat": "Erasure repeated after a restore", "retention_set": "Retention periods set",
 		"billing_book": "Money booked", "billing_settings": "Billing settings changed", "billing_close": "Month closed", "billing_resume": "Invoices resumed after a restore",
+		"billing_import": "Bank statement imported", "billing_decide": "Bank payment assigned or dismissed",
 		"person_set": "Person changed", "person_remove": "Person removed", "approval_rules": "Rules for approvals set",
 		"node_join": "Node joined", "node_update": "Node's address changed", "node_remove": "Node removed", "join_token_create": "Join token created",
 		"leader_transfer": "Leadership handed over", "node_certificate": "Node's certificate renewed",

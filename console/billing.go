@@ -68,6 +68,7 @@ func listClosedMonths(req *request) (*list, error) {
 	}
 	l := &list{
 		Head: head{Title: "Billing", Subtitle: status.Summary, Actions: []link{
+			{Text: "Bank payments", URL: paymentsPath}, {Text: "Revenue", URL: "/billing/revenue"},
 			{Text: "Invoices", URL: "/billing/invoices"}, {Text: "Overdue", URL: "/billing/unpaid"}, {Text: "Settings", URL: "/billing/settings"}, next,
 		}},
 		Columns: []column{

@@ -47,6 +47,10 @@ func commandEffects(tx *store.ReadTx, body proto.Message) []difference {
 		if file, found := tx.CaseFile(c.GetId()); found {
 			return effectsOfRelease(tx, file, c)
 		}
+	case *fsmpb.BillingImport, *fsmpb.BillingDecide:
+		if rows := bankEffects(tx, body); rows != nil {
+			return rows
+		}
 	case *fsmpb.TLDPut:
 		var before history.Facts
 		next := &registry.TLD{Name: registry.DomainName(c.GetName()), Policy: fsm.PolicyFromProto(c.GetPolicy())}
@@ -125,8 +129,7 @@ func effectsOfRenewal(tx *store.ReadTx, d *registry.Domain, c *fsmpb.DomainServe
 	term.After = formatDay(policy.AddYears(d.ExpiresAt, years))
 	price := difference{Subject: "Charge to " + sponsorName(tx, d.Sponsor), After: "Nothing"}
 	if !c.GetFree() {
-		prices := policy.PricesOf(tx, tld, d, tx.Now())
-		price.After = registry.FormatMinorUnits(prices.RenewMinor(years)) + " " + tld.Policy.Currency
+		price.After = registry.FormatMinorUnits(policy.Price(tx, tld, policy.Renewal(d, years, tx.Now())).Minor) + " " + tld.Policy.Currency
 	}
 	return []difference{term, price}
 }

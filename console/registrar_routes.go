@@ -63,6 +63,7 @@ func registrarRoutes() []route {
 		{Path: one + "/statements", Access: money, List: ofAccount(accountMonths)},
 		{Path: one + "/statements/{month}", Access: money, Page: accountStatement},
 		{Path: one + "/prices", Access: all, List: ofRegistrar(accountPrices)},
+		{Path: one + "/promotions", Access: all, List: ofRegistrar(accountPromotions)},
 		{Path: one + "/renewals", Access: all, List: ofAccount(accountRenewals)},
 		{Path: one + "/transfers", Access: names, List: ofRegistrar(registrarTransfers)},
 		{Path: one + "/messages", Access: names, List: ofRegistrar(registrarMessages)},

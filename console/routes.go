@@ -54,7 +54,7 @@ func routes() []route {
 		erasureRoutes(),
 		mailRoutes(),
 		webhookRoutes(),
-		billingRoutes(),
+		billingRoutes(), bankRoutes(),
 		peopleRoutes(), apiTokenRoutes(),
 	)
 }

@@ -94,8 +94,9 @@ func (f *forecast) addExpiry(tld *registry.TLD, d *registry.Domain) {
 	switch {
 	case !deletedAt.IsZero():
 	case tld.Policy.AutoRenew:
-		prices := policy.PricesOf(f.tx, tld, d, expiresAt)
-		f.addCharge(expiresAt, fmt.Sprintf("Renews automatically. %s pays %s %s.", sponsorName(f.tx, payer), formatAmount(prices.RenewMinor(1)), tld.Policy.Currency))
+		sale := policy.Renewal(d, 1, expiresAt)
+		sale.Registrar = payer
+		f.addCharge(expiresAt, fmt.Sprintf("Renews automatically. %s pays %s %s.", sponsorName(f.tx, payer), formatAmount(policy.Price(f.tx, tld, sale).Minor), tld.Policy.Currency))
 		return
 	default:
 		if deletedAt = policy.AddDays(expiresAt, tld.Policy.ExpiryGraceDays); deletedAt.After(expiresAt) {

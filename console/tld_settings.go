@@ -114,7 +114,7 @@ func nestedText(tables string) string {
 // policyParts sorts the settings by what their keys contain, so that a new one appears by itself.
 func policyParts(tld *registry.TLD) []policyPart {
 	topics := [][]string{ // the last that fits counts
-		{"Prices", "currency", "price", "premium_"},
+		{"Prices", "currency", "price", "premium_", "promotions"},
 		{"Life of a name", "_days", "_years", "auto_renew", "purge_", "expiry_"},
 		{"Names, hosts and contacts"},
 		{"Rules for labels", "_label_length", "refuse_digits_only", "reserved_labels"},

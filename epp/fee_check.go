@@ -115,7 +115,10 @@ func (c *call) inPhases(tld *registry.TLD, commands []eppxml.FeeCommand, now tim
 // feeSubject is the name that fees are asked of.
 type feeSubject struct {
 	tld *registry.TLD
-	// offered are the prices of a new registration, kept those of everything else.
+	tx  *store.ReadTx
+	// sale has what all commands share. Its domain is nil if the name is not registered.
+	sale policy.Sale
+	// offered are the list prices of a new registration, kept those of everything else.
 	offered, kept policy.Prices
 	// token is the allocation token that the command presents and that applies, nil for none.
 	token *registry.AllocationToken
@@ -124,11 +127,11 @@ type feeSubject struct {
 }
 
 func (c *call) quoteFees(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName, commands []eppxml.FeeCommand, o *eppxml.FeeObject) {
-	s := &feeSubject{tld: tld, offered: policy.PricesOfNew(tx, tld, name, tx.Now())}
+	s := &feeSubject{tld: tld, tx: tx, sale: policy.Sale{Name: name, Registrar: c.registrar, At: tx.Now()}, offered: policy.PricesOfNew(tx, tld, name, tx.Now())}
 	s.kept = s.offered
 	s.token, _ = c.checkedToken(tx, tld, name)
 	if domain, found := tx.Domain(name); found {
-		s.kept = policy.PricesOf(tx, tld, domain, tx.Now())
+		s.kept, s.sale.Domain = policy.PricesOf(tx, tld, domain, tx.Now()), domain
 		s.renewsOnRestore = !domain.ExpiresAt.After(tx.Now())
 	}
 	o.Avail, o.Class = true, standardClass
@@ -173,20 +176,20 @@ func (s *feeSubject) fillQuote(q *eppxml.FeeQuote, years uint32) (err error) {
 			return err
 		}
 		if q.Name == eppxml.FeeCreate {
-			q.Fees = []eppxml.Fee{refundableFee(feeRegistration, policy.TokenPriceMinor(s.token, &s.offered, s.offered.CreateMinor(years), years), p.AddGraceDays)}
+			q.Fees = []eppxml.Fee{s.fee(feeRegistration, registry.OperationCreate, years, p.AddGraceDays)}
 		} else {
-			q.Fees = []eppxml.Fee{refundableFee(feeRenewal, s.kept.RenewMinor(years), p.RenewGraceDays)}
+			q.Fees = []eppxml.Fee{s.fee(feeRenewal, registry.OperationRenew, years, p.RenewGraceDays)}
 		}
 	case eppxml.FeeTransfer:
 		if years, err = policy.TransferPeriodYears(s.tld, years); err != nil {
 			return err
 		}
-		q.Fees = []eppxml.Fee{refundableFee(feeTransfer, policy.TokenPriceMinor(s.token, &s.kept, s.kept.TransferMinor(years), years), p.TransferGraceDays)}
+		q.Fees = []eppxml.Fee{s.fee(feeTransfer, registry.OperationTransfer, years, p.TransferGraceDays)}
 	case eppxml.FeeRestore:
 		years = 0
-		q.Fees = []eppxml.Fee{refundableFee(feeRestore, s.kept.RestoreMinor(), 0)}
+		q.Fees = []eppxml.Fee{s.fee(feeRestore, registry.OperationRestore, 0, 0)}
 		if s.renewsOnRestore {
-			q.Fees = append(q.Fees, refundableFee(feeRenewal, s.kept.RenewMinor(1), 0))
+			q.Fees = append(q.Fees, s.fee(feeRenewal, registry.OperationRenew, 1, 0))
 		}
 	case eppxml.FeeUpdate, eppxml.FeeDelete: // the period means nothing, but every answer has one (RFC 8748 section 5.1.1)
 		if years == 0 {
@@ -203,6 +206,23 @@ func (s *feeSubject) fillQuote(q *eppxml.FeeQuote, years uint32) (err error) {
 		q.Period = eppxml.Period{Count: int(years), Unit: eppxml.UnitYear}
 	}
 	return nil
+}
+
+// fee is what the command would charge now. Its description names the promotion, if there is one.
+func (s *feeSubject) fee(description string, operation registry.Operation, years, graceDays uint32) eppxml.Fee {
+	sale := s.sale
+	sale.Operation, sale.Years = operation, years
+	switch operation {
+	case registry.OperationCreate:
+		sale.Domain, sale.Token = nil, s.token
+	case registry.OperationTransfer:
+		sale.Token = s.token
+	}
+	quote := policy.Price(s.tx, s.tld, sale)
+	if quote.Promotion != "" {
+		description += " (" + quote.Promotion + ")"
+	}
+	return refundableFee(description, quote.Minor, graceDays)
 }
 
 // refundableFee is a fee that is given back if the domain is deleted within the days; 0: it

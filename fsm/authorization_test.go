@@ -161,6 +161,7 @@ func court(t *testing.T, before string) *world {
 	steps = append(steps, keySteps()...)
 	steps = append(steps, webhookSteps()...)
 	steps = append(steps, `operator billing_settings {"no_invoices": true}`)
+	steps = append(steps, `operator billing_import {"payments": [{"id": "AAAAAAAAAAAAAAAAAAAAAA==", "day": "2000-01-01", "currency": "EUR", "amount_minor": 5, "reference": "B1"}]}`)
 	if before != "" {
 		steps = append(steps, "operator "+before)
 	}

@@ -17,6 +17,10 @@ func billingGroup(command *fsmpb.Command, rules *registry.ApprovalRules) registr
 			return moneyGroup(rules, minor)
 		}
 		return registry.ApproveMoney
+	case *fsmpb.Command_BillingImport:
+		return moneyGroup(rules, importedMinor(c.BillingImport))
+	case *fsmpb.Command_BillingDecide:
+		return moneyGroup(rules, c.BillingDecide.GetAmountMinor())
 	case *fsmpb.Command_BillingSettings, *fsmpb.Command_BillingClose, *fsmpb.Command_BillingResume:
 		return registry.ApproveMoney
 	case *fsmpb.Command_RegistrarUpdate:
@@ -34,6 +38,13 @@ func billingVersion(tx *store.ReadTx, command *fsmpb.Command) string {
 	case *fsmpb.Command_BillingBook:
 		if registrar, found := tx.Registrar(registry.RegistrarID(c.BillingBook.GetRegistrar())); found {
 			return string(registrar.ROID)
+		}
+		return noObject
+	case *fsmpb.Command_BillingImport: // it books nothing twice, whatever was imported meanwhile
+		return "bank statement"
+	case *fsmpb.Command_BillingDecide:
+		if p, found := tx.BankPayment(c.BillingDecide.GetNumber()); found {
+			return "payment " + string(p.State)
 		}
 		return noObject
 	case *fsmpb.Command_BillingSettings, *fsmpb.Command_BillingClose, *fsmpb.Command_BillingResume:

@@ -342,9 +342,8 @@ func (r *applier) renewForCase(file *store.CaseFile, d *registry.Domain) *regist
 	if !found {
 		return d
 	}
-	prices := policy.PricesOf(r.tx, tld, d, r.now)
 	until := policy.CapTerm(r.now, d.ExpiresAt, policy.AddYears(d.ExpiresAt, autoRenewYears))
-	next := r.renew(tld, d, until, autoRenewYears, prices.RenewMinor(autoRenewYears))
+	next := r.renew(tld, d, until, autoRenewYears, policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, r.now)).Minor)
 	if !r.has(registry.LevelCaseRules) { // the grace after expiry ran on
 		next.ExpiryGraceEndsAt, next.ExpiryWaits = d.ExpiryGraceEndsAt, d.ExpiryWaits
 	}

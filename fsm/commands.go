@@ -143,6 +143,8 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"billing_settings": row(6, fromOperator|forFinance, (*checker).billingSettings, (*applier).billingSettings),
 	"billing_close":    row(6, fromOperator|forFinance, (*checker).billingClose, (*applier).billingClose),
 	"billing_resume":   row(6, fromOperator|forFinance, (*checker).billingResume, (*applier).billingResume),
+	"billing_import":   row(6, fromOperator|forFinance, (*checker).billingImport, (*applier).billingImport),
+	"billing_decide":   row(6, fromOperator|forFinance, (*checker).billingDecide, (*applier).billingDecide),
 
 	// TLDs, their lists, launches and zones.
 	"tld_put":                   row(4, fromOperator|forPolicy, (*checker).tldPut, (*applier).tldPut),

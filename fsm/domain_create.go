@@ -92,8 +92,9 @@ func (r *applier) completeOffer(o *offer, c *fsmpb.DomainCreate) error {
 	if err := r.fillDomainLinks(o.tld, o.domain, c); err != nil {
 		return err
 	}
-	prices := policy.PricesOfNew(r.tx, o.tld, o.domain.Name, r.now)
-	o.price = policy.TokenPriceMinor(o.token, &prices, prices.CreateMinor(o.years), o.years)
+	quote := policy.Price(r.tx, o.tld, policy.Sale{Operation: registry.OperationCreate, Name: o.domain.Name, Registrar: o.registrar.ID, Years: o.years, Token: o.token, At: r.now})
+	prices := quote.List
+	o.price = quote.Minor
 	if err := r.requirePayment(o.tld, o.registrar, &prices, c.GetFee(), o.price); err != nil {
 		return err
 	}

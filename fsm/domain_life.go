@@ -117,11 +117,14 @@ func (r *applier) endName(tld *registry.TLD, d *registry.Domain, how ending) (re
 	}
 	if d.Phase == registry.PhaseNone {
 		expiresAt := d.ExpiresAt
+		var inAddGrace bool
 		if how.refunds {
-			var inAddGrace bool
 			expiresAt = r.expiryWithoutRefunds(d)
 			refundedMinor, inAddGrace = r.refundForDeletion(d)
 			how.purges = how.purges || inAddGrace
+		}
+		if !inAddGrace && !isUngranted(d) {
+			r.countEndedTerm(d.TLD, expiresAt, 1)
 		}
 		if how.purges && how.atOnce && !r.hasServersBelow(d) {
 			r.purgeDomain(d)
@@ -133,6 +136,13 @@ func (r *applier) endName(tld *registry.TLD, d *registry.Domain, how ending) (re
 		r.purgeSoon(d.Name)
 	}
 	return refundedMinor, false
+}
+
+// countEndedTerm keeps the count from which the renewal rate is computed.
+func (r *applier) countEndedTerm(tld registry.DomainName, endsAt time.Time, by int64) {
+	if r.has(registry.LevelRenewalRate) {
+		r.tx.CountEndedTerm(tld, registry.MonthOf(endsAt), by)
+	}
 }
 
 // hasServersBelow reports whether the purge of a domain has hosts, or delegations of others, to see
@@ -177,6 +187,7 @@ func (r *applier) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, 
 // renewed by the next tick where its TLD does that, and can otherwise be renewed for some days.
 func (r *applier) restored(tld *registry.TLD, d *registry.Domain, renewal *extension) *registry.Domain {
 	next := *d
+	r.countEndedTerm(d.TLD, d.ExpiresAt, -1)
 	next.Phase, next.PhaseEndsAt = registry.PhaseNone, time.Time{}
 	next.RedemptionEndsAt, next.RestoreRequestedAt, next.RestoreAgreed = time.Time{}, time.Time{}, registry.AgreedPrices{}
 	next.Statuses = d.Statuses.Without(registry.StatusPendingDelete)

@@ -34,8 +34,8 @@ func (r *applier) domainRenew(c *fsmpb.DomainRenew) (*fsmpb.Result, error) {
 	if err := policy.CheckTerm(r.now, until); err != nil {
 		return nil, err
 	}
-	prices := policy.PricesOf(r.tx, tld, domain, r.now)
-	price := prices.RenewMinor(years)
+	quote := policy.Price(r.tx, tld, policy.Renewal(domain, years, r.now))
+	prices, price := quote.List, quote.Minor
 	if err := r.requirePayment(tld, registrar, &prices, c.GetFee(), price); err != nil {
 		return nil, err
 	}

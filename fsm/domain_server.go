@@ -118,8 +118,7 @@ func (r *applier) domainServerRenew(c *fsmpb.DomainServerRenew) (*fsmpb.Result, 
 	}
 	var price int64
 	if sponsor, found := r.tx.Registrar(old.Sponsor); found && !c.GetFree() {
-		prices := policy.PricesOf(r.tx, tld, old, r.now)
-		price = prices.RenewMinor(years)
+		price = policy.Price(r.tx, tld, policy.Renewal(old, years, r.now)).Minor
 		if err := r.requireCredit(tld, sponsor, price); err != nil {
 			return nil, err
 		}

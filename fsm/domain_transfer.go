@@ -154,8 +154,8 @@ func (r *applier) domainTransferRequest(c *fsmpb.DomainTransferRequest) (*fsmpb.
 	if err != nil {
 		return nil, err
 	}
-	prices := policy.PricesOf(r.tx, tld, domain, r.now)
-	price := policy.TokenPriceMinor(token, &prices, prices.TransferMinor(transfer.PeriodYears), transfer.PeriodYears)
+	quote := policy.Price(r.tx, tld, policy.Sale{Operation: registry.OperationTransfer, Domain: domain, Registrar: registrar.ID, Years: transfer.PeriodYears, Token: token, At: r.now})
+	prices, price := quote.List, quote.Minor
 	if err := r.requirePayment(tld, registrar, &prices, c.GetFee(), price); err != nil {
 		return nil, err
 	}

@@ -93,8 +93,7 @@ func (m *importer) reportRenewals(tld *registry.TLD, d *registry.Domain) {
 	var amount int64
 	until := d.ExpiresAt
 	for ; m.isOverdue(until); until = policy.AddYears(until, autoRenewYears) {
-		prices := policy.PricesOf(m.tx, tld, d, until)
-		amount += prices.RenewMinor(autoRenewYears)
+		amount += policy.Price(m.tx, tld, policy.Renewal(d, autoRenewYears, until)).Minor
 	}
 	m.lose(LossRenewal, "its term ended at %s: it is renewed at once until %s, for which %s is charged %s %s",
 		formatTime(d.ExpiresAt), formatTime(until), d.Sponsor, registry.FormatMinorUnits(amount), tld.Policy.Currency,

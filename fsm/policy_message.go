@@ -22,6 +22,7 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 	out.DataModel = registry.DataModel(min(p.GetDataModel(), math.MaxUint8))
 	out.ContactsAtTransfer = registry.ContactsAtTransfer(min(p.GetContactsAtTransfer(), math.MaxUint8))
 	out.Approval = staffApprovalFromProto(p.GetApproval())
+	out.Promotions = promotionsFromProto(p.GetPromotions())
 	out.Records = ownRecordsFromProto(p.GetRecords())
 	out.Parking = registry.ParkingPolicy{Addresses: addressesFromProto(p.GetParking().GetAddresses()), TTLSeconds: p.GetParking().GetTtlSeconds()}
 	out.Automation = automationFromProto(p.GetAutomation())
@@ -55,6 +56,7 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 	out := &fsmpb.TLDPolicy{TtlBounds: ttlBoundsToProto(p.TTLBounds), LaunchPhases: launchPhasesToProto(p.LaunchPhases), PriceChanges: priceChangesToProto(p.PriceChanges)}
 	copyMatchingFields(out, p)
 	out.Approval = staffApprovalToProto(&p.Approval)
+	out.Promotions = promotionsToProto(p.Promotions)
 	out.Records = ownRecordsToProto(p.Records)
 	if p.Parking.IsOn() || p.Parking.TTLSeconds != 0 {
 		out.Parking = &fsmpb.ParkingPolicy{Addresses: AddressesToProto(p.Parking.Addresses), TtlSeconds: p.Parking.TTLSeconds}

@@ -42,6 +42,7 @@ func (r *applier) moveProposal(p *registry.Proposal, state registry.ProposalStat
 	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_SYSTEM {
 		p.DecidedBy = ""
 	}
+	forgetPayers(p)
 	r.tx.PutProposal(p)
 }
 

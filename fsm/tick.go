@@ -154,8 +154,7 @@ func (r *applier) domainDue(due store.Due) error {
 // the auto-renew grace period to delete the domain and get it back.
 func (r *applier) autoRenew(tld *registry.TLD, d *registry.Domain, at time.Time) {
 	next := *d
-	prices := policy.PricesOf(r.tx, tld, d, at)
-	row := r.charge(tld, d.Sponsor, store.LedgerAutoRen, d, autoRenewYears, prices.RenewMinor(autoRenewYears))
+	row := r.charge(tld, d.Sponsor, store.LedgerAutoRen, d, autoRenewYears, policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, at)).Minor)
 	r.extendTerm(tld, &next, extension{
 		until: policy.AddYears(d.ExpiresAt, autoRenewYears), years: autoRenewYears, row: row, grace: registry.GraceAutoRenew, at: later(at, d.PeriodsAsOf),
 	})

@@ -407,5 +407,8 @@ func (r *applier) checkRevision(old, next *registry.TLD, c *fsmpb.TLDPut) error 
 		return refuse(registry.CodeConflict, "expected_revision", fmt.Sprint(c.GetExpectedRevision()), "the policy of .%s was changed meanwhile; look at the difference again", old.Name)
 	}
 	next.Revision = old.Revision + 1
+	if err := r.requirePromotedRegistrars(old, next); err != nil {
+		return err
+	}
 	return policy.CheckPricesHold(old, next, r.now)
 }

@@ -257,6 +257,7 @@ func (k *checker) tldPut(c *fsmpb.TLDPut) {
 	k.count("premium_names", len(p.GetPremiumNames()), policy.MaxPremiumNames)
 	k.launchPhases(p.GetLaunchPhases())
 	k.priceChanges(p.GetPriceChanges())
+	k.promotions(p.GetPromotions())
 }
 
 // maxChainKeyOctets bounds a place in a denial chain: one octet, and a name or a hash.

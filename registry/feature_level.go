@@ -104,6 +104,8 @@ const (
 	// LevelBilling records with a charge its price class and the term that it pays for, and lets
 	// ticks close months.
 	LevelBilling uint32 = 6
+	// LevelRenewalRate counts the names that are deleted, by the month in which their term ends.
+	LevelRenewalRate uint32 = 6
 	// LevelLongPlaces names a copied contact by a hash where its place in the log is too long for an
 	// id, as it can be after a restore.
 	LevelLongPlaces uint32 = 6

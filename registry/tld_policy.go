@@ -81,6 +81,7 @@ type TLDPolicy struct {
 
 	PremiumNames []PremiumName `toml:"premium_names" label:"Premium names in the policy" doc:"Each entry gives one label its own prices. Load long lists with \"cadastre premium\" instead."`
 	PriceChanges []PriceChange `toml:"price_changes" label:"Price changes" doc:"Each entry replaces all prices from a given time on. List the earliest first."`
+	Promotions   []Promotion   `toml:"promotions" label:"Promotions" doc:"Each entry lowers some prices for a period, without a token. If several apply, the lowest price holds."`
 	Approval     StaffApproval `toml:"approval" doc:"With manual review, the listed commands of registrars wait until a staff user approves them. If the whole table is omitted, the current settings are kept."`
 	RDDS         RDDSPolicy    `toml:"rdds" doc:"These settings control what RDAP and WHOIS show."`
 	Signing      SigningPolicy `toml:"signing" doc:"These settings control DNSSEC for the TLD's zone. If the table is omitted, DNSSEC is off."`

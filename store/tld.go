@@ -172,6 +172,7 @@ func policyNamesFields(f *fields, p *registry.TLDPolicy) {
 	number(f, 201, &p.FirstSerial)
 	messages(f, 60, &p.PremiumNames, premiumNameFields)
 	messages(f, 61, &p.PriceChanges, priceChangeFields)
+	messages(f, 880, &p.Promotions, promotionFields)
 	f.flag(130, &p.HostAttributes)
 	number(f, 131, &p.PurgeTimeSeconds)
 	text(f, 132, &p.SacrificialDomain)
@@ -239,6 +240,18 @@ func premiumNameFields(f *fields, p *registry.PremiumName) {
 	f.signed(3, &p.CreatePriceMinor)
 	f.signed(4, &p.RenewPriceMinor)
 	f.signed(5, &p.RestorePriceMinor)
+}
+
+func promotionFields(f *fields, p *registry.Promotion) {
+	text(f, 1, &p.Name)
+	f.time(2, &p.From)
+	f.time(3, &p.Until)
+	texts(f, 4, &p.Operations)
+	numbers(f, 5, &p.Years)
+	texts(f, 6, &p.Registrars)
+	f.signed(7, &p.PriceMinor)
+	number(f, 8, &p.DiscountPercent)
+	f.flag(9, &p.IncludesPremium)
 }
 
 func priceChangeFields(f *fields, c *registry.PriceChange) {

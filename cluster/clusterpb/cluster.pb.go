@@ -9454,11 +9454,13 @@ func (x *GatherActivityResponse) GetSilentNodes() []string {
 
 // BillingRequest is an invoice.Request. The answer is its JSON document or CSV file.
 type BillingRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	What          string                 `protobuf:"bytes,1,opt,name=what,proto3" json:"what,omitempty"`
-	Month         string                 `protobuf:"bytes,2,opt,name=month,proto3" json:"month,omitempty"`
-	RegistrarId   string                 `protobuf:"bytes,3,opt,name=registrar_id,json=registrarId,proto3" json:"registrar_id,omitempty"`
-	Number        string                 `protobuf:"bytes,4,opt,name=number,proto3" json:"number,omitempty"`
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	What        string                 `protobuf:"bytes,1,opt,name=what,proto3" json:"what,omitempty"`
+	Month       string                 `protobuf:"bytes,2,opt,name=month,proto3" json:"month,omitempty"`
+	RegistrarId string                 `protobuf:"bytes,3,opt,name=registrar_id,json=registrarId,proto3" json:"registrar_id,omitempty"`
+	Number      string                 `protobuf:"bytes,4,opt,name=number,proto3" json:"number,omitempty"`
+	// What an import would do with this is asked for.
+	Statement     *fsmpb.BillingImport `protobuf:"bytes,880,opt,name=statement,proto3" json:"statement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9519,6 +9521,13 @@ func (x *BillingRequest) GetNumber() string {
 		return x.Number
 	}
 	return ""
+}
+
+func (x *BillingRequest) GetStatement() *fsmpb.BillingImport {
+	if x != nil {
+		return x.Statement
+	}
+	return nil
 }
 
 type LedgerRequest struct {
@@ -18852,12 +18861,13 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bhas_more\x18\x02 \x01(\bR\ahasMore\"\x17\n" +
 	"\x15GatherActivityRequest\";\n" +
 	"\x16GatherActivityResponse\x12!\n" +
-	"\fsilent_nodes\x18\x01 \x03(\tR\vsilentNodes\"u\n" +
+	"\fsilent_nodes\x18\x01 \x03(\tR\vsilentNodes\"\xb4\x01\n" +
 	"\x0eBillingRequest\x12\x12\n" +
 	"\x04what\x18\x01 \x01(\tR\x04what\x12\x14\n" +
 	"\x05month\x18\x02 \x01(\tR\x05month\x12!\n" +
 	"\fregistrar_id\x18\x03 \x01(\tR\vregistrarId\x12\x16\n" +
-	"\x06number\x18\x04 \x01(\tR\x06number\"}\n" +
+	"\x06number\x18\x04 \x01(\tR\x06number\x12=\n" +
+	"\tstatement\x18\xf0\x06 \x01(\v2\x1e.cadastre.fsm.v1.BillingImportR\tstatement\"}\n" +
 	"\rLedgerRequest\x12!\n" +
 	"\fregistrar_id\x18\x01 \x01(\tR\vregistrarId\x12\x1b\n" +
 	"\bcurrency\x18\xc8\x06 \x01(\tR\bcurrency\x12\x17\n" +
@@ -20004,11 +20014,12 @@ var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(*fsmpb.EventTypes)(nil),           // 296: cadastre.fsm.v1.EventTypes
 	(*fsmpb.OutboxLease)(nil),          // 297: cadastre.fsm.v1.OutboxLease
 	(*fsmpb.ActivityBatch)(nil),        // 298: cadastre.fsm.v1.ActivityBatch
-	(*fsmpb.MaintenanceItem)(nil),      // 299: cadastre.fsm.v1.MaintenanceItem
-	(*fsmpb.ApprovalRules)(nil),        // 300: cadastre.fsm.v1.ApprovalRules
-	(*fsmpb.HostAttribute)(nil),        // 301: cadastre.fsm.v1.HostAttribute
-	(*fsmpb.DelegationSigner)(nil),     // 302: cadastre.fsm.v1.DelegationSigner
-	(*fsmpb.DelegationFinding)(nil),    // 303: cadastre.fsm.v1.DelegationFinding
+	(*fsmpb.BillingImport)(nil),        // 299: cadastre.fsm.v1.BillingImport
+	(*fsmpb.MaintenanceItem)(nil),      // 300: cadastre.fsm.v1.MaintenanceItem
+	(*fsmpb.ApprovalRules)(nil),        // 301: cadastre.fsm.v1.ApprovalRules
+	(*fsmpb.HostAttribute)(nil),        // 302: cadastre.fsm.v1.HostAttribute
+	(*fsmpb.DelegationSigner)(nil),     // 303: cadastre.fsm.v1.DelegationSigner
+	(*fsmpb.DelegationFinding)(nil),    // 304: cadastre.fsm.v1.DelegationFinding
 }
 var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	8,   // 0: cadastre.cluster.v1.MeetRequest.nodes:type_name -> cadastre.cluster.v1.NodeAddress
@@ -20079,295 +20090,296 @@ var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	145, // 65: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
 	145, // 66: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
 	298, // 67: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
-	154, // 68: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
-	157, // 69: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
-	163, // 70: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	160, // 71: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
-	161, // 72: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
-	162, // 73: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
-	166, // 74: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
-	169, // 75: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
-	171, // 76: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
-	179, // 77: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	179, // 78: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	180, // 79: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
-	299, // 80: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	179, // 81: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	286, // 82: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	191, // 83: cadastre.cluster.v1.APITokensResponse.tokens:type_name -> cadastre.cluster.v1.APIToken
-	195, // 84: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
-	198, // 85: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
-	201, // 86: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
-	300, // 87: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	204, // 88: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
-	206, // 89: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
-	209, // 90: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
-	93,  // 91: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
-	222, // 92: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
-	236, // 93: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	281, // 94: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
-	233, // 95: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	223, // 96: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
-	224, // 97: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
-	282, // 98: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	92,  // 99: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
-	1,   // 100: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
-	0,   // 101: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
-	286, // 102: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	233, // 103: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	236, // 104: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	283, // 105: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
-	284, // 106: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
-	246, // 107: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
-	245, // 108: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
-	256, // 109: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	301, // 110: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	302, // 111: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	249, // 112: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
-	303, // 113: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	247, // 114: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
-	248, // 115: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	301, // 116: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	302, // 117: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	247, // 118: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
-	248, // 119: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	256, // 120: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	303, // 121: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	259, // 122: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
-	260, // 123: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	263, // 124: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
-	260, // 125: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	266, // 126: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
-	270, // 127: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
-	271, // 128: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
-	273, // 129: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
-	274, // 130: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
-	274, // 131: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
-	277, // 132: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
-	79,  // 133: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
-	17,  // 134: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
-	20,  // 135: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
-	22,  // 136: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
-	24,  // 137: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
-	27,  // 138: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
-	29,  // 139: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
-	132, // 140: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	31,  // 141: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
-	33,  // 142: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
-	158, // 143: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
-	221, // 144: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
-	217, // 145: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	181, // 146: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
-	184, // 147: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
-	225, // 148: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
-	227, // 149: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
-	58,  // 150: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
-	61,  // 151: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
-	64,  // 152: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
-	66,  // 153: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
-	68,  // 154: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
-	70,  // 155: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
-	13,  // 156: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
-	15,  // 157: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
-	147, // 158: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
-	149, // 159: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
-	9,   // 160: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
-	6,   // 161: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
-	4,   // 162: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
-	250, // 163: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
-	86,  // 164: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
-	91,  // 165: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
-	219, // 166: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
-	217, // 167: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	95,  // 168: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
-	96,  // 169: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
-	97,  // 170: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
-	99,  // 171: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
-	102, // 172: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
-	127, // 173: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
-	128, // 174: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
-	130, // 175: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
-	132, // 176: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	134, // 177: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
-	136, // 178: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
-	138, // 179: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
-	140, // 180: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
-	142, // 181: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
-	152, // 182: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
-	143, // 183: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
-	143, // 184: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
-	80,  // 185: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
-	155, // 186: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
-	164, // 187: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
-	167, // 188: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
-	170, // 189: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
-	173, // 190: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
-	107, // 191: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
-	110, // 192: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
-	151, // 193: cadastre.cluster.v1.Admin.Billing:input_type -> cadastre.cluster.v1.BillingRequest
-	113, // 194: cadastre.cluster.v1.Admin.Events:input_type -> cadastre.cluster.v1.EventsRequest
-	115, // 195: cadastre.cluster.v1.Admin.Webhooks:input_type -> cadastre.cluster.v1.WebhooksRequest
-	118, // 196: cadastre.cluster.v1.Admin.SetWebhook:input_type -> cadastre.cluster.v1.SetWebhookRequest
-	120, // 197: cadastre.cluster.v1.Admin.OutboxStatus:input_type -> cadastre.cluster.v1.OutboxStatusRequest
-	122, // 198: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
-	42,  // 199: cadastre.cluster.v1.Admin.MailNotices:input_type -> cadastre.cluster.v1.MailNoticesRequest
-	45,  // 200: cadastre.cluster.v1.Admin.MailSettings:input_type -> cadastre.cluster.v1.MailSettingsRequest
-	47,  // 201: cadastre.cluster.v1.Admin.MailTest:input_type -> cadastre.cluster.v1.MailTestRequest
-	125, // 202: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
-	175, // 203: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
-	177, // 204: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
-	183, // 205: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
-	186, // 206: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
-	188, // 207: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
-	192, // 208: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
-	189, // 209: cadastre.cluster.v1.Admin.APITokens:input_type -> cadastre.cluster.v1.APITokensRequest
-	89,  // 210: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
-	193, // 211: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
-	196, // 212: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
-	199, // 213: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
-	202, // 214: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
-	208, // 215: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
-	211, // 216: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
-	229, // 217: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
-	213, // 218: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
-	215, // 219: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
-	73,  // 220: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
-	76,  // 221: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
-	78,  // 222: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
-	83,  // 223: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
-	231, // 224: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
-	234, // 225: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
-	237, // 226: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
-	239, // 227: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
-	241, // 228: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
-	243, // 229: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
-	257, // 230: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
-	11,  // 231: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
-	261, // 232: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
-	264, // 233: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
-	252, // 234: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
-	254, // 235: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
-	268, // 236: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
-	267, // 237: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
-	275, // 238: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
-	49,  // 239: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
-	52,  // 240: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
-	55,  // 241: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
-	278, // 242: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
-	18,  // 243: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
-	21,  // 244: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
-	23,  // 245: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
-	25,  // 246: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
-	28,  // 247: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
-	30,  // 248: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
-	133, // 249: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	32,  // 250: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
-	34,  // 251: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
-	159, // 252: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
-	222, // 253: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
-	218, // 254: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	182, // 255: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	185, // 256: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
-	226, // 257: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
-	228, // 258: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
-	59,  // 259: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
-	62,  // 260: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
-	65,  // 261: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
-	67,  // 262: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
-	69,  // 263: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
-	71,  // 264: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
-	14,  // 265: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
-	16,  // 266: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
-	148, // 267: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
-	150, // 268: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
-	10,  // 269: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
-	7,   // 270: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
-	5,   // 271: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
-	251, // 272: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
-	88,  // 273: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
-	93,  // 274: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
-	220, // 275: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
-	218, // 276: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	94,  // 277: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
-	105, // 278: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
-	98,  // 279: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
-	100, // 280: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
-	103, // 281: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
-	106, // 282: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
-	129, // 283: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
-	131, // 284: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
-	133, // 285: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	135, // 286: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
-	137, // 287: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
-	139, // 288: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
-	141, // 289: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
-	26,  // 290: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
-	153, // 291: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
-	144, // 292: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
-	146, // 293: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
-	82,  // 294: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
-	156, // 295: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
-	165, // 296: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
-	168, // 297: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
-	172, // 298: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
-	174, // 299: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
-	108, // 300: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
-	111, // 301: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
-	144, // 302: cadastre.cluster.v1.Admin.Billing:output_type -> cadastre.cluster.v1.ReportChunk
-	114, // 303: cadastre.cluster.v1.Admin.Events:output_type -> cadastre.cluster.v1.EventsResponse
-	116, // 304: cadastre.cluster.v1.Admin.Webhooks:output_type -> cadastre.cluster.v1.WebhooksResponse
-	119, // 305: cadastre.cluster.v1.Admin.SetWebhook:output_type -> cadastre.cluster.v1.SetWebhookResponse
-	121, // 306: cadastre.cluster.v1.Admin.OutboxStatus:output_type -> cadastre.cluster.v1.OutboxStatusResponse
-	123, // 307: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
-	43,  // 308: cadastre.cluster.v1.Admin.MailNotices:output_type -> cadastre.cluster.v1.MailNoticesResponse
-	46,  // 309: cadastre.cluster.v1.Admin.MailSettings:output_type -> cadastre.cluster.v1.MailSettingsResponse
-	48,  // 310: cadastre.cluster.v1.Admin.MailTest:output_type -> cadastre.cluster.v1.MailTestResponse
-	126, // 311: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
-	176, // 312: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
-	178, // 313: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
-	182, // 314: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	187, // 315: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
-	207, // 316: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
-	205, // 317: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
-	190, // 318: cadastre.cluster.v1.Admin.APITokens:output_type -> cadastre.cluster.v1.APITokensResponse
-	90,  // 319: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
-	194, // 320: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
-	197, // 321: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
-	200, // 322: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
-	203, // 323: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
-	210, // 324: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
-	212, // 325: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
-	230, // 326: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
-	214, // 327: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
-	216, // 328: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
-	74,  // 329: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
-	77,  // 330: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
-	79,  // 331: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
-	84,  // 332: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
-	232, // 333: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
-	235, // 334: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
-	238, // 335: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
-	240, // 336: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
-	242, // 337: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
-	244, // 338: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
-	258, // 339: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
-	12,  // 340: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
-	262, // 341: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
-	265, // 342: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
-	253, // 343: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
-	255, // 344: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
-	269, // 345: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
-	272, // 346: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
-	276, // 347: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
-	50,  // 348: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
-	53,  // 349: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
-	56,  // 350: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
-	279, // 351: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
-	243, // [243:352] is the sub-list for method output_type
-	134, // [134:243] is the sub-list for method input_type
-	134, // [134:134] is the sub-list for extension type_name
-	134, // [134:134] is the sub-list for extension extendee
-	0,   // [0:134] is the sub-list for field type_name
+	299, // 68: cadastre.cluster.v1.BillingRequest.statement:type_name -> cadastre.fsm.v1.BillingImport
+	154, // 69: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
+	157, // 70: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
+	163, // 71: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	160, // 72: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
+	161, // 73: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
+	162, // 74: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
+	166, // 75: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
+	169, // 76: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
+	171, // 77: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
+	179, // 78: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	179, // 79: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	180, // 80: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
+	300, // 81: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	179, // 82: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	286, // 83: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	191, // 84: cadastre.cluster.v1.APITokensResponse.tokens:type_name -> cadastre.cluster.v1.APIToken
+	195, // 85: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
+	198, // 86: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
+	201, // 87: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
+	301, // 88: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	204, // 89: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
+	206, // 90: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
+	209, // 91: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
+	93,  // 92: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
+	222, // 93: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
+	236, // 94: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	281, // 95: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
+	233, // 96: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	223, // 97: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
+	224, // 98: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
+	282, // 99: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	92,  // 100: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
+	1,   // 101: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
+	0,   // 102: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
+	286, // 103: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	233, // 104: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	236, // 105: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	283, // 106: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
+	284, // 107: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
+	246, // 108: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
+	245, // 109: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
+	256, // 110: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	302, // 111: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	303, // 112: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	249, // 113: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
+	304, // 114: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	247, // 115: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
+	248, // 116: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	302, // 117: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	303, // 118: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	247, // 119: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
+	248, // 120: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	256, // 121: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	304, // 122: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	259, // 123: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
+	260, // 124: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	263, // 125: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
+	260, // 126: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	266, // 127: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
+	270, // 128: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
+	271, // 129: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
+	273, // 130: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
+	274, // 131: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
+	274, // 132: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
+	277, // 133: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
+	79,  // 134: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
+	17,  // 135: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
+	20,  // 136: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
+	22,  // 137: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
+	24,  // 138: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
+	27,  // 139: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
+	29,  // 140: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
+	132, // 141: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	31,  // 142: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
+	33,  // 143: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
+	158, // 144: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
+	221, // 145: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
+	217, // 146: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	181, // 147: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
+	184, // 148: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
+	225, // 149: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
+	227, // 150: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
+	58,  // 151: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
+	61,  // 152: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
+	64,  // 153: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
+	66,  // 154: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
+	68,  // 155: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
+	70,  // 156: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
+	13,  // 157: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
+	15,  // 158: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
+	147, // 159: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
+	149, // 160: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
+	9,   // 161: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
+	6,   // 162: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
+	4,   // 163: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
+	250, // 164: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
+	86,  // 165: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
+	91,  // 166: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
+	219, // 167: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
+	217, // 168: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	95,  // 169: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
+	96,  // 170: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
+	97,  // 171: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
+	99,  // 172: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
+	102, // 173: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
+	127, // 174: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
+	128, // 175: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
+	130, // 176: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
+	132, // 177: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	134, // 178: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
+	136, // 179: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
+	138, // 180: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
+	140, // 181: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
+	142, // 182: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
+	152, // 183: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
+	143, // 184: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
+	143, // 185: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
+	80,  // 186: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
+	155, // 187: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
+	164, // 188: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
+	167, // 189: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
+	170, // 190: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
+	173, // 191: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
+	107, // 192: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
+	110, // 193: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
+	151, // 194: cadastre.cluster.v1.Admin.Billing:input_type -> cadastre.cluster.v1.BillingRequest
+	113, // 195: cadastre.cluster.v1.Admin.Events:input_type -> cadastre.cluster.v1.EventsRequest
+	115, // 196: cadastre.cluster.v1.Admin.Webhooks:input_type -> cadastre.cluster.v1.WebhooksRequest
+	118, // 197: cadastre.cluster.v1.Admin.SetWebhook:input_type -> cadastre.cluster.v1.SetWebhookRequest
+	120, // 198: cadastre.cluster.v1.Admin.OutboxStatus:input_type -> cadastre.cluster.v1.OutboxStatusRequest
+	122, // 199: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
+	42,  // 200: cadastre.cluster.v1.Admin.MailNotices:input_type -> cadastre.cluster.v1.MailNoticesRequest
+	45,  // 201: cadastre.cluster.v1.Admin.MailSettings:input_type -> cadastre.cluster.v1.MailSettingsRequest
+	47,  // 202: cadastre.cluster.v1.Admin.MailTest:input_type -> cadastre.cluster.v1.MailTestRequest
+	125, // 203: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
+	175, // 204: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
+	177, // 205: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
+	183, // 206: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
+	186, // 207: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
+	188, // 208: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
+	192, // 209: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
+	189, // 210: cadastre.cluster.v1.Admin.APITokens:input_type -> cadastre.cluster.v1.APITokensRequest
+	89,  // 211: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
+	193, // 212: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
+	196, // 213: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
+	199, // 214: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
+	202, // 215: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
+	208, // 216: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
+	211, // 217: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
+	229, // 218: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
+	213, // 219: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
+	215, // 220: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
+	73,  // 221: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
+	76,  // 222: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
+	78,  // 223: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
+	83,  // 224: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
+	231, // 225: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
+	234, // 226: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
+	237, // 227: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
+	239, // 228: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
+	241, // 229: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
+	243, // 230: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
+	257, // 231: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
+	11,  // 232: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
+	261, // 233: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
+	264, // 234: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
+	252, // 235: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
+	254, // 236: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
+	268, // 237: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
+	267, // 238: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
+	275, // 239: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
+	49,  // 240: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
+	52,  // 241: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
+	55,  // 242: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
+	278, // 243: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
+	18,  // 244: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
+	21,  // 245: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
+	23,  // 246: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
+	25,  // 247: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
+	28,  // 248: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
+	30,  // 249: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
+	133, // 250: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	32,  // 251: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
+	34,  // 252: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
+	159, // 253: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
+	222, // 254: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
+	218, // 255: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	182, // 256: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	185, // 257: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
+	226, // 258: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
+	228, // 259: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
+	59,  // 260: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
+	62,  // 261: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
+	65,  // 262: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
+	67,  // 263: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
+	69,  // 264: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
+	71,  // 265: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
+	14,  // 266: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
+	16,  // 267: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
+	148, // 268: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
+	150, // 269: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
+	10,  // 270: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
+	7,   // 271: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
+	5,   // 272: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
+	251, // 273: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
+	88,  // 274: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
+	93,  // 275: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
+	220, // 276: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
+	218, // 277: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	94,  // 278: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
+	105, // 279: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
+	98,  // 280: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
+	100, // 281: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
+	103, // 282: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
+	106, // 283: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
+	129, // 284: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
+	131, // 285: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
+	133, // 286: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	135, // 287: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
+	137, // 288: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
+	139, // 289: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
+	141, // 290: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
+	26,  // 291: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
+	153, // 292: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
+	144, // 293: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
+	146, // 294: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
+	82,  // 295: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
+	156, // 296: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
+	165, // 297: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
+	168, // 298: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
+	172, // 299: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
+	174, // 300: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
+	108, // 301: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
+	111, // 302: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
+	144, // 303: cadastre.cluster.v1.Admin.Billing:output_type -> cadastre.cluster.v1.ReportChunk
+	114, // 304: cadastre.cluster.v1.Admin.Events:output_type -> cadastre.cluster.v1.EventsResponse
+	116, // 305: cadastre.cluster.v1.Admin.Webhooks:output_type -> cadastre.cluster.v1.WebhooksResponse
+	119, // 306: cadastre.cluster.v1.Admin.SetWebhook:output_type -> cadastre.cluster.v1.SetWebhookResponse
+	121, // 307: cadastre.cluster.v1.Admin.OutboxStatus:output_type -> cadastre.cluster.v1.OutboxStatusResponse
+	123, // 308: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
+	43,  // 309: cadastre.cluster.v1.Admin.MailNotices:output_type -> cadastre.cluster.v1.MailNoticesResponse
+	46,  // 310: cadastre.cluster.v1.Admin.MailSettings:output_type -> cadastre.cluster.v1.MailSettingsResponse
+	48,  // 311: cadastre.cluster.v1.Admin.MailTest:output_type -> cadastre.cluster.v1.MailTestResponse
+	126, // 312: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
+	176, // 313: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
+	178, // 314: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
+	182, // 315: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	187, // 316: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
+	207, // 317: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
+	205, // 318: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
+	190, // 319: cadastre.cluster.v1.Admin.APITokens:output_type -> cadastre.cluster.v1.APITokensResponse
+	90,  // 320: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
+	194, // 321: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
+	197, // 322: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
+	200, // 323: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
+	203, // 324: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
+	210, // 325: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
+	212, // 326: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
+	230, // 327: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
+	214, // 328: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
+	216, // 329: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
+	74,  // 330: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
+	77,  // 331: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
+	79,  // 332: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
+	84,  // 333: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
+	232, // 334: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
+	235, // 335: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
+	238, // 336: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
+	240, // 337: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
+	242, // 338: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
+	244, // 339: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
+	258, // 340: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
+	12,  // 341: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
+	262, // 342: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
+	265, // 343: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
+	253, // 344: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
+	255, // 345: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
+	269, // 346: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
+	272, // 347: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
+	276, // 348: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
+	50,  // 349: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
+	53,  // 350: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
+	56,  // 351: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
+	279, // 352: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
+	244, // [244:353] is the sub-list for method output_type
+	135, // [135:244] is the sub-list for method input_type
+	135, // [135:135] is the sub-list for extension type_name
+	135, // [135:135] is the sub-list for extension extendee
+	0,   // [0:135] is the sub-list for field type_name
 }
 
 func init() { file_cluster_clusterpb_cluster_proto_init() }

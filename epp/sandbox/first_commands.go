@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -45,6 +46,7 @@ func firstCommands(tx *store.ReadTx, owner *registry.Registrar, password string)
 		rules := tld.Policy
 		rules.Approval = registry.StaffApproval{} // there is no staff to agree
 		rules.Escrow = nil                        // nobody gets deposits of it
+		rules.Promotions = policy.PromotionsFor(&rules, owner.ID, tx.Now())
 		tlds = append(tlds, string(name))
 		if slices.Contains(owner.ThinTLDs, name) {
 			thin = append(thin, string(name))

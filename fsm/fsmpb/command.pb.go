@@ -141,7 +141,7 @@ func (x MailStep_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use MailStep_Step.Descriptor instead.
 func (MailStep_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65, 0}
 }
 
 type EscrowStep_Kind int32
@@ -202,7 +202,7 @@ func (x EscrowStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use EscrowStep_Kind.Descriptor instead.
 func (EscrowStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91, 0}
 }
 
 // Envelope is the content of one Raft log entry.
@@ -558,6 +558,8 @@ type Command struct {
 	//	*Command_BillingSettings
 	//	*Command_BillingClose
 	//	*Command_BillingResume
+	//	*Command_BillingImport
+	//	*Command_BillingDecide
 	//	*Command_CaseRelease
 	//	*Command_DomainServerRestore
 	//	*Command_DomainServerRenew
@@ -1787,6 +1789,24 @@ func (x *Command) GetBillingResume() *BillingResume {
 	return nil
 }
 
+func (x *Command) GetBillingImport() *BillingImport {
+	if x != nil {
+		if x, ok := x.Body.(*Command_BillingImport); ok {
+			return x.BillingImport
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetBillingDecide() *BillingDecide {
+	if x != nil {
+		if x, ok := x.Body.(*Command_BillingDecide); ok {
+			return x.BillingDecide
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetCaseRelease() *CaseRelease {
 	if x != nil {
 		if x, ok := x.Body.(*Command_CaseRelease); ok {
@@ -2408,6 +2428,14 @@ type Command_BillingResume struct {
 	BillingResume *BillingResume `protobuf:"bytes,843,opt,name=billing_resume,json=billingResume,proto3,oneof"`
 }
 
+type Command_BillingImport struct {
+	BillingImport *BillingImport `protobuf:"bytes,880,opt,name=billing_import,json=billingImport,proto3,oneof"`
+}
+
+type Command_BillingDecide struct {
+	BillingDecide *BillingDecide `protobuf:"bytes,881,opt,name=billing_decide,json=billingDecide,proto3,oneof"`
+}
+
 type Command_CaseRelease struct {
 	CaseRelease *CaseRelease `protobuf:"bytes,400,opt,name=case_release,json=caseRelease,proto3,oneof"`
 }
@@ -2710,6 +2738,10 @@ func (*Command_BillingClose) isCommand_Body() {}
 
 func (*Command_BillingResume) isCommand_Body() {}
 
+func (*Command_BillingImport) isCommand_Body() {}
+
+func (*Command_BillingDecide) isCommand_Body() {}
+
 func (*Command_CaseRelease) isCommand_Body() {}
 
 func (*Command_DomainServerRestore) isCommand_Body() {}
@@ -2858,6 +2890,10 @@ type Result struct {
 	// Of a booking: its row of the ledger, and the number of the credit note if it issued one.
 	LedgerRow uint64 `protobuf:"varint,840,opt,name=ledger_row,json=ledgerRow,proto3" json:"ledger_row,omitempty"`
 	Invoice   string `protobuf:"bytes,841,opt,name=invoice,proto3" json:"invoice,omitempty"`
+	// Of a BillingImport: how many payments it booked, queued, and knew from an earlier one.
+	PaymentsBooked  uint32 `protobuf:"varint,880,opt,name=payments_booked,json=paymentsBooked,proto3" json:"payments_booked,omitempty"`
+	PaymentsWaiting uint32 `protobuf:"varint,881,opt,name=payments_waiting,json=paymentsWaiting,proto3" json:"payments_waiting,omitempty"`
+	PaymentsKnown   uint32 `protobuf:"varint,882,opt,name=payments_known,json=paymentsKnown,proto3" json:"payments_known,omitempty"`
 	// Of the create of an internationalised domain: the tag of its IDN table.
 	IdnTable string `protobuf:"bytes,100,opt,name=idn_table,json=idnTable,proto3" json:"idn_table,omitempty"`
 	// Of the create of an application: its identifier.
@@ -3072,6 +3108,27 @@ func (x *Result) GetInvoice() string {
 		return x.Invoice
 	}
 	return ""
+}
+
+func (x *Result) GetPaymentsBooked() uint32 {
+	if x != nil {
+		return x.PaymentsBooked
+	}
+	return 0
+}
+
+func (x *Result) GetPaymentsWaiting() uint32 {
+	if x != nil {
+		return x.PaymentsWaiting
+	}
+	return 0
+}
+
+func (x *Result) GetPaymentsKnown() uint32 {
+	if x != nil {
+		return x.PaymentsKnown
+	}
+	return 0
 }
 
 func (x *Result) GetIdnTable() string {
@@ -3825,6 +3882,244 @@ func (x *BillingClose) GetMonth() string {
 	return ""
 }
 
+// BillingImport books the payments of a bank statement that match, and queues the others.
+type BillingImport struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Payments      []*BankPayment         `protobuf:"bytes,1,rep,name=payments,proto3" json:"payments,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BillingImport) Reset() {
+	*x = BillingImport{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BillingImport) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BillingImport) ProtoMessage() {}
+
+func (x *BillingImport) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BillingImport.ProtoReflect.Descriptor instead.
+func (*BillingImport) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *BillingImport) GetPayments() []*BankPayment {
+	if x != nil {
+		return x.Payments
+	}
+	return nil
+}
+
+type BankPayment struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The same in every file of the same format that has the payment.
+	Id []byte `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Such as 2027-03-31.
+	Day      string `protobuf:"bytes,2,opt,name=day,proto3" json:"day,omitempty"`
+	Currency string `protobuf:"bytes,3,opt,name=currency,proto3" json:"currency,omitempty"`
+	// Negative for a debit.
+	AmountMinor int64 `protobuf:"varint,4,opt,name=amount_minor,json=amountMinor,proto3" json:"amount_minor,omitempty"`
+	// The bank's, for the ledger.
+	Reference string `protobuf:"bytes,5,opt,name=reference,proto3" json:"reference,omitempty"`
+	// Those by ISO 11649 that the payer quoted.
+	CreditorReferences []string `protobuf:"bytes,6,rep,name=creditor_references,json=creditorReferences,proto3" json:"creditor_references,omitempty"`
+	IsReversal         bool     `protobuf:"varint,7,opt,name=is_reversal,json=isReversal,proto3" json:"is_reversal,omitempty"`
+	// It is several payments that cannot be told apart.
+	IsBatch bool `protobuf:"varint,8,opt,name=is_batch,json=isBatch,proto3" json:"is_batch,omitempty"`
+	// Personal data, sent only for a payment that will wait.
+	Payer         string `protobuf:"bytes,9,opt,name=payer,proto3" json:"payer,omitempty"`
+	Text          string `protobuf:"bytes,10,opt,name=text,proto3" json:"text,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BankPayment) Reset() {
+	*x = BankPayment{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BankPayment) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BankPayment) ProtoMessage() {}
+
+func (x *BankPayment) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BankPayment.ProtoReflect.Descriptor instead.
+func (*BankPayment) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *BankPayment) GetId() []byte {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
+func (x *BankPayment) GetDay() string {
+	if x != nil {
+		return x.Day
+	}
+	return ""
+}
+
+func (x *BankPayment) GetCurrency() string {
+	if x != nil {
+		return x.Currency
+	}
+	return ""
+}
+
+func (x *BankPayment) GetAmountMinor() int64 {
+	if x != nil {
+		return x.AmountMinor
+	}
+	return 0
+}
+
+func (x *BankPayment) GetReference() string {
+	if x != nil {
+		return x.Reference
+	}
+	return ""
+}
+
+func (x *BankPayment) GetCreditorReferences() []string {
+	if x != nil {
+		return x.CreditorReferences
+	}
+	return nil
+}
+
+func (x *BankPayment) GetIsReversal() bool {
+	if x != nil {
+		return x.IsReversal
+	}
+	return false
+}
+
+func (x *BankPayment) GetIsBatch() bool {
+	if x != nil {
+		return x.IsBatch
+	}
+	return false
+}
+
+func (x *BankPayment) GetPayer() string {
+	if x != nil {
+		return x.Payer
+	}
+	return ""
+}
+
+func (x *BankPayment) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+// BillingDecide assigns an imported payment to a registrar, or dismisses it.
+type BillingDecide struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Registrar string                 `protobuf:"bytes,1,opt,name=registrar,proto3" json:"registrar,omitempty"`
+	Number    uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
+	// That of the payment, for the rule that asks for a second person.
+	AmountMinor   int64 `protobuf:"varint,3,opt,name=amount_minor,json=amountMinor,proto3" json:"amount_minor,omitempty"`
+	Dismiss       bool  `protobuf:"varint,4,opt,name=dismiss,proto3" json:"dismiss,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BillingDecide) Reset() {
+	*x = BillingDecide{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BillingDecide) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BillingDecide) ProtoMessage() {}
+
+func (x *BillingDecide) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BillingDecide.ProtoReflect.Descriptor instead.
+func (*BillingDecide) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *BillingDecide) GetRegistrar() string {
+	if x != nil {
+		return x.Registrar
+	}
+	return ""
+}
+
+func (x *BillingDecide) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *BillingDecide) GetAmountMinor() int64 {
+	if x != nil {
+		return x.AmountMinor
+	}
+	return 0
+}
+
+func (x *BillingDecide) GetDismiss() bool {
+	if x != nil {
+		return x.Dismiss
+	}
+	return false
+}
+
 // BillingResume lets a restored registry issue invoices again.
 type BillingResume struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3838,7 +4133,7 @@ type BillingResume struct {
 
 func (x *BillingResume) Reset() {
 	*x = BillingResume{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3850,7 +4145,7 @@ func (x *BillingResume) String() string {
 func (*BillingResume) ProtoMessage() {}
 
 func (x *BillingResume) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[15]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3863,7 +4158,7 @@ func (x *BillingResume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BillingResume.ProtoReflect.Descriptor instead.
 func (*BillingResume) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{15}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *BillingResume) GetLastNumber() uint64 {
@@ -3902,7 +4197,7 @@ type RecoveredInvoice struct {
 
 func (x *RecoveredInvoice) Reset() {
 	*x = RecoveredInvoice{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3914,7 +4209,7 @@ func (x *RecoveredInvoice) String() string {
 func (*RecoveredInvoice) ProtoMessage() {}
 
 func (x *RecoveredInvoice) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[16]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3927,7 +4222,7 @@ func (x *RecoveredInvoice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveredInvoice.ProtoReflect.Descriptor instead.
 func (*RecoveredInvoice) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{16}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *RecoveredInvoice) GetNumber() string {
@@ -4027,7 +4322,7 @@ type ContactErase struct {
 
 func (x *ContactErase) Reset() {
 	*x = ContactErase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4039,7 +4334,7 @@ func (x *ContactErase) String() string {
 func (*ContactErase) ProtoMessage() {}
 
 func (x *ContactErase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[17]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4052,7 +4347,7 @@ func (x *ContactErase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactErase.ProtoReflect.Descriptor instead.
 func (*ContactErase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{17}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ContactErase) GetId() string {
@@ -4080,7 +4375,7 @@ type ErasureRepeat struct {
 
 func (x *ErasureRepeat) Reset() {
 	*x = ErasureRepeat{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4092,7 +4387,7 @@ func (x *ErasureRepeat) String() string {
 func (*ErasureRepeat) ProtoMessage() {}
 
 func (x *ErasureRepeat) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[18]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4105,7 +4400,7 @@ func (x *ErasureRepeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasureRepeat.ProtoReflect.Descriptor instead.
 func (*ErasureRepeat) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{18}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ErasureRepeat) GetErasure() *Erasure {
@@ -4127,7 +4422,7 @@ type Erasure struct {
 
 func (x *Erasure) Reset() {
 	*x = Erasure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4139,7 +4434,7 @@ func (x *Erasure) String() string {
 func (*Erasure) ProtoMessage() {}
 
 func (x *Erasure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[19]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4152,7 +4447,7 @@ func (x *Erasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erasure.ProtoReflect.Descriptor instead.
 func (*Erasure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{19}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Erasure) GetRoid() string {
@@ -4188,7 +4483,7 @@ type ErasedField struct {
 
 func (x *ErasedField) Reset() {
 	*x = ErasedField{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4200,7 +4495,7 @@ func (x *ErasedField) String() string {
 func (*ErasedField) ProtoMessage() {}
 
 func (x *ErasedField) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[20]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4213,7 +4508,7 @@ func (x *ErasedField) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasedField.ProtoReflect.Descriptor instead.
 func (*ErasedField) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{20}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ErasedField) GetField() string {
@@ -4251,7 +4546,7 @@ type RetentionSet struct {
 
 func (x *RetentionSet) Reset() {
 	*x = RetentionSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4263,7 +4558,7 @@ func (x *RetentionSet) String() string {
 func (*RetentionSet) ProtoMessage() {}
 
 func (x *RetentionSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4276,7 +4571,7 @@ func (x *RetentionSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetentionSet.ProtoReflect.Descriptor instead.
 func (*RetentionSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{21}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *RetentionSet) GetUnusedContacts() string {
@@ -4329,7 +4624,7 @@ type SessionOpen struct {
 
 func (x *SessionOpen) Reset() {
 	*x = SessionOpen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4341,7 +4636,7 @@ func (x *SessionOpen) String() string {
 func (*SessionOpen) ProtoMessage() {}
 
 func (x *SessionOpen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4354,7 +4649,7 @@ func (x *SessionOpen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionOpen.ProtoReflect.Descriptor instead.
 func (*SessionOpen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{22}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *SessionOpen) GetName() string {
@@ -4433,7 +4728,7 @@ type SessionUse struct {
 
 func (x *SessionUse) Reset() {
 	*x = SessionUse{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4445,7 +4740,7 @@ func (x *SessionUse) String() string {
 func (*SessionUse) ProtoMessage() {}
 
 func (x *SessionUse) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4458,7 +4753,7 @@ func (x *SessionUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionUse.ProtoReflect.Descriptor instead.
 func (*SessionUse) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SessionUse) GetName() string {
@@ -4502,7 +4797,7 @@ type LoginEnd struct {
 
 func (x *LoginEnd) Reset() {
 	*x = LoginEnd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4514,7 +4809,7 @@ func (x *LoginEnd) String() string {
 func (*LoginEnd) ProtoMessage() {}
 
 func (x *LoginEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4527,7 +4822,7 @@ func (x *LoginEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginEnd.ProtoReflect.Descriptor instead.
 func (*LoginEnd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *LoginEnd) GetName() string {
@@ -4572,7 +4867,7 @@ type LoginRefuse struct {
 
 func (x *LoginRefuse) Reset() {
 	*x = LoginRefuse{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4584,7 +4879,7 @@ func (x *LoginRefuse) String() string {
 func (*LoginRefuse) ProtoMessage() {}
 
 func (x *LoginRefuse) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4597,7 +4892,7 @@ func (x *LoginRefuse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginRefuse.ProtoReflect.Descriptor instead.
 func (*LoginRefuse) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *LoginRefuse) GetWho() string {
@@ -4653,7 +4948,7 @@ type PasskeyAdd struct {
 
 func (x *PasskeyAdd) Reset() {
 	*x = PasskeyAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4665,7 +4960,7 @@ func (x *PasskeyAdd) String() string {
 func (*PasskeyAdd) ProtoMessage() {}
 
 func (x *PasskeyAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4678,7 +4973,7 @@ func (x *PasskeyAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PasskeyAdd.ProtoReflect.Descriptor instead.
 func (*PasskeyAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *PasskeyAdd) GetLabel() string {
@@ -4747,7 +5042,7 @@ type APITokenCreate struct {
 
 func (x *APITokenCreate) Reset() {
 	*x = APITokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4759,7 +5054,7 @@ func (x *APITokenCreate) String() string {
 func (*APITokenCreate) ProtoMessage() {}
 
 func (x *APITokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4772,7 +5067,7 @@ func (x *APITokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokenCreate.ProtoReflect.Descriptor instead.
 func (*APITokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *APITokenCreate) GetName() string {
@@ -4836,7 +5131,7 @@ type APITokenRevoke struct {
 
 func (x *APITokenRevoke) Reset() {
 	*x = APITokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4848,7 +5143,7 @@ func (x *APITokenRevoke) String() string {
 func (*APITokenRevoke) ProtoMessage() {}
 
 func (x *APITokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4861,7 +5156,7 @@ func (x *APITokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokenRevoke.ProtoReflect.Descriptor instead.
 func (*APITokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *APITokenRevoke) GetName() string {
@@ -4894,7 +5189,7 @@ type APITokensResume struct {
 
 func (x *APITokensResume) Reset() {
 	*x = APITokensResume{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4906,7 +5201,7 @@ func (x *APITokensResume) String() string {
 func (*APITokensResume) ProtoMessage() {}
 
 func (x *APITokensResume) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4919,7 +5214,7 @@ func (x *APITokensResume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokensResume.ProtoReflect.Descriptor instead.
 func (*APITokensResume) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
 }
 
 // ClusterInit is the first command of a cluster's log.
@@ -4939,7 +5234,7 @@ type ClusterInit struct {
 
 func (x *ClusterInit) Reset() {
 	*x = ClusterInit{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4951,7 +5246,7 @@ func (x *ClusterInit) String() string {
 func (*ClusterInit) ProtoMessage() {}
 
 func (x *ClusterInit) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4964,7 +5259,7 @@ func (x *ClusterInit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterInit.ProtoReflect.Descriptor instead.
 func (*ClusterInit) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ClusterInit) GetClusterId() string {
@@ -5017,7 +5312,7 @@ type Node struct {
 
 func (x *Node) Reset() {
 	*x = Node{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5029,7 +5324,7 @@ func (x *Node) String() string {
 func (*Node) ProtoMessage() {}
 
 func (x *Node) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5042,7 +5337,7 @@ func (x *Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Node.ProtoReflect.Descriptor instead.
 func (*Node) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Node) GetId() string {
@@ -5092,7 +5387,7 @@ type JoinTokenCreate struct {
 
 func (x *JoinTokenCreate) Reset() {
 	*x = JoinTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5104,7 +5399,7 @@ func (x *JoinTokenCreate) String() string {
 func (*JoinTokenCreate) ProtoMessage() {}
 
 func (x *JoinTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5117,7 +5412,7 @@ func (x *JoinTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinTokenCreate.ProtoReflect.Descriptor instead.
 func (*JoinTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *JoinTokenCreate) GetTokenSha256() []byte {
@@ -5151,7 +5446,7 @@ type NodeJoin struct {
 
 func (x *NodeJoin) Reset() {
 	*x = NodeJoin{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5163,7 +5458,7 @@ func (x *NodeJoin) String() string {
 func (*NodeJoin) ProtoMessage() {}
 
 func (x *NodeJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5176,7 +5471,7 @@ func (x *NodeJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeJoin.ProtoReflect.Descriptor instead.
 func (*NodeJoin) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *NodeJoin) GetTokenSha256() []byte {
@@ -5202,7 +5497,7 @@ type NodeRemove struct {
 
 func (x *NodeRemove) Reset() {
 	*x = NodeRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5214,7 +5509,7 @@ func (x *NodeRemove) String() string {
 func (*NodeRemove) ProtoMessage() {}
 
 func (x *NodeRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5227,7 +5522,7 @@ func (x *NodeRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeRemove.ProtoReflect.Descriptor instead.
 func (*NodeRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *NodeRemove) GetNodeId() string {
@@ -5249,7 +5544,7 @@ type NodeUpdate struct {
 
 func (x *NodeUpdate) Reset() {
 	*x = NodeUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5261,7 +5556,7 @@ func (x *NodeUpdate) String() string {
 func (*NodeUpdate) ProtoMessage() {}
 
 func (x *NodeUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5274,7 +5569,7 @@ func (x *NodeUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeUpdate.ProtoReflect.Descriptor instead.
 func (*NodeUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *NodeUpdate) GetNodeId() string {
@@ -5310,7 +5605,7 @@ type NodeRole struct {
 
 func (x *NodeRole) Reset() {
 	*x = NodeRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5322,7 +5617,7 @@ func (x *NodeRole) String() string {
 func (*NodeRole) ProtoMessage() {}
 
 func (x *NodeRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5335,7 +5630,7 @@ func (x *NodeRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeRole.ProtoReflect.Descriptor instead.
 func (*NodeRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *NodeRole) GetNodeId() string {
@@ -5362,7 +5657,7 @@ type NodeDeed struct {
 
 func (x *NodeDeed) Reset() {
 	*x = NodeDeed{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5374,7 +5669,7 @@ func (x *NodeDeed) String() string {
 func (*NodeDeed) ProtoMessage() {}
 
 func (x *NodeDeed) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5387,7 +5682,7 @@ func (x *NodeDeed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeDeed.ProtoReflect.Descriptor instead.
 func (*NodeDeed) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *NodeDeed) GetId() string {
@@ -5410,7 +5705,7 @@ type TrustPut struct {
 
 func (x *TrustPut) Reset() {
 	*x = TrustPut{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5422,7 +5717,7 @@ func (x *TrustPut) String() string {
 func (*TrustPut) ProtoMessage() {}
 
 func (x *TrustPut) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5435,7 +5730,7 @@ func (x *TrustPut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustPut.ProtoReflect.Descriptor instead.
 func (*TrustPut) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *TrustPut) GetExpectedVersion() uint64 {
@@ -5464,7 +5759,7 @@ type OperatorRevoke struct {
 
 func (x *OperatorRevoke) Reset() {
 	*x = OperatorRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5476,7 +5771,7 @@ func (x *OperatorRevoke) String() string {
 func (*OperatorRevoke) ProtoMessage() {}
 
 func (x *OperatorRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5489,7 +5784,7 @@ func (x *OperatorRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OperatorRevoke.ProtoReflect.Descriptor instead.
 func (*OperatorRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *OperatorRevoke) GetName() string {
@@ -5518,7 +5813,7 @@ type FeatureLevelRaise struct {
 
 func (x *FeatureLevelRaise) Reset() {
 	*x = FeatureLevelRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5530,7 +5825,7 @@ func (x *FeatureLevelRaise) String() string {
 func (*FeatureLevelRaise) ProtoMessage() {}
 
 func (x *FeatureLevelRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5543,7 +5838,7 @@ func (x *FeatureLevelRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeatureLevelRaise.ProtoReflect.Descriptor instead.
 func (*FeatureLevelRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *FeatureLevelRaise) GetLevel() uint32 {
@@ -5574,7 +5869,7 @@ type Tick struct {
 
 func (x *Tick) Reset() {
 	*x = Tick{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5586,7 +5881,7 @@ func (x *Tick) String() string {
 func (*Tick) ProtoMessage() {}
 
 func (x *Tick) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5599,7 +5894,7 @@ func (x *Tick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tick.ProtoReflect.Descriptor instead.
 func (*Tick) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Tick) GetActivity() *ActivityBatch {
@@ -5636,7 +5931,7 @@ type ActivityBatch struct {
 
 func (x *ActivityBatch) Reset() {
 	*x = ActivityBatch{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5648,7 +5943,7 @@ func (x *ActivityBatch) String() string {
 func (*ActivityBatch) ProtoMessage() {}
 
 func (x *ActivityBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5661,7 +5956,7 @@ func (x *ActivityBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityBatch.ProtoReflect.Descriptor instead.
 func (*ActivityBatch) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ActivityBatch) GetNodeId() string {
@@ -5702,7 +5997,7 @@ type ActivityCount struct {
 
 func (x *ActivityCount) Reset() {
 	*x = ActivityCount{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5714,7 +6009,7 @@ func (x *ActivityCount) String() string {
 func (*ActivityCount) ProtoMessage() {}
 
 func (x *ActivityCount) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5727,7 +6022,7 @@ func (x *ActivityCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityCount.ProtoReflect.Descriptor instead.
 func (*ActivityCount) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ActivityCount) GetMonthMs() int64 {
@@ -5779,7 +6074,7 @@ type ReportSent struct {
 
 func (x *ReportSent) Reset() {
 	*x = ReportSent{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5791,7 +6086,7 @@ func (x *ReportSent) String() string {
 func (*ReportSent) ProtoMessage() {}
 
 func (x *ReportSent) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5804,7 +6099,7 @@ func (x *ReportSent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSent.ProtoReflect.Descriptor instead.
 func (*ReportSent) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ReportSent) GetTld() string {
@@ -5845,7 +6140,7 @@ type ClockSet struct {
 
 func (x *ClockSet) Reset() {
 	*x = ClockSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5857,7 +6152,7 @@ func (x *ClockSet) String() string {
 func (*ClockSet) ProtoMessage() {}
 
 func (x *ClockSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5870,7 +6165,7 @@ func (x *ClockSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockSet.ProtoReflect.Descriptor instead.
 func (*ClockSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ClockSet) GetTimeMs() int64 {
@@ -5910,7 +6205,7 @@ type RegistrarCreate struct {
 
 func (x *RegistrarCreate) Reset() {
 	*x = RegistrarCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5922,7 +6217,7 @@ func (x *RegistrarCreate) String() string {
 func (*RegistrarCreate) ProtoMessage() {}
 
 func (x *RegistrarCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5935,7 +6230,7 @@ func (x *RegistrarCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarCreate.ProtoReflect.Descriptor instead.
 func (*RegistrarCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *RegistrarCreate) GetId() string {
@@ -6086,7 +6381,7 @@ type RegistrarPublic struct {
 
 func (x *RegistrarPublic) Reset() {
 	*x = RegistrarPublic{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6098,7 +6393,7 @@ func (x *RegistrarPublic) String() string {
 func (*RegistrarPublic) ProtoMessage() {}
 
 func (x *RegistrarPublic) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6111,7 +6406,7 @@ func (x *RegistrarPublic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarPublic.ProtoReflect.Descriptor instead.
 func (*RegistrarPublic) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *RegistrarPublic) GetStreet() string {
@@ -6237,7 +6532,7 @@ type RegistrarUpdate struct {
 
 func (x *RegistrarUpdate) Reset() {
 	*x = RegistrarUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6249,7 +6544,7 @@ func (x *RegistrarUpdate) String() string {
 func (*RegistrarUpdate) ProtoMessage() {}
 
 func (x *RegistrarUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6262,7 +6557,7 @@ func (x *RegistrarUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarUpdate.ProtoReflect.Descriptor instead.
 func (*RegistrarUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{48}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RegistrarUpdate) GetId() string {
@@ -6474,7 +6769,7 @@ type RegistrarPassword struct {
 
 func (x *RegistrarPassword) Reset() {
 	*x = RegistrarPassword{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6486,7 +6781,7 @@ func (x *RegistrarPassword) String() string {
 func (*RegistrarPassword) ProtoMessage() {}
 
 func (x *RegistrarPassword) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6499,7 +6794,7 @@ func (x *RegistrarPassword) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarPassword.ProtoReflect.Descriptor instead.
 func (*RegistrarPassword) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{49}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *RegistrarPassword) GetPasswordHash() string {
@@ -6529,7 +6824,7 @@ type TLDPut struct {
 
 func (x *TLDPut) Reset() {
 	*x = TLDPut{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6541,7 +6836,7 @@ func (x *TLDPut) String() string {
 func (*TLDPut) ProtoMessage() {}
 
 func (x *TLDPut) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6554,7 +6849,7 @@ func (x *TLDPut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDPut.ProtoReflect.Descriptor instead.
 func (*TLDPut) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{50}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *TLDPut) GetName() string {
@@ -6605,7 +6900,7 @@ type PersonSet struct {
 
 func (x *PersonSet) Reset() {
 	*x = PersonSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6617,7 +6912,7 @@ func (x *PersonSet) String() string {
 func (*PersonSet) ProtoMessage() {}
 
 func (x *PersonSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6630,7 +6925,7 @@ func (x *PersonSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersonSet.ProtoReflect.Descriptor instead.
 func (*PersonSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{51}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *PersonSet) GetName() string {
@@ -6699,7 +6994,7 @@ type CaseOpen struct {
 
 func (x *CaseOpen) Reset() {
 	*x = CaseOpen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6711,7 +7006,7 @@ func (x *CaseOpen) String() string {
 func (*CaseOpen) ProtoMessage() {}
 
 func (x *CaseOpen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6724,7 +7019,7 @@ func (x *CaseOpen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseOpen.ProtoReflect.Descriptor instead.
 func (*CaseOpen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{52}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *CaseOpen) GetId() string {
@@ -6785,7 +7080,7 @@ type CaseAct struct {
 
 func (x *CaseAct) Reset() {
 	*x = CaseAct{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6797,7 +7092,7 @@ func (x *CaseAct) String() string {
 func (*CaseAct) ProtoMessage() {}
 
 func (x *CaseAct) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6810,7 +7105,7 @@ func (x *CaseAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseAct.ProtoReflect.Descriptor instead.
 func (*CaseAct) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *CaseAct) GetId() string {
@@ -6865,7 +7160,7 @@ type DomainLock struct {
 
 func (x *DomainLock) Reset() {
 	*x = DomainLock{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6877,7 +7172,7 @@ func (x *DomainLock) String() string {
 func (*DomainLock) ProtoMessage() {}
 
 func (x *DomainLock) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6890,7 +7185,7 @@ func (x *DomainLock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainLock.ProtoReflect.Descriptor instead.
 func (*DomainLock) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *DomainLock) GetName() string {
@@ -6911,7 +7206,7 @@ type DomainUnlock struct {
 
 func (x *DomainUnlock) Reset() {
 	*x = DomainUnlock{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6923,7 +7218,7 @@ func (x *DomainUnlock) String() string {
 func (*DomainUnlock) ProtoMessage() {}
 
 func (x *DomainUnlock) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6936,7 +7231,7 @@ func (x *DomainUnlock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUnlock.ProtoReflect.Descriptor instead.
 func (*DomainUnlock) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{55}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *DomainUnlock) GetName() string {
@@ -6965,7 +7260,7 @@ type Freeze struct {
 
 func (x *Freeze) Reset() {
 	*x = Freeze{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6977,7 +7272,7 @@ func (x *Freeze) String() string {
 func (*Freeze) ProtoMessage() {}
 
 func (x *Freeze) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6990,7 +7285,7 @@ func (x *Freeze) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Freeze.ProtoReflect.Descriptor instead.
 func (*Freeze) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{56}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Freeze) GetTld() string {
@@ -7017,7 +7312,7 @@ type ContactDisclose struct {
 
 func (x *ContactDisclose) Reset() {
 	*x = ContactDisclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7029,7 +7324,7 @@ func (x *ContactDisclose) String() string {
 func (*ContactDisclose) ProtoMessage() {}
 
 func (x *ContactDisclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7042,7 +7337,7 @@ func (x *ContactDisclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDisclose.ProtoReflect.Descriptor instead.
 func (*ContactDisclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{57}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ContactDisclose) GetId() string {
@@ -7063,7 +7358,7 @@ type NoteAdd struct {
 
 func (x *NoteAdd) Reset() {
 	*x = NoteAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7075,7 +7370,7 @@ func (x *NoteAdd) String() string {
 func (*NoteAdd) ProtoMessage() {}
 
 func (x *NoteAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7088,7 +7383,7 @@ func (x *NoteAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteAdd.ProtoReflect.Descriptor instead.
 func (*NoteAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{58}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *NoteAdd) GetName() string {
@@ -7120,7 +7415,7 @@ type ContactVerify struct {
 
 func (x *ContactVerify) Reset() {
 	*x = ContactVerify{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7132,7 +7427,7 @@ func (x *ContactVerify) String() string {
 func (*ContactVerify) ProtoMessage() {}
 
 func (x *ContactVerify) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7145,7 +7440,7 @@ func (x *ContactVerify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactVerify.ProtoReflect.Descriptor instead.
 func (*ContactVerify) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{59}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ContactVerify) GetId() string {
@@ -7191,7 +7486,7 @@ type CheckReport struct {
 
 func (x *CheckReport) Reset() {
 	*x = CheckReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7203,7 +7498,7 @@ func (x *CheckReport) String() string {
 func (*CheckReport) ProtoMessage() {}
 
 func (x *CheckReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7216,7 +7511,7 @@ func (x *CheckReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckReport.ProtoReflect.Descriptor instead.
 func (*CheckReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{60}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *CheckReport) GetFields() []string {
@@ -7260,7 +7555,7 @@ type ContactVerificationRequest struct {
 
 func (x *ContactVerificationRequest) Reset() {
 	*x = ContactVerificationRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7272,7 +7567,7 @@ func (x *ContactVerificationRequest) String() string {
 func (*ContactVerificationRequest) ProtoMessage() {}
 
 func (x *ContactVerificationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7285,7 +7580,7 @@ func (x *ContactVerificationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactVerificationRequest.ProtoReflect.Descriptor instead.
 func (*ContactVerificationRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{61}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ContactVerificationRequest) GetId() string {
@@ -7326,7 +7621,7 @@ type MailStep struct {
 
 func (x *MailStep) Reset() {
 	*x = MailStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7338,7 +7633,7 @@ func (x *MailStep) String() string {
 func (*MailStep) ProtoMessage() {}
 
 func (x *MailStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7351,7 +7646,7 @@ func (x *MailStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailStep.ProtoReflect.Descriptor instead.
 func (*MailStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *MailStep) GetStep() MailStep_Step {
@@ -7407,7 +7702,7 @@ type NoticeRef struct {
 
 func (x *NoticeRef) Reset() {
 	*x = NoticeRef{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7419,7 +7714,7 @@ func (x *NoticeRef) String() string {
 func (*NoticeRef) ProtoMessage() {}
 
 func (x *NoticeRef) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7432,7 +7727,7 @@ func (x *NoticeRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoticeRef.ProtoReflect.Descriptor instead.
 func (*NoticeRef) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{63}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *NoticeRef) GetRecipient() string {
@@ -7498,7 +7793,7 @@ type MailSet struct {
 
 func (x *MailSet) Reset() {
 	*x = MailSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7510,7 +7805,7 @@ func (x *MailSet) String() string {
 func (*MailSet) ProtoMessage() {}
 
 func (x *MailSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7523,7 +7818,7 @@ func (x *MailSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailSet.ProtoReflect.Descriptor instead.
 func (*MailSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{64}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *MailSet) GetRecipient() string {
@@ -7566,7 +7861,7 @@ type MailDecide struct {
 
 func (x *MailDecide) Reset() {
 	*x = MailDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7578,7 +7873,7 @@ func (x *MailDecide) String() string {
 func (*MailDecide) ProtoMessage() {}
 
 func (x *MailDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7591,7 +7886,7 @@ func (x *MailDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailDecide.ProtoReflect.Descriptor instead.
 func (*MailDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *MailDecide) GetRecipient() string {
@@ -7619,7 +7914,7 @@ type MailConfirm struct {
 
 func (x *MailConfirm) Reset() {
 	*x = MailConfirm{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7631,7 +7926,7 @@ func (x *MailConfirm) String() string {
 func (*MailConfirm) ProtoMessage() {}
 
 func (x *MailConfirm) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7644,7 +7939,7 @@ func (x *MailConfirm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailConfirm.ProtoReflect.Descriptor instead.
 func (*MailConfirm) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{66}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *MailConfirm) GetId() string {
@@ -7677,7 +7972,7 @@ type DataRequestAdd struct {
 
 func (x *DataRequestAdd) Reset() {
 	*x = DataRequestAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7689,7 +7984,7 @@ func (x *DataRequestAdd) String() string {
 func (*DataRequestAdd) ProtoMessage() {}
 
 func (x *DataRequestAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7702,7 +7997,7 @@ func (x *DataRequestAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestAdd.ProtoReflect.Descriptor instead.
 func (*DataRequestAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{67}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *DataRequestAdd) GetId() string {
@@ -7750,7 +8045,7 @@ type DataRequestAnswer struct {
 
 func (x *DataRequestAnswer) Reset() {
 	*x = DataRequestAnswer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7762,7 +8057,7 @@ func (x *DataRequestAnswer) String() string {
 func (*DataRequestAnswer) ProtoMessage() {}
 
 func (x *DataRequestAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7775,7 +8070,7 @@ func (x *DataRequestAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestAnswer.ProtoReflect.Descriptor instead.
 func (*DataRequestAnswer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{68}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *DataRequestAnswer) GetId() string {
@@ -7801,7 +8096,7 @@ type CaseClose struct {
 
 func (x *CaseClose) Reset() {
 	*x = CaseClose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7813,7 +8108,7 @@ func (x *CaseClose) String() string {
 func (*CaseClose) ProtoMessage() {}
 
 func (x *CaseClose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7826,7 +8121,7 @@ func (x *CaseClose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseClose.ProtoReflect.Descriptor instead.
 func (*CaseClose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *CaseClose) GetId() string {
@@ -7850,7 +8145,7 @@ type CaseRelease struct {
 
 func (x *CaseRelease) Reset() {
 	*x = CaseRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7862,7 +8157,7 @@ func (x *CaseRelease) String() string {
 func (*CaseRelease) ProtoMessage() {}
 
 func (x *CaseRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7875,7 +8170,7 @@ func (x *CaseRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseRelease.ProtoReflect.Descriptor instead.
 func (*CaseRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *CaseRelease) GetId() string {
@@ -7928,7 +8223,7 @@ type ApprovalRules struct {
 
 func (x *ApprovalRules) Reset() {
 	*x = ApprovalRules{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7940,7 +8235,7 @@ func (x *ApprovalRules) String() string {
 func (*ApprovalRules) ProtoMessage() {}
 
 func (x *ApprovalRules) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7953,7 +8248,7 @@ func (x *ApprovalRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApprovalRules.ProtoReflect.Descriptor instead.
 func (*ApprovalRules) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{71}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ApprovalRules) GetGroups() []uint32 {
@@ -7997,7 +8292,7 @@ type ApprovalDecide struct {
 
 func (x *ApprovalDecide) Reset() {
 	*x = ApprovalDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8009,7 +8304,7 @@ func (x *ApprovalDecide) String() string {
 func (*ApprovalDecide) ProtoMessage() {}
 
 func (x *ApprovalDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8022,7 +8317,7 @@ func (x *ApprovalDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApprovalDecide.ProtoReflect.Descriptor instead.
 func (*ApprovalDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{72}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ApprovalDecide) GetNumber() uint64 {
@@ -8058,7 +8353,7 @@ type CallEnd struct {
 
 func (x *CallEnd) Reset() {
 	*x = CallEnd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8070,7 +8365,7 @@ func (x *CallEnd) String() string {
 func (*CallEnd) ProtoMessage() {}
 
 func (x *CallEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8083,7 +8378,7 @@ func (x *CallEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallEnd.ProtoReflect.Descriptor instead.
 func (*CallEnd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{73}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *CallEnd) GetNumber() uint64 {
@@ -8117,7 +8412,7 @@ type CallPropose struct {
 
 func (x *CallPropose) Reset() {
 	*x = CallPropose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8129,7 +8424,7 @@ func (x *CallPropose) String() string {
 func (*CallPropose) ProtoMessage() {}
 
 func (x *CallPropose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8142,7 +8437,7 @@ func (x *CallPropose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPropose.ProtoReflect.Descriptor instead.
 func (*CallPropose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{74}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *CallPropose) GetMethod() string {
@@ -8197,7 +8492,7 @@ type PersonRemove struct {
 
 func (x *PersonRemove) Reset() {
 	*x = PersonRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8209,7 +8504,7 @@ func (x *PersonRemove) String() string {
 func (*PersonRemove) ProtoMessage() {}
 
 func (x *PersonRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8222,7 +8517,7 @@ func (x *PersonRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersonRemove.ProtoReflect.Descriptor instead.
 func (*PersonRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{75}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *PersonRemove) GetName() string {
@@ -8249,7 +8544,7 @@ type TLDRemove struct {
 
 func (x *TLDRemove) Reset() {
 	*x = TLDRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8261,7 +8556,7 @@ func (x *TLDRemove) String() string {
 func (*TLDRemove) ProtoMessage() {}
 
 func (x *TLDRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8274,7 +8569,7 @@ func (x *TLDRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDRemove.ProtoReflect.Descriptor instead.
 func (*TLDRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{76}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *TLDRemove) GetTld() string {
@@ -8329,6 +8624,7 @@ type TLDPolicy struct {
 	PremiumNames []*PremiumName `protobuf:"bytes,60,rep,name=premium_names,json=premiumNames,proto3" json:"premium_names,omitempty"`
 	// Prices that hold from a time on.
 	PriceChanges []*PriceChange `protobuf:"bytes,61,rep,name=price_changes,json=priceChanges,proto3" json:"price_changes,omitempty"`
+	Promotions   []*Promotion   `protobuf:"bytes,880,rep,name=promotions,proto3" json:"promotions,omitempty"`
 	// Which TTLs registrars may set, where that differs from what the program has for all TLDs.
 	TtlBounds []*TTLBounds `protobuf:"bytes,70,rep,name=ttl_bounds,json=ttlBounds,proto3" json:"ttl_bounds,omitempty"`
 	// The phases of its launch; none: it is open.
@@ -8409,7 +8705,7 @@ type TLDPolicy struct {
 
 func (x *TLDPolicy) Reset() {
 	*x = TLDPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8421,7 +8717,7 @@ func (x *TLDPolicy) String() string {
 func (*TLDPolicy) ProtoMessage() {}
 
 func (x *TLDPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8434,7 +8730,7 @@ func (x *TLDPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDPolicy.ProtoReflect.Descriptor instead.
 func (*TLDPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{77}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *TLDPolicy) GetRoidSuffix() string {
@@ -8692,6 +8988,13 @@ func (x *TLDPolicy) GetPremiumNames() []*PremiumName {
 func (x *TLDPolicy) GetPriceChanges() []*PriceChange {
 	if x != nil {
 		return x.PriceChanges
+	}
+	return nil
+}
+
+func (x *TLDPolicy) GetPromotions() []*Promotion {
+	if x != nil {
+		return x.Promotions
 	}
 	return nil
 }
@@ -9041,7 +9344,7 @@ type EscrowRecipient struct {
 
 func (x *EscrowRecipient) Reset() {
 	*x = EscrowRecipient{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9053,7 +9356,7 @@ func (x *EscrowRecipient) String() string {
 func (*EscrowRecipient) ProtoMessage() {}
 
 func (x *EscrowRecipient) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9066,7 +9369,7 @@ func (x *EscrowRecipient) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowRecipient.ProtoReflect.Descriptor instead.
 func (*EscrowRecipient) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{78}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *EscrowRecipient) GetType() string {
@@ -9136,7 +9439,7 @@ type EscrowSend struct {
 
 func (x *EscrowSend) Reset() {
 	*x = EscrowSend{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9148,7 +9451,7 @@ func (x *EscrowSend) String() string {
 func (*EscrowSend) ProtoMessage() {}
 
 func (x *EscrowSend) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9161,7 +9464,7 @@ func (x *EscrowSend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSend.ProtoReflect.Descriptor instead.
 func (*EscrowSend) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{79}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *EscrowSend) GetTld() string {
@@ -9213,7 +9516,7 @@ type OutboxLease struct {
 
 func (x *OutboxLease) Reset() {
 	*x = OutboxLease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9225,7 +9528,7 @@ func (x *OutboxLease) String() string {
 func (*OutboxLease) ProtoMessage() {}
 
 func (x *OutboxLease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9238,7 +9541,7 @@ func (x *OutboxLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxLease.ProtoReflect.Descriptor instead.
 func (*OutboxLease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *OutboxLease) GetJob() string {
@@ -9279,7 +9582,7 @@ type OutboxHold struct {
 
 func (x *OutboxHold) Reset() {
 	*x = OutboxHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9291,7 +9594,7 @@ func (x *OutboxHold) String() string {
 func (*OutboxHold) ProtoMessage() {}
 
 func (x *OutboxHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9304,7 +9607,7 @@ func (x *OutboxHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxHold.ProtoReflect.Descriptor instead.
 func (*OutboxHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{81}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *OutboxHold) GetHold() bool {
@@ -9325,7 +9628,7 @@ type EventPlace struct {
 
 func (x *EventPlace) Reset() {
 	*x = EventPlace{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9337,7 +9640,7 @@ func (x *EventPlace) String() string {
 func (*EventPlace) ProtoMessage() {}
 
 func (x *EventPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9350,7 +9653,7 @@ func (x *EventPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventPlace.ProtoReflect.Descriptor instead.
 func (*EventPlace) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *EventPlace) GetIndex() uint64 {
@@ -9377,7 +9680,7 @@ type EventTypes struct {
 
 func (x *EventTypes) Reset() {
 	*x = EventTypes{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9389,7 +9692,7 @@ func (x *EventTypes) String() string {
 func (*EventTypes) ProtoMessage() {}
 
 func (x *EventTypes) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9402,7 +9705,7 @@ func (x *EventTypes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventTypes.ProtoReflect.Descriptor instead.
 func (*EventTypes) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *EventTypes) GetTypes() []string {
@@ -9433,7 +9736,7 @@ type WebhookSet struct {
 
 func (x *WebhookSet) Reset() {
 	*x = WebhookSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9445,7 +9748,7 @@ func (x *WebhookSet) String() string {
 func (*WebhookSet) ProtoMessage() {}
 
 func (x *WebhookSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9458,7 +9761,7 @@ func (x *WebhookSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookSet.ProtoReflect.Descriptor instead.
 func (*WebhookSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{84}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *WebhookSet) GetName() string {
@@ -9535,7 +9838,7 @@ type WebhookName struct {
 
 func (x *WebhookName) Reset() {
 	*x = WebhookName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9547,7 +9850,7 @@ func (x *WebhookName) String() string {
 func (*WebhookName) ProtoMessage() {}
 
 func (x *WebhookName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9560,7 +9863,7 @@ func (x *WebhookName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookName.ProtoReflect.Descriptor instead.
 func (*WebhookName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{85}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *WebhookName) GetName() string {
@@ -9589,7 +9892,7 @@ type WebhookProgress struct {
 
 func (x *WebhookProgress) Reset() {
 	*x = WebhookProgress{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9601,7 +9904,7 @@ func (x *WebhookProgress) String() string {
 func (*WebhookProgress) ProtoMessage() {}
 
 func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9614,7 +9917,7 @@ func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookProgress.ProtoReflect.Descriptor instead.
 func (*WebhookProgress) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *WebhookProgress) GetNode() string {
@@ -9654,7 +9957,7 @@ type WebhookAttempt struct {
 
 func (x *WebhookAttempt) Reset() {
 	*x = WebhookAttempt{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9666,7 +9969,7 @@ func (x *WebhookAttempt) String() string {
 func (*WebhookAttempt) ProtoMessage() {}
 
 func (x *WebhookAttempt) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9679,7 +9982,7 @@ func (x *WebhookAttempt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookAttempt.ProtoReflect.Descriptor instead.
 func (*WebhookAttempt) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{87}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *WebhookAttempt) GetNumber() uint64 {
@@ -9761,7 +10064,7 @@ type EscrowStep struct {
 
 func (x *EscrowStep) Reset() {
 	*x = EscrowStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9773,7 +10076,7 @@ func (x *EscrowStep) String() string {
 func (*EscrowStep) ProtoMessage() {}
 
 func (x *EscrowStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9786,7 +10089,7 @@ func (x *EscrowStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStep.ProtoReflect.Descriptor instead.
 func (*EscrowStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *EscrowStep) GetTld() string {
@@ -9918,7 +10221,7 @@ type StaffApproval struct {
 
 func (x *StaffApproval) Reset() {
 	*x = StaffApproval{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9930,7 +10233,7 @@ func (x *StaffApproval) String() string {
 func (*StaffApproval) ProtoMessage() {}
 
 func (x *StaffApproval) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9943,7 +10246,7 @@ func (x *StaffApproval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StaffApproval.ProtoReflect.Descriptor instead.
 func (*StaffApproval) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *StaffApproval) GetNeededFor() []uint32 {
@@ -9981,6 +10284,115 @@ func (x *StaffApproval) GetIsGiven() bool {
 	return false
 }
 
+// Promotion is a registry.Promotion.
+type Promotion struct {
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Name            string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	FromMs          int64                  `protobuf:"varint,2,opt,name=from_ms,json=fromMs,proto3" json:"from_ms,omitempty"`
+	UntilMs         int64                  `protobuf:"varint,3,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
+	Operations      []string               `protobuf:"bytes,4,rep,name=operations,proto3" json:"operations,omitempty"`
+	Years           []uint32               `protobuf:"varint,5,rep,packed,name=years,proto3" json:"years,omitempty"`
+	Registrars      []string               `protobuf:"bytes,6,rep,name=registrars,proto3" json:"registrars,omitempty"`
+	PriceMinor      int64                  `protobuf:"varint,7,opt,name=price_minor,json=priceMinor,proto3" json:"price_minor,omitempty"`
+	DiscountPercent uint32                 `protobuf:"varint,8,opt,name=discount_percent,json=discountPercent,proto3" json:"discount_percent,omitempty"`
+	IncludesPremium bool                   `protobuf:"varint,9,opt,name=includes_premium,json=includesPremium,proto3" json:"includes_premium,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *Promotion) Reset() {
+	*x = Promotion{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Promotion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Promotion) ProtoMessage() {}
+
+func (x *Promotion) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Promotion.ProtoReflect.Descriptor instead.
+func (*Promotion) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93}
+}
+
+func (x *Promotion) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Promotion) GetFromMs() int64 {
+	if x != nil {
+		return x.FromMs
+	}
+	return 0
+}
+
+func (x *Promotion) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
+}
+
+func (x *Promotion) GetOperations() []string {
+	if x != nil {
+		return x.Operations
+	}
+	return nil
+}
+
+func (x *Promotion) GetYears() []uint32 {
+	if x != nil {
+		return x.Years
+	}
+	return nil
+}
+
+func (x *Promotion) GetRegistrars() []string {
+	if x != nil {
+		return x.Registrars
+	}
+	return nil
+}
+
+func (x *Promotion) GetPriceMinor() int64 {
+	if x != nil {
+		return x.PriceMinor
+	}
+	return 0
+}
+
+func (x *Promotion) GetDiscountPercent() uint32 {
+	if x != nil {
+		return x.DiscountPercent
+	}
+	return 0
+}
+
+func (x *Promotion) GetIncludesPremium() bool {
+	if x != nil {
+		return x.IncludesPremium
+	}
+	return false
+}
+
 // PriceChange replaces the prices of a TLD, or of one class of its premium names, from a time on.
 type PriceChange struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -9997,7 +10409,7 @@ type PriceChange struct {
 
 func (x *PriceChange) Reset() {
 	*x = PriceChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10009,7 +10421,7 @@ func (x *PriceChange) String() string {
 func (*PriceChange) ProtoMessage() {}
 
 func (x *PriceChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10022,7 +10434,7 @@ func (x *PriceChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PriceChange.ProtoReflect.Descriptor instead.
 func (*PriceChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{90}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *PriceChange) GetFromMs() int64 {
@@ -10084,7 +10496,7 @@ type Automation struct {
 
 func (x *Automation) Reset() {
 	*x = Automation{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10096,7 +10508,7 @@ func (x *Automation) String() string {
 func (*Automation) ProtoMessage() {}
 
 func (x *Automation) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10109,7 +10521,7 @@ func (x *Automation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Automation.ProtoReflect.Descriptor instead.
 func (*Automation) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Automation) GetBefore() uint32 {
@@ -10182,7 +10594,7 @@ type DelegationFinding struct {
 
 func (x *DelegationFinding) Reset() {
 	*x = DelegationFinding{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10194,7 +10606,7 @@ func (x *DelegationFinding) String() string {
 func (*DelegationFinding) ProtoMessage() {}
 
 func (x *DelegationFinding) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10207,7 +10619,7 @@ func (x *DelegationFinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationFinding.ProtoReflect.Descriptor instead.
 func (*DelegationFinding) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{92}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *DelegationFinding) GetFault() uint32 {
@@ -10255,7 +10667,7 @@ type DelegationWarning struct {
 
 func (x *DelegationWarning) Reset() {
 	*x = DelegationWarning{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10267,7 +10679,7 @@ func (x *DelegationWarning) String() string {
 func (*DelegationWarning) ProtoMessage() {}
 
 func (x *DelegationWarning) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10280,7 +10692,7 @@ func (x *DelegationWarning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationWarning.ProtoReflect.Descriptor instead.
 func (*DelegationWarning) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *DelegationWarning) GetName() string {
@@ -10314,7 +10726,7 @@ type DelegationReport struct {
 
 func (x *DelegationReport) Reset() {
 	*x = DelegationReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10326,7 +10738,7 @@ func (x *DelegationReport) String() string {
 func (*DelegationReport) ProtoMessage() {}
 
 func (x *DelegationReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10339,7 +10751,7 @@ func (x *DelegationReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationReport.ProtoReflect.Descriptor instead.
 func (*DelegationReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{94}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *DelegationReport) GetName() string {
@@ -10401,7 +10813,7 @@ type RDDSPolicy struct {
 
 func (x *RDDSPolicy) Reset() {
 	*x = RDDSPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10413,7 +10825,7 @@ func (x *RDDSPolicy) String() string {
 func (*RDDSPolicy) ProtoMessage() {}
 
 func (x *RDDSPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10426,7 +10838,7 @@ func (x *RDDSPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RDDSPolicy.ProtoReflect.Descriptor instead.
 func (*RDDSPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *RDDSPolicy) GetAvailability() bool {
@@ -10490,7 +10902,7 @@ type DisclosureGrant struct {
 
 func (x *DisclosureGrant) Reset() {
 	*x = DisclosureGrant{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10502,7 +10914,7 @@ func (x *DisclosureGrant) String() string {
 func (*DisclosureGrant) ProtoMessage() {}
 
 func (x *DisclosureGrant) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10515,7 +10927,7 @@ func (x *DisclosureGrant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrant.ProtoReflect.Descriptor instead.
 func (*DisclosureGrant) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{96}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *DisclosureGrant) GetId() string {
@@ -10579,7 +10991,7 @@ type OpenIDRequester struct {
 
 func (x *OpenIDRequester) Reset() {
 	*x = OpenIDRequester{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10591,7 +11003,7 @@ func (x *OpenIDRequester) String() string {
 func (*OpenIDRequester) ProtoMessage() {}
 
 func (x *OpenIDRequester) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10604,7 +11016,7 @@ func (x *OpenIDRequester) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenIDRequester.ProtoReflect.Descriptor instead.
 func (*OpenIDRequester) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{97}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *OpenIDRequester) GetIssuer() string {
@@ -10637,7 +11049,7 @@ type DisclosureRevoke struct {
 
 func (x *DisclosureRevoke) Reset() {
 	*x = DisclosureRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10649,7 +11061,7 @@ func (x *DisclosureRevoke) String() string {
 func (*DisclosureRevoke) ProtoMessage() {}
 
 func (x *DisclosureRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10662,7 +11074,7 @@ func (x *DisclosureRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureRevoke.ProtoReflect.Descriptor instead.
 func (*DisclosureRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{98}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *DisclosureRevoke) GetId() string {
@@ -10693,7 +11105,7 @@ type DisclosureRecord struct {
 
 func (x *DisclosureRecord) Reset() {
 	*x = DisclosureRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10705,7 +11117,7 @@ func (x *DisclosureRecord) String() string {
 func (*DisclosureRecord) ProtoMessage() {}
 
 func (x *DisclosureRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10718,7 +11130,7 @@ func (x *DisclosureRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureRecord.ProtoReflect.Descriptor instead.
 func (*DisclosureRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *DisclosureRecord) GetGrantId() string {
@@ -10814,7 +11226,7 @@ type SigningPolicy struct {
 
 func (x *SigningPolicy) Reset() {
 	*x = SigningPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10826,7 +11238,7 @@ func (x *SigningPolicy) String() string {
 func (*SigningPolicy) ProtoMessage() {}
 
 func (x *SigningPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10839,7 +11251,7 @@ func (x *SigningPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SigningPolicy.ProtoReflect.Descriptor instead.
 func (*SigningPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{100}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *SigningPolicy) GetDenial() uint32 {
@@ -10939,7 +11351,7 @@ type ZoneKeyAdd struct {
 
 func (x *ZoneKeyAdd) Reset() {
 	*x = ZoneKeyAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10951,7 +11363,7 @@ func (x *ZoneKeyAdd) String() string {
 func (*ZoneKeyAdd) ProtoMessage() {}
 
 func (x *ZoneKeyAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10964,7 +11376,7 @@ func (x *ZoneKeyAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyAdd.ProtoReflect.Descriptor instead.
 func (*ZoneKeyAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ZoneKeyAdd) GetTld() string {
@@ -11039,7 +11451,7 @@ type ZoneKeyImport struct {
 
 func (x *ZoneKeyImport) Reset() {
 	*x = ZoneKeyImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11051,7 +11463,7 @@ func (x *ZoneKeyImport) String() string {
 func (*ZoneKeyImport) ProtoMessage() {}
 
 func (x *ZoneKeyImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11064,7 +11476,7 @@ func (x *ZoneKeyImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyImport.ProtoReflect.Descriptor instead.
 func (*ZoneKeyImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{102}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *ZoneKeyImport) GetTld() string {
@@ -11109,7 +11521,7 @@ type ZoneKeysAdopt struct {
 
 func (x *ZoneKeysAdopt) Reset() {
 	*x = ZoneKeysAdopt{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11121,7 +11533,7 @@ func (x *ZoneKeysAdopt) String() string {
 func (*ZoneKeysAdopt) ProtoMessage() {}
 
 func (x *ZoneKeysAdopt) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11134,7 +11546,7 @@ func (x *ZoneKeysAdopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeysAdopt.ProtoReflect.Descriptor instead.
 func (*ZoneKeysAdopt) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ZoneKeysAdopt) GetTld() string {
@@ -11168,7 +11580,7 @@ type NumbersRaise struct {
 
 func (x *NumbersRaise) Reset() {
 	*x = NumbersRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11180,7 +11592,7 @@ func (x *NumbersRaise) String() string {
 func (*NumbersRaise) ProtoMessage() {}
 
 func (x *NumbersRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11193,7 +11605,7 @@ func (x *NumbersRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NumbersRaise.ProtoReflect.Descriptor instead.
 func (*NumbersRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{104}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *NumbersRaise) GetFloor() uint64 {
@@ -11216,7 +11628,7 @@ type ImportedKey struct {
 
 func (x *ImportedKey) Reset() {
 	*x = ImportedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11228,7 +11640,7 @@ func (x *ImportedKey) String() string {
 func (*ImportedKey) ProtoMessage() {}
 
 func (x *ImportedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11241,7 +11653,7 @@ func (x *ImportedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedKey.ProtoReflect.Descriptor instead.
 func (*ImportedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *ImportedKey) GetId() string {
@@ -11283,7 +11695,7 @@ type ZoneKeyStep struct {
 
 func (x *ZoneKeyStep) Reset() {
 	*x = ZoneKeyStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11295,7 +11707,7 @@ func (x *ZoneKeyStep) String() string {
 func (*ZoneKeyStep) ProtoMessage() {}
 
 func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11308,7 +11720,7 @@ func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyStep.ProtoReflect.Descriptor instead.
 func (*ZoneKeyStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *ZoneKeyStep) GetTld() string {
@@ -11339,7 +11751,7 @@ type ZoneKeyMove struct {
 
 func (x *ZoneKeyMove) Reset() {
 	*x = ZoneKeyMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11351,7 +11763,7 @@ func (x *ZoneKeyMove) String() string {
 func (*ZoneKeyMove) ProtoMessage() {}
 
 func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11364,7 +11776,7 @@ func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyMove.ProtoReflect.Descriptor instead.
 func (*ZoneKeyMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *ZoneKeyMove) GetId() string {
@@ -11406,7 +11818,7 @@ type ZoneKeyDSSeen struct {
 
 func (x *ZoneKeyDSSeen) Reset() {
 	*x = ZoneKeyDSSeen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11418,7 +11830,7 @@ func (x *ZoneKeyDSSeen) String() string {
 func (*ZoneKeyDSSeen) ProtoMessage() {}
 
 func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11431,7 +11843,7 @@ func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyDSSeen.ProtoReflect.Descriptor instead.
 func (*ZoneKeyDSSeen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ZoneKeyDSSeen) GetTld() string {
@@ -11459,7 +11871,7 @@ type ZoneDSMissing struct {
 
 func (x *ZoneDSMissing) Reset() {
 	*x = ZoneDSMissing{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11471,7 +11883,7 @@ func (x *ZoneDSMissing) String() string {
 func (*ZoneDSMissing) ProtoMessage() {}
 
 func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11484,7 +11896,7 @@ func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSMissing.ProtoReflect.Descriptor instead.
 func (*ZoneDSMissing) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{109}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *ZoneDSMissing) GetTld() string {
@@ -11512,7 +11924,7 @@ type ZoneKeyRetire struct {
 
 func (x *ZoneKeyRetire) Reset() {
 	*x = ZoneKeyRetire{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11524,7 +11936,7 @@ func (x *ZoneKeyRetire) String() string {
 func (*ZoneKeyRetire) ProtoMessage() {}
 
 func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11537,7 +11949,7 @@ func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyRetire.ProtoReflect.Descriptor instead.
 func (*ZoneKeyRetire) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{110}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *ZoneKeyRetire) GetTld() string {
@@ -11568,7 +11980,7 @@ type ZoneHold struct {
 
 func (x *ZoneHold) Reset() {
 	*x = ZoneHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11580,7 +11992,7 @@ func (x *ZoneHold) String() string {
 func (*ZoneHold) ProtoMessage() {}
 
 func (x *ZoneHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11593,7 +12005,7 @@ func (x *ZoneHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHold.ProtoReflect.Descriptor instead.
 func (*ZoneHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{111}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *ZoneHold) GetTld() string {
@@ -11627,7 +12039,7 @@ type ZoneRelease struct {
 
 func (x *ZoneRelease) Reset() {
 	*x = ZoneRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11639,7 +12051,7 @@ func (x *ZoneRelease) String() string {
 func (*ZoneRelease) ProtoMessage() {}
 
 func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11652,7 +12064,7 @@ func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneRelease.ProtoReflect.Descriptor instead.
 func (*ZoneRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{112}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *ZoneRelease) GetTld() string {
@@ -11674,7 +12086,7 @@ type ZoneSerialRaise struct {
 
 func (x *ZoneSerialRaise) Reset() {
 	*x = ZoneSerialRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11686,7 +12098,7 @@ func (x *ZoneSerialRaise) String() string {
 func (*ZoneSerialRaise) ProtoMessage() {}
 
 func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11699,7 +12111,7 @@ func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSerialRaise.ProtoReflect.Descriptor instead.
 func (*ZoneSerialRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{113}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *ZoneSerialRaise) GetTld() string {
@@ -11726,7 +12138,7 @@ type ZoneDSGone struct {
 
 func (x *ZoneDSGone) Reset() {
 	*x = ZoneDSGone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11738,7 +12150,7 @@ func (x *ZoneDSGone) String() string {
 func (*ZoneDSGone) ProtoMessage() {}
 
 func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11751,7 +12163,7 @@ func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSGone.ProtoReflect.Descriptor instead.
 func (*ZoneDSGone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{114}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ZoneDSGone) GetTld() string {
@@ -11776,7 +12188,7 @@ type PremiumName struct {
 
 func (x *PremiumName) Reset() {
 	*x = PremiumName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11788,7 +12200,7 @@ func (x *PremiumName) String() string {
 func (*PremiumName) ProtoMessage() {}
 
 func (x *PremiumName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11801,7 +12213,7 @@ func (x *PremiumName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumName.ProtoReflect.Descriptor instead.
 func (*PremiumName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{115}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *PremiumName) GetLabel() string {
@@ -11850,7 +12262,7 @@ type PremiumLoad struct {
 
 func (x *PremiumLoad) Reset() {
 	*x = PremiumLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11862,7 +12274,7 @@ func (x *PremiumLoad) String() string {
 func (*PremiumLoad) ProtoMessage() {}
 
 func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11875,7 +12287,7 @@ func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumLoad.ProtoReflect.Descriptor instead.
 func (*PremiumLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{116}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *PremiumLoad) GetTld() string {
@@ -11902,7 +12314,7 @@ type PremiumRemove struct {
 
 func (x *PremiumRemove) Reset() {
 	*x = PremiumRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11914,7 +12326,7 @@ func (x *PremiumRemove) String() string {
 func (*PremiumRemove) ProtoMessage() {}
 
 func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11927,7 +12339,7 @@ func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumRemove.ProtoReflect.Descriptor instead.
 func (*PremiumRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{117}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *PremiumRemove) GetTld() string {
@@ -11956,7 +12368,7 @@ type IdentityNumber struct {
 
 func (x *IdentityNumber) Reset() {
 	*x = IdentityNumber{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11968,7 +12380,7 @@ func (x *IdentityNumber) String() string {
 func (*IdentityNumber) ProtoMessage() {}
 
 func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11981,7 +12393,7 @@ func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityNumber.ProtoReflect.Descriptor instead.
 func (*IdentityNumber) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{118}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *IdentityNumber) GetType() string {
@@ -12018,7 +12430,7 @@ type ReservedLoad struct {
 
 func (x *ReservedLoad) Reset() {
 	*x = ReservedLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12030,7 +12442,7 @@ func (x *ReservedLoad) String() string {
 func (*ReservedLoad) ProtoMessage() {}
 
 func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12043,7 +12455,7 @@ func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedLoad.ProtoReflect.Descriptor instead.
 func (*ReservedLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *ReservedLoad) GetTld() string {
@@ -12077,7 +12489,7 @@ type ReservedRemove struct {
 
 func (x *ReservedRemove) Reset() {
 	*x = ReservedRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12089,7 +12501,7 @@ func (x *ReservedRemove) String() string {
 func (*ReservedRemove) ProtoMessage() {}
 
 func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12102,7 +12514,7 @@ func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedRemove.ProtoReflect.Descriptor instead.
 func (*ReservedRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{120}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *ReservedRemove) GetTld() string {
@@ -12139,7 +12551,7 @@ type DSFollow struct {
 
 func (x *DSFollow) Reset() {
 	*x = DSFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12151,7 +12563,7 @@ func (x *DSFollow) String() string {
 func (*DSFollow) ProtoMessage() {}
 
 func (x *DSFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12164,7 +12576,7 @@ func (x *DSFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSFollow.ProtoReflect.Descriptor instead.
 func (*DSFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *DSFollow) GetName() string {
@@ -12228,7 +12640,7 @@ type DSRollback struct {
 
 func (x *DSRollback) Reset() {
 	*x = DSRollback{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12240,7 +12652,7 @@ func (x *DSRollback) String() string {
 func (*DSRollback) ProtoMessage() {}
 
 func (x *DSRollback) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12253,7 +12665,7 @@ func (x *DSRollback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSRollback.ProtoReflect.Descriptor instead.
 func (*DSRollback) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{122}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *DSRollback) GetName() string {
@@ -12286,7 +12698,7 @@ type ServersFollow struct {
 
 func (x *ServersFollow) Reset() {
 	*x = ServersFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12298,7 +12710,7 @@ func (x *ServersFollow) String() string {
 func (*ServersFollow) ProtoMessage() {}
 
 func (x *ServersFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12311,7 +12723,7 @@ func (x *ServersFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServersFollow.ProtoReflect.Descriptor instead.
 func (*ServersFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *ServersFollow) GetName() string {
@@ -12356,7 +12768,7 @@ type OwnRecord struct {
 
 func (x *OwnRecord) Reset() {
 	*x = OwnRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12368,7 +12780,7 @@ func (x *OwnRecord) String() string {
 func (*OwnRecord) ProtoMessage() {}
 
 func (x *OwnRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12381,7 +12793,7 @@ func (x *OwnRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnRecord.ProtoReflect.Descriptor instead.
 func (*OwnRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{124}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *OwnRecord) GetName() string {
@@ -12417,7 +12829,7 @@ type ParkingPolicy struct {
 
 func (x *ParkingPolicy) Reset() {
 	*x = ParkingPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12429,7 +12841,7 @@ func (x *ParkingPolicy) String() string {
 func (*ParkingPolicy) ProtoMessage() {}
 
 func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12442,7 +12854,7 @@ func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ParkingPolicy.ProtoReflect.Descriptor instead.
 func (*ParkingPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *ParkingPolicy) GetAddresses() [][]byte {
@@ -12470,7 +12882,7 @@ type ApexServer struct {
 
 func (x *ApexServer) Reset() {
 	*x = ApexServer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12482,7 +12894,7 @@ func (x *ApexServer) String() string {
 func (*ApexServer) ProtoMessage() {}
 
 func (x *ApexServer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12495,7 +12907,7 @@ func (x *ApexServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApexServer.ProtoReflect.Descriptor instead.
 func (*ApexServer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *ApexServer) GetName() string {
@@ -12528,7 +12940,7 @@ type PostalInfo struct {
 
 func (x *PostalInfo) Reset() {
 	*x = PostalInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12540,7 +12952,7 @@ func (x *PostalInfo) String() string {
 func (*PostalInfo) ProtoMessage() {}
 
 func (x *PostalInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12553,7 +12965,7 @@ func (x *PostalInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfo.ProtoReflect.Descriptor instead.
 func (*PostalInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *PostalInfo) GetType() string {
@@ -12622,7 +13034,7 @@ type Phone struct {
 
 func (x *Phone) Reset() {
 	*x = Phone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12634,7 +13046,7 @@ func (x *Phone) String() string {
 func (*Phone) ProtoMessage() {}
 
 func (x *Phone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12647,7 +13059,7 @@ func (x *Phone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Phone.ProtoReflect.Descriptor instead.
 func (*Phone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Phone) GetNumber() string {
@@ -12674,7 +13086,7 @@ type Disclose struct {
 
 func (x *Disclose) Reset() {
 	*x = Disclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12686,7 +13098,7 @@ func (x *Disclose) String() string {
 func (*Disclose) ProtoMessage() {}
 
 func (x *Disclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12699,7 +13111,7 @@ func (x *Disclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disclose.ProtoReflect.Descriptor instead.
 func (*Disclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Disclose) GetFlag() bool {
@@ -12731,7 +13143,7 @@ type AuthInfo struct {
 
 func (x *AuthInfo) Reset() {
 	*x = AuthInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12743,7 +13155,7 @@ func (x *AuthInfo) String() string {
 func (*AuthInfo) ProtoMessage() {}
 
 func (x *AuthInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12756,7 +13168,7 @@ func (x *AuthInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfo.ProtoReflect.Descriptor instead.
 func (*AuthInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *AuthInfo) GetSalt() []byte {
@@ -12799,7 +13211,7 @@ type AuthInfoFailure struct {
 
 func (x *AuthInfoFailure) Reset() {
 	*x = AuthInfoFailure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12811,7 +13223,7 @@ func (x *AuthInfoFailure) String() string {
 func (*AuthInfoFailure) ProtoMessage() {}
 
 func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12824,7 +13236,7 @@ func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfoFailure.ProtoReflect.Descriptor instead.
 func (*AuthInfoFailure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *AuthInfoFailure) GetRoid() string {
@@ -12857,7 +13269,7 @@ type ContactCreate struct {
 
 func (x *ContactCreate) Reset() {
 	*x = ContactCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12869,7 +13281,7 @@ func (x *ContactCreate) String() string {
 func (*ContactCreate) ProtoMessage() {}
 
 func (x *ContactCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12882,7 +13294,7 @@ func (x *ContactCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactCreate.ProtoReflect.Descriptor instead.
 func (*ContactCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *ContactCreate) GetId() string {
@@ -13007,7 +13419,7 @@ type ContactUpdate struct {
 
 func (x *ContactUpdate) Reset() {
 	*x = ContactUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13019,7 +13431,7 @@ func (x *ContactUpdate) String() string {
 func (*ContactUpdate) ProtoMessage() {}
 
 func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13032,7 +13444,7 @@ func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactUpdate.ProtoReflect.Descriptor instead.
 func (*ContactUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *ContactUpdate) GetId() string {
@@ -13162,7 +13574,7 @@ type PostalInfoChange struct {
 
 func (x *PostalInfoChange) Reset() {
 	*x = PostalInfoChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13174,7 +13586,7 @@ func (x *PostalInfoChange) String() string {
 func (*PostalInfoChange) ProtoMessage() {}
 
 func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13187,7 +13599,7 @@ func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfoChange.ProtoReflect.Descriptor instead.
 func (*PostalInfoChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *PostalInfoChange) GetType() string {
@@ -13238,7 +13650,7 @@ type Address struct {
 
 func (x *Address) Reset() {
 	*x = Address{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13250,7 +13662,7 @@ func (x *Address) String() string {
 func (*Address) ProtoMessage() {}
 
 func (x *Address) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13263,7 +13675,7 @@ func (x *Address) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Address.ProtoReflect.Descriptor instead.
 func (*Address) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Address) GetStreet() []string {
@@ -13310,7 +13722,7 @@ type ContactDelete struct {
 
 func (x *ContactDelete) Reset() {
 	*x = ContactDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13322,7 +13734,7 @@ func (x *ContactDelete) String() string {
 func (*ContactDelete) ProtoMessage() {}
 
 func (x *ContactDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13335,7 +13747,7 @@ func (x *ContactDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDelete.ProtoReflect.Descriptor instead.
 func (*ContactDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *ContactDelete) GetId() string {
@@ -13359,7 +13771,7 @@ type HostCreate struct {
 
 func (x *HostCreate) Reset() {
 	*x = HostCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13371,7 +13783,7 @@ func (x *HostCreate) String() string {
 func (*HostCreate) ProtoMessage() {}
 
 func (x *HostCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13384,7 +13796,7 @@ func (x *HostCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostCreate.ProtoReflect.Descriptor instead.
 func (*HostCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *HostCreate) GetName() string {
@@ -13442,7 +13854,7 @@ type HostUpdate struct {
 
 func (x *HostUpdate) Reset() {
 	*x = HostUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13454,7 +13866,7 @@ func (x *HostUpdate) String() string {
 func (*HostUpdate) ProtoMessage() {}
 
 func (x *HostUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13467,7 +13879,7 @@ func (x *HostUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUpdate.ProtoReflect.Descriptor instead.
 func (*HostUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *HostUpdate) GetName() string {
@@ -13549,7 +13961,7 @@ type HostDelete struct {
 
 func (x *HostDelete) Reset() {
 	*x = HostDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13561,7 +13973,7 @@ func (x *HostDelete) String() string {
 func (*HostDelete) ProtoMessage() {}
 
 func (x *HostDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13574,7 +13986,7 @@ func (x *HostDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostDelete.ProtoReflect.Descriptor instead.
 func (*HostDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *HostDelete) GetName() string {
@@ -13595,7 +14007,7 @@ type HostReturn struct {
 
 func (x *HostReturn) Reset() {
 	*x = HostReturn{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13607,7 +14019,7 @@ func (x *HostReturn) String() string {
 func (*HostReturn) ProtoMessage() {}
 
 func (x *HostReturn) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13620,7 +14032,7 @@ func (x *HostReturn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostReturn.ProtoReflect.Descriptor instead.
 func (*HostReturn) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *HostReturn) GetName() string {
@@ -13641,7 +14053,7 @@ type DomainContact struct {
 
 func (x *DomainContact) Reset() {
 	*x = DomainContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13653,7 +14065,7 @@ func (x *DomainContact) String() string {
 func (*DomainContact) ProtoMessage() {}
 
 func (x *DomainContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13666,7 +14078,7 @@ func (x *DomainContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainContact.ProtoReflect.Descriptor instead.
 func (*DomainContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *DomainContact) GetRole() string {
@@ -13698,7 +14110,7 @@ type DelegationSigner struct {
 
 func (x *DelegationSigner) Reset() {
 	*x = DelegationSigner{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13710,7 +14122,7 @@ func (x *DelegationSigner) String() string {
 func (*DelegationSigner) ProtoMessage() {}
 
 func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13723,7 +14135,7 @@ func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSigner.ProtoReflect.Descriptor instead.
 func (*DelegationSigner) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *DelegationSigner) GetKeyTag() uint32 {
@@ -13774,7 +14186,7 @@ type PublicKey struct {
 
 func (x *PublicKey) Reset() {
 	*x = PublicKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13786,7 +14198,7 @@ func (x *PublicKey) String() string {
 func (*PublicKey) ProtoMessage() {}
 
 func (x *PublicKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13799,7 +14211,7 @@ func (x *PublicKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicKey.ProtoReflect.Descriptor instead.
 func (*PublicKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *PublicKey) GetFlags() uint32 {
@@ -13842,7 +14254,7 @@ type HostAttribute struct {
 
 func (x *HostAttribute) Reset() {
 	*x = HostAttribute{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13854,7 +14266,7 @@ func (x *HostAttribute) String() string {
 func (*HostAttribute) ProtoMessage() {}
 
 func (x *HostAttribute) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13867,7 +14279,7 @@ func (x *HostAttribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostAttribute.ProtoReflect.Descriptor instead.
 func (*HostAttribute) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *HostAttribute) GetName() string {
@@ -13917,7 +14329,7 @@ type DomainCreate struct {
 
 func (x *DomainCreate) Reset() {
 	*x = DomainCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13929,7 +14341,7 @@ func (x *DomainCreate) String() string {
 func (*DomainCreate) ProtoMessage() {}
 
 func (x *DomainCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13942,7 +14354,7 @@ func (x *DomainCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCreate.ProtoReflect.Descriptor instead.
 func (*DomainCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *DomainCreate) GetName() string {
@@ -14112,7 +14524,7 @@ type DomainUpdate struct {
 
 func (x *DomainUpdate) Reset() {
 	*x = DomainUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14124,7 +14536,7 @@ func (x *DomainUpdate) String() string {
 func (*DomainUpdate) ProtoMessage() {}
 
 func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14137,7 +14549,7 @@ func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUpdate.ProtoReflect.Descriptor instead.
 func (*DomainUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *DomainUpdate) GetName() string {
@@ -14296,7 +14708,7 @@ type DomainDelete struct {
 
 func (x *DomainDelete) Reset() {
 	*x = DomainDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14308,7 +14720,7 @@ func (x *DomainDelete) String() string {
 func (*DomainDelete) ProtoMessage() {}
 
 func (x *DomainDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14321,7 +14733,7 @@ func (x *DomainDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDelete.ProtoReflect.Descriptor instead.
 func (*DomainDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *DomainDelete) GetName() string {
@@ -14345,7 +14757,7 @@ type DomainRenew struct {
 
 func (x *DomainRenew) Reset() {
 	*x = DomainRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14357,7 +14769,7 @@ func (x *DomainRenew) String() string {
 func (*DomainRenew) ProtoMessage() {}
 
 func (x *DomainRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14370,7 +14782,7 @@ func (x *DomainRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRenew.ProtoReflect.Descriptor instead.
 func (*DomainRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *DomainRenew) GetName() string {
@@ -14413,7 +14825,7 @@ type Fee struct {
 
 func (x *Fee) Reset() {
 	*x = Fee{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14425,7 +14837,7 @@ func (x *Fee) String() string {
 func (*Fee) ProtoMessage() {}
 
 func (x *Fee) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14438,7 +14850,7 @@ func (x *Fee) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fee.ProtoReflect.Descriptor instead.
 func (*Fee) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Fee) GetAmountMinor() int64 {
@@ -14466,7 +14878,7 @@ type DomainRestoreRequest struct {
 
 func (x *DomainRestoreRequest) Reset() {
 	*x = DomainRestoreRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14478,7 +14890,7 @@ func (x *DomainRestoreRequest) String() string {
 func (*DomainRestoreRequest) ProtoMessage() {}
 
 func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14491,7 +14903,7 @@ func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreRequest.ProtoReflect.Descriptor instead.
 func (*DomainRestoreRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *DomainRestoreRequest) GetName() string {
@@ -14525,7 +14937,7 @@ type DomainRestoreReport struct {
 
 func (x *DomainRestoreReport) Reset() {
 	*x = DomainRestoreReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14537,7 +14949,7 @@ func (x *DomainRestoreReport) String() string {
 func (*DomainRestoreReport) ProtoMessage() {}
 
 func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14550,7 +14962,7 @@ func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreReport.ProtoReflect.Descriptor instead.
 func (*DomainRestoreReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *DomainRestoreReport) GetName() string {
@@ -14623,7 +15035,7 @@ type Case struct {
 
 func (x *Case) Reset() {
 	*x = Case{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14635,7 +15047,7 @@ func (x *Case) String() string {
 func (*Case) ProtoMessage() {}
 
 func (x *Case) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14648,7 +15060,7 @@ func (x *Case) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Case.ProtoReflect.Descriptor instead.
 func (*Case) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Case) GetType() string {
@@ -14685,7 +15097,7 @@ type DomainServerUpdate struct {
 
 func (x *DomainServerUpdate) Reset() {
 	*x = DomainServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14697,7 +15109,7 @@ func (x *DomainServerUpdate) String() string {
 func (*DomainServerUpdate) ProtoMessage() {}
 
 func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14710,7 +15122,7 @@ func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerUpdate.ProtoReflect.Descriptor instead.
 func (*DomainServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *DomainServerUpdate) GetName() string {
@@ -14755,7 +15167,7 @@ type DomainServerTransfer struct {
 
 func (x *DomainServerTransfer) Reset() {
 	*x = DomainServerTransfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14767,7 +15179,7 @@ func (x *DomainServerTransfer) String() string {
 func (*DomainServerTransfer) ProtoMessage() {}
 
 func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14780,7 +15192,7 @@ func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerTransfer.ProtoReflect.Descriptor instead.
 func (*DomainServerTransfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *DomainServerTransfer) GetName() string {
@@ -14824,7 +15236,7 @@ type DomainServerDelete struct {
 
 func (x *DomainServerDelete) Reset() {
 	*x = DomainServerDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14836,7 +15248,7 @@ func (x *DomainServerDelete) String() string {
 func (*DomainServerDelete) ProtoMessage() {}
 
 func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14849,7 +15261,7 @@ func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerDelete.ProtoReflect.Descriptor instead.
 func (*DomainServerDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *DomainServerDelete) GetName() string {
@@ -14884,7 +15296,7 @@ type DomainServerRestore struct {
 
 func (x *DomainServerRestore) Reset() {
 	*x = DomainServerRestore{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14896,7 +15308,7 @@ func (x *DomainServerRestore) String() string {
 func (*DomainServerRestore) ProtoMessage() {}
 
 func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14909,7 +15321,7 @@ func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRestore.ProtoReflect.Descriptor instead.
 func (*DomainServerRestore) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *DomainServerRestore) GetName() string {
@@ -14941,7 +15353,7 @@ type DomainServerRenew struct {
 
 func (x *DomainServerRenew) Reset() {
 	*x = DomainServerRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14953,7 +15365,7 @@ func (x *DomainServerRenew) String() string {
 func (*DomainServerRenew) ProtoMessage() {}
 
 func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14966,7 +15378,7 @@ func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRenew.ProtoReflect.Descriptor instead.
 func (*DomainServerRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *DomainServerRenew) GetName() string {
@@ -15014,7 +15426,7 @@ type DomainServerSet struct {
 
 func (x *DomainServerSet) Reset() {
 	*x = DomainServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15026,7 +15438,7 @@ func (x *DomainServerSet) String() string {
 func (*DomainServerSet) ProtoMessage() {}
 
 func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15039,7 +15451,7 @@ func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerSet.ProtoReflect.Descriptor instead.
 func (*DomainServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *DomainServerSet) GetName() string {
@@ -15093,7 +15505,7 @@ type NameServerSet struct {
 
 func (x *NameServerSet) Reset() {
 	*x = NameServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15105,7 +15517,7 @@ func (x *NameServerSet) String() string {
 func (*NameServerSet) ProtoMessage() {}
 
 func (x *NameServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15118,7 +15530,7 @@ func (x *NameServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameServerSet.ProtoReflect.Descriptor instead.
 func (*NameServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *NameServerSet) GetNames() []string {
@@ -15137,7 +15549,7 @@ type DelegationSignerSet struct {
 
 func (x *DelegationSignerSet) Reset() {
 	*x = DelegationSignerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15149,7 +15561,7 @@ func (x *DelegationSignerSet) String() string {
 func (*DelegationSignerSet) ProtoMessage() {}
 
 func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15162,7 +15574,7 @@ func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSignerSet.ProtoReflect.Descriptor instead.
 func (*DelegationSignerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *DelegationSignerSet) GetRecords() []*DelegationSigner {
@@ -15188,7 +15600,7 @@ type RegistrarMove struct {
 
 func (x *RegistrarMove) Reset() {
 	*x = RegistrarMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15200,7 +15612,7 @@ func (x *RegistrarMove) String() string {
 func (*RegistrarMove) ProtoMessage() {}
 
 func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15213,7 +15625,7 @@ func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarMove.ProtoReflect.Descriptor instead.
 func (*RegistrarMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *RegistrarMove) GetId() string {
@@ -15263,7 +15675,7 @@ type HostServerUpdate struct {
 
 func (x *HostServerUpdate) Reset() {
 	*x = HostServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15275,7 +15687,7 @@ func (x *HostServerUpdate) String() string {
 func (*HostServerUpdate) ProtoMessage() {}
 
 func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15288,7 +15700,7 @@ func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostServerUpdate.ProtoReflect.Descriptor instead.
 func (*HostServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *HostServerUpdate) GetName() string {
@@ -15331,7 +15743,7 @@ type ContactServerUpdate struct {
 
 func (x *ContactServerUpdate) Reset() {
 	*x = ContactServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15343,7 +15755,7 @@ func (x *ContactServerUpdate) String() string {
 func (*ContactServerUpdate) ProtoMessage() {}
 
 func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15356,7 +15768,7 @@ func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactServerUpdate.ProtoReflect.Descriptor instead.
 func (*ContactServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *ContactServerUpdate) GetId() string {
@@ -15400,7 +15812,7 @@ type TTL struct {
 
 func (x *TTL) Reset() {
 	*x = TTL{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15412,7 +15824,7 @@ func (x *TTL) String() string {
 func (*TTL) ProtoMessage() {}
 
 func (x *TTL) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15425,7 +15837,7 @@ func (x *TTL) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTL.ProtoReflect.Descriptor instead.
 func (*TTL) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *TTL) GetType() string {
@@ -15457,7 +15869,7 @@ type TTLBounds struct {
 
 func (x *TTLBounds) Reset() {
 	*x = TTLBounds{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15469,7 +15881,7 @@ func (x *TTLBounds) String() string {
 func (*TTLBounds) ProtoMessage() {}
 
 func (x *TTLBounds) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15482,7 +15894,7 @@ func (x *TTLBounds) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTLBounds.ProtoReflect.Descriptor instead.
 func (*TTLBounds) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *TTLBounds) GetType() string {
@@ -15525,7 +15937,7 @@ type AdditionalEmail struct {
 
 func (x *AdditionalEmail) Reset() {
 	*x = AdditionalEmail{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15537,7 +15949,7 @@ func (x *AdditionalEmail) String() string {
 func (*AdditionalEmail) ProtoMessage() {}
 
 func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15550,7 +15962,7 @@ func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdditionalEmail.ProtoReflect.Descriptor instead.
 func (*AdditionalEmail) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *AdditionalEmail) GetAddress() string {
@@ -15581,7 +15993,7 @@ type AuthProof struct {
 
 func (x *AuthProof) Reset() {
 	*x = AuthProof{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15593,7 +16005,7 @@ func (x *AuthProof) String() string {
 func (*AuthProof) ProtoMessage() {}
 
 func (x *AuthProof) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15606,7 +16018,7 @@ func (x *AuthProof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthProof.ProtoReflect.Descriptor instead.
 func (*AuthProof) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *AuthProof) GetRoid() string {
@@ -15644,7 +16056,7 @@ type DomainTransferRequest struct {
 
 func (x *DomainTransferRequest) Reset() {
 	*x = DomainTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15656,7 +16068,7 @@ func (x *DomainTransferRequest) String() string {
 func (*DomainTransferRequest) ProtoMessage() {}
 
 func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15669,7 +16081,7 @@ func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferRequest.ProtoReflect.Descriptor instead.
 func (*DomainTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *DomainTransferRequest) GetName() string {
@@ -15716,7 +16128,7 @@ type DomainTransferApprove struct {
 
 func (x *DomainTransferApprove) Reset() {
 	*x = DomainTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15728,7 +16140,7 @@ func (x *DomainTransferApprove) String() string {
 func (*DomainTransferApprove) ProtoMessage() {}
 
 func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15741,7 +16153,7 @@ func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferApprove.ProtoReflect.Descriptor instead.
 func (*DomainTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *DomainTransferApprove) GetName() string {
@@ -15760,7 +16172,7 @@ type DomainTransferReject struct {
 
 func (x *DomainTransferReject) Reset() {
 	*x = DomainTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15772,7 +16184,7 @@ func (x *DomainTransferReject) String() string {
 func (*DomainTransferReject) ProtoMessage() {}
 
 func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15785,7 +16197,7 @@ func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferReject.ProtoReflect.Descriptor instead.
 func (*DomainTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *DomainTransferReject) GetName() string {
@@ -15804,7 +16216,7 @@ type DomainTransferCancel struct {
 
 func (x *DomainTransferCancel) Reset() {
 	*x = DomainTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15816,7 +16228,7 @@ func (x *DomainTransferCancel) String() string {
 func (*DomainTransferCancel) ProtoMessage() {}
 
 func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15829,7 +16241,7 @@ func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferCancel.ProtoReflect.Descriptor instead.
 func (*DomainTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *DomainTransferCancel) GetName() string {
@@ -15849,7 +16261,7 @@ type ContactTransferRequest struct {
 
 func (x *ContactTransferRequest) Reset() {
 	*x = ContactTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15861,7 +16273,7 @@ func (x *ContactTransferRequest) String() string {
 func (*ContactTransferRequest) ProtoMessage() {}
 
 func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15874,7 +16286,7 @@ func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferRequest.ProtoReflect.Descriptor instead.
 func (*ContactTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *ContactTransferRequest) GetId() string {
@@ -15900,7 +16312,7 @@ type ContactTransferApprove struct {
 
 func (x *ContactTransferApprove) Reset() {
 	*x = ContactTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15912,7 +16324,7 @@ func (x *ContactTransferApprove) String() string {
 func (*ContactTransferApprove) ProtoMessage() {}
 
 func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15925,7 +16337,7 @@ func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferApprove.ProtoReflect.Descriptor instead.
 func (*ContactTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *ContactTransferApprove) GetId() string {
@@ -15944,7 +16356,7 @@ type ContactTransferReject struct {
 
 func (x *ContactTransferReject) Reset() {
 	*x = ContactTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15956,7 +16368,7 @@ func (x *ContactTransferReject) String() string {
 func (*ContactTransferReject) ProtoMessage() {}
 
 func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15969,7 +16381,7 @@ func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferReject.ProtoReflect.Descriptor instead.
 func (*ContactTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ContactTransferReject) GetId() string {
@@ -15988,7 +16400,7 @@ type ContactTransferCancel struct {
 
 func (x *ContactTransferCancel) Reset() {
 	*x = ContactTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16000,7 +16412,7 @@ func (x *ContactTransferCancel) String() string {
 func (*ContactTransferCancel) ProtoMessage() {}
 
 func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16013,7 +16425,7 @@ func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferCancel.ProtoReflect.Descriptor instead.
 func (*ContactTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ContactTransferCancel) GetId() string {
@@ -16040,7 +16452,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16052,7 +16464,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16065,7 +16477,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Transfer) GetStatus() uint32 {
@@ -16120,7 +16532,7 @@ type PollAck struct {
 
 func (x *PollAck) Reset() {
 	*x = PollAck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16132,7 +16544,7 @@ func (x *PollAck) String() string {
 func (*PollAck) ProtoMessage() {}
 
 func (x *PollAck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16145,7 +16557,7 @@ func (x *PollAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PollAck.ProtoReflect.Descriptor instead.
 func (*PollAck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *PollAck) GetSequence() uint64 {
@@ -16178,7 +16590,7 @@ type ZonePublish struct {
 
 func (x *ZonePublish) Reset() {
 	*x = ZonePublish{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16190,7 +16602,7 @@ func (x *ZonePublish) String() string {
 func (*ZonePublish) ProtoMessage() {}
 
 func (x *ZonePublish) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16203,7 +16615,7 @@ func (x *ZonePublish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZonePublish.ProtoReflect.Descriptor instead.
 func (*ZonePublish) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *ZonePublish) GetTld() string {
@@ -16282,7 +16694,7 @@ type OwnerChange struct {
 
 func (x *OwnerChange) Reset() {
 	*x = OwnerChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16294,7 +16706,7 @@ func (x *OwnerChange) String() string {
 func (*OwnerChange) ProtoMessage() {}
 
 func (x *OwnerChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16307,7 +16719,7 @@ func (x *OwnerChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnerChange.ProtoReflect.Descriptor instead.
 func (*OwnerChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *OwnerChange) GetOwner() string {
@@ -16364,7 +16776,7 @@ type OrgLink struct {
 
 func (x *OrgLink) Reset() {
 	*x = OrgLink{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16376,7 +16788,7 @@ func (x *OrgLink) String() string {
 func (*OrgLink) ProtoMessage() {}
 
 func (x *OrgLink) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16389,7 +16801,7 @@ func (x *OrgLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgLink.ProtoReflect.Descriptor instead.
 func (*OrgLink) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *OrgLink) GetRole() string {
@@ -16418,7 +16830,7 @@ type OrgRole struct {
 
 func (x *OrgRole) Reset() {
 	*x = OrgRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16430,7 +16842,7 @@ func (x *OrgRole) String() string {
 func (*OrgRole) ProtoMessage() {}
 
 func (x *OrgRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16443,7 +16855,7 @@ func (x *OrgRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgRole.ProtoReflect.Descriptor instead.
 func (*OrgRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *OrgRole) GetType() string {
@@ -16480,7 +16892,7 @@ type OrgContact struct {
 
 func (x *OrgContact) Reset() {
 	*x = OrgContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16492,7 +16904,7 @@ func (x *OrgContact) String() string {
 func (*OrgContact) ProtoMessage() {}
 
 func (x *OrgContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16505,7 +16917,7 @@ func (x *OrgContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgContact.ProtoReflect.Descriptor instead.
 func (*OrgContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *OrgContact) GetType() string {
@@ -16550,7 +16962,7 @@ type OrgCreate struct {
 
 func (x *OrgCreate) Reset() {
 	*x = OrgCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16562,7 +16974,7 @@ func (x *OrgCreate) String() string {
 func (*OrgCreate) ProtoMessage() {}
 
 func (x *OrgCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16575,7 +16987,7 @@ func (x *OrgCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgCreate.ProtoReflect.Descriptor instead.
 func (*OrgCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *OrgCreate) GetId() string {
@@ -16680,7 +17092,7 @@ type OrgUpdate struct {
 
 func (x *OrgUpdate) Reset() {
 	*x = OrgUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16692,7 +17104,7 @@ func (x *OrgUpdate) String() string {
 func (*OrgUpdate) ProtoMessage() {}
 
 func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16705,7 +17117,7 @@ func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgUpdate.ProtoReflect.Descriptor instead.
 func (*OrgUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *OrgUpdate) GetId() string {
@@ -16808,7 +17220,7 @@ type OrgDelete struct {
 
 func (x *OrgDelete) Reset() {
 	*x = OrgDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16820,7 +17232,7 @@ func (x *OrgDelete) String() string {
 func (*OrgDelete) ProtoMessage() {}
 
 func (x *OrgDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16833,7 +17245,7 @@ func (x *OrgDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgDelete.ProtoReflect.Descriptor instead.
 func (*OrgDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *OrgDelete) GetId() string {
@@ -16855,7 +17267,7 @@ type OrgServerUpdate struct {
 
 func (x *OrgServerUpdate) Reset() {
 	*x = OrgServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16867,7 +17279,7 @@ func (x *OrgServerUpdate) String() string {
 func (*OrgServerUpdate) ProtoMessage() {}
 
 func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16880,7 +17292,7 @@ func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgServerUpdate.ProtoReflect.Descriptor instead.
 func (*OrgServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *OrgServerUpdate) GetId() string {
@@ -16923,7 +17335,7 @@ type KeyrelayCreate struct {
 
 func (x *KeyrelayCreate) Reset() {
 	*x = KeyrelayCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16935,7 +17347,7 @@ func (x *KeyrelayCreate) String() string {
 func (*KeyrelayCreate) ProtoMessage() {}
 
 func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16948,7 +17360,7 @@ func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyrelayCreate.ProtoReflect.Descriptor instead.
 func (*KeyrelayCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *KeyrelayCreate) GetName() string {
@@ -16985,7 +17397,7 @@ type RelayedKey struct {
 
 func (x *RelayedKey) Reset() {
 	*x = RelayedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16997,7 +17409,7 @@ func (x *RelayedKey) String() string {
 func (*RelayedKey) ProtoMessage() {}
 
 func (x *RelayedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17010,7 +17422,7 @@ func (x *RelayedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedKey.ProtoReflect.Descriptor instead.
 func (*RelayedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *RelayedKey) GetKey() *PublicKey {
@@ -17061,7 +17473,7 @@ type MaintenanceItem struct {
 
 func (x *MaintenanceItem) Reset() {
 	*x = MaintenanceItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17073,7 +17485,7 @@ func (x *MaintenanceItem) String() string {
 func (*MaintenanceItem) ProtoMessage() {}
 
 func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17086,7 +17498,7 @@ func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceItem.ProtoReflect.Descriptor instead.
 func (*MaintenanceItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *MaintenanceItem) GetName() string {
@@ -17193,7 +17605,7 @@ type MaintenanceText struct {
 
 func (x *MaintenanceText) Reset() {
 	*x = MaintenanceText{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17205,7 +17617,7 @@ func (x *MaintenanceText) String() string {
 func (*MaintenanceText) ProtoMessage() {}
 
 func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17218,7 +17630,7 @@ func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceText.ProtoReflect.Descriptor instead.
 func (*MaintenanceText) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *MaintenanceText) GetText() string {
@@ -17254,7 +17666,7 @@ type MaintenanceSystem struct {
 
 func (x *MaintenanceSystem) Reset() {
 	*x = MaintenanceSystem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17266,7 +17678,7 @@ func (x *MaintenanceSystem) String() string {
 func (*MaintenanceSystem) ProtoMessage() {}
 
 func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17279,7 +17691,7 @@ func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceSystem.ProtoReflect.Descriptor instead.
 func (*MaintenanceSystem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *MaintenanceSystem) GetName() string {
@@ -17314,7 +17726,7 @@ type MaintenanceIntervention struct {
 
 func (x *MaintenanceIntervention) Reset() {
 	*x = MaintenanceIntervention{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17326,7 +17738,7 @@ func (x *MaintenanceIntervention) String() string {
 func (*MaintenanceIntervention) ProtoMessage() {}
 
 func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17339,7 +17751,7 @@ func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceIntervention.ProtoReflect.Descriptor instead.
 func (*MaintenanceIntervention) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *MaintenanceIntervention) GetConnection() bool {
@@ -17367,7 +17779,7 @@ type MaintenanceCreate struct {
 
 func (x *MaintenanceCreate) Reset() {
 	*x = MaintenanceCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17379,7 +17791,7 @@ func (x *MaintenanceCreate) String() string {
 func (*MaintenanceCreate) ProtoMessage() {}
 
 func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17392,7 +17804,7 @@ func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCreate.ProtoReflect.Descriptor instead.
 func (*MaintenanceCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *MaintenanceCreate) GetRoid() string {
@@ -17422,7 +17834,7 @@ type MaintenanceUpdate struct {
 
 func (x *MaintenanceUpdate) Reset() {
 	*x = MaintenanceUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17434,7 +17846,7 @@ func (x *MaintenanceUpdate) String() string {
 func (*MaintenanceUpdate) ProtoMessage() {}
 
 func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17447,7 +17859,7 @@ func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceUpdate.ProtoReflect.Descriptor instead.
 func (*MaintenanceUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *MaintenanceUpdate) GetId() string {
@@ -17480,7 +17892,7 @@ type MaintenanceCancel struct {
 
 func (x *MaintenanceCancel) Reset() {
 	*x = MaintenanceCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17492,7 +17904,7 @@ func (x *MaintenanceCancel) String() string {
 func (*MaintenanceCancel) ProtoMessage() {}
 
 func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17505,7 +17917,7 @@ func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCancel.ProtoReflect.Descriptor instead.
 func (*MaintenanceCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *MaintenanceCancel) GetId() string {
@@ -17526,7 +17938,7 @@ type LaunchPhaseName struct {
 
 func (x *LaunchPhaseName) Reset() {
 	*x = LaunchPhaseName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17538,7 +17950,7 @@ func (x *LaunchPhaseName) String() string {
 func (*LaunchPhaseName) ProtoMessage() {}
 
 func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17551,7 +17963,7 @@ func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhaseName.ProtoReflect.Descriptor instead.
 func (*LaunchPhaseName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *LaunchPhaseName) GetType() string {
@@ -17583,7 +17995,7 @@ type LaunchPhase struct {
 
 func (x *LaunchPhase) Reset() {
 	*x = LaunchPhase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17595,7 +18007,7 @@ func (x *LaunchPhase) String() string {
 func (*LaunchPhase) ProtoMessage() {}
 
 func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17608,7 +18020,7 @@ func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhase.ProtoReflect.Descriptor instead.
 func (*LaunchPhase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *LaunchPhase) GetPhase() *LaunchPhaseName {
@@ -17659,7 +18071,7 @@ type ClaimsNotice struct {
 
 func (x *ClaimsNotice) Reset() {
 	*x = ClaimsNotice{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17671,7 +18083,7 @@ func (x *ClaimsNotice) String() string {
 func (*ClaimsNotice) ProtoMessage() {}
 
 func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17684,7 +18096,7 @@ func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimsNotice.ProtoReflect.Descriptor instead.
 func (*ClaimsNotice) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *ClaimsNotice) GetId() string {
@@ -17728,7 +18140,7 @@ type LaunchCode struct {
 
 func (x *LaunchCode) Reset() {
 	*x = LaunchCode{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17740,7 +18152,7 @@ func (x *LaunchCode) String() string {
 func (*LaunchCode) ProtoMessage() {}
 
 func (x *LaunchCode) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17753,7 +18165,7 @@ func (x *LaunchCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchCode.ProtoReflect.Descriptor instead.
 func (*LaunchCode) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *LaunchCode) GetCode() string {
@@ -17790,7 +18202,7 @@ type LaunchApplicationCreate struct {
 
 func (x *LaunchApplicationCreate) Reset() {
 	*x = LaunchApplicationCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17802,7 +18214,7 @@ func (x *LaunchApplicationCreate) String() string {
 func (*LaunchApplicationCreate) ProtoMessage() {}
 
 func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17815,7 +18227,7 @@ func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationCreate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *LaunchApplicationCreate) GetDomain() *DomainCreate {
@@ -17850,7 +18262,7 @@ type LaunchApplicationUpdate struct {
 
 func (x *LaunchApplicationUpdate) Reset() {
 	*x = LaunchApplicationUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17862,7 +18274,7 @@ func (x *LaunchApplicationUpdate) String() string {
 func (*LaunchApplicationUpdate) ProtoMessage() {}
 
 func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17875,7 +18287,7 @@ func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationUpdate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *LaunchApplicationUpdate) GetApplicationId() string {
@@ -17910,7 +18322,7 @@ type LaunchApplicationDelete struct {
 
 func (x *LaunchApplicationDelete) Reset() {
 	*x = LaunchApplicationDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17922,7 +18334,7 @@ func (x *LaunchApplicationDelete) String() string {
 func (*LaunchApplicationDelete) ProtoMessage() {}
 
 func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17935,7 +18347,7 @@ func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDelete.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *LaunchApplicationDelete) GetApplicationId() string {
@@ -17975,7 +18387,7 @@ type LaunchApplicationDecide struct {
 
 func (x *LaunchApplicationDecide) Reset() {
 	*x = LaunchApplicationDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17987,7 +18399,7 @@ func (x *LaunchApplicationDecide) String() string {
 func (*LaunchApplicationDecide) ProtoMessage() {}
 
 func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18000,7 +18412,7 @@ func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDecide.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *LaunchApplicationDecide) GetApplicationId() string {
@@ -18060,7 +18472,7 @@ type AllocationTokenCreate struct {
 
 func (x *AllocationTokenCreate) Reset() {
 	*x = AllocationTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18072,7 +18484,7 @@ func (x *AllocationTokenCreate) String() string {
 func (*AllocationTokenCreate) ProtoMessage() {}
 
 func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18085,7 +18497,7 @@ func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenCreate.ProtoReflect.Descriptor instead.
 func (*AllocationTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *AllocationTokenCreate) GetTokenSha256() []byte {
@@ -18174,7 +18586,7 @@ type AllocationTokenRevoke struct {
 
 func (x *AllocationTokenRevoke) Reset() {
 	*x = AllocationTokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18186,7 +18598,7 @@ func (x *AllocationTokenRevoke) String() string {
 func (*AllocationTokenRevoke) ProtoMessage() {}
 
 func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18199,7 +18611,7 @@ func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenRevoke.ProtoReflect.Descriptor instead.
 func (*AllocationTokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *AllocationTokenRevoke) GetTokenSha256() []byte {
@@ -18221,7 +18633,7 @@ type HostImport struct {
 
 func (x *HostImport) Reset() {
 	*x = HostImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18233,7 +18645,7 @@ func (x *HostImport) String() string {
 func (*HostImport) ProtoMessage() {}
 
 func (x *HostImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18246,7 +18658,7 @@ func (x *HostImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostImport.ProtoReflect.Descriptor instead.
 func (*HostImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *HostImport) GetRegistrar() string {
@@ -18280,7 +18692,7 @@ type ObjectImport struct {
 
 func (x *ObjectImport) Reset() {
 	*x = ObjectImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18292,7 +18704,7 @@ func (x *ObjectImport) String() string {
 func (*ObjectImport) ProtoMessage() {}
 
 func (x *ObjectImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18305,7 +18717,7 @@ func (x *ObjectImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectImport.ProtoReflect.Descriptor instead.
 func (*ObjectImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *ObjectImport) GetObjects() []*ImportedObject {
@@ -18368,7 +18780,7 @@ type ImportedObject struct {
 
 func (x *ImportedObject) Reset() {
 	*x = ImportedObject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18380,7 +18792,7 @@ func (x *ImportedObject) String() string {
 func (*ImportedObject) ProtoMessage() {}
 
 func (x *ImportedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18393,7 +18805,7 @@ func (x *ImportedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedObject.ProtoReflect.Descriptor instead.
 func (*ImportedObject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *ImportedObject) GetKind() uint32 {
@@ -18615,7 +19027,7 @@ type ImportedCheck struct {
 
 func (x *ImportedCheck) Reset() {
 	*x = ImportedCheck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18627,7 +19039,7 @@ func (x *ImportedCheck) String() string {
 func (*ImportedCheck) ProtoMessage() {}
 
 func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18640,7 +19052,7 @@ func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedCheck.ProtoReflect.Descriptor instead.
 func (*ImportedCheck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *ImportedCheck) GetField() string {
@@ -18710,7 +19122,7 @@ type ImportedDeadline struct {
 
 func (x *ImportedDeadline) Reset() {
 	*x = ImportedDeadline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18722,7 +19134,7 @@ func (x *ImportedDeadline) String() string {
 func (*ImportedDeadline) ProtoMessage() {}
 
 func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18735,7 +19147,7 @@ func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedDeadline.ProtoReflect.Descriptor instead.
 func (*ImportedDeadline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *ImportedDeadline) GetFields() []string {
@@ -18806,7 +19218,7 @@ type ImportedPeriod struct {
 
 func (x *ImportedPeriod) Reset() {
 	*x = ImportedPeriod{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18818,7 +19230,7 @@ func (x *ImportedPeriod) String() string {
 func (*ImportedPeriod) ProtoMessage() {}
 
 func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18831,7 +19243,7 @@ func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPeriod.ProtoReflect.Descriptor instead.
 func (*ImportedPeriod) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *ImportedPeriod) GetStatus() string {
@@ -18860,7 +19272,7 @@ type ImportedPrices struct {
 
 func (x *ImportedPrices) Reset() {
 	*x = ImportedPrices{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18872,7 +19284,7 @@ func (x *ImportedPrices) String() string {
 func (*ImportedPrices) ProtoMessage() {}
 
 func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18885,7 +19297,7 @@ func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPrices.ProtoReflect.Descriptor instead.
 func (*ImportedPrices) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *ImportedPrices) GetRenewMinor() int64 {
@@ -18938,7 +19350,7 @@ type DomainImport struct {
 
 func (x *DomainImport) Reset() {
 	*x = DomainImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18950,7 +19362,7 @@ func (x *DomainImport) String() string {
 func (*DomainImport) ProtoMessage() {}
 
 func (x *DomainImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18963,7 +19375,7 @@ func (x *DomainImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainImport.ProtoReflect.Descriptor instead.
 func (*DomainImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *DomainImport) GetRegistrar() string {
@@ -19061,7 +19473,7 @@ type ImportedHost struct {
 
 func (x *ImportedHost) Reset() {
 	*x = ImportedHost{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19073,7 +19485,7 @@ func (x *ImportedHost) String() string {
 func (*ImportedHost) ProtoMessage() {}
 
 func (x *ImportedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19086,7 +19498,7 @@ func (x *ImportedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedHost.ProtoReflect.Descriptor instead.
 func (*ImportedHost) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *ImportedHost) GetName() string {
@@ -19131,7 +19543,7 @@ type WebhookProgress_Report struct {
 
 func (x *WebhookProgress_Report) Reset() {
 	*x = WebhookProgress_Report{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19143,7 +19555,7 @@ func (x *WebhookProgress_Report) String() string {
 func (*WebhookProgress_Report) ProtoMessage() {}
 
 func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19156,7 +19568,7 @@ func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookProgress_Report.ProtoReflect.Descriptor instead.
 func (*WebhookProgress_Report) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89, 0}
 }
 
 func (x *WebhookProgress_Report) GetName() string {
@@ -19246,7 +19658,7 @@ type EscrowStep_Count struct {
 
 func (x *EscrowStep_Count) Reset() {
 	*x = EscrowStep_Count{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19258,7 +19670,7 @@ func (x *EscrowStep_Count) String() string {
 func (*EscrowStep_Count) ProtoMessage() {}
 
 func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19271,7 +19683,7 @@ func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStep_Count.ProtoReflect.Descriptor instead.
 func (*EscrowStep_Count) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91, 0}
 }
 
 func (x *EscrowStep_Count) GetUri() string {
@@ -19309,7 +19721,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"boot_epoch\x18\x02 \x01(\x04R\tbootEpoch\x12\x18\n" +
 	"\acounter\x18\x03 \x01(\x04R\acounter\x12\x19\n" +
 	"\bvia_node\x18\x04 \x01(\tR\aviaNode\x12\x17\n" +
-	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\xeaR\n" +
+	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\xfeS\n" +
 	"\aCommand\x12,\n" +
 	"\x05actor\x18\x01 \x01(\v2\x16.cadastre.fsm.v1.ActorR\x05actor\x129\n" +
 	"\n" +
@@ -19467,7 +19879,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\fbilling_book\x18\xc8\x06 \x01(\v2\x1c.cadastre.fsm.v1.BillingBookH\x00R\vbillingBook\x12N\n" +
 	"\x10billing_settings\x18\xc9\x06 \x01(\v2 .cadastre.fsm.v1.BillingSettingsH\x00R\x0fbillingSettings\x12E\n" +
 	"\rbilling_close\x18\xca\x06 \x01(\v2\x1d.cadastre.fsm.v1.BillingCloseH\x00R\fbillingClose\x12H\n" +
-	"\x0ebilling_resume\x18\xcb\x06 \x01(\v2\x1e.cadastre.fsm.v1.BillingResumeH\x00R\rbillingResume\x12B\n" +
+	"\x0ebilling_resume\x18\xcb\x06 \x01(\v2\x1e.cadastre.fsm.v1.BillingResumeH\x00R\rbillingResume\x12H\n" +
+	"\x0ebilling_import\x18\xf0\x06 \x01(\v2\x1e.cadastre.fsm.v1.BillingImportH\x00R\rbillingImport\x12H\n" +
+	"\x0ebilling_decide\x18\xf1\x06 \x01(\v2\x1e.cadastre.fsm.v1.BillingDecideH\x00R\rbillingDecide\x12B\n" +
 	"\fcase_release\x18\x90\x03 \x01(\v2\x1c.cadastre.fsm.v1.CaseReleaseH\x00R\vcaseRelease\x12[\n" +
 	"\x15domain_server_restore\x18\x91\x03 \x01(\v2$.cadastre.fsm.v1.DomainServerRestoreH\x00R\x13domainServerRestore\x12U\n" +
 	"\x13domain_server_renew\x18\x92\x03 \x01(\v2\".cadastre.fsm.v1.DomainServerRenewH\x00R\x11domainServerRenew\x12p\n" +
@@ -19490,7 +19904,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x17\n" +
 	"\x06object\x18\xb6\x02 \x01(\rR\x06object\x12\x18\n" +
-	"\ais_loss\x18\xb7\x02 \x01(\bR\x06isLoss\"\xfa\a\n" +
+	"\ais_loss\x18\xb7\x02 \x01(\bR\x06isLoss\"\xf8\b\n" +
 	"\x06Result\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x123\n" +
 	"\x06errors\x18\x02 \x03(\v2\x1b.cadastre.fsm.v1.FieldErrorR\x06errors\x12\x12\n" +
@@ -19519,7 +19933,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\fperiod_years\x18= \x01(\rR\vperiodYears\x12\x1e\n" +
 	"\n" +
 	"ledger_row\x18\xc8\x06 \x01(\x04R\tledgerRow\x12\x19\n" +
-	"\ainvoice\x18\xc9\x06 \x01(\tR\ainvoice\x12\x1b\n" +
+	"\ainvoice\x18\xc9\x06 \x01(\tR\ainvoice\x12(\n" +
+	"\x0fpayments_booked\x18\xf0\x06 \x01(\rR\x0epaymentsBooked\x12*\n" +
+	"\x10payments_waiting\x18\xf1\x06 \x01(\rR\x0fpaymentsWaiting\x12&\n" +
+	"\x0epayments_known\x18\xf2\x06 \x01(\rR\rpaymentsKnown\x12\x1b\n" +
 	"\tidn_table\x18d \x01(\tR\bidnTable\x12%\n" +
 	"\x0eapplication_id\x18n \x01(\tR\rapplicationId\x12\x1a\n" +
 	"\bproposal\x18x \x01(\x04R\bproposal\x12\x1c\n" +
@@ -19589,7 +20006,27 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04logo\x18\n" +
 	" \x01(\fR\x04logo\"$\n" +
 	"\fBillingClose\x12\x14\n" +
-	"\x05month\x18\x01 \x01(\tR\x05month\"o\n" +
+	"\x05month\x18\x01 \x01(\tR\x05month\"I\n" +
+	"\rBillingImport\x128\n" +
+	"\bpayments\x18\x01 \x03(\v2\x1c.cadastre.fsm.v1.BankPaymentR\bpayments\"\xa3\x02\n" +
+	"\vBankPayment\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\fR\x02id\x12\x10\n" +
+	"\x03day\x18\x02 \x01(\tR\x03day\x12\x1a\n" +
+	"\bcurrency\x18\x03 \x01(\tR\bcurrency\x12!\n" +
+	"\famount_minor\x18\x04 \x01(\x03R\vamountMinor\x12\x1c\n" +
+	"\treference\x18\x05 \x01(\tR\treference\x12/\n" +
+	"\x13creditor_references\x18\x06 \x03(\tR\x12creditorReferences\x12\x1f\n" +
+	"\vis_reversal\x18\a \x01(\bR\n" +
+	"isReversal\x12\x19\n" +
+	"\bis_batch\x18\b \x01(\bR\aisBatch\x12\x14\n" +
+	"\x05payer\x18\t \x01(\tR\x05payer\x12\x12\n" +
+	"\x04text\x18\n" +
+	" \x01(\tR\x04text\"\x82\x01\n" +
+	"\rBillingDecide\x12\x1c\n" +
+	"\tregistrar\x18\x01 \x01(\tR\tregistrar\x12\x16\n" +
+	"\x06number\x18\x02 \x01(\x04R\x06number\x12!\n" +
+	"\famount_minor\x18\x03 \x01(\x03R\vamountMinor\x12\x18\n" +
+	"\adismiss\x18\x04 \x01(\bR\adismiss\"o\n" +
 	"\rBillingResume\x12\x1f\n" +
 	"\vlast_number\x18\x01 \x01(\x04R\n" +
 	"lastNumber\x12=\n" +
@@ -19991,7 +20428,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1c\n" +
 	"\tregistrar\x18\x02 \x01(\tR\tregistrar\"\x1d\n" +
 	"\tTLDRemove\x12\x10\n" +
-	"\x03tld\x18\x01 \x01(\tR\x03tld\"\xfd\x1e\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\"\xba\x1f\n" +
 	"\tTLDPolicy\x12\x1f\n" +
 	"\vroid_suffix\x18\x01 \x01(\tR\n" +
 	"roidSuffix\x12\x1a\n" +
@@ -20032,7 +20469,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x13restore_report_days\x184 \x01(\rR\x11restoreReportDays\x12/\n" +
 	"\x14allow_weak_auth_info\x185 \x01(\bR\x11allowWeakAuthInfo\x12A\n" +
 	"\rpremium_names\x18< \x03(\v2\x1c.cadastre.fsm.v1.PremiumNameR\fpremiumNames\x12A\n" +
-	"\rprice_changes\x18= \x03(\v2\x1c.cadastre.fsm.v1.PriceChangeR\fpriceChanges\x129\n" +
+	"\rprice_changes\x18= \x03(\v2\x1c.cadastre.fsm.v1.PriceChangeR\fpriceChanges\x12;\n" +
+	"\n" +
+	"promotions\x18\xf0\x06 \x03(\v2\x1a.cadastre.fsm.v1.PromotionR\n" +
+	"promotions\x129\n" +
 	"\n" +
 	"ttl_bounds\x18F \x03(\v2\x1a.cadastre.fsm.v1.TTLBoundsR\tttlBounds\x12A\n" +
 	"\rlaunch_phases\x18n \x03(\v2\x1c.cadastre.fsm.v1.LaunchPhaseR\flaunchPhases\x12\x1d\n" +
@@ -20196,7 +20636,22 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06people\x18\x02 \x01(\rR\x06people\x12\x12\n" +
 	"\x04days\x18\x03 \x01(\rR\x04days\x12'\n" +
 	"\x0fverified_passes\x18\x04 \x01(\bR\x0everifiedPasses\x12\x19\n" +
-	"\bis_given\x18\x05 \x01(\bR\aisGiven\"\xf8\x01\n" +
+	"\bis_given\x18\x05 \x01(\bR\aisGiven\"\xa0\x02\n" +
+	"\tPromotion\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x17\n" +
+	"\afrom_ms\x18\x02 \x01(\x03R\x06fromMs\x12\x19\n" +
+	"\buntil_ms\x18\x03 \x01(\x03R\auntilMs\x12\x1e\n" +
+	"\n" +
+	"operations\x18\x04 \x03(\tR\n" +
+	"operations\x12\x14\n" +
+	"\x05years\x18\x05 \x03(\rR\x05years\x12\x1e\n" +
+	"\n" +
+	"registrars\x18\x06 \x03(\tR\n" +
+	"registrars\x12\x1f\n" +
+	"\vprice_minor\x18\a \x01(\x03R\n" +
+	"priceMinor\x12)\n" +
+	"\x10discount_percent\x18\b \x01(\rR\x0fdiscountPercent\x12)\n" +
+	"\x10includes_premium\x18\t \x01(\bR\x0fincludesPremium\"\xf8\x01\n" +
 	"\vPriceChange\x12\x17\n" +
 	"\afrom_ms\x18\x01 \x01(\x03R\x06fromMs\x12\x14\n" +
 	"\x05class\x18\x02 \x01(\tR\x05class\x12,\n" +
@@ -20982,7 +21437,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 }
 
 var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 217)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 221)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(ActorKind)(0),                     // 0: cadastre.fsm.v1.ActorKind
 	(MailStep_Step)(0),                 // 1: cadastre.fsm.v1.MailStep.Step
@@ -21002,208 +21457,212 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*BillingBankAccount)(nil),         // 15: cadastre.fsm.v1.BillingBankAccount
 	(*BillingSettings)(nil),            // 16: cadastre.fsm.v1.BillingSettings
 	(*BillingClose)(nil),               // 17: cadastre.fsm.v1.BillingClose
-	(*BillingResume)(nil),              // 18: cadastre.fsm.v1.BillingResume
-	(*RecoveredInvoice)(nil),           // 19: cadastre.fsm.v1.RecoveredInvoice
-	(*ContactErase)(nil),               // 20: cadastre.fsm.v1.ContactErase
-	(*ErasureRepeat)(nil),              // 21: cadastre.fsm.v1.ErasureRepeat
-	(*Erasure)(nil),                    // 22: cadastre.fsm.v1.Erasure
-	(*ErasedField)(nil),                // 23: cadastre.fsm.v1.ErasedField
-	(*RetentionSet)(nil),               // 24: cadastre.fsm.v1.RetentionSet
-	(*SessionOpen)(nil),                // 25: cadastre.fsm.v1.SessionOpen
-	(*SessionUse)(nil),                 // 26: cadastre.fsm.v1.SessionUse
-	(*LoginEnd)(nil),                   // 27: cadastre.fsm.v1.LoginEnd
-	(*LoginRefuse)(nil),                // 28: cadastre.fsm.v1.LoginRefuse
-	(*PasskeyAdd)(nil),                 // 29: cadastre.fsm.v1.PasskeyAdd
-	(*APITokenCreate)(nil),             // 30: cadastre.fsm.v1.APITokenCreate
-	(*APITokenRevoke)(nil),             // 31: cadastre.fsm.v1.APITokenRevoke
-	(*APITokensResume)(nil),            // 32: cadastre.fsm.v1.APITokensResume
-	(*ClusterInit)(nil),                // 33: cadastre.fsm.v1.ClusterInit
-	(*Node)(nil),                       // 34: cadastre.fsm.v1.Node
-	(*JoinTokenCreate)(nil),            // 35: cadastre.fsm.v1.JoinTokenCreate
-	(*NodeJoin)(nil),                   // 36: cadastre.fsm.v1.NodeJoin
-	(*NodeRemove)(nil),                 // 37: cadastre.fsm.v1.NodeRemove
-	(*NodeUpdate)(nil),                 // 38: cadastre.fsm.v1.NodeUpdate
-	(*NodeRole)(nil),                   // 39: cadastre.fsm.v1.NodeRole
-	(*NodeDeed)(nil),                   // 40: cadastre.fsm.v1.NodeDeed
-	(*TrustPut)(nil),                   // 41: cadastre.fsm.v1.TrustPut
-	(*OperatorRevoke)(nil),             // 42: cadastre.fsm.v1.OperatorRevoke
-	(*FeatureLevelRaise)(nil),          // 43: cadastre.fsm.v1.FeatureLevelRaise
-	(*Tick)(nil),                       // 44: cadastre.fsm.v1.Tick
-	(*ActivityBatch)(nil),              // 45: cadastre.fsm.v1.ActivityBatch
-	(*ActivityCount)(nil),              // 46: cadastre.fsm.v1.ActivityCount
-	(*ReportSent)(nil),                 // 47: cadastre.fsm.v1.ReportSent
-	(*ClockSet)(nil),                   // 48: cadastre.fsm.v1.ClockSet
-	(*RegistrarCreate)(nil),            // 49: cadastre.fsm.v1.RegistrarCreate
-	(*RegistrarPublic)(nil),            // 50: cadastre.fsm.v1.RegistrarPublic
-	(*RegistrarUpdate)(nil),            // 51: cadastre.fsm.v1.RegistrarUpdate
-	(*RegistrarPassword)(nil),          // 52: cadastre.fsm.v1.RegistrarPassword
-	(*TLDPut)(nil),                     // 53: cadastre.fsm.v1.TLDPut
-	(*PersonSet)(nil),                  // 54: cadastre.fsm.v1.PersonSet
-	(*CaseOpen)(nil),                   // 55: cadastre.fsm.v1.CaseOpen
-	(*CaseAct)(nil),                    // 56: cadastre.fsm.v1.CaseAct
-	(*DomainLock)(nil),                 // 57: cadastre.fsm.v1.DomainLock
-	(*DomainUnlock)(nil),               // 58: cadastre.fsm.v1.DomainUnlock
-	(*Freeze)(nil),                     // 59: cadastre.fsm.v1.Freeze
-	(*ContactDisclose)(nil),            // 60: cadastre.fsm.v1.ContactDisclose
-	(*NoteAdd)(nil),                    // 61: cadastre.fsm.v1.NoteAdd
-	(*ContactVerify)(nil),              // 62: cadastre.fsm.v1.ContactVerify
-	(*CheckReport)(nil),                // 63: cadastre.fsm.v1.CheckReport
-	(*ContactVerificationRequest)(nil), // 64: cadastre.fsm.v1.ContactVerificationRequest
-	(*MailStep)(nil),                   // 65: cadastre.fsm.v1.MailStep
-	(*NoticeRef)(nil),                  // 66: cadastre.fsm.v1.NoticeRef
-	(*MailSet)(nil),                    // 67: cadastre.fsm.v1.MailSet
-	(*MailDecide)(nil),                 // 68: cadastre.fsm.v1.MailDecide
-	(*MailConfirm)(nil),                // 69: cadastre.fsm.v1.MailConfirm
-	(*DataRequestAdd)(nil),             // 70: cadastre.fsm.v1.DataRequestAdd
-	(*DataRequestAnswer)(nil),          // 71: cadastre.fsm.v1.DataRequestAnswer
-	(*CaseClose)(nil),                  // 72: cadastre.fsm.v1.CaseClose
-	(*CaseRelease)(nil),                // 73: cadastre.fsm.v1.CaseRelease
-	(*ApprovalRules)(nil),              // 74: cadastre.fsm.v1.ApprovalRules
-	(*ApprovalDecide)(nil),             // 75: cadastre.fsm.v1.ApprovalDecide
-	(*CallEnd)(nil),                    // 76: cadastre.fsm.v1.CallEnd
-	(*CallPropose)(nil),                // 77: cadastre.fsm.v1.CallPropose
-	(*PersonRemove)(nil),               // 78: cadastre.fsm.v1.PersonRemove
-	(*TLDRemove)(nil),                  // 79: cadastre.fsm.v1.TLDRemove
-	(*TLDPolicy)(nil),                  // 80: cadastre.fsm.v1.TLDPolicy
-	(*EscrowRecipient)(nil),            // 81: cadastre.fsm.v1.EscrowRecipient
-	(*EscrowSend)(nil),                 // 82: cadastre.fsm.v1.EscrowSend
-	(*OutboxLease)(nil),                // 83: cadastre.fsm.v1.OutboxLease
-	(*OutboxHold)(nil),                 // 84: cadastre.fsm.v1.OutboxHold
-	(*EventPlace)(nil),                 // 85: cadastre.fsm.v1.EventPlace
-	(*EventTypes)(nil),                 // 86: cadastre.fsm.v1.EventTypes
-	(*WebhookSet)(nil),                 // 87: cadastre.fsm.v1.WebhookSet
-	(*WebhookName)(nil),                // 88: cadastre.fsm.v1.WebhookName
-	(*WebhookProgress)(nil),            // 89: cadastre.fsm.v1.WebhookProgress
-	(*WebhookAttempt)(nil),             // 90: cadastre.fsm.v1.WebhookAttempt
-	(*EscrowStep)(nil),                 // 91: cadastre.fsm.v1.EscrowStep
-	(*StaffApproval)(nil),              // 92: cadastre.fsm.v1.StaffApproval
-	(*PriceChange)(nil),                // 93: cadastre.fsm.v1.PriceChange
-	(*Automation)(nil),                 // 94: cadastre.fsm.v1.Automation
-	(*DelegationFinding)(nil),          // 95: cadastre.fsm.v1.DelegationFinding
-	(*DelegationWarning)(nil),          // 96: cadastre.fsm.v1.DelegationWarning
-	(*DelegationReport)(nil),           // 97: cadastre.fsm.v1.DelegationReport
-	(*RDDSPolicy)(nil),                 // 98: cadastre.fsm.v1.RDDSPolicy
-	(*DisclosureGrant)(nil),            // 99: cadastre.fsm.v1.DisclosureGrant
-	(*OpenIDRequester)(nil),            // 100: cadastre.fsm.v1.OpenIDRequester
-	(*DisclosureRevoke)(nil),           // 101: cadastre.fsm.v1.DisclosureRevoke
-	(*DisclosureRecord)(nil),           // 102: cadastre.fsm.v1.DisclosureRecord
-	(*SigningPolicy)(nil),              // 103: cadastre.fsm.v1.SigningPolicy
-	(*ZoneKeyAdd)(nil),                 // 104: cadastre.fsm.v1.ZoneKeyAdd
-	(*ZoneKeyImport)(nil),              // 105: cadastre.fsm.v1.ZoneKeyImport
-	(*ZoneKeysAdopt)(nil),              // 106: cadastre.fsm.v1.ZoneKeysAdopt
-	(*NumbersRaise)(nil),               // 107: cadastre.fsm.v1.NumbersRaise
-	(*ImportedKey)(nil),                // 108: cadastre.fsm.v1.ImportedKey
-	(*ZoneKeyStep)(nil),                // 109: cadastre.fsm.v1.ZoneKeyStep
-	(*ZoneKeyMove)(nil),                // 110: cadastre.fsm.v1.ZoneKeyMove
-	(*ZoneKeyDSSeen)(nil),              // 111: cadastre.fsm.v1.ZoneKeyDSSeen
-	(*ZoneDSMissing)(nil),              // 112: cadastre.fsm.v1.ZoneDSMissing
-	(*ZoneKeyRetire)(nil),              // 113: cadastre.fsm.v1.ZoneKeyRetire
-	(*ZoneHold)(nil),                   // 114: cadastre.fsm.v1.ZoneHold
-	(*ZoneRelease)(nil),                // 115: cadastre.fsm.v1.ZoneRelease
-	(*ZoneSerialRaise)(nil),            // 116: cadastre.fsm.v1.ZoneSerialRaise
-	(*ZoneDSGone)(nil),                 // 117: cadastre.fsm.v1.ZoneDSGone
-	(*PremiumName)(nil),                // 118: cadastre.fsm.v1.PremiumName
-	(*PremiumLoad)(nil),                // 119: cadastre.fsm.v1.PremiumLoad
-	(*PremiumRemove)(nil),              // 120: cadastre.fsm.v1.PremiumRemove
-	(*IdentityNumber)(nil),             // 121: cadastre.fsm.v1.IdentityNumber
-	(*ReservedLoad)(nil),               // 122: cadastre.fsm.v1.ReservedLoad
-	(*ReservedRemove)(nil),             // 123: cadastre.fsm.v1.ReservedRemove
-	(*DSFollow)(nil),                   // 124: cadastre.fsm.v1.DSFollow
-	(*DSRollback)(nil),                 // 125: cadastre.fsm.v1.DSRollback
-	(*ServersFollow)(nil),              // 126: cadastre.fsm.v1.ServersFollow
-	(*OwnRecord)(nil),                  // 127: cadastre.fsm.v1.OwnRecord
-	(*ParkingPolicy)(nil),              // 128: cadastre.fsm.v1.ParkingPolicy
-	(*ApexServer)(nil),                 // 129: cadastre.fsm.v1.ApexServer
-	(*PostalInfo)(nil),                 // 130: cadastre.fsm.v1.PostalInfo
-	(*Phone)(nil),                      // 131: cadastre.fsm.v1.Phone
-	(*Disclose)(nil),                   // 132: cadastre.fsm.v1.Disclose
-	(*AuthInfo)(nil),                   // 133: cadastre.fsm.v1.AuthInfo
-	(*AuthInfoFailure)(nil),            // 134: cadastre.fsm.v1.AuthInfoFailure
-	(*ContactCreate)(nil),              // 135: cadastre.fsm.v1.ContactCreate
-	(*ContactUpdate)(nil),              // 136: cadastre.fsm.v1.ContactUpdate
-	(*PostalInfoChange)(nil),           // 137: cadastre.fsm.v1.PostalInfoChange
-	(*Address)(nil),                    // 138: cadastre.fsm.v1.Address
-	(*ContactDelete)(nil),              // 139: cadastre.fsm.v1.ContactDelete
-	(*HostCreate)(nil),                 // 140: cadastre.fsm.v1.HostCreate
-	(*HostUpdate)(nil),                 // 141: cadastre.fsm.v1.HostUpdate
-	(*HostDelete)(nil),                 // 142: cadastre.fsm.v1.HostDelete
-	(*HostReturn)(nil),                 // 143: cadastre.fsm.v1.HostReturn
-	(*DomainContact)(nil),              // 144: cadastre.fsm.v1.DomainContact
-	(*DelegationSigner)(nil),           // 145: cadastre.fsm.v1.DelegationSigner
-	(*PublicKey)(nil),                  // 146: cadastre.fsm.v1.PublicKey
-	(*HostAttribute)(nil),              // 147: cadastre.fsm.v1.HostAttribute
-	(*DomainCreate)(nil),               // 148: cadastre.fsm.v1.DomainCreate
-	(*DomainUpdate)(nil),               // 149: cadastre.fsm.v1.DomainUpdate
-	(*DomainDelete)(nil),               // 150: cadastre.fsm.v1.DomainDelete
-	(*DomainRenew)(nil),                // 151: cadastre.fsm.v1.DomainRenew
-	(*Fee)(nil),                        // 152: cadastre.fsm.v1.Fee
-	(*DomainRestoreRequest)(nil),       // 153: cadastre.fsm.v1.DomainRestoreRequest
-	(*DomainRestoreReport)(nil),        // 154: cadastre.fsm.v1.DomainRestoreReport
-	(*Case)(nil),                       // 155: cadastre.fsm.v1.Case
-	(*DomainServerUpdate)(nil),         // 156: cadastre.fsm.v1.DomainServerUpdate
-	(*DomainServerTransfer)(nil),       // 157: cadastre.fsm.v1.DomainServerTransfer
-	(*DomainServerDelete)(nil),         // 158: cadastre.fsm.v1.DomainServerDelete
-	(*DomainServerRestore)(nil),        // 159: cadastre.fsm.v1.DomainServerRestore
-	(*DomainServerRenew)(nil),          // 160: cadastre.fsm.v1.DomainServerRenew
-	(*DomainServerSet)(nil),            // 161: cadastre.fsm.v1.DomainServerSet
-	(*NameServerSet)(nil),              // 162: cadastre.fsm.v1.NameServerSet
-	(*DelegationSignerSet)(nil),        // 163: cadastre.fsm.v1.DelegationSignerSet
-	(*RegistrarMove)(nil),              // 164: cadastre.fsm.v1.RegistrarMove
-	(*HostServerUpdate)(nil),           // 165: cadastre.fsm.v1.HostServerUpdate
-	(*ContactServerUpdate)(nil),        // 166: cadastre.fsm.v1.ContactServerUpdate
-	(*TTL)(nil),                        // 167: cadastre.fsm.v1.TTL
-	(*TTLBounds)(nil),                  // 168: cadastre.fsm.v1.TTLBounds
-	(*AdditionalEmail)(nil),            // 169: cadastre.fsm.v1.AdditionalEmail
-	(*AuthProof)(nil),                  // 170: cadastre.fsm.v1.AuthProof
-	(*DomainTransferRequest)(nil),      // 171: cadastre.fsm.v1.DomainTransferRequest
-	(*DomainTransferApprove)(nil),      // 172: cadastre.fsm.v1.DomainTransferApprove
-	(*DomainTransferReject)(nil),       // 173: cadastre.fsm.v1.DomainTransferReject
-	(*DomainTransferCancel)(nil),       // 174: cadastre.fsm.v1.DomainTransferCancel
-	(*ContactTransferRequest)(nil),     // 175: cadastre.fsm.v1.ContactTransferRequest
-	(*ContactTransferApprove)(nil),     // 176: cadastre.fsm.v1.ContactTransferApprove
-	(*ContactTransferReject)(nil),      // 177: cadastre.fsm.v1.ContactTransferReject
-	(*ContactTransferCancel)(nil),      // 178: cadastre.fsm.v1.ContactTransferCancel
-	(*Transfer)(nil),                   // 179: cadastre.fsm.v1.Transfer
-	(*PollAck)(nil),                    // 180: cadastre.fsm.v1.PollAck
-	(*ZonePublish)(nil),                // 181: cadastre.fsm.v1.ZonePublish
-	(*OwnerChange)(nil),                // 182: cadastre.fsm.v1.OwnerChange
-	(*OrgLink)(nil),                    // 183: cadastre.fsm.v1.OrgLink
-	(*OrgRole)(nil),                    // 184: cadastre.fsm.v1.OrgRole
-	(*OrgContact)(nil),                 // 185: cadastre.fsm.v1.OrgContact
-	(*OrgCreate)(nil),                  // 186: cadastre.fsm.v1.OrgCreate
-	(*OrgUpdate)(nil),                  // 187: cadastre.fsm.v1.OrgUpdate
-	(*OrgDelete)(nil),                  // 188: cadastre.fsm.v1.OrgDelete
-	(*OrgServerUpdate)(nil),            // 189: cadastre.fsm.v1.OrgServerUpdate
-	(*KeyrelayCreate)(nil),             // 190: cadastre.fsm.v1.KeyrelayCreate
-	(*RelayedKey)(nil),                 // 191: cadastre.fsm.v1.RelayedKey
-	(*MaintenanceItem)(nil),            // 192: cadastre.fsm.v1.MaintenanceItem
-	(*MaintenanceText)(nil),            // 193: cadastre.fsm.v1.MaintenanceText
-	(*MaintenanceSystem)(nil),          // 194: cadastre.fsm.v1.MaintenanceSystem
-	(*MaintenanceIntervention)(nil),    // 195: cadastre.fsm.v1.MaintenanceIntervention
-	(*MaintenanceCreate)(nil),          // 196: cadastre.fsm.v1.MaintenanceCreate
-	(*MaintenanceUpdate)(nil),          // 197: cadastre.fsm.v1.MaintenanceUpdate
-	(*MaintenanceCancel)(nil),          // 198: cadastre.fsm.v1.MaintenanceCancel
-	(*LaunchPhaseName)(nil),            // 199: cadastre.fsm.v1.LaunchPhaseName
-	(*LaunchPhase)(nil),                // 200: cadastre.fsm.v1.LaunchPhase
-	(*ClaimsNotice)(nil),               // 201: cadastre.fsm.v1.ClaimsNotice
-	(*LaunchCode)(nil),                 // 202: cadastre.fsm.v1.LaunchCode
-	(*LaunchApplicationCreate)(nil),    // 203: cadastre.fsm.v1.LaunchApplicationCreate
-	(*LaunchApplicationUpdate)(nil),    // 204: cadastre.fsm.v1.LaunchApplicationUpdate
-	(*LaunchApplicationDelete)(nil),    // 205: cadastre.fsm.v1.LaunchApplicationDelete
-	(*LaunchApplicationDecide)(nil),    // 206: cadastre.fsm.v1.LaunchApplicationDecide
-	(*AllocationTokenCreate)(nil),      // 207: cadastre.fsm.v1.AllocationTokenCreate
-	(*AllocationTokenRevoke)(nil),      // 208: cadastre.fsm.v1.AllocationTokenRevoke
-	(*HostImport)(nil),                 // 209: cadastre.fsm.v1.HostImport
-	(*ObjectImport)(nil),               // 210: cadastre.fsm.v1.ObjectImport
-	(*ImportedObject)(nil),             // 211: cadastre.fsm.v1.ImportedObject
-	(*ImportedCheck)(nil),              // 212: cadastre.fsm.v1.ImportedCheck
-	(*ImportedDeadline)(nil),           // 213: cadastre.fsm.v1.ImportedDeadline
-	(*ImportedPeriod)(nil),             // 214: cadastre.fsm.v1.ImportedPeriod
-	(*ImportedPrices)(nil),             // 215: cadastre.fsm.v1.ImportedPrices
-	(*DomainImport)(nil),               // 216: cadastre.fsm.v1.DomainImport
-	(*ImportedHost)(nil),               // 217: cadastre.fsm.v1.ImportedHost
-	(*WebhookProgress_Report)(nil),     // 218: cadastre.fsm.v1.WebhookProgress.Report
-	(*EscrowStep_Count)(nil),           // 219: cadastre.fsm.v1.EscrowStep.Count
+	(*BillingImport)(nil),              // 18: cadastre.fsm.v1.BillingImport
+	(*BankPayment)(nil),                // 19: cadastre.fsm.v1.BankPayment
+	(*BillingDecide)(nil),              // 20: cadastre.fsm.v1.BillingDecide
+	(*BillingResume)(nil),              // 21: cadastre.fsm.v1.BillingResume
+	(*RecoveredInvoice)(nil),           // 22: cadastre.fsm.v1.RecoveredInvoice
+	(*ContactErase)(nil),               // 23: cadastre.fsm.v1.ContactErase
+	(*ErasureRepeat)(nil),              // 24: cadastre.fsm.v1.ErasureRepeat
+	(*Erasure)(nil),                    // 25: cadastre.fsm.v1.Erasure
+	(*ErasedField)(nil),                // 26: cadastre.fsm.v1.ErasedField
+	(*RetentionSet)(nil),               // 27: cadastre.fsm.v1.RetentionSet
+	(*SessionOpen)(nil),                // 28: cadastre.fsm.v1.SessionOpen
+	(*SessionUse)(nil),                 // 29: cadastre.fsm.v1.SessionUse
+	(*LoginEnd)(nil),                   // 30: cadastre.fsm.v1.LoginEnd
+	(*LoginRefuse)(nil),                // 31: cadastre.fsm.v1.LoginRefuse
+	(*PasskeyAdd)(nil),                 // 32: cadastre.fsm.v1.PasskeyAdd
+	(*APITokenCreate)(nil),             // 33: cadastre.fsm.v1.APITokenCreate
+	(*APITokenRevoke)(nil),             // 34: cadastre.fsm.v1.APITokenRevoke
+	(*APITokensResume)(nil),            // 35: cadastre.fsm.v1.APITokensResume
+	(*ClusterInit)(nil),                // 36: cadastre.fsm.v1.ClusterInit
+	(*Node)(nil),                       // 37: cadastre.fsm.v1.Node
+	(*JoinTokenCreate)(nil),            // 38: cadastre.fsm.v1.JoinTokenCreate
+	(*NodeJoin)(nil),                   // 39: cadastre.fsm.v1.NodeJoin
+	(*NodeRemove)(nil),                 // 40: cadastre.fsm.v1.NodeRemove
+	(*NodeUpdate)(nil),                 // 41: cadastre.fsm.v1.NodeUpdate
+	(*NodeRole)(nil),                   // 42: cadastre.fsm.v1.NodeRole
+	(*NodeDeed)(nil),                   // 43: cadastre.fsm.v1.NodeDeed
+	(*TrustPut)(nil),                   // 44: cadastre.fsm.v1.TrustPut
+	(*OperatorRevoke)(nil),             // 45: cadastre.fsm.v1.OperatorRevoke
+	(*FeatureLevelRaise)(nil),          // 46: cadastre.fsm.v1.FeatureLevelRaise
+	(*Tick)(nil),                       // 47: cadastre.fsm.v1.Tick
+	(*ActivityBatch)(nil),              // 48: cadastre.fsm.v1.ActivityBatch
+	(*ActivityCount)(nil),              // 49: cadastre.fsm.v1.ActivityCount
+	(*ReportSent)(nil),                 // 50: cadastre.fsm.v1.ReportSent
+	(*ClockSet)(nil),                   // 51: cadastre.fsm.v1.ClockSet
+	(*RegistrarCreate)(nil),            // 52: cadastre.fsm.v1.RegistrarCreate
+	(*RegistrarPublic)(nil),            // 53: cadastre.fsm.v1.RegistrarPublic
+	(*RegistrarUpdate)(nil),            // 54: cadastre.fsm.v1.RegistrarUpdate
+	(*RegistrarPassword)(nil),          // 55: cadastre.fsm.v1.RegistrarPassword
+	(*TLDPut)(nil),                     // 56: cadastre.fsm.v1.TLDPut
+	(*PersonSet)(nil),                  // 57: cadastre.fsm.v1.PersonSet
+	(*CaseOpen)(nil),                   // 58: cadastre.fsm.v1.CaseOpen
+	(*CaseAct)(nil),                    // 59: cadastre.fsm.v1.CaseAct
+	(*DomainLock)(nil),                 // 60: cadastre.fsm.v1.DomainLock
+	(*DomainUnlock)(nil),               // 61: cadastre.fsm.v1.DomainUnlock
+	(*Freeze)(nil),                     // 62: cadastre.fsm.v1.Freeze
+	(*ContactDisclose)(nil),            // 63: cadastre.fsm.v1.ContactDisclose
+	(*NoteAdd)(nil),                    // 64: cadastre.fsm.v1.NoteAdd
+	(*ContactVerify)(nil),              // 65: cadastre.fsm.v1.ContactVerify
+	(*CheckReport)(nil),                // 66: cadastre.fsm.v1.CheckReport
+	(*ContactVerificationRequest)(nil), // 67: cadastre.fsm.v1.ContactVerificationRequest
+	(*MailStep)(nil),                   // 68: cadastre.fsm.v1.MailStep
+	(*NoticeRef)(nil),                  // 69: cadastre.fsm.v1.NoticeRef
+	(*MailSet)(nil),                    // 70: cadastre.fsm.v1.MailSet
+	(*MailDecide)(nil),                 // 71: cadastre.fsm.v1.MailDecide
+	(*MailConfirm)(nil),                // 72: cadastre.fsm.v1.MailConfirm
+	(*DataRequestAdd)(nil),             // 73: cadastre.fsm.v1.DataRequestAdd
+	(*DataRequestAnswer)(nil),          // 74: cadastre.fsm.v1.DataRequestAnswer
+	(*CaseClose)(nil),                  // 75: cadastre.fsm.v1.CaseClose
+	(*CaseRelease)(nil),                // 76: cadastre.fsm.v1.CaseRelease
+	(*ApprovalRules)(nil),              // 77: cadastre.fsm.v1.ApprovalRules
+	(*ApprovalDecide)(nil),             // 78: cadastre.fsm.v1.ApprovalDecide
+	(*CallEnd)(nil),                    // 79: cadastre.fsm.v1.CallEnd
+	(*CallPropose)(nil),                // 80: cadastre.fsm.v1.CallPropose
+	(*PersonRemove)(nil),               // 81: cadastre.fsm.v1.PersonRemove
+	(*TLDRemove)(nil),                  // 82: cadastre.fsm.v1.TLDRemove
+	(*TLDPolicy)(nil),                  // 83: cadastre.fsm.v1.TLDPolicy
+	(*EscrowRecipient)(nil),            // 84: cadastre.fsm.v1.EscrowRecipient
+	(*EscrowSend)(nil),                 // 85: cadastre.fsm.v1.EscrowSend
+	(*OutboxLease)(nil),                // 86: cadastre.fsm.v1.OutboxLease
+	(*OutboxHold)(nil),                 // 87: cadastre.fsm.v1.OutboxHold
+	(*EventPlace)(nil),                 // 88: cadastre.fsm.v1.EventPlace
+	(*EventTypes)(nil),                 // 89: cadastre.fsm.v1.EventTypes
+	(*WebhookSet)(nil),                 // 90: cadastre.fsm.v1.WebhookSet
+	(*WebhookName)(nil),                // 91: cadastre.fsm.v1.WebhookName
+	(*WebhookProgress)(nil),            // 92: cadastre.fsm.v1.WebhookProgress
+	(*WebhookAttempt)(nil),             // 93: cadastre.fsm.v1.WebhookAttempt
+	(*EscrowStep)(nil),                 // 94: cadastre.fsm.v1.EscrowStep
+	(*StaffApproval)(nil),              // 95: cadastre.fsm.v1.StaffApproval
+	(*Promotion)(nil),                  // 96: cadastre.fsm.v1.Promotion
+	(*PriceChange)(nil),                // 97: cadastre.fsm.v1.PriceChange
+	(*Automation)(nil),                 // 98: cadastre.fsm.v1.Automation
+	(*DelegationFinding)(nil),          // 99: cadastre.fsm.v1.DelegationFinding
+	(*DelegationWarning)(nil),          // 100: cadastre.fsm.v1.DelegationWarning
+	(*DelegationReport)(nil),           // 101: cadastre.fsm.v1.DelegationReport
+	(*RDDSPolicy)(nil),                 // 102: cadastre.fsm.v1.RDDSPolicy
+	(*DisclosureGrant)(nil),            // 103: cadastre.fsm.v1.DisclosureGrant
+	(*OpenIDRequester)(nil),            // 104: cadastre.fsm.v1.OpenIDRequester
+	(*DisclosureRevoke)(nil),           // 105: cadastre.fsm.v1.DisclosureRevoke
+	(*DisclosureRecord)(nil),           // 106: cadastre.fsm.v1.DisclosureRecord
+	(*SigningPolicy)(nil),              // 107: cadastre.fsm.v1.SigningPolicy
+	(*ZoneKeyAdd)(nil),                 // 108: cadastre.fsm.v1.ZoneKeyAdd
+	(*ZoneKeyImport)(nil),              // 109: cadastre.fsm.v1.ZoneKeyImport
+	(*ZoneKeysAdopt)(nil),              // 110: cadastre.fsm.v1.ZoneKeysAdopt
+	(*NumbersRaise)(nil),               // 111: cadastre.fsm.v1.NumbersRaise
+	(*ImportedKey)(nil),                // 112: cadastre.fsm.v1.ImportedKey
+	(*ZoneKeyStep)(nil),                // 113: cadastre.fsm.v1.ZoneKeyStep
+	(*ZoneKeyMove)(nil),                // 114: cadastre.fsm.v1.ZoneKeyMove
+	(*ZoneKeyDSSeen)(nil),              // 115: cadastre.fsm.v1.ZoneKeyDSSeen
+	(*ZoneDSMissing)(nil),              // 116: cadastre.fsm.v1.ZoneDSMissing
+	(*ZoneKeyRetire)(nil),              // 117: cadastre.fsm.v1.ZoneKeyRetire
+	(*ZoneHold)(nil),                   // 118: cadastre.fsm.v1.ZoneHold
+	(*ZoneRelease)(nil),                // 119: cadastre.fsm.v1.ZoneRelease
+	(*ZoneSerialRaise)(nil),            // 120: cadastre.fsm.v1.ZoneSerialRaise
+	(*ZoneDSGone)(nil),                 // 121: cadastre.fsm.v1.ZoneDSGone
+	(*PremiumName)(nil),                // 122: cadastre.fsm.v1.PremiumName
+	(*PremiumLoad)(nil),                // 123: cadastre.fsm.v1.PremiumLoad
+	(*PremiumRemove)(nil),              // 124: cadastre.fsm.v1.PremiumRemove
+	(*IdentityNumber)(nil),             // 125: cadastre.fsm.v1.IdentityNumber
+	(*ReservedLoad)(nil),               // 126: cadastre.fsm.v1.ReservedLoad
+	(*ReservedRemove)(nil),             // 127: cadastre.fsm.v1.ReservedRemove
+	(*DSFollow)(nil),                   // 128: cadastre.fsm.v1.DSFollow
+	(*DSRollback)(nil),                 // 129: cadastre.fsm.v1.DSRollback
+	(*ServersFollow)(nil),              // 130: cadastre.fsm.v1.ServersFollow
+	(*OwnRecord)(nil),                  // 131: cadastre.fsm.v1.OwnRecord
+	(*ParkingPolicy)(nil),              // 132: cadastre.fsm.v1.ParkingPolicy
+	(*ApexServer)(nil),                 // 133: cadastre.fsm.v1.ApexServer
+	(*PostalInfo)(nil),                 // 134: cadastre.fsm.v1.PostalInfo
+	(*Phone)(nil),                      // 135: cadastre.fsm.v1.Phone
+	(*Disclose)(nil),                   // 136: cadastre.fsm.v1.Disclose
+	(*AuthInfo)(nil),                   // 137: cadastre.fsm.v1.AuthInfo
+	(*AuthInfoFailure)(nil),            // 138: cadastre.fsm.v1.AuthInfoFailure
+	(*ContactCreate)(nil),              // 139: cadastre.fsm.v1.ContactCreate
+	(*ContactUpdate)(nil),              // 140: cadastre.fsm.v1.ContactUpdate
+	(*PostalInfoChange)(nil),           // 141: cadastre.fsm.v1.PostalInfoChange
+	(*Address)(nil),                    // 142: cadastre.fsm.v1.Address
+	(*ContactDelete)(nil),              // 143: cadastre.fsm.v1.ContactDelete
+	(*HostCreate)(nil),                 // 144: cadastre.fsm.v1.HostCreate
+	(*HostUpdate)(nil),                 // 145: cadastre.fsm.v1.HostUpdate
+	(*HostDelete)(nil),                 // 146: cadastre.fsm.v1.HostDelete
+	(*HostReturn)(nil),                 // 147: cadastre.fsm.v1.HostReturn
+	(*DomainContact)(nil),              // 148: cadastre.fsm.v1.DomainContact
+	(*DelegationSigner)(nil),           // 149: cadastre.fsm.v1.DelegationSigner
+	(*PublicKey)(nil),                  // 150: cadastre.fsm.v1.PublicKey
+	(*HostAttribute)(nil),              // 151: cadastre.fsm.v1.HostAttribute
+	(*DomainCreate)(nil),               // 152: cadastre.fsm.v1.DomainCreate
+	(*DomainUpdate)(nil),               // 153: cadastre.fsm.v1.DomainUpdate
+	(*DomainDelete)(nil),               // 154: cadastre.fsm.v1.DomainDelete
+	(*DomainRenew)(nil),                // 155: cadastre.fsm.v1.DomainRenew
+	(*Fee)(nil),                        // 156: cadastre.fsm.v1.Fee
+	(*DomainRestoreRequest)(nil),       // 157: cadastre.fsm.v1.DomainRestoreRequest
+	(*DomainRestoreReport)(nil),        // 158: cadastre.fsm.v1.DomainRestoreReport
+	(*Case)(nil),                       // 159: cadastre.fsm.v1.Case
+	(*DomainServerUpdate)(nil),         // 160: cadastre.fsm.v1.DomainServerUpdate
+	(*DomainServerTransfer)(nil),       // 161: cadastre.fsm.v1.DomainServerTransfer
+	(*DomainServerDelete)(nil),         // 162: cadastre.fsm.v1.DomainServerDelete
+	(*DomainServerRestore)(nil),        // 163: cadastre.fsm.v1.DomainServerRestore
+	(*DomainServerRenew)(nil),          // 164: cadastre.fsm.v1.DomainServerRenew
+	(*DomainServerSet)(nil),            // 165: cadastre.fsm.v1.DomainServerSet
+	(*NameServerSet)(nil),              // 166: cadastre.fsm.v1.NameServerSet
+	(*DelegationSignerSet)(nil),        // 167: cadastre.fsm.v1.DelegationSignerSet
+	(*RegistrarMove)(nil),              // 168: cadastre.fsm.v1.RegistrarMove
+	(*HostServerUpdate)(nil),           // 169: cadastre.fsm.v1.HostServerUpdate
+	(*ContactServerUpdate)(nil),        // 170: cadastre.fsm.v1.ContactServerUpdate
+	(*TTL)(nil),                        // 171: cadastre.fsm.v1.TTL
+	(*TTLBounds)(nil),                  // 172: cadastre.fsm.v1.TTLBounds
+	(*AdditionalEmail)(nil),            // 173: cadastre.fsm.v1.AdditionalEmail
+	(*AuthProof)(nil),                  // 174: cadastre.fsm.v1.AuthProof
+	(*DomainTransferRequest)(nil),      // 175: cadastre.fsm.v1.DomainTransferRequest
+	(*DomainTransferApprove)(nil),      // 176: cadastre.fsm.v1.DomainTransferApprove
+	(*DomainTransferReject)(nil),       // 177: cadastre.fsm.v1.DomainTransferReject
+	(*DomainTransferCancel)(nil),       // 178: cadastre.fsm.v1.DomainTransferCancel
+	(*ContactTransferRequest)(nil),     // 179: cadastre.fsm.v1.ContactTransferRequest
+	(*ContactTransferApprove)(nil),     // 180: cadastre.fsm.v1.ContactTransferApprove
+	(*ContactTransferReject)(nil),      // 181: cadastre.fsm.v1.ContactTransferReject
+	(*ContactTransferCancel)(nil),      // 182: cadastre.fsm.v1.ContactTransferCancel
+	(*Transfer)(nil),                   // 183: cadastre.fsm.v1.Transfer
+	(*PollAck)(nil),                    // 184: cadastre.fsm.v1.PollAck
+	(*ZonePublish)(nil),                // 185: cadastre.fsm.v1.ZonePublish
+	(*OwnerChange)(nil),                // 186: cadastre.fsm.v1.OwnerChange
+	(*OrgLink)(nil),                    // 187: cadastre.fsm.v1.OrgLink
+	(*OrgRole)(nil),                    // 188: cadastre.fsm.v1.OrgRole
+	(*OrgContact)(nil),                 // 189: cadastre.fsm.v1.OrgContact
+	(*OrgCreate)(nil),                  // 190: cadastre.fsm.v1.OrgCreate
+	(*OrgUpdate)(nil),                  // 191: cadastre.fsm.v1.OrgUpdate
+	(*OrgDelete)(nil),                  // 192: cadastre.fsm.v1.OrgDelete
+	(*OrgServerUpdate)(nil),            // 193: cadastre.fsm.v1.OrgServerUpdate
+	(*KeyrelayCreate)(nil),             // 194: cadastre.fsm.v1.KeyrelayCreate
+	(*RelayedKey)(nil),                 // 195: cadastre.fsm.v1.RelayedKey
+	(*MaintenanceItem)(nil),            // 196: cadastre.fsm.v1.MaintenanceItem
+	(*MaintenanceText)(nil),            // 197: cadastre.fsm.v1.MaintenanceText
+	(*MaintenanceSystem)(nil),          // 198: cadastre.fsm.v1.MaintenanceSystem
+	(*MaintenanceIntervention)(nil),    // 199: cadastre.fsm.v1.MaintenanceIntervention
+	(*MaintenanceCreate)(nil),          // 200: cadastre.fsm.v1.MaintenanceCreate
+	(*MaintenanceUpdate)(nil),          // 201: cadastre.fsm.v1.MaintenanceUpdate
+	(*MaintenanceCancel)(nil),          // 202: cadastre.fsm.v1.MaintenanceCancel
+	(*LaunchPhaseName)(nil),            // 203: cadastre.fsm.v1.LaunchPhaseName
+	(*LaunchPhase)(nil),                // 204: cadastre.fsm.v1.LaunchPhase
+	(*ClaimsNotice)(nil),               // 205: cadastre.fsm.v1.ClaimsNotice
+	(*LaunchCode)(nil),                 // 206: cadastre.fsm.v1.LaunchCode
+	(*LaunchApplicationCreate)(nil),    // 207: cadastre.fsm.v1.LaunchApplicationCreate
+	(*LaunchApplicationUpdate)(nil),    // 208: cadastre.fsm.v1.LaunchApplicationUpdate
+	(*LaunchApplicationDelete)(nil),    // 209: cadastre.fsm.v1.LaunchApplicationDelete
+	(*LaunchApplicationDecide)(nil),    // 210: cadastre.fsm.v1.LaunchApplicationDecide
+	(*AllocationTokenCreate)(nil),      // 211: cadastre.fsm.v1.AllocationTokenCreate
+	(*AllocationTokenRevoke)(nil),      // 212: cadastre.fsm.v1.AllocationTokenRevoke
+	(*HostImport)(nil),                 // 213: cadastre.fsm.v1.HostImport
+	(*ObjectImport)(nil),               // 214: cadastre.fsm.v1.ObjectImport
+	(*ImportedObject)(nil),             // 215: cadastre.fsm.v1.ImportedObject
+	(*ImportedCheck)(nil),              // 216: cadastre.fsm.v1.ImportedCheck
+	(*ImportedDeadline)(nil),           // 217: cadastre.fsm.v1.ImportedDeadline
+	(*ImportedPeriod)(nil),             // 218: cadastre.fsm.v1.ImportedPeriod
+	(*ImportedPrices)(nil),             // 219: cadastre.fsm.v1.ImportedPrices
+	(*DomainImport)(nil),               // 220: cadastre.fsm.v1.DomainImport
+	(*ImportedHost)(nil),               // 221: cadastre.fsm.v1.ImportedHost
+	(*WebhookProgress_Report)(nil),     // 222: cadastre.fsm.v1.WebhookProgress.Report
+	(*EscrowStep_Count)(nil),           // 223: cadastre.fsm.v1.EscrowStep.Count
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	6,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
@@ -21211,314 +21670,318 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	4,   // 2: cadastre.fsm.v1.Command.actor:type_name -> cadastre.fsm.v1.Actor
 	5,   // 3: cadastre.fsm.v1.Command.request_id:type_name -> cadastre.fsm.v1.RequestID
 	10,  // 4: cadastre.fsm.v1.Command.seen:type_name -> cadastre.fsm.v1.Seen
-	96,  // 5: cadastre.fsm.v1.Command.delegation_warning:type_name -> cadastre.fsm.v1.DelegationWarning
-	33,  // 6: cadastre.fsm.v1.Command.cluster_init:type_name -> cadastre.fsm.v1.ClusterInit
-	35,  // 7: cadastre.fsm.v1.Command.join_token_create:type_name -> cadastre.fsm.v1.JoinTokenCreate
-	36,  // 8: cadastre.fsm.v1.Command.node_join:type_name -> cadastre.fsm.v1.NodeJoin
-	37,  // 9: cadastre.fsm.v1.Command.node_remove:type_name -> cadastre.fsm.v1.NodeRemove
-	44,  // 10: cadastre.fsm.v1.Command.tick:type_name -> cadastre.fsm.v1.Tick
-	48,  // 11: cadastre.fsm.v1.Command.clock_set:type_name -> cadastre.fsm.v1.ClockSet
-	49,  // 12: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
-	51,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
-	53,  // 14: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
-	135, // 15: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
-	136, // 16: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
-	139, // 17: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
-	140, // 18: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
-	141, // 19: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
-	142, // 20: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
-	148, // 21: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
-	149, // 22: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
-	150, // 23: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
-	151, // 24: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
-	181, // 25: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
-	171, // 26: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
-	172, // 27: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
-	173, // 28: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
-	174, // 29: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
-	175, // 30: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
-	176, // 31: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
-	177, // 32: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
-	178, // 33: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
-	180, // 34: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
-	153, // 35: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
-	154, // 36: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
-	52,  // 37: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
-	156, // 38: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	165, // 39: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
-	166, // 40: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
-	203, // 41: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
-	204, // 42: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
-	205, // 43: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
-	206, // 44: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
-	207, // 45: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
-	208, // 46: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
-	134, // 47: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
-	43,  // 48: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
-	186, // 49: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
-	187, // 50: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
-	188, // 51: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
-	189, // 52: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
-	190, // 53: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
-	119, // 54: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
-	120, // 55: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
-	122, // 56: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
-	123, // 57: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
-	143, // 58: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
-	196, // 59: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
-	197, // 60: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
-	198, // 61: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
-	38,  // 62: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
-	39,  // 63: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
-	41,  // 64: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
-	40,  // 65: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
-	40,  // 66: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
-	42,  // 67: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
-	104, // 68: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
-	109, // 69: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
-	111, // 70: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
-	113, // 71: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
-	114, // 72: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
-	115, // 73: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
-	117, // 74: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
-	116, // 75: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
-	105, // 76: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
-	107, // 77: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
-	106, // 78: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
-	47,  // 79: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
-	112, // 80: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
-	99,  // 81: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	101, // 82: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
-	102, // 83: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
-	82,  // 84: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
-	91,  // 85: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
-	209, // 86: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
-	216, // 87: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
-	210, // 88: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
-	157, // 89: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	158, // 90: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	161, // 91: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	164, // 92: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	79,  // 93: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
-	54,  // 94: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
-	78,  // 95: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
-	25,  // 96: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
-	26,  // 97: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
-	27,  // 98: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
-	28,  // 99: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
-	29,  // 100: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
-	30,  // 101: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
-	31,  // 102: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
-	32,  // 103: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
-	74,  // 104: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	75,  // 105: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
-	77,  // 106: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
-	76,  // 107: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
-	55,  // 108: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
-	56,  // 109: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
-	72,  // 110: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
-	57,  // 111: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	58,  // 112: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
-	60,  // 113: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
-	59,  // 114: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
-	61,  // 115: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
-	83,  // 116: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
-	84,  // 117: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
-	87,  // 118: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
-	88,  // 119: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
-	88,  // 120: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
-	89,  // 121: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
-	62,  // 122: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
-	97,  // 123: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
-	20,  // 124: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
-	21,  // 125: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
-	24,  // 126: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
+	100, // 5: cadastre.fsm.v1.Command.delegation_warning:type_name -> cadastre.fsm.v1.DelegationWarning
+	36,  // 6: cadastre.fsm.v1.Command.cluster_init:type_name -> cadastre.fsm.v1.ClusterInit
+	38,  // 7: cadastre.fsm.v1.Command.join_token_create:type_name -> cadastre.fsm.v1.JoinTokenCreate
+	39,  // 8: cadastre.fsm.v1.Command.node_join:type_name -> cadastre.fsm.v1.NodeJoin
+	40,  // 9: cadastre.fsm.v1.Command.node_remove:type_name -> cadastre.fsm.v1.NodeRemove
+	47,  // 10: cadastre.fsm.v1.Command.tick:type_name -> cadastre.fsm.v1.Tick
+	51,  // 11: cadastre.fsm.v1.Command.clock_set:type_name -> cadastre.fsm.v1.ClockSet
+	52,  // 12: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
+	54,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
+	56,  // 14: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
+	139, // 15: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
+	140, // 16: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
+	143, // 17: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
+	144, // 18: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
+	145, // 19: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
+	146, // 20: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
+	152, // 21: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
+	153, // 22: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
+	154, // 23: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
+	155, // 24: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
+	185, // 25: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
+	175, // 26: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
+	176, // 27: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
+	177, // 28: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
+	178, // 29: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
+	179, // 30: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
+	180, // 31: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
+	181, // 32: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
+	182, // 33: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
+	184, // 34: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
+	157, // 35: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
+	158, // 36: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
+	55,  // 37: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
+	160, // 38: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	169, // 39: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
+	170, // 40: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
+	207, // 41: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
+	208, // 42: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
+	209, // 43: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
+	210, // 44: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
+	211, // 45: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
+	212, // 46: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
+	138, // 47: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
+	46,  // 48: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
+	190, // 49: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
+	191, // 50: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
+	192, // 51: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
+	193, // 52: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
+	194, // 53: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
+	123, // 54: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
+	124, // 55: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
+	126, // 56: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
+	127, // 57: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
+	147, // 58: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
+	200, // 59: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
+	201, // 60: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
+	202, // 61: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
+	41,  // 62: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
+	42,  // 63: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
+	44,  // 64: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
+	43,  // 65: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
+	43,  // 66: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
+	45,  // 67: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
+	108, // 68: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
+	113, // 69: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
+	115, // 70: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
+	117, // 71: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
+	118, // 72: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
+	119, // 73: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
+	121, // 74: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
+	120, // 75: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
+	109, // 76: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
+	111, // 77: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
+	110, // 78: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
+	50,  // 79: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
+	116, // 80: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
+	103, // 81: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	105, // 82: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
+	106, // 83: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
+	85,  // 84: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
+	94,  // 85: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
+	213, // 86: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
+	220, // 87: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
+	214, // 88: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
+	161, // 89: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	162, // 90: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	165, // 91: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	168, // 92: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	82,  // 93: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
+	57,  // 94: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
+	81,  // 95: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
+	28,  // 96: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
+	29,  // 97: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
+	30,  // 98: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
+	31,  // 99: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
+	32,  // 100: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
+	33,  // 101: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
+	34,  // 102: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
+	35,  // 103: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
+	77,  // 104: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	78,  // 105: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
+	80,  // 106: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
+	79,  // 107: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
+	58,  // 108: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
+	59,  // 109: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
+	75,  // 110: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
+	60,  // 111: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	61,  // 112: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
+	63,  // 113: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
+	62,  // 114: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
+	64,  // 115: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
+	86,  // 116: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
+	87,  // 117: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
+	90,  // 118: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
+	91,  // 119: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
+	91,  // 120: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
+	92,  // 121: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
+	65,  // 122: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
+	101, // 123: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
+	23,  // 124: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
+	24,  // 125: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
+	27,  // 126: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
 	11,  // 127: cadastre.fsm.v1.Command.billing_book:type_name -> cadastre.fsm.v1.BillingBook
 	16,  // 128: cadastre.fsm.v1.Command.billing_settings:type_name -> cadastre.fsm.v1.BillingSettings
 	17,  // 129: cadastre.fsm.v1.Command.billing_close:type_name -> cadastre.fsm.v1.BillingClose
-	18,  // 130: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
-	73,  // 131: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
-	159, // 132: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
-	160, // 133: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
-	64,  // 134: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
-	70,  // 135: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
-	71,  // 136: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
-	124, // 137: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
-	125, // 138: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
-	126, // 139: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
-	65,  // 140: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
-	67,  // 141: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
-	68,  // 142: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
-	69,  // 143: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
-	7,   // 144: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
-	179, // 145: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
-	9,   // 146: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
-	12,  // 147: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
-	13,  // 148: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
-	12,  // 149: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
-	15,  // 150: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
-	13,  // 151: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
-	19,  // 152: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
-	13,  // 153: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
-	22,  // 154: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
-	23,  // 155: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
-	34,  // 156: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
-	34,  // 157: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
-	45,  // 158: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
-	46,  // 159: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
-	50,  // 160: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	14,  // 161: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
-	50,  // 162: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	80,  // 163: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	162, // 164: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
-	145, // 165: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	63,  // 166: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
-	1,   // 167: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
-	66,  // 168: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
-	129, // 169: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
-	118, // 170: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
-	93,  // 171: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
-	168, // 172: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
-	200, // 173: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
-	103, // 174: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
-	98,  // 175: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
-	94,  // 176: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
-	92,  // 177: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
-	81,  // 178: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
-	127, // 179: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
-	128, // 180: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
-	86,  // 181: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
-	85,  // 182: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
-	218, // 183: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
-	2,   // 184: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
-	219, // 185: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
-	95,  // 186: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	95,  // 187: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	100, // 188: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
-	108, // 189: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	108, // 190: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
-	108, // 191: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	110, // 192: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
-	118, // 193: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
-	145, // 194: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	146, // 195: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
-	147, // 196: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	130, // 197: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	131, // 198: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	131, // 199: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	133, // 200: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	132, // 201: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	169, // 202: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	183, // 203: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	121, // 204: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	63,  // 205: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	137, // 206: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	131, // 207: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	131, // 208: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	133, // 209: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	132, // 210: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	169, // 211: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	183, // 212: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	183, // 213: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	183, // 214: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	121, // 215: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	63,  // 216: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	138, // 217: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
-	167, // 218: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	183, // 219: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	167, // 220: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	183, // 221: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	183, // 222: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	183, // 223: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	146, // 224: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
-	144, // 225: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
-	133, // 226: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	145, // 227: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	146, // 228: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
-	152, // 229: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
-	167, // 230: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	183, // 231: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	147, // 232: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	199, // 233: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	201, // 234: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
-	144, // 235: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	144, // 236: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	133, // 237: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	145, // 238: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	146, // 239: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
-	145, // 240: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	146, // 241: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
-	167, // 242: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	183, // 243: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	183, // 244: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	183, // 245: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	147, // 246: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	152, // 247: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
-	152, // 248: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	155, // 249: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	155, // 250: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
-	155, // 251: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
-	155, // 252: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
-	155, // 253: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
-	162, // 254: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
-	163, // 255: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
-	155, // 256: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
-	145, // 257: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
-	155, // 258: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
-	155, // 259: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	155, // 260: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	170, // 261: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	152, // 262: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	170, // 263: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	182, // 264: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
-	184, // 265: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
-	130, // 266: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	131, // 267: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	131, // 268: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	185, // 269: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
-	185, // 270: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	185, // 271: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	184, // 272: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
-	184, // 273: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
-	137, // 274: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	131, // 275: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	131, // 276: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	155, // 277: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	170, // 278: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	191, // 279: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
-	146, // 280: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
-	193, // 281: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
-	194, // 282: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
-	193, // 283: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
-	195, // 284: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
-	192, // 285: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	192, // 286: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	199, // 287: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	148, // 288: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	202, // 289: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
-	199, // 290: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	149, // 291: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
-	199, // 292: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	211, // 293: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
-	179, // 294: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
-	148, // 295: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	140, // 296: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
-	135, // 297: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
-	49,  // 298: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
-	214, // 299: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
-	215, // 300: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
-	212, // 301: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
-	213, // 302: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
-	217, // 303: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
-	145, // 304: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	85,  // 305: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
-	85,  // 306: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
-	90,  // 307: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
-	308, // [308:308] is the sub-list for method output_type
-	308, // [308:308] is the sub-list for method input_type
-	308, // [308:308] is the sub-list for extension type_name
-	308, // [308:308] is the sub-list for extension extendee
-	0,   // [0:308] is the sub-list for field type_name
+	21,  // 130: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
+	18,  // 131: cadastre.fsm.v1.Command.billing_import:type_name -> cadastre.fsm.v1.BillingImport
+	20,  // 132: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
+	76,  // 133: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
+	163, // 134: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	164, // 135: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
+	67,  // 136: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
+	73,  // 137: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
+	74,  // 138: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
+	128, // 139: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
+	129, // 140: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
+	130, // 141: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
+	68,  // 142: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
+	70,  // 143: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
+	71,  // 144: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
+	72,  // 145: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
+	7,   // 146: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
+	183, // 147: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
+	9,   // 148: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
+	12,  // 149: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
+	13,  // 150: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
+	12,  // 151: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
+	15,  // 152: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
+	13,  // 153: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
+	19,  // 154: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
+	22,  // 155: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
+	13,  // 156: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
+	25,  // 157: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
+	26,  // 158: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
+	37,  // 159: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
+	37,  // 160: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
+	48,  // 161: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
+	49,  // 162: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
+	53,  // 163: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	14,  // 164: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
+	53,  // 165: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	83,  // 166: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	166, // 167: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
+	149, // 168: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	66,  // 169: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
+	1,   // 170: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
+	69,  // 171: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
+	133, // 172: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
+	122, // 173: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
+	97,  // 174: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
+	96,  // 175: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
+	172, // 176: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
+	204, // 177: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
+	107, // 178: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
+	102, // 179: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
+	98,  // 180: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
+	95,  // 181: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
+	84,  // 182: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
+	131, // 183: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
+	132, // 184: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
+	89,  // 185: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
+	88,  // 186: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
+	222, // 187: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
+	2,   // 188: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
+	223, // 189: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
+	99,  // 190: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	99,  // 191: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	104, // 192: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
+	112, // 193: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	112, // 194: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
+	112, // 195: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	114, // 196: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
+	122, // 197: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
+	149, // 198: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	150, // 199: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
+	151, // 200: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	134, // 201: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	135, // 202: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	135, // 203: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	137, // 204: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	136, // 205: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	173, // 206: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	187, // 207: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	125, // 208: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	66,  // 209: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	141, // 210: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	135, // 211: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	135, // 212: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	137, // 213: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	136, // 214: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	173, // 215: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	187, // 216: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	187, // 217: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	187, // 218: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	125, // 219: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	66,  // 220: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	142, // 221: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
+	171, // 222: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	187, // 223: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	171, // 224: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	187, // 225: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	187, // 226: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	187, // 227: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	150, // 228: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
+	148, // 229: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
+	137, // 230: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	149, // 231: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	150, // 232: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
+	156, // 233: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
+	171, // 234: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	187, // 235: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	151, // 236: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	203, // 237: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	205, // 238: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
+	148, // 239: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	148, // 240: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	137, // 241: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	149, // 242: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	150, // 243: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
+	149, // 244: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	150, // 245: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
+	171, // 246: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	187, // 247: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	187, // 248: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	187, // 249: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	151, // 250: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	156, // 251: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
+	156, // 252: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	159, // 253: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	159, // 254: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
+	159, // 255: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
+	159, // 256: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
+	159, // 257: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
+	166, // 258: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
+	167, // 259: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
+	159, // 260: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
+	149, // 261: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
+	159, // 262: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
+	159, // 263: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	159, // 264: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	174, // 265: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	156, // 266: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	174, // 267: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	186, // 268: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
+	188, // 269: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
+	134, // 270: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	135, // 271: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	135, // 272: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	189, // 273: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
+	189, // 274: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	189, // 275: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	188, // 276: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
+	188, // 277: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
+	141, // 278: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	135, // 279: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	135, // 280: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	159, // 281: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	174, // 282: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	195, // 283: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
+	150, // 284: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
+	197, // 285: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
+	198, // 286: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
+	197, // 287: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
+	199, // 288: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
+	196, // 289: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	196, // 290: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	203, // 291: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	152, // 292: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	206, // 293: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
+	203, // 294: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	153, // 295: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
+	203, // 296: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	215, // 297: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
+	183, // 298: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
+	152, // 299: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	144, // 300: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
+	139, // 301: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
+	52,  // 302: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
+	218, // 303: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
+	219, // 304: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
+	216, // 305: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
+	217, // 306: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
+	221, // 307: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
+	149, // 308: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	88,  // 309: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
+	88,  // 310: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
+	93,  // 311: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
+	312, // [312:312] is the sub-list for method output_type
+	312, // [312:312] is the sub-list for method input_type
+	312, // [312:312] is the sub-list for extension type_name
+	312, // [312:312] is the sub-list for extension extendee
+	0,   // [0:312] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -21652,6 +22115,8 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_BillingSettings)(nil),
 		(*Command_BillingClose)(nil),
 		(*Command_BillingResume)(nil),
+		(*Command_BillingImport)(nil),
+		(*Command_BillingDecide)(nil),
 		(*Command_CaseRelease)(nil),
 		(*Command_DomainServerRestore)(nil),
 		(*Command_DomainServerRenew)(nil),
@@ -21666,28 +22131,28 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_MailDecide)(nil),
 		(*Command_MailConfirm)(nil),
 	}
-	file_fsm_fsmpb_command_proto_msgTypes[47].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[48].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[50].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[64].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[84].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[133].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[134].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[146].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[158].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[164].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[178].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[184].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[51].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[53].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[67].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[87].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[137].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[138].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[150].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[162].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[168].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[182].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[188].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[189].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[204].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[192].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[193].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[208].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   217,
+			NumMessages:   221,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

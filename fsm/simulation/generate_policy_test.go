@@ -174,7 +174,7 @@ type policyChange func(g *dice, tld registry.DomainName, p *registry.TLDPolicy)
 // policyChanges reach every setting of a TLD between them.
 func policyChanges() []policyChange {
 	return []policyChange{
-		changeExpiry, changeExpiry, changePrices, changePremiumNames, changePeriods, changeLimits, changeContacts, changeLabelRules, changeEligibility,
+		changeExpiry, changeExpiry, changePrices, changePromotions, changePremiumNames, changePeriods, changeLimits, changeContacts, changeLabelRules, changeEligibility,
 		changeSacrificialDomain,
 		changeAutomation, changeAutomation,
 		changeApproval, changeApproval, changeLaunch, changeIDNs, changeZone, changeParking, changeOwnRecords, changeSigning, changeEscrow, changeRDDS, changeVerification,

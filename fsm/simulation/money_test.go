@@ -97,7 +97,7 @@ func (b *books) money(e *event) {
 	if c := e.command.GetDomainRestoreRequest(); c != nil {
 		d := e.is.domain(registry.DomainName(c.GetName()))
 		r := b.names[d.ROID]
-		r.restoreFee, r.restoreRenewal = fee.GetAmountMinor()-taken, b.owed(e.is, d).renew
+		r.restoreFee, r.restoreRenewal = fee.GetAmountMinor()-taken, b.due(e.is, d, "renew", e.by, 1, e.is.now)
 	}
 	if taken > 0 && e.verb != "domain_restore_report" { // what that costs was asked for before
 		b.require(e, e.result.GetAccount().GetBalanceMinor() >= -e.is.registrar(e.by).CreditLimit, prices, "%s spent what it does not have", e.by)
@@ -122,18 +122,19 @@ func agreedFee(c *fsmpb.Command) *fsmpb.Fee {
 }
 
 // priceOfCreate returns what the executed command was told for a new name, with its allocation token.
-func (b *books) priceOfCreate(e *event, name registry.DomainName, years int64) int64 {
+func (b *books) priceOfCreate(e *event, name registry.DomainName, payer registry.RegistrarID, years int64) int64 {
 	c := createOf(e.executed)
 	b.require(e, e.was.listed(name) == nil || c.GetFee() != nil || e.executed.GetDomainImport().GetPremium(), prices, "%s is a premium name, to which nobody agreed", name)
 	price := e.is.priceOfNew(name).create * years
+	offered := e.is.promoted(purchase{"create", name, payer, uint32(years), e.is.listed(name) != nil, e.is.now, price})
 	token, found := e.tx.AllocationToken(c.GetAllocationTokenSha256())
 	switch {
 	case !found, token.SparesPremium && e.is.listed(name) != nil:
-		return price
+		return offered
 	case token.HasPrice:
 		return token.PriceMinor * years
 	default:
-		return price * int64(100-token.DiscountPercent) / 100
+		return min(offered, price*int64(100-token.DiscountPercent)/100)
 	}
 }
 
@@ -163,9 +164,9 @@ func (b *books) paid(e *event, row *store.LedgerRow) {
 	case kind == store.LedgerReserve && len(released) > 0:
 		owes(payer, released...)
 	case kind == store.LedgerReserve && e.does == "domain_transfer_request":
-		owes(e.by, b.owed(e.is, d).ofTransfer(row.Years))
+		owes(e.by, b.due(e.is, d, "transfer", payer, row.Years, e.is.now))
 	case kind == store.LedgerReserve:
-		owes(e.by, b.priceOfCreate(e, name, years))
+		owes(e.by, b.priceOfCreate(e, name, payer, years))
 	case d == nil:
 		b.require(e, false, prices, "%s paid for %s, which is not registered", payer, name)
 	case kind == store.LedgerTransfer && b.names[d.ROID].request.isImported: // it was paid for elsewhere
@@ -175,7 +176,7 @@ func (b *books) paid(e *event, row *store.LedgerRow) {
 	case kind == store.LedgerCreate && len(released) > 0:
 		owes(d.Sponsor, released...)
 	case kind == store.LedgerCreate:
-		owes(d.Sponsor, b.priceOfCreate(e, name, years))
+		owes(d.Sponsor, b.priceOfCreate(e, name, payer, years))
 	case kind == store.LedgerRenew && e.does == "domain_restore_report":
 		r := b.names[d.ROID]
 		owes(e.by, r.restoreRenewal)
@@ -183,11 +184,11 @@ func (b *books) paid(e *event, row *store.LedgerRow) {
 	case kind == store.LedgerRenew && e.executed.GetDomainServerRenew().GetFree():
 		owes(d.Sponsor, 0)
 	case kind == store.LedgerRenew:
-		owes(d.Sponsor, b.owed(e.is, d).renew*years)
+		owes(d.Sponsor, b.due(e.is, d, "renew", payer, row.Years, e.is.now))
 	case kind == store.LedgerAutoRen: // as of the end of the term, even if it had to wait
-		owes(e.was.domain(name).Sponsor, b.owed(e.is, d).renew, b.owedAt(e.is, d, e.was.domain(name).ExpiresAt).renew)
+		owes(e.was.domain(name).Sponsor, b.due(e.is, d, "renew", payer, 1, e.is.now), b.due(e.is, d, "renew", payer, 1, e.was.domain(name).ExpiresAt))
 	case kind == store.LedgerRestore:
-		owes(e.by, b.owed(e.is, d).restore)
+		owes(e.by, b.due(e.is, d, "restore", payer, 0, e.is.now))
 	}
 	if d != nil && row.To == store.AccountRevenue && row.Kind != store.LedgerRecharge {
 		b.extend(b.names[d.ROID], row)

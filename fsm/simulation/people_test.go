@@ -214,9 +214,9 @@ func groupOfCommand(e *event) registry.ApprovalGroup {
 	if slices.ContainsFunc(slices.Concat(c.GetReservedLoad().GetLabels(), c.GetReservedRemove().GetLabels()), registry.IsLabelPattern) {
 		rows = 250 // as many as any rule asks for
 	}
-	minor := c.GetRegistrarCreate().GetOpeningDepositMinor() + c.GetRegistrarUpdate().GetDepositMinor() + c.GetBillingBook().GetAmountMinor()
+	minor := c.GetRegistrarCreate().GetOpeningDepositMinor() + c.GetRegistrarUpdate().GetDepositMinor() + c.GetBillingBook().GetAmountMinor() + bankMinor(c)
 	switch {
-	case e.isBilling() && minor == 0, c.GetRegistrarUpdate().GetBilling() != nil:
+	case e.isBilling() && minor == 0 && c.GetBillingImport() == nil, c.GetRegistrarUpdate().GetBilling() != nil:
 		return registry.ApproveMoney
 	case e.does == "registrar_move" && !c.GetRegistrarMove().GetCheck(), e.does == "host_return", e.does == "contact_erase":
 		return registry.ApproveNames

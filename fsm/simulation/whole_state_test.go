@@ -40,6 +40,7 @@ func (w *world) checkEverything() {
 		w.checkErasures(tx)
 		w.checkFeed(tx)
 		w.checkClosedMonths(tx)
+		w.checkBankPayments(tx)
 		for _, tld := range tx.TLDs() {
 			w.checkDeposit(tx, tld)
 		}

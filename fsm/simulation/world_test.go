@@ -137,17 +137,22 @@ func (w *world) pass(target time.Time) {
 	}
 }
 
-// settle sends ticks until nothing is left to them, and reports whether it came to that.
+// settle sends ticks until nothing is left to them, and reports whether it came to that. Each
+// month that is closed gets its own share of ticks, since years of them can be due at once.
 func (w *world) settle() bool {
-	for range maxTicks {
+	var closed registry.Month
+	for left := maxTicks; left > 0; left-- {
 		result := w.send(&fsmpb.Command{Actor: cluster(), Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})
 		if !succeeded(result) {
 			w.books.fail(ticks, "tick", "a tick is refused: %v", result.GetErrors())
 			return false
 		}
-		isDue := false
-		if w.view(func(tx *store.ReadTx) { isDue = tx.DueNow() }); !isDue {
+		isDue, before := false, closed
+		if w.view(func(tx *store.ReadTx) { isDue, closed = tx.DueNow(), tx.Books().Closed }); !isDue {
 			return true
+		}
+		if before != 0 && closed > before && !closed.End().After(w.now) {
+			left = maxTicks
 		}
 	}
 	w.books.fail(ticks, "tick", "work is due for ever")

@@ -113,4 +113,5 @@ func (c *checker) ledger() {
 	})
 	c.closedMonths()
 	c.invoices()
+	c.bankPayments()
 }

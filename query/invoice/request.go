@@ -21,6 +21,15 @@ const (
 	WhatFiles    = "files"    // one File after the other
 )
 
+// What else staff can ask a node for. Package admin answers these.
+const (
+	WhatImport   = "import"   // an ImportPlan
+	WhatPayment  = "payment"  // the BankPayment with the number
+	WhatPayments = "payments" // a list of BankPayment
+	WhatWaiting  = "waiting"  // a list of those that wait
+	WhatRevenue  = "revenue"  // a ledger.RevenueReport
+)
+
 // Request is what the command line asks a node for. Its filters may be zero.
 type Request struct {
 	What      string

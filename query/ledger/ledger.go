@@ -71,6 +71,9 @@ type Ledger struct {
 	accounts map[accountKey]*Account
 	// transfers are the pending ones, by the row that set the price aside.
 	transfers map[uint64]transfer
+	revenue   map[revenueKey]int64
+	// renewed counts the terms that were extended, by the month in which they would have ended.
+	renewed map[termKey]int64
 }
 
 type transfer struct {
@@ -84,6 +87,7 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 	defer b.mu.Unlock()
 	if b.accounts == nil {
 		b.accounts, b.transfers = map[accountKey]*Account{}, map[uint64]transfer{}
+		b.revenue, b.renewed = map[revenueKey]int64{}, map[termKey]int64{}
 	}
 	tx.LedgerAfter(b.last, func(row *store.LedgerRow) bool {
 		if limit--; limit < 0 {
@@ -91,6 +95,7 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 		}
 		b.last = row.Number
 		b.followTransfer(tx, row)
+		b.addRevenue(tx, row)
 		for _, name := range [...]store.Account{row.From, row.To} {
 			if _, isRegistrar := name.Registrar(); !isRegistrar {
 				continue

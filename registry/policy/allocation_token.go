@@ -43,9 +43,7 @@ func TokenPriceMinor(token *registry.AllocationToken, prices *Prices, priceMinor
 	case token.HasPrice:
 		return token.PriceMinor * int64(years)
 	default:
-		// Divided first, so that no price overflows.
-		kept := int64(MaxDiscountPercent - min(token.DiscountPercent, MaxDiscountPercent))
-		return priceMinor/MaxDiscountPercent*kept + priceMinor%MaxDiscountPercent*kept/MaxDiscountPercent
+		return discounted(priceMinor, token.DiscountPercent)
 	}
 }
 

@@ -272,6 +272,7 @@ func CheckPolicy(name registry.DomainName, p *registry.TLDPolicy) error {
 	for _, table := range [][2]string{
 		{"premium_names", checkPremiumNames(p.PremiumNames)},
 		{"price_changes", checkPriceChanges(p.PriceChanges)},
+		{"promotions", checkPromotions(p)},
 		{"launch_phases", checkLaunchPhases(p.LaunchPhases)},
 		{"signing", checkSigning(&p.Signing)},
 		{"automation", checkAutomation(&p.Automation)},

@@ -48,7 +48,7 @@ func rules() []rule {
 		"query/check", "query/contactcopy", "query/disclose", "query/events", "query/history", "query/invoice", "query/ledger", "query/listing", "query/meter", "query/report",
 	})
 	with := func(base []string, more ...string) []string { return slices.Concat(base, more) }
-	operators := with(services, "cluster/clusterpb", "cluster/health", "admin/diagnose", "admin/labellist", "escrow")
+	operators := with(services, "cluster/clusterpb", "cluster/health", "admin/bankfile", "admin/diagnose", "admin/labellist", "escrow")
 	const edge = "services import neither each other nor raftnode or cluster"
 	return []rule{
 		{"internal", nil, "a small library knows nothing of a registry"},
@@ -101,6 +101,7 @@ func rules() []rule {
 		},
 		{"admin/diagnose", with(machine, "zone", "registry/policy/document", "cluster/clusterpb", "query/disclose"), "a name has the same explanation on the command line and in the console"},
 		{"admin/jsondoc", with(machine, "cluster/clusterpb", "admin/diagnose", "query/events", "query/history"), "programs get the same shapes from the command line and from the API"},
+		{"admin/bankfile", with(machine, "registry/policy/document"), "a bank statement means the same wherever it is handed in"},
 		{"admin/labellist", with(state, "registry/policy/document", "fsm/fsmpb"), "a file of labels means the same wherever it is handed in"},
 		{"admin", with(operators, "cluster", "escrow/courier", "outbox/webhook"), "the operators' API reaches Raft through cluster and knows no other service"},
 		{"api", with(operators, "admin/jsondoc", "epp/eppxml", "epp/orders"), "of the cluster and of other services the API knows only the messages"},

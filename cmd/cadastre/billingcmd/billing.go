@@ -20,14 +20,15 @@ func NewBillingCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{
 		Use:     "billing",
-		Short:   "Book fees and credits, close months and issue invoices",
-		Long:    `The work of the registry's bookkeepers. Changes need the role finance. Payments are booked with "registrar set --deposit".`,
+		Short:   "Book bank statements, fees and credits, close months and issue invoices",
+		Long:    `The work of the registry's bookkeepers. Changes need the role finance. Payments are booked with "billing import", or singly with "registrar set --deposit".`,
 		Example: "  cadastre billing close --month 2027-03\n  cadastre billing invoices --month 2027-03 --out invoices",
 	}
 	flags.AddFlags(cmd)
 	cmd.AddCommand(
 		newSettingsCommand(a, flags), newDetailsCommand(a, flags),
 		newFeeCommand(a, flags), newCreditCommand(a, flags), newReverseCommand(a, flags),
+		newImportCommand(a, flags), newPaymentsCommand(a, flags), newAssignCommand(a, flags), newDismissCommand(a, flags), newRevenueCommand(a, flags),
 		newStatusCommand(a, flags), newCloseCommand(a, flags), newExportCommand(a, flags),
 		newInvoicesCommand(a, flags), newOverdueCommand(a, flags), newResumeCommand(a, flags),
 	)

@@ -36,6 +36,7 @@ func formsUnder(tld registry.DomainName) map[reflect.Type]form {
 		return parsePremiumNames(key, names, tld)
 	})
 	add(forms, PriceChanges, parsePriceChanges)
+	add(forms, Promotions, parsePromotions)
 	add(forms, launchPhases, parseLaunchPhases)
 	add(forms, newTTLBounds, parseTTLBounds)
 	add(forms, apexServers, parseApexServers)

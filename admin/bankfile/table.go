@@ -1,0 +1,277 @@
+package bankfile
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"cadastre/internal/rowfile"
+	"cadastre/registry"
+)
+
+// Fields are what the columns of a table can mean.
+func Fields() []string {
+	return []string{"date", "amount", "credit", "debit", "direction", "currency", "text", "payer", "id", "balance", "status"}
+}
+
+// columnMap has the headings of each field. Only text can have several.
+type columnMap struct {
+	headings map[string][]string
+	// named are the headings that the file must have.
+	named []string
+}
+
+// parseColumns reads FIELD=HEADING. A field that is not named is looked for under its own name.
+func parseColumns(pairs []string) (*columnMap, error) {
+	m := &columnMap{headings: map[string][]string{}}
+	for _, pair := range pairs {
+		field, heading, _ := strings.Cut(pair, "=")
+		field, heading = strings.ToLower(strings.TrimSpace(field)), strings.TrimSpace(heading)
+		if !slices.Contains(Fields(), field) || heading == "" {
+			return nil, fmt.Errorf("the column %.80q is not FIELD=HEADING with one of the fields %s", pair, strings.Join(Fields(), ", "))
+		}
+		if len(m.headings[field]) > 0 && field != "text" {
+			return nil, fmt.Errorf("two columns are named for %s, and only text can have several", field)
+		}
+		m.headings[field], m.named = append(m.headings[field], heading), append(m.named, heading)
+	}
+	for _, field := range Fields() {
+		if len(m.headings[field]) == 0 && indexOf(m.named, field) < 0 {
+			m.headings[field] = []string{field}
+		}
+	}
+	return m, nil
+}
+
+// indexOf finds a heading, whatever its capitals, spaces and underscores are.
+func indexOf(headings []string, wanted string) int {
+	plain := func(text string) string { return strings.Join(strings.Fields(strings.ReplaceAll(text, "_", " ")), "") }
+	return slices.IndexFunc(headings, func(heading string) bool { return strings.EqualFold(plain(heading), plain(wanted)) })
+}
+
+// places returns the columns of each field, and what the headings lack.
+func (m *columnMap) places(headings []string) (places map[string][]int, missing []string) {
+	places = map[string][]int{}
+	for field, wanted := range m.headings {
+		for _, heading := range wanted {
+			if at := indexOf(headings, heading); at >= 0 {
+				places[field] = append(places[field], at)
+			}
+		}
+	}
+	for _, heading := range m.named {
+		if indexOf(headings, heading) < 0 {
+			missing = append(missing, fmt.Sprintf("%.80q", heading))
+		}
+	}
+	for _, field := range []string{"date", "amount", "text"} {
+		isNamed := slices.ContainsFunc(m.headings[field], func(heading string) bool { return slices.Contains(m.named, heading) })
+		if places[field] == nil && !isNamed && (field != "amount" || places["credit"] == nil) {
+			missing = append(missing, "a column for "+field)
+		}
+	}
+	return places, missing
+}
+
+// table reads the rows of a bank's CSV file.
+type table struct {
+	*rowfile.Table
+	options Options
+	places  map[string][]int
+	// currency is that of all rows.
+	currency string
+}
+
+func openTable(text string, o Options) (*table, error) {
+	columns, err := parseColumns(o.Columns)
+	if err != nil {
+		return nil, err
+	}
+	if o.DateOrder != "" && o.DateOrder != "dmy" && o.DateOrder != "mdy" {
+		return nil, fmt.Errorf("the order of dates is dmy or mdy, not %.10q", o.DateOrder)
+	}
+	_, lacking := columns.places(nil)
+	rows, err := rowfile.NewTable(strings.NewReader(text), func(headings []string) int {
+		places, missing := columns.places(headings)
+		if len(missing) == 0 {
+			return places["date"][0]
+		}
+		if len(missing) < len(lacking) {
+			lacking = missing
+		}
+		return -1
+	})
+	if errors.Is(err, rowfile.ErrNoHeadings) {
+		return nil, fmt.Errorf("the file is no XML, and as a table it lacks %s: name the columns as FIELD=HEADING", strings.Join(lacking, ", "))
+	}
+	if err != nil {
+		return nil, err
+	}
+	t := &table{Table: rows, options: o, currency: strings.ToUpper(o.Currency)}
+	t.places, _ = columns.places(rows.Headings)
+	for _, field := range Fields() {
+		for _, at := range t.places[field] {
+			if indexOf(rows.Headings[at+1:], rows.Headings[at]) >= 0 {
+				return nil, fmt.Errorf("two columns have the heading %s: rename one", rows.ColumnName(at))
+			}
+		}
+	}
+	return t, nil
+}
+
+// movement is what a row does to the balance.
+type movement struct {
+	line           int
+	minor, balance int64
+	hasBalance     bool
+}
+
+func (f *File) readTable(text string, o Options) error {
+	t, err := openTable(text, o)
+	if err != nil {
+		return err
+	}
+	var movements []movement
+	for {
+		cells, line, err := t.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			return err
+		}
+		m, err := f.readRow(t, cells)
+		if err != nil {
+			return fmt.Errorf("line %d: %w", line, err)
+		}
+		if m != nil {
+			m.line = line
+			movements = append(movements, *m)
+		}
+	}
+	if !strings.HasSuffix(text, "\n") && !strings.HasSuffix(text, "\r") && o.Closing == "" && !o.Unchecked {
+		return errors.New("the last line has no line break, so the file may be cut off: give the closing balance to show that it is whole")
+	}
+	return f.checkBalances(t, movements)
+}
+
+func (t *table) value(cells []string, field string) string {
+	var values []string
+	for _, at := range t.places[field] {
+		values = append(values, cells[at])
+	}
+	return strings.TrimSpace(strings.Join(values, " "))
+}
+
+// readRow returns nil for a row that the bank has not booked.
+func (f *File) readRow(t *table, cells []string) (*movement, error) {
+	if t.places["status"] != nil {
+		isBooked, err := parseStatus(t.value(cells, "status"))
+		if err != nil || !isBooked {
+			f.pending++
+			return nil, err
+		}
+	}
+	currency := cmp.Or(strings.ToUpper(t.value(cells, "currency")), t.currency)
+	if t.currency = cmp.Or(t.currency, currency); currency == "" {
+		return nil, errors.New("the currency is not known: give it, or name its column")
+	}
+	if currency != t.currency {
+		return nil, fmt.Errorf("the row is in %.10q, but the file is in %.10q", currency, t.currency)
+	}
+	day, err := parseDay(t.value(cells, "date"), t.options.DateOrder)
+	if err != nil {
+		return nil, err
+	}
+	m := &movement{hasBalance: t.value(cells, "balance") != ""}
+	if m.minor, err = t.amount(cells); err == nil && m.hasBalance {
+		m.balance, err = parseAmount(t.value(cells, "balance"), currency)
+	}
+	if err != nil {
+		return nil, err
+	}
+	// A row moves when another period is exported, so its text stands for its place.
+	text := t.value(cells, "text")
+	return m, f.add(payment{day: day, currency: currency, minor: m.minor, reference: t.value(cells, "id"), place: compact(text), payer: t.value(cells, "payer"), text: text})
+}
+
+// amount reads one column with a sign, one with a direction beside it, or one for each direction.
+func (t *table) amount(cells []string) (int64, error) {
+	if t.places["amount"] == nil {
+		credit, creditErr := parseAmount(cmp.Or(t.value(cells, "credit"), "0"), t.currency)
+		debit, debitErr := parseAmount(cmp.Or(t.value(cells, "debit"), "0"), t.currency)
+		if credit != 0 && debit != 0 {
+			return 0, errors.New("the row has both a credit and a debit")
+		}
+		return credit - max(debit, -debit), cmp.Or(creditErr, debitErr)
+	}
+	minor, err := parseAmount(t.value(cells, "amount"), t.currency)
+	if err != nil || t.places["direction"] == nil {
+		return minor, err
+	}
+	switch word := t.value(cells, "direction"); strings.ToLower(word) {
+	case "d", "dr", "db", "dbit", "debit", "-", "s", "soll", "af", "débit":
+		return -max(minor, -minor), nil
+	case "c", "cr", "crdt", "credit", "+", "h", "haben", "bij", "crédit":
+		return minor, nil
+	default:
+		return 0, fmt.Errorf("the direction %.20q is not known: want credit or debit, or C or D", word)
+	}
+}
+
+// checkBalances follows the balances through the rows, which may begin with the newest.
+func (f *File) checkBalances(t *table, movements []movement) error {
+	o := t.options
+	var ends [2]movement
+	for i, text := range []string{o.Opening, o.Closing} {
+		if text != "" {
+			minor, err := parseAmount(text, t.currency)
+			if err != nil {
+				return fmt.Errorf("the opening or closing balance: %w", err)
+			}
+			ends[i] = movement{balance: minor, hasBalance: true}
+		}
+	}
+	hasColumn := slices.ContainsFunc(movements, func(m movement) bool { return m.hasBalance })
+	if !hasColumn && (o.Opening == "" || o.Closing == "") && (len(movements) > 0 || o.Opening+o.Closing != "") {
+		if !o.Unchecked || o.Opening+o.Closing != "" {
+			return errors.New("the balances cannot be checked: name the column of the balance, give both the opening and the closing balance, or accept the file unchecked")
+		}
+		f.note("The balances were not checked.")
+		return nil
+	}
+	opening, closing, err := follow(slices.Concat(ends[:1], movements, ends[1:]))
+	if err != nil {
+		slices.Reverse(movements)
+		var reversedErr error
+		if opening, closing, reversedErr = follow(slices.Concat(ends[:1], movements, ends[1:])); reversedErr != nil {
+			return err
+		}
+	}
+	if len(movements) > 0 {
+		f.noteBalances("The table", opening, closing, oneLine(t.currency, 3))
+	}
+	return nil
+}
+
+// follow returns the balances before and after the movements, if all of them agree.
+func follow(movements []movement) (opening, closing int64, err error) {
+	var moved int64
+	isKnown := false
+	for _, m := range movements {
+		switch moved += m.minor; {
+		case !m.hasBalance:
+		case !isKnown:
+			opening, isKnown = m.balance-moved, true
+		case opening+moved != m.balance && m.line == 0:
+			return 0, 0, errBalances(opening, moved, m.balance)
+		case opening+moved != m.balance:
+			return 0, 0, fmt.Errorf("line %d: the balance is %s, but the rows before make %s: rows are missing or changed, or the columns are named wrongly",
+				m.line, registry.FormatMinorUnits(m.balance), registry.FormatMinorUnits(opening+moved))
+		}
+	}
+	return opening, opening + moved, nil
+}

@@ -1,0 +1,64 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"io"
+	"strconv"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// ledgerStepRows bounds the rows that are added up between two looks at the deadline.
+const ledgerStepRows = 100_000
+
+// writeBilling answers a request of Billing. The registry's payments and revenue are for staff only,
+// and a registrar's people always ask with their registrar's id.
+func (s *Service) writeBilling(ctx context.Context, req *clusterpb.BillingRequest, r *invoice.Request, w io.Writer) error {
+	out := json.NewEncoder(w)
+	var answer func(tx *store.ReadTx) (any, error)
+	switch r.What {
+	case invoice.WhatImport:
+		answer = func(tx *store.ReadTx) (any, error) { return invoice.PlanImport(tx, req.GetStatement()) }
+	case invoice.WhatPayment:
+		number, _ := strconv.ParseUint(r.Number, 10, 64) // no payment has the number 0
+		answer = func(tx *store.ReadTx) (any, error) { return invoice.FindPayment(tx, number) }
+	case invoice.WhatPayments, invoice.WhatWaiting:
+		answer = func(tx *store.ReadTx) (any, error) {
+			list := []invoice.BankPayment{}
+			tx.BankPaymentsAfter(0, r.What == invoice.WhatWaiting, func(p *store.BankPayment) bool {
+				if r.Month == 0 || r.Month == registry.MonthOf(p.Day) {
+					list = append(list, invoice.PaymentOf(p))
+				}
+				return ctx.Err() == nil
+			})
+			return list, ctx.Err()
+		}
+	case invoice.WhatRevenue:
+		answer = func(tx *store.ReadTx) (any, error) {
+			for !s.ledger.ReadOn(tx, ledgerStepRows) && ctx.Err() == nil {
+				continue
+			}
+			return s.ledger.Revenue(tx, cmp.Or(r.Month, registry.MonthOf(tx.Now()))), ctx.Err()
+		}
+	default:
+		return s.store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error { return invoice.Write(ctx, tx, r, w) })
+	}
+	if r.Registrar != "" {
+		return &registry.Error{Code: registry.CodeAuthorization, Field: "registrar", Value: string(r.Registrar), Reason: "this is about the whole registry, and for its staff only"}
+	}
+	var value any
+	err := s.store.LongView(ctx, func(viewCtx context.Context, tx *store.ReadTx) (err error) {
+		ctx = viewCtx
+		value, err = answer(tx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return out.Encode(value)
+}

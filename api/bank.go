@@ -1,0 +1,208 @@
+package api
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+
+	"cadastre/admin/bankfile"
+	"cadastre/cluster/clusterpb"
+	"cadastre/query/invoice"
+	"cadastre/query/ledger"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/registry/policy/document"
+	"cadastre/store"
+)
+
+func bankRoutes() []route {
+	staff, finance := access{staff: registry.ViewerRole}, access{staff: registry.FinanceRole}
+	return []route{
+		handle("POST /v1/bank-statements", "importBankStatement", "Book a bank statement", finance, importBankStatement).
+			explained("Payments that quote a registrar's reference are booked, and the others wait. No payment is imported twice."),
+		handle("POST /v1/bank-statements/dry-run", "planBankStatement", "Show what a bank statement would book", staff, planBankStatement),
+		handle("GET /v1/bank-payments", "listBankPayments", "List the bank payments that wait for a person", staff, listBankPayments),
+		handle("POST /v1/bank-payments/{number}/assign", "assignBankPayment", "Book a waiting bank payment to a registrar", finance, assignBankPayment),
+		handle("POST /v1/bank-payments/{number}/dismiss", "dismissBankPayment", "Take a waiting bank payment off the list", finance, dismissBankPayment),
+		handle("GET /v1/revenue", "getRevenue", "Show revenue by month, TLD and operation, and the renewal rate", staff, getRevenue),
+		handle("GET /v1/registrars/{id}/promotions", "listPromotions", "List the promotions that run or are announced for a registrar",
+			access{staff: registry.ViewerRole, people: registry.RegistrarRoles()}, listPromotions),
+	}
+}
+
+type bankStatementInput struct {
+	File      string   `json:"file" max:"250000" example:"ZGF0ZSxhbW91bnQsY3VycmVuY3ksdGV4dCxiYWxhbmNlCjIwMjctMDMtMDEsNS4wMCxFVVIseCw1LjAwCg==" doc:"The camt.053 or CSV file, in base64."`
+	Encoding  string   `json:"encoding,omitempty" doc:"The encoding of a file that is not in UTF-8 or UTF-16, such as windows-1252."`
+	Columns   []string `json:"columns,omitempty" doc:"For CSV: FIELD=HEADING for each column whose heading is not the name of its field."`
+	Currency  string   `json:"currency,omitempty" doc:"For CSV: the currency, if no column has it."`
+	DateOrder string   `json:"date_order,omitempty" enum:"dmy,mdy" doc:"For CSV: the order of dates such as 03/04/2027."`
+	Opening   string   `json:"opening,omitempty" doc:"For CSV: the balance before the first payment."`
+	Closing   string   `json:"closing,omitempty" doc:"For CSV: the balance after the last payment."`
+	Unchecked bool     `json:"unchecked,omitempty" doc:"For CSV: accept a file whose balances are not known."`
+}
+
+// BankStatementPlan is what a statement would book.
+type BankStatementPlan struct {
+	invoice.ImportPlan
+	Notes []string `json:"notes" doc:"What was checked, and what was left out."`
+}
+
+func (in *bankStatementInput) plan(c *call) (file *bankfile.File, plan *invoice.ImportPlan, err error) {
+	content, err := base64.StdEncoding.DecodeString(in.File)
+	if err != nil {
+		return nil, nil, invalid("file", "want the file in base64")
+	}
+	file, err = bankfile.Read(content, bankfile.Options{
+		Encoding: in.Encoding, Columns: in.Columns, Currency: in.Currency, DateOrder: in.DateOrder, Opening: in.Opening, Closing: in.Closing, Unchecked: in.Unchecked,
+	})
+	if err == nil {
+		err = c.view(func(tx *store.ReadTx) (err error) { plan, err = invoice.PlanImport(tx, file.Import); return err })
+	}
+	return file, plan, err
+}
+
+func planBankStatement(c *call, in *bankStatementInput) (*BankStatementPlan, error) {
+	file, plan, err := in.plan(c)
+	if err != nil {
+		return nil, err
+	}
+	return &BankStatementPlan{*plan, append([]string{}, file.Notes...)}, nil
+}
+
+type importBankStatementInput struct {
+	bankStatementInput
+	Reason string `json:"reason,omitempty" doc:"The audit log keeps it."`
+}
+
+// BankStatementOutcome is what a statement has booked.
+type BankStatementOutcome struct {
+	Outcome
+	Payments *invoice.ImportCounts `json:"payments,omitempty" doc:"It is missing while the import waits for a second person."`
+	Notes    []string              `json:"notes,omitempty" doc:"What was checked, and what was left out."`
+}
+
+func importBankStatement(c *call, in *importBankStatementInput) (*BankStatementOutcome, error) {
+	file, plan, err := in.plan(c)
+	if err != nil {
+		return nil, err
+	}
+	command := plan.Command(file.Import)
+	command.Reason, command.Cltrid = in.Reason, c.clTRID()
+	response, err := c.admin().Execute(c.ctx, &clusterpb.ExecuteRequest{Command: command})
+	if err != nil {
+		return nil, err
+	}
+	outcome, err := c.outcomeOf(response.GetResult())
+	if err != nil {
+		return nil, err
+	}
+	out := &BankStatementOutcome{Outcome: *outcome, Notes: file.Notes}
+	if outcome.Status == statusDone {
+		out.Payments = new(invoice.CountsOf(response.GetResult()))
+	}
+	return out, nil
+}
+
+type listBankPaymentsInput struct {
+	All bool `query:"all" doc:"List the booked and dismissed ones too."`
+	paging
+}
+
+func listBankPayments(c *call, in *listBankPaymentsInput) (*Page[invoice.BankPayment], error) {
+	after, err := in.number()
+	if err != nil {
+		return nil, err
+	}
+	page := &pager[invoice.BankPayment]{size: in.size()}
+	return &page.Page, c.view(func(tx *store.ReadTx) error {
+		tx.BankPaymentsAfter(after, !in.All, func(p *store.BankPayment) bool { return page.add(p.Number, invoice.PaymentOf(p)) })
+		return nil
+	})
+}
+
+type dismissBankPaymentInput struct {
+	Number uint64 `path:"number" example:"1"`
+	Reason string `json:"reason,omitempty" doc:"The audit log keeps it, so name no payer here."`
+}
+
+type assignBankPaymentInput struct {
+	dismissBankPaymentInput
+	Registrar string `json:"registrar" example:"registrar-a"`
+}
+
+func (in *dismissBankPaymentInput) decide(c *call, registrar string) (*Outcome, error) {
+	var p *invoice.BankPayment
+	if err := c.view(func(tx *store.ReadTx) (err error) { p, err = invoice.FindPayment(tx, in.Number); return err }); err != nil {
+		return nil, err
+	}
+	return c.execute(in.Reason, p.Decision(registrar))
+}
+
+func assignBankPayment(c *call, in *assignBankPaymentInput) (*Outcome, error) {
+	if in.Registrar == "" {
+		return nil, invalid("registrar", "name the registrar")
+	}
+	return in.decide(c, in.Registrar)
+}
+
+func dismissBankPayment(c *call, in *dismissBankPaymentInput) (*Outcome, error) {
+	return in.decide(c, "")
+}
+
+type revenueInput struct {
+	Month string `query:"month" example:"2027-03" doc:"The last of the twelve months. The default is the present one."`
+}
+
+func getRevenue(c *call, in *revenueInput) (*ledger.RevenueReport, error) {
+	stream, err := c.admin().Billing(c.ctx, &clusterpb.BillingRequest{What: invoice.WhatRevenue, Month: in.Month})
+	if err != nil {
+		return nil, err
+	}
+	var content bytes.Buffer
+	if err := receive(stream, func(chunk *clusterpb.ReportChunk) bool { content.Write(chunk.GetData()); return true }); err != nil {
+		return nil, err
+	}
+	report := &ledger.RevenueReport{}
+	return report, json.Unmarshal(content.Bytes(), report)
+}
+
+// Promotion lowers prices under a TLD for a period.
+type Promotion struct {
+	TLD             string   `json:"tld"`
+	Name            string   `json:"name"`
+	From            string   `json:"from" format:"date-time"`
+	Until           string   `json:"until" format:"date-time"`
+	Operations      []string `json:"operations" enum:"create,renew,transfer,restore"`
+	Years           []uint32 `json:"years" doc:"The terms that it is for. An empty list means all."`
+	Price           string   `json:"price,omitempty" doc:"The price of a year, or of a restore."`
+	Currency        string   `json:"currency"`
+	DiscountPercent uint32   `json:"discount_percent,omitempty"`
+	Premium         bool     `json:"premium" doc:"Whether it is for premium names too."`
+}
+
+type listPromotionsInput struct {
+	ID string `path:"id" example:"registrar-a"`
+	paging
+}
+
+func listPromotions(c *call, in *listPromotionsInput) (*Page[Promotion], error) {
+	var all []Promotion
+	err := c.view(func(tx *store.ReadTx) error {
+		registrar, found := tx.Registrar(registry.RegistrarID(in.ID))
+		if !found {
+			return notFound("registrar", in.ID)
+		}
+		for _, name := range registrar.TLDs {
+			if tld, found := tx.TLD(name); found {
+				for _, p := range document.Promotions(policy.PromotionsFor(&tld.Policy, registrar.ID, tx.Now())) {
+					all = append(all, Promotion{string(name), p.Name, string(p.From), string(p.Until), p.Operations, p.Years, p.Price, tld.Policy.Currency, p.DiscountPercent, p.Premium})
+				}
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return pageOf(all, in.paging, func(p Promotion) string { return p.TLD + " " + p.Name })
+}

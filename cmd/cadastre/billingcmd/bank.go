@@ -1,0 +1,191 @@
+package billingcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/admin/bankfile"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/query/invoice"
+)
+
+func newImportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var o bankfile.Options
+	var isDryRun bool
+	var reason string
+	cmd := &cobra.Command{
+		Use:   "import FILE",
+		Short: "Book a bank statement",
+		Long: `Reads a statement in camt.053, or a bank's CSV file, and checks its balances. Payments that quote a registrar's
+payment reference are booked. All others wait for a person: see "billing payments". Importing a file again, or one that
+overlaps with it, books nothing twice. A file that is damaged books nothing at all.
+
+The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.`,
+		Example: "  cadastre billing import march.xml --dry-run\n  cadastre billing import march.csv --currency EUR --column date=Booked --column amount=Amount --column text=Purpose --column balance=Balance",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			o.Encoding = a.Encoding
+			file, err := readBankFile(a, args[0], o)
+			if err != nil {
+				return err
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				plan, err := read[*invoice.ImportPlan](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatImport, Statement: file.Import})
+				if err != nil {
+					return err
+				}
+				if !isDryRun && plan.Booked+plan.Waiting > 0 {
+					command := plan.Command(file.Import)
+					command.Reason = reason
+					result, err := client.Commit(ctx, command)
+					if err != nil {
+						return err
+					}
+					plan.ImportCounts = invoice.CountsOf(result)
+				}
+				return printImport(a, plan, file.Notes, isDryRun)
+			})
+		},
+	}
+	f := cmd.Flags()
+	f.BoolVar(&isDryRun, "dry-run", false, "show what would be booked, and change nothing")
+	f.StringArrayVar(&o.Columns, "column", nil, "CSV: FIELD=HEADING, once for each column whose heading is not the name of its field")
+	f.StringVar(&o.Currency, "currency", "", "CSV: the currency, if no column has it")
+	f.StringVar(&o.DateOrder, "date-order", "", "CSV: dmy or mdy, for dates such as 03/04/2027")
+	f.StringVar(&o.Opening, "opening", "", "CSV: the balance before the first payment")
+	f.StringVar(&o.Closing, "closing", "", "CSV: the balance after the last payment")
+	f.BoolVar(&o.Unchecked, "unchecked", false, "CSV: accept a file whose balances are not known")
+	f.StringVar(&reason, "reason", "", "reason, recorded in the audit log")
+	a.AddEncodingFlag(f)
+	return cmd
+}
+
+func readBankFile(a *cli.App, path string, o bankfile.Options) (*bankfile.File, error) {
+	in := a.Stdin
+	if path != "-" {
+		f, err := os.Open(path)
+		if err != nil {
+			return nil, fmt.Errorf("read the statement: %w", err)
+		}
+		defer func() { _ = f.Close() }() // only read
+		in = f
+	}
+	content, err := io.ReadAll(io.LimitReader(in, bankfile.MaxBytes+1))
+	if err != nil {
+		return nil, fmt.Errorf("read the statement: %w", err)
+	}
+	return bankfile.Read(content, o)
+}
+
+func printImport(a *cli.App, plan *invoice.ImportPlan, notes []string, isDryRun bool) error {
+	rows := [][]string{{"DAY", "AMOUNT", "PAYER", "RESULT"}}
+	for _, p := range plan.Payments {
+		rows = append(rows, []string{p.Day, p.Amount + " " + p.Currency, p.Payer, p.Planned()})
+	}
+	text := cli.FormatTable(rows)
+	text = strings.Join(append(append([]string{strings.TrimRight(text, "\n")}, notes...), plan.Summary()), "\n")
+	if isDryRun {
+		text += " This was a dry run: nothing has changed."
+	} else if plan.Waiting > 0 {
+		text += " See: cadastre billing payments"
+	}
+	return a.PrintResult(struct {
+		*invoice.ImportPlan
+		Notes  []string `json:"notes"`
+		DryRun bool     `json:"dry_run"`
+	}{plan, cli.NonNil(notes), isDryRun}, text)
+}
+
+func newPaymentsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var showsAll bool
+	request := &clusterpb.BillingRequest{What: invoice.WhatWaiting}
+	cmd := &cobra.Command{
+		Use:     "payments",
+		Short:   "List the bank payments that wait for a person",
+		Long:    `Lists what "billing import" did not book, and why. Settle each with "billing assign" or "billing dismiss".`,
+		Example: "  cadastre billing payments\n  cadastre billing payments --all --month 2027-03",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if showsAll {
+				request.What = invoice.WhatPayments
+			}
+			return withClient(cmd, flags, func(ctx context.Context, client *cli.Client) error {
+				payments, err := read[[]invoice.BankPayment](ctx, client, request)
+				if err != nil {
+					return err
+				}
+				if len(payments) == 0 {
+					return a.PrintResult(payments, "There are no such payments.")
+				}
+				rows := [][]string{{"NUMBER", "DAY", "AMOUNT", "STATE", "REFERENCE", "PAYER", "TEXT"}}
+				for _, p := range payments {
+					rows = append(rows, []string{fmt.Sprint(p.Number), p.Day, p.Amount + " " + p.Currency, p.Outcome(), p.Reference, p.Payer, p.Text})
+				}
+				return a.PrintResult(payments, strings.TrimRight(cli.FormatTable(rows), "\n"))
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&showsAll, "all", false, "list the booked and dismissed ones too")
+	cmd.Flags().StringVar(&request.Month, "month", "", "only those that the bank booked in this month, such as 2027-03")
+	return cmd
+}
+
+func newAssignCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return withDecision(a, flags, &cobra.Command{
+		Use:     "assign NUMBER ID",
+		Short:   "Book a waiting bank payment to a registrar",
+		Long:    "Books the whole payment to the registrar's account in its currency. A debit or a reversal is taken from the account. A payment that was dismissed can still be assigned.",
+		Example: "  cadastre billing assign 17 acme --reason 'Confirmed by phone'",
+		Args:    cobra.ExactArgs(2),
+	})
+}
+
+func newDismissCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return withDecision(a, flags, &cobra.Command{
+		Use:     "dismiss NUMBER",
+		Short:   "Take a waiting bank payment off the list",
+		Long:    "For a payment that concerns no registrar, or is booked already. Nothing is booked, and no later import brings it back.",
+		Example: "  cadastre billing dismiss 18 --reason 'Bank charges'",
+		Args:    cobra.ExactArgs(1),
+	})
+}
+
+// withDecision lets a command assign a payment to its second argument, or dismiss it if it has none.
+func withDecision(a *cli.App, flags *cli.ConnFlags, cmd *cobra.Command) *cobra.Command {
+	var reason string
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log; put no payer's name here")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if _, err := strconv.ParseUint(args[0], 10, 64); err != nil {
+			return &cli.UsageError{Reason: fmt.Sprintf("%q is no number of a payment; see: cadastre billing payments", args[0])}
+		}
+		registrar := strings.Join(args[1:], "")
+		if len(args) > 1 && registrar == "" {
+			return &cli.UsageError{Reason: "name the registrar; see: cadastre registrar list"}
+		}
+		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+			p, err := read[*invoice.BankPayment](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatPayment, Number: args[0]})
+			if err != nil {
+				return err
+			}
+			command := p.Decision(registrar)
+			command.Reason = reason
+			result, err := client.Commit(ctx, command)
+			if err != nil {
+				return err
+			}
+			text := fmt.Sprintf("Dismissed payment %d of %s %s.", p.Number, p.Amount, p.Currency)
+			if registrar != "" {
+				text = fmt.Sprintf("Booked %s %s to %s as row %d.", p.Amount, p.Currency, registrar, result.GetLedgerRow())
+			}
+			return a.PrintResult(map[string]any{"number": p.Number, "registrar": registrar, "row": result.GetLedgerRow()}, text)
+		})
+	}
+	return cmd
+}

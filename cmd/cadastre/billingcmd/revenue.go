@@ -1,0 +1,43 @@
+package billingcmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/query/invoice"
+	"cadastre/query/ledger"
+)
+
+func newRevenueCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	request := &clusterpb.BillingRequest{What: invoice.WhatRevenue}
+	cmd := &cobra.Command{
+		Use:     "revenue",
+		Short:   "Show revenue by month, TLD and operation, and the renewal rate",
+		Long:    "Prints the figures of twelve months that the console draws. Amounts are without tax and less refunds, in the month in which they were booked.",
+		Example: "  cadastre billing revenue --month 2027-12",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return withClient(cmd, flags, func(ctx context.Context, client *cli.Client) error {
+				report, err := read[*ledger.RevenueReport](ctx, client, request)
+				if err != nil {
+					return err
+				}
+				revenue, renewals := [][]string{{"MONTH", "TLD", "OPERATION", "AMOUNT"}}, [][]string{{"TERM ENDS", "TLD", "RENEWED", "DELETED", "RATE"}}
+				for _, l := range report.Revenue {
+					revenue = append(revenue, []string{l.Month, l.TLD, l.Operation, l.Amount + " " + l.Currency})
+				}
+				for _, l := range report.Renewals {
+					renewals = append(renewals, []string{l.Month, l.TLD, fmt.Sprint(l.Renewed), fmt.Sprint(l.Ended), l.Rate()})
+				}
+				return a.PrintResult(report, strings.TrimRight(cli.FormatTable(revenue), "\n")+"\n\n"+strings.TrimRight(cli.FormatTable(renewals), "\n"))
+			})
+		},
+	}
+	cmd.Flags().StringVar(&request.Month, "month", "", "the last of the twelve months (default: the present one)")
+	return cmd
+}

@@ -1,0 +1,207 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"cadastre/admin/bankfile"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/textfile"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const paymentsPath = "/billing/payments"
+
+func bankRoutes() []route {
+	staff, finance := access{Staff: registry.ViewerRole}, access{Staff: registry.FinanceRole}
+	return []route{
+		{Path: paymentsPath, Access: staff, List: listBankPayments},
+		{Path: "/billing/import", Access: finance, Change: importStatement},
+		{Path: "/billing/assign", Access: finance, Change: assignPayments},
+		{Path: "/billing/dismiss", Access: finance, Change: dismissPayments},
+		{Path: "/billing/revenue", Access: staff, Page: showRevenue},
+	}
+}
+
+func paymentCrumbs() []link {
+	return append(billingCrumbs(), link{Text: "Bank payments", URL: paymentsPath})
+}
+
+func listBankPayments(req *request) (*list, error) {
+	showsAll, mayDecide, search := req.value("show") == "all", req.may("/billing/assign"), strings.ToLower(req.value("q"))
+	return &list{
+		Head: head{
+			Title: "Bank payments", Subtitle: "What an import cannot book by its reference waits here. The payer and the text are deleted once you decide.",
+			Crumbs: billingCrumbs(), Actions: []link{{Text: "Import a statement", URL: "/billing/import", Main: true}},
+		},
+		Filters: []field{{Name: "q", Label: "Find"}, {Name: "show", Label: "Show", Kind: fieldSelect, Options: []option{{"", "Waiting"}, {"all", "All"}}}},
+		Columns: []column{
+			{Name: "number", Label: "Number"}, {Name: "day", Label: "Day"}, {Name: "amount", Label: "Amount", Right: true}, {Name: "currency", Label: "Currency"},
+			{Name: "state", Label: "State"}, {Name: "payer", Label: "Payer"}, {Name: "text", Label: "Text"}, {Name: "reference", Label: "Bank's reference"}, {Label: "To do"},
+		},
+		Empty: "There is no such payment.", Bulk: req.allowed([]link{{Text: "Assign", URL: "/billing/assign"}, {Text: "Dismiss", URL: "/billing/dismiss"}}),
+		Each: func(after string, yield func(row) bool) error {
+			number, _ := strconv.ParseUint(after, 10, 63) // the first page has no cursor
+			return req.view(func(tx *store.ReadTx) error {
+				tx.BankPaymentsAfter(number, !showsAll, func(stored *store.BankPayment) bool {
+					p, key := invoice.PaymentOf(stored), fmt.Sprint(stored.Number)
+					if !strings.Contains(strings.ToLower(strings.Join([]string{p.Day, p.Amount, p.Registrar, p.Payer, p.Text, p.Reference}, " ")), search) {
+						return true
+					}
+					r := row{Cursor: key, Cells: []cell{
+						{Text: key}, {Text: p.Day, Class: "nw"}, priceCell(stored.AmountMinor), {Text: p.Currency},
+						{Text: upperFirst(p.Outcome())}, {Text: p.Payer}, {Text: p.Text}, {Text: p.Reference, Class: "m"}, {},
+					}}
+					if mayDecide && stored.State != store.BankBooked {
+						r.Key, r.Cells[len(r.Cells)-1] = key, cell{Text: "Assign", URL: withQuery("/billing/assign", "key", key, "to", p.Registrar)}
+					}
+					return yield(r)
+				})
+				return nil
+			})
+		},
+	}, nil
+}
+
+func importStatement(req *request) (*change, error) {
+	return &change{
+		Head: head{Title: "Import a bank statement", Subtitle: "Nothing is booked twice, also from files that overlap. A camt.053 file needs none of the other entries.", Crumbs: paymentCrumbs()},
+		Back: paymentsPath,
+		Fields: []field{
+			{Name: "file", Label: "Statement", Hint: "camt.053 or CSV.", Kind: fieldFile, Required: true},
+			{Name: "columns", Label: "Columns of a CSV file", Hint: "A line FIELD=HEADING for each. The fields are " + strings.Join(bankfile.Fields(), ", ") + ".", Kind: fieldLines, Mono: true},
+			{Name: "currency", Label: "Currency", Hint: "If no column has it."},
+			{Name: "date-order", Label: "Order of dates", Kind: fieldSelect, Options: []option{{"", "2027-03-31 or 31.03.2027"}, {"dmy", "Day first: 31/03/2027"}, {"mdy", "Month first: 03/31/2027"}}},
+			{Name: "opening", Label: "Opening balance", Hint: "If no column has the balance."}, {Name: "closing", Label: "Closing balance"},
+			{Name: "unchecked", Label: "Without balances", Kind: fieldTicks, Options: []option{{"yes", "Accept the file unchecked"}}},
+			encodingField(),
+		},
+		Plan: req.planStatement,
+	}, nil
+}
+
+func (req *request) planStatement() (*plan, error) {
+	o := bankfile.Options{
+		Encoding: req.value("encoding"), Decode: textfile.ChosenReader, Currency: req.value("currency"), DateOrder: req.value("date-order"),
+		Opening: req.value("opening"), Closing: req.value("closing"), Unchecked: req.value("unchecked") != "",
+	}
+	line := []string{"billing", "import", "FILE"}
+	for column := range strings.Lines(req.value("columns")) {
+		if column = strings.TrimSpace(column); column != "" {
+			o.Columns, line = append(o.Columns, column), append(line, "--column", column)
+		}
+	}
+	for _, name := range []string{"currency", "date-order", "opening", "closing", "encoding"} {
+		if req.value(name) != "" {
+			line = append(line, "--"+name+"="+req.value(name))
+		}
+	}
+	if o.Unchecked {
+		line = append(line, "--unchecked")
+	}
+	file, err := bankfile.Read(req.file("file"), o)
+	if err != nil {
+		return nil, err
+	}
+	var planned *invoice.ImportPlan
+	if err := req.view(func(tx *store.ReadTx) (err error) { planned, err = invoice.PlanImport(tx, file.Import); return err }); err != nil {
+		return nil, err
+	}
+	p := &plan{Rows: importDifferences(planned), Notes: append(file.Notes, planned.Summary()), Lines: []string{req.reasoned(line...)}, Reason: "Bank statement", Dangerous: true}
+	if planned.Booked+planned.Waiting > 0 {
+		p.Button = "Import " + counted(planned.Booked+planned.Waiting, "payment", "payments")
+	}
+	p.Do = func() (*outcome, error) {
+		result, err := req.execute(planned.Command(file.Import))
+		return &outcome{Message: invoice.CountsOf(result).Summary()}, err
+	}
+	return p, nil
+}
+
+func importDifferences(planned *invoice.ImportPlan) (rows []difference) {
+	for _, p := range planned.Payments {
+		rows = append(rows, difference{Subject: paymentText(&p), After: upperFirst(p.Planned())})
+	}
+	return rows
+}
+
+func paymentText(p *invoice.BankPayment) string {
+	return fmt.Sprintf("%s, %s %s, %s", p.Day, groupDigits(p.Amount), p.Currency, cmp.Or(p.Payer, p.Reference))
+}
+
+func decisionDifference(p *invoice.BankPayment, registrar string) difference {
+	d := difference{Subject: paymentText(p), Before: upperFirst(p.Outcome()), After: "Dismissed"}
+	if registrar != "" {
+		d.After = "Booked to " + registrar
+	}
+	return d
+}
+
+// bankEffects shows a second person what a proposed import or decision does, nil for other commands.
+func bankEffects(tx *store.ReadTx, body any) []difference {
+	switch c := body.(type) {
+	case *fsmpb.BillingImport:
+		if planned, err := invoice.PlanImport(tx, c); err == nil {
+			return importDifferences(planned)
+		}
+	case *fsmpb.BillingDecide:
+		if p, err := invoice.FindPayment(tx, c.GetNumber()); err == nil {
+			return []difference{decisionDifference(p, c.GetRegistrar())}
+		}
+	}
+	return nil
+}
+
+func assignPayments(req *request) (*change, error) {
+	choices := []option{{"", "Choose"}}
+	err := req.view(func(tx *store.ReadTx) error {
+		for _, r := range tx.Registrars() {
+			choices = append(choices, option{string(r.ID), string(r.ID) + " " + r.Name})
+		}
+		return nil
+	})
+	return &change{
+		Head: head{Title: "Assign payments", Subtitle: "A debit or a reversal is taken from the registrar's account.", Crumbs: paymentCrumbs()}, Back: paymentsPath,
+		Fields: []field{{Name: "key", Kind: fieldHidden}, {Name: "to", Label: "Registrar", Kind: fieldSelect, Options: choices, Required: true}},
+		Plan:   func() (*plan, error) { return req.planDecisions("assign", req.value("to")) },
+	}, err
+}
+
+func dismissPayments(req *request) (*change, error) {
+	return &change{
+		Head: head{Title: "Dismiss payments", Subtitle: "Nothing is booked, and no later import brings them back. They can still be assigned.", Crumbs: paymentCrumbs()}, Back: paymentsPath,
+		Fields: []field{{Name: "key", Kind: fieldHidden}},
+		Plan:   func() (*plan, error) { return req.planDecisions("dismiss", "") },
+	}, nil
+}
+
+func (req *request) planDecisions(verb, registrar string) (*plan, error) {
+	p, keys := &plan{Dangerous: true, Done: upperFirst(verb) + "ed."}, slices.Compact(req.values("key"))
+	if len(keys) == 0 {
+		return &plan{Notes: []string{"Tick payments in the list first."}}, nil
+	}
+	return p, req.view(func(tx *store.ReadTx) error {
+		for _, key := range keys {
+			number, _ := strconv.ParseUint(key, 10, 63) // no payment has the number 0
+			payment, err := invoice.FindPayment(tx, number)
+			if err != nil {
+				return err
+			}
+			d := decisionDifference(payment, registrar)
+			if payment.Row != 0 || registrar == "" && payment.State == string(store.BankDismissed) {
+				d.Problem = "It is already " + payment.Outcome()
+			} else {
+				p.Commands = append(p.Commands, payment.Decision(registrar))
+				p.Lines = append(p.Lines, req.reasoned(append([]string{"billing", verb, key}, strings.Fields(registrar)...)...))
+				p.Button = upperFirst(verb) + " " + counted(len(p.Commands), "payment", "payments")
+			}
+			p.Rows = append(p.Rows, d)
+		}
+		return nil
+	})
+}

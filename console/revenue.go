@@ -1,0 +1,176 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"cadastre/query/ledger"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/store"
+)
+
+const (
+	// The area of the columns within a picture, and the room of each month.
+	columnsTop, columnsBottom, columnPitch, columnWidth = 18, 150, 72, 44
+	// shareWidth is the length of the longest bar beside a sum.
+	shareWidth = 100
+)
+
+// revenuePage is the data for revenue.html.
+type revenuePage struct {
+	Filters         []field
+	Currency        string
+	Months, Renewal *columnPlot
+	Shares          []shares
+}
+
+// columnPlot has a column for each month.
+type columnPlot struct {
+	Label   string
+	Zero    int
+	Columns []plotColumn
+	Figures table
+}
+
+type plotColumn struct {
+	Left, Middle, Top, Height int
+	Month, Text               string
+	// IsOpen is set for a value that will still change.
+	IsOpen bool
+}
+
+// shares divides the revenue by TLD or by operation.
+type shares struct {
+	Title string
+	Rows  []share
+}
+
+type share struct {
+	Name, Amount string
+	Width        int
+}
+
+func showRevenue(req *request) (err error) {
+	last := registry.MonthOf(req.now)
+	if req.value("month") != "" {
+		if last, err = registry.ParseMonth(req.value("month")); err != nil {
+			return err
+		}
+	}
+	if err := req.awaitLedger(); err != nil {
+		return err
+	}
+	var report *ledger.RevenueReport
+	tlds := []option{{"", "All"}}
+	err = req.view(func(tx *store.ReadTx) error {
+		report = req.server.ledger.Revenue(tx, last)
+		for _, tld := range tx.TLDs() {
+			tlds = append(tlds, option{string(tld.Name), idn.Display(string(tld.Name))})
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if tld := req.value("tld"); tld != "" {
+		report.Revenue = slices.DeleteFunc(report.Revenue, func(l ledger.RevenueLine) bool { return l.TLD != tld })
+		report.Renewals = slices.DeleteFunc(report.Renewals, func(l ledger.RenewalLine) bool { return l.TLD != tld })
+	}
+	page := &revenuePage{Renewal: plotRenewals(report, registry.MonthOf(req.now))}
+	currencies, subtitle := page.addRevenue(report, req.value("currency"), registry.MonthOf(req.now))
+	page.Filters = req.filled([]field{
+		{Name: "tld", Label: "TLD", Kind: fieldSelect, Options: tlds}, {Name: "currency", Label: "Currency", Kind: fieldSelect, Options: currencies},
+		{Name: "month", Label: "Twelve months up to", Hint: last.String()},
+	})
+	return req.render("revenue.html", head{Title: "Revenue", Subtitle: subtitle, Crumbs: billingCrumbs()}, page)
+}
+
+// addRevenue draws the revenue in one currency: the wanted one if there is any in it, else the largest.
+func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string, now registry.Month) (currencies []option, summary string) {
+	totals := sumsBy(report.Revenue, func(l ledger.RevenueLine) string { return l.Currency })
+	if len(totals) == 0 {
+		return []option{{"", "None"}}, "Nothing was charged in these twelve months."
+	}
+	for _, currency := range largestFirst(totals) {
+		if currencies = append(currencies, option{currency, currency}); page.Currency == "" || currency == wanted {
+			page.Currency = currency
+		}
+	}
+	lines := slices.DeleteFunc(report.Revenue, func(l ledger.RevenueLine) bool { return l.Currency != page.Currency })
+	byMonth, values := sumsBy(lines, func(l ledger.RevenueLine) string { return l.Month }), []int64{}
+	for _, month := range report.Months {
+		values = append(values, byMonth[month])
+	}
+	page.Months = plotColumns("Revenue by month in "+page.Currency, report.Months, values, max(1, slices.Max(values)), now.String(), func(i int) string {
+		return strings.TrimSuffix(formatAmount(values[i]), ".00")
+	})
+	page.Months.Figures.Columns = []column{{Label: "Month"}, {Label: "TLD"}, {Label: "Operation"}, {Label: "Amount", Right: true}}
+	for _, l := range lines {
+		page.Months.Figures.Rows = append(page.Months.Figures.Rows, row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: l.Operation}, priceCell(l.Minor)}})
+	}
+	page.Shares = []shares{
+		sharesOf("By TLD", sumsBy(lines, func(l ledger.RevenueLine) string { return cmp.Or(idn.Display(l.TLD), "fees and credits") })),
+		sharesOf("By operation", sumsBy(lines, func(l ledger.RevenueLine) string { return l.Operation })),
+	}
+	return currencies, fmt.Sprintf("%s %s from %s to %s, without tax and less refunds.", formatAmount(totals[page.Currency]), page.Currency, report.Months[0], report.Months[len(report.Months)-1])
+}
+
+func sumsBy(lines []ledger.RevenueLine, key func(ledger.RevenueLine) string) map[string]int64 {
+	sums := map[string]int64{}
+	for _, l := range lines {
+		sums[key(l)] += l.Minor
+	}
+	return sums
+}
+
+func largestFirst(sums map[string]int64) []string {
+	return slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return cmp.Or(cmp.Compare(sums[b], sums[a]), cmp.Compare(a, b)) })
+}
+
+func sharesOf(title string, sums map[string]int64) shares {
+	s, names := shares{Title: title}, largestFirst(sums)
+	for _, name := range names {
+		s.Rows = append(s.Rows, share{name, formatAmount(sums[name]), int(shareWidth * float64(max(0, sums[name])) / float64(max(1, sums[names[0]])))})
+	}
+	return s
+}
+
+// plotRenewals returns nil if no term has been renewed or has ended.
+func plotRenewals(report *ledger.RevenueReport, now registry.Month) *columnPlot {
+	if len(report.Renewals) == 0 {
+		return nil
+	}
+	const whole = 1000
+	sums, values, figures := map[string]ledger.RenewalLine{}, []int64{}, []row{}
+	for _, l := range report.Renewals {
+		sums[l.Month] = ledger.RenewalLine{Renewed: sums[l.Month].Renewed + l.Renewed, Ended: sums[l.Month].Ended + l.Ended}
+		figures = append(figures, row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: formatCount(l.Renewed)}, {Text: formatCount(l.Ended)}, {Text: l.Rate()}}})
+	}
+	for _, month := range report.Months {
+		values = append(values, whole*sums[month].Renewed/max(1, sums[month].Renewed+sums[month].Ended))
+	}
+	// The usual grace period of 45 days leaves the two months before the present one open.
+	p := plotColumns("Renewal rate by the month in which terms end", report.Months, values, whole, now.Add(-2).String(), func(i int) string { return sums[report.Months[i]].Rate() })
+	p.Figures.Columns, p.Figures.Rows = []column{{Label: "Term ends"}, {Label: "TLD"}, {Label: "Renewed", Right: true}, {Label: "Deleted", Right: true}, {Label: "Rate", Right: true}}, figures
+	return p
+}
+
+// plotColumns draws values up to high. Those of the months from openFrom on will still change.
+func plotColumns(label string, months []string, values []int64, high int64, openFrom string, text func(i int) string) *columnPlot {
+	low := min(0, slices.Min(values))
+	y := func(value int64) int {
+		return columnsBottom - int(float64(value-low)/float64(high-low)*(columnsBottom-columnsTop))
+	}
+	p := &columnPlot{Label: label, Zero: y(0), Figures: table{Label: label}}
+	for i, value := range values {
+		middle, top := i*columnPitch+columnPitch/2, y(max(0, value))
+		p.Columns = append(p.Columns, plotColumn{
+			Left: middle - columnWidth/2, Middle: middle, Top: top, Height: y(min(0, value)) - top, Month: months[i], Text: text(i), IsOpen: months[i] >= openFrom,
+		})
+	}
+	return p
+}

@@ -1,0 +1,125 @@
+package simulation_test
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// bankPayments: a payment on a statement is booked at most once, and its payer is kept only while it waits.
+const bankPayments invariant = "bank payments"
+
+func bankGenerators() []generator {
+	finance := byStaff(registry.FinanceRole)
+	return []generator{
+		{"billing_import", "billing", 3, finance, (*dice).billingImport},
+		{"billing_decide", "billing", 3, finance, func(g *dice) proto.Message {
+			c := &fsmpb.BillingDecide{Registrar: pick(g, "", string(g.by)), Number: 1, AmountMinor: 1}
+			c.Dismiss = c.GetRegistrar() == ""
+			g.w.view(func(tx *store.ReadTx) {
+				tx.BankPaymentsAfter(0, !g.oneIn(4), func(p *store.BankPayment) bool {
+					c.Number, c.AmountMinor = p.Number, p.AmountMinor
+					return g.oneIn(2)
+				})
+			})
+			return c
+		}},
+	}
+}
+
+// billingImport cuts a file out of one long statement, so that files overlap. Each payment has an
+// amount of its own, and another id in each of two formats.
+func (g *dice) billingImport() proto.Message {
+	c, first, format := &fsmpb.BillingImport{}, g.IntN(20), pick(g, "xml", "xml", "csv")
+	for n := first; n < first+4; n++ {
+		p := &fsmpb.BankPayment{
+			Id: fmt.Appendf(nil, "%s%13d", format, n), Day: "2000-01-01", Currency: "EUR", AmountMinor: int64(700 + n), Reference: fmt.Sprint(format, n), Payer: "Payer",
+		}
+		if n%5 == 0 {
+			p.AmountMinor = -p.GetAmountMinor()
+		}
+		if n%3 != 0 {
+			p.CreditorReferences = []string{registry.PaymentReference(g.by)}
+		}
+		c.Payments = append(c.Payments, p)
+	}
+	return c
+}
+
+// bankMinor is the amount by which the rule for money judges an import or a decision.
+func bankMinor(c *fsmpb.Command) int64 {
+	minor := c.GetBillingDecide().GetAmountMinor()
+	for _, p := range c.GetBillingImport().GetPayments() {
+		minor += max(0, p.GetAmountMinor()) * int64(len(p.GetCreditorReferences()))
+	}
+	return minor
+}
+
+func (w *world) checkBankPayments(tx *store.ReadTx) {
+	seen := map[int64]bool{}
+	tx.BankPaymentsAfter(0, false, func(p *store.BankPayment) bool {
+		if p.Doubt == "" && (seen[p.AmountMinor] || p.AmountMinor < 0) || (p.Payer != "") != (p.State == store.BankWaiting) {
+			w.books.fail(bankPayments, "", "%+v is a debit or a duplicate that was booked without a person, or its payer is kept wrongly", *p)
+		}
+		seen[p.AmountMinor] = true
+		return true
+	})
+}
+
+func changePromotions(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
+	p.Promotions = nil
+	for i := range g.IntN(3) {
+		from := g.w.now.AddDate(0, 0, g.IntN(20)-10)
+		offer := registry.Promotion{
+			Name: fmt.Sprint("offer ", i), From: from, Until: from.AddDate(0, 0, pick(g, 15, 500)), IncludesPremium: g.oneIn(3), Registrars: some(g, 3, g.by),
+			Operations: pick(g, []registry.Operation{"create", "renew", "transfer"}, []registry.Operation{"renew", "restore"}),
+		}
+		if len(offer.Operations) == 3 {
+			offer.Years = some[uint32](g, 3, 1, 2)
+		}
+		if offer.DiscountPercent = pick[uint32](g, 0, 33, 100); offer.DiscountPercent == 0 {
+			offer.PriceMinor = pick[int64](g, 250, 800)
+		}
+		p.Promotions = append(p.Promotions, offer)
+	}
+}
+
+// purchase is what a registrar pays for, at the list price of minor.
+type purchase struct {
+	operation registry.Operation
+	name      registry.DomainName
+	by        registry.RegistrarID
+	years     uint32
+	isPremium bool
+	at        time.Time
+	minor     int64
+}
+
+// promoted returns the lowest price that the registrar was offered.
+func (s *state) promoted(p purchase) int64 {
+	offers := []int64{p.minor}
+	for _, o := range s.policyOf(p.name).Promotions {
+		switch {
+		case p.at.Before(o.From), !o.Until.After(p.at), !slices.Contains(o.Operations, p.operation), p.isPremium && !o.IncludesPremium:
+		case o.Years != nil && !slices.Contains(o.Years, p.years), o.Registrars != nil && !slices.Contains(o.Registrars, p.by):
+		case o.DiscountPercent > 0:
+			offers = append(offers, p.minor*int64(100-o.DiscountPercent)/100)
+		default:
+			offers = append(offers, o.PriceMinor*int64(max(1, p.years)))
+		}
+	}
+	return slices.Min(offers)
+}
+
+// due is what an operation on a registered name costs a registrar at a time.
+func (b *books) due(s *state, d *registry.Domain, operation registry.Operation, by registry.RegistrarID, years uint32, at time.Time) int64 {
+	list := b.owedAt(s, d, at)
+	minor := map[registry.Operation]int64{"renew": list.renew * int64(years), "transfer": list.ofTransfer(years), "restore": list.restore}[operation]
+	return s.promoted(purchase{operation, d.Name, by, years, b.names[d.ROID].agreed != nil && s.listed(d.Name) != nil, at, minor})
+}

@@ -1,0 +1,41 @@
+package check
+
+import (
+	"fmt"
+
+	"cadastre/store"
+)
+
+// bankPayments checks that each imported payment is known to the next import, and that it is in the
+// ledger once, in the queue, or dismissed.
+func (c *checker) bankPayments() {
+	rows, waiting := map[uint64]bool{}, 0
+	c.tx.BankPaymentsAfter(0, false, func(p *store.BankPayment) bool {
+		object, waits := fmt.Sprint("bank payment ", p.Number), p.State == store.BankWaiting
+		if number, _ := c.tx.ImportedAs(p); number != p.Number {
+			c.problem(WrongIndex, object, "it is not on record as imported, so it could be booked again")
+		}
+		if waits != c.tx.IsBankPaymentQueued(p.Number) || !waits && p.Payer+p.Text != "" {
+			c.problem(WrongIndex, object, "it is %s, which does not fit the queue or what is kept of its payer", p.State)
+		}
+		if (p.State == store.BankBooked) != (p.Row != 0) || p.Row != 0 && (rows[p.Row] || !c.isBookedAs(p)) {
+			c.problem(WrongLedger, object, "it is %s, which does not fit its ledger row %d", p.State, p.Row)
+		}
+		if rows[p.Row] = true; waits {
+			waiting++
+		}
+		return c.next()
+	})
+	if queued := c.tx.CountWaitingPayments(); queued > waiting && c.err == nil {
+		c.problem(WrongIndex, "bank payments", "the queue has %d entries, but %d payments wait", queued, waiting)
+	}
+}
+
+func (c *checker) isBookedAs(p *store.BankPayment) bool {
+	from, to, minor := store.AccountBank, store.RegistrarAccount(p.Registrar), p.AmountMinor
+	if minor < 0 {
+		from, to, minor = to, from, -minor
+	}
+	row, found := c.tx.LedgerRow(p.Row)
+	return found && row.From == from && row.To == to && row.AmountMinor == minor && row.Currency == p.Currency
+}

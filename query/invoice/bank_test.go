@@ -1,0 +1,146 @@
+package invoice_test
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/invoice"
+	"cadastre/query/ledger"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func bankPayment(reference string, minor int64, registrars ...registry.RegistrarID) *fsmpb.BankPayment {
+	p := &fsmpb.BankPayment{Id: fmt.Appendf(nil, "%16s", reference), Day: "2026-01-09", Currency: "EUR", AmountMinor: minor, Reference: reference, Payer: "A Payer", Text: "A text"}
+	for _, id := range registrars {
+		p.CreditorReferences = append(p.CreditorReferences, registry.PaymentReference(id))
+	}
+	return p
+}
+
+// importing returns the command as a client sends it, and its plan in words.
+func (w *world) importing(payments ...*fsmpb.BankPayment) (command *fsmpb.Command, outcomes []string) {
+	w.t.Helper()
+	w.view(func(tx *store.ReadTx) error {
+		c := &fsmpb.BillingImport{Payments: payments}
+		plan, err := invoice.PlanImport(tx, c)
+		check(w.t, err)
+		for _, p := range plan.Payments {
+			outcomes = append(outcomes, p.Planned())
+		}
+		command = plan.Command(c)
+		return nil
+	})
+	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "operator"}
+	return command, outcomes
+}
+
+func (w *world) wantBank(balanceMinor int64, named ...uint64) {
+	w.t.Helper()
+	w.view(func(tx *store.ReadTx) error {
+		var got []uint64
+		tx.BankPaymentsAfter(0, false, func(p *store.BankPayment) bool {
+			if p.Payer+p.Text != "" {
+				got = append(got, p.Number)
+			}
+			return true
+		})
+		if balance := -tx.BalanceMinor(store.AccountBank, "EUR"); balance != balanceMinor || !slices.Equal(got, named) {
+			w.t.Errorf("%d are paid in and the payments %v have payers, want %d and %v", balance, got, balanceMinor, named)
+		}
+		return nil
+	})
+}
+
+func TestBankImport(t *testing.T) {
+	w := january(t) // with a payment of 200.00 that has the reference @R-1
+	const a, b = "a-prepaid", "b-reverse"
+	reversal := bankPayment("B6", -100, a)
+	reversal.IsReversal = true
+	command, got := w.importing(bankPayment("B1", 100, a), bankPayment("B2", 100, a), bankPayment("B3", 300), bankPayment("B4", 400, a, b), bankPayment("@R-1", 20000, a), reversal)
+	want := []string{"booked to " + a, "booked to " + a, "waits: no known reference", "waits: references of several registrars", "waits: may be a duplicate, for " + a, "waits: a reversal, for " + a}
+	if !slices.Equal(got, want) || command.GetBillingImport().GetPayments()[0].GetPayer() != "" {
+		t.Errorf("the plan is %q, and the command %v", got, command)
+	}
+	w.apply(command)
+	if counts := invoice.CountsOf(w.apply(command)); counts != (invoice.ImportCounts{Known: 6}) {
+		t.Errorf("the second time: %+v", counts)
+	}
+	w.wantBank(20200, 3, 4, 5, 6)
+
+	command, _ = w.importing(bankPayment("B1", 100, a), bankPayment("B2", 100, a), bankPayment("B7", 100, b)) // it overlaps
+	w.apply(command)
+	command, _ = w.importing(bankPayment("in a table", 100, b)) // one of them in another format
+	w.apply(command)
+	w.wantBank(20300, 3, 4, 5, 6, 8)
+
+	w.must("operator", "billing_decide", `"number": 3, "amount_minor": 300, "dismiss": true`)
+	w.must("operator", "billing_decide", `"number": 6, "amount_minor": -100, "registrar": %q`, a)
+	w.wantBank(20200, 4, 5, 8)
+	w.must("operator", "billing_decide", `"number": 3, "amount_minor": 300, "registrar": %q`, b)
+	w.wantBank(20500, 4, 5, 8)
+
+	foreign := bankPayment("B9", 900, a)
+	foreign.Currency = "CHF"
+	w.view(func(tx *store.ReadTx) error {
+		if _, err := invoice.PlanImport(tx, &fsmpb.BillingImport{Payments: []*fsmpb.BankPayment{bankPayment("B8", 800, a), foreign}}); err == nil || !strings.Contains(err.Error(), "CHF") {
+			t.Errorf("in another currency: %v", err)
+		}
+		return nil
+	})
+}
+
+func TestDecidedImportKeepsNoPayer(t *testing.T) {
+	w := january(t)
+	w.must("operator", "approval_rules", `"groups": [%d], "money_minor": 150`, registry.ApproveMoney)
+	command, _ := w.importing(bankPayment("B1", 100, "a-prepaid"), bankPayment("B2", 100, "b-reverse"), bankPayment("B3", 300))
+	number := w.apply(command).GetProposal()
+	w.wantBank(20000)
+	approval := w.command("operator", "approval_decide", `"number": %d, "approve": true`, number)
+	approval.Actor.Id = "second"
+	check(t, fsm.DecisionError(w.apply(approval)))
+	w.wantBank(20200, 3)
+	w.view(func(tx *store.ReadTx) error {
+		if p, _ := tx.Proposal(number); bytes.Contains(p.Command, []byte("A Payer")) {
+			t.Error("the proposal still names the payer")
+		}
+		return nil
+	})
+}
+
+// TestRevenueWithAPromotion lets the terms of January's names end under a promotion for renewals.
+func TestRevenueWithAPromotion(t *testing.T) {
+	w := january(t)
+	var rules registry.TLDPolicy
+	w.view(func(tx *store.ReadTx) error { tld, _ := tx.TLD("example"); rules = tld.Policy; return nil })
+	begin := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+	rules.Promotions = []registry.Promotion{{
+		Name: "stay", From: begin, Until: begin.AddDate(0, 1, 0), Operations: []registry.Operation{registry.OperationRenew},
+		Registrars: []registry.RegistrarID{"b-reverse", "c-outside"}, PriceMinor: 100,
+	}}
+	put := w.command("operator", "tld_put", `"name": "example", "roid": "T"`)
+	put.GetTldPut().Policy = fsm.PolicyToProto(&rules)
+	w.apply(put)
+	w.now = begin.AddDate(0, 0, 10)
+	w.must("system", "tick", "")
+	w.now = begin.AddDate(0, 1, 0) // the promotion is over
+	if refund := w.must("b-reverse", "domain_delete", `"name": "b-reverse.example"`).GetChargedMinor(); refund != -100 {
+		t.Errorf("the deletion charges %d, want the 100 back that were paid", refund)
+	}
+	w.view(func(tx *store.ReadTx) error {
+		var sums ledger.Ledger
+		sums.ReadOn(tx, 1000)
+		r := sums.Revenue(tx, registry.MonthOf(w.now))
+		// Three renewals at 7.03 and two at 1.00. Of six terms, that of gold.example was renewed a year before.
+		if got := fmt.Sprint(r.Revenue, r.Renewals); got != "[{2027-01 EUR example auto-renew 23.09 2309} {2027-02 EUR example auto-renew -1.00 -100}] [{2027-01 example 5 1}]" {
+			t.Error(got)
+		}
+		return nil
+	})
+}

@@ -1,0 +1,116 @@
+package ledger
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// RevenueMonths is the number of months in a RevenueReport.
+const RevenueMonths = 12
+
+// RevenueReport is what the registry earned in some months, and how many names were renewed.
+type RevenueReport struct {
+	Months   []string      `json:"months" doc:"The months of the report, the earliest first."`
+	Revenue  []RevenueLine `json:"revenue"`
+	Renewals []RenewalLine `json:"renewals"`
+}
+
+// RevenueLine is the charges of one kind that were booked in a month, less their refunds.
+type RevenueLine struct {
+	Month     string `json:"month"`
+	Currency  string `json:"currency"`
+	TLD       string `json:"tld" doc:"It is empty for fees and credits."`
+	Operation string `json:"operation"`
+	Amount    string `json:"amount" doc:"It is without tax, and refunds are taken off."`
+	Minor     int64  `json:"-"`
+}
+
+// RenewalLine says what became of the terms that end in a month, as far as that is decided.
+type RenewalLine struct {
+	Month   string `json:"month"`
+	TLD     string `json:"tld"`
+	Renewed int64  `json:"renewed" doc:"The terms that a renewal or a transfer has extended."`
+	Ended   int64  `json:"ended" doc:"The terms whose name was deleted."`
+}
+
+// Rate is the share of the terms that were renewed, such as "82.5%".
+func (l RenewalLine) Rate() string {
+	if l.Renewed+l.Ended <= 0 {
+		return ""
+	}
+	return fmt.Sprintf("%.1f%%", 100*float64(l.Renewed)/float64(l.Renewed+l.Ended))
+}
+
+type revenueKey struct {
+	month         registry.Month
+	currency, tld string
+	operation     store.LedgerKind
+}
+
+type termKey struct {
+	month registry.Month
+	tld   string
+}
+
+// addRevenue counts a refund under the operation that it undoes.
+func (b *Ledger) addRevenue(tx *store.ReadTx, row *store.LedgerRow) {
+	sign := int64(1)
+	if row.From == store.AccountRevenue {
+		sign = -1
+	} else if row.To != store.AccountRevenue {
+		return
+	}
+	charge := row
+	for charge.Undoes != 0 { // at most twice: a recharge undoes a refund
+		undone, found := tx.LedgerRow(charge.Undoes)
+		if !found || undone.Number >= charge.Number {
+			break
+		}
+		charge = undone
+	}
+	_, tld, _ := strings.Cut(charge.Object, ".")
+	b.revenue[revenueKey{registry.MonthOf(row.At), row.Currency, tld, charge.Kind}] += sign * row.AmountMinor
+	if !charge.PaysFrom.IsZero() {
+		b.renewed[termKey{registry.MonthOf(charge.PaysFrom), tld}] += sign
+	}
+}
+
+// Revenue reports on the months up to last, from the rows that were read so far.
+func (b *Ledger) Revenue(tx *store.ReadTx, last registry.Month) *RevenueReport {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	first, terms := last.Add(1-RevenueMonths), map[termKey]RenewalLine{}
+	r := &RevenueReport{Revenue: []RevenueLine{}, Renewals: []RenewalLine{}}
+	for i := range RevenueMonths {
+		month := first.Add(i)
+		r.Months = append(r.Months, month.String())
+		tx.EachEndedTerms(month, func(tld registry.DomainName, count int64) {
+			terms[termKey{month, string(tld)}] = RenewalLine{Ended: count}
+		})
+	}
+	for k, minor := range b.revenue {
+		if k.month >= first && k.month <= last {
+			r.Revenue = append(r.Revenue, RevenueLine{k.month.String(), k.currency, k.tld, k.operation.String(), registry.FormatMinorUnits(minor), minor})
+		}
+	}
+	for k, count := range b.renewed {
+		if k.month >= first && k.month <= last {
+			terms[k] = RenewalLine{Renewed: count, Ended: terms[k].Ended}
+		}
+	}
+	for k, line := range terms {
+		if line.Month, line.TLD = k.month.String(), k.tld; line.Rate() != "" {
+			r.Renewals = append(r.Renewals, line)
+		}
+	}
+	slices.SortFunc(r.Revenue, func(a, b RevenueLine) int {
+		return cmp.Or(cmp.Compare(a.Month, b.Month), cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.TLD, b.TLD), cmp.Compare(a.Operation, b.Operation))
+	})
+	slices.SortFunc(r.Renewals, func(a, b RenewalLine) int { return cmp.Or(cmp.Compare(a.Month, b.Month), cmp.Compare(a.TLD, b.TLD)) })
+	return r
+}

@@ -1,0 +1,93 @@
+package policy
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/registry"
+)
+
+// Sale is an operation on a name that a registrar pays for.
+type Sale struct {
+	Operation registry.Operation
+	// Domain is the registered name. Without one, Name is priced as a new name.
+	Domain    *registry.Domain
+	Name      registry.DomainName
+	Registrar registry.RegistrarID
+	// Years is 0 for a restore.
+	Years uint32
+	// Token is an allocation token that CheckToken has accepted, or nil.
+	Token *registry.AllocationToken
+	At    time.Time
+}
+
+// Quote is what a sale costs.
+type Quote struct {
+	Minor int64
+	// List has the name's prices before tokens and promotions.
+	List Prices
+	// Promotion names the one that gave the price, if one did.
+	Promotion string
+}
+
+// Price decides what a sale costs. Every charge and every quote comes from here, and a refund gives
+// back the amount that was decided here.
+//
+// It starts from the name's list price. A token with a price of its own replaces that. Otherwise the
+// lowest of the list price, the token's discount and the promotions holds, so they never add up.
+func Price(lists Lists, tld *registry.TLD, s Sale) Quote {
+	var q Quote
+	if s.Domain != nil {
+		q.List = PricesOf(lists, tld, s.Domain, s.At)
+	} else {
+		q.List = PricesOfNew(lists, tld, s.Name, s.At)
+	}
+	listed := q.List.minorOf(s.Operation, s.Years)
+	q.Minor = TokenPriceMinor(s.Token, &q.List, listed, s.Years)
+	if t := s.Token; t != nil && t.HasPrice && !(t.SparesPremium && q.List.IsPremium()) {
+		return q
+	}
+	for i := range tld.Policy.Promotions {
+		p := &tld.Policy.Promotions[i]
+		if !covers(p, &s) || q.List.IsPremium() && !p.IncludesPremium {
+			continue
+		}
+		minor := p.PriceMinor * int64(max(1, s.Years))
+		if p.DiscountPercent != 0 {
+			minor = discounted(listed, p.DiscountPercent)
+		}
+		if minor < q.Minor {
+			q.Minor, q.Promotion = minor, p.Name
+		}
+	}
+	return q
+}
+
+// Renewal is the sale of further years to the sponsor of a domain.
+func Renewal(d *registry.Domain, years uint32, at time.Time) Sale {
+	return Sale{Operation: registry.OperationRenew, Domain: d, Registrar: d.Sponsor, Years: years, At: at}
+}
+
+func (p *Prices) minorOf(operation registry.Operation, years uint32) int64 {
+	switch operation {
+	case registry.OperationCreate:
+		return p.CreateMinor(years)
+	case registry.OperationRenew:
+		return p.RenewMinor(years)
+	case registry.OperationTransfer:
+		return p.TransferMinor(years)
+	default:
+		return p.RestoreMinor()
+	}
+}
+
+func covers(p *registry.Promotion, s *Sale) bool {
+	return !s.At.Before(p.From) && s.At.Before(p.Until) && slices.Contains(p.Operations, s.Operation) &&
+		(len(p.Years) == 0 || slices.Contains(p.Years, s.Years)) && IsOfferedTo(p, s.Registrar)
+}
+
+// discounted rounds in the registrar's favour. It divides first, so that no price overflows.
+func discounted(minor int64, percent uint32) int64 {
+	kept := int64(MaxDiscountPercent - min(percent, MaxDiscountPercent))
+	return minor/MaxDiscountPercent*kept + minor%MaxDiscountPercent*kept/MaxDiscountPercent
+}

@@ -1,0 +1,144 @@
+package store
+
+import (
+	"math"
+	"time"
+
+	"cadastre/registry"
+)
+
+// Tables of the payments on bank statements. Only those that wait hold personal data.
+const (
+	tableBankPayment table = 0xd4 // number → payment
+	tableBankDay     table = 0xd5 // currency, day, amount, id → number
+	tableBankWaiting table = 0xd6 // number of a payment that waits
+)
+
+// BankState says what became of a payment on a statement. Stored.
+type BankState string
+
+// The states.
+const (
+	BankBooked    BankState = "booked"
+	BankWaiting   BankState = "waiting"
+	BankDismissed BankState = "dismissed"
+)
+
+// BankDoubt says why the import did not book a payment. Stored.
+type BankDoubt string
+
+// The doubts.
+const (
+	DoubtDuplicate   BankDoubt = "duplicate"
+	DoubtReversal    BankDoubt = "reversal"
+	DoubtDebit       BankDoubt = "debit"
+	DoubtBatch       BankDoubt = "batch"
+	DoubtNoReference BankDoubt = "no_reference"
+	DoubtSeveral     BankDoubt = "several_references"
+	DoubtCurrency    BankDoubt = "currency"
+)
+
+// BankPayment is a payment on a bank statement. It is kept for ever, so that it is imported once.
+type BankPayment struct {
+	Number uint64
+	// ID tells it from other payments of the same day and amount.
+	ID       []byte
+	Day      time.Time
+	Currency string
+	// AmountMinor is negative for money that left the bank account.
+	AmountMinor int64
+	// Reference is the bank's, and that of the ledger row unless another row had it before.
+	Reference string
+	State     BankState
+	Doubt     BankDoubt
+	// Registrar is the one that it was booked to, or else the one whose reference it quotes.
+	Registrar registry.RegistrarID
+	Row       uint64
+	// Payer and Text help a person to decide, and are empty unless the payment waits.
+	Payer, Text string
+}
+
+func bankPaymentFields(f *fields, p *BankPayment) {
+	number(f, 1, &p.Number)
+	f.bytes(2, &p.ID)
+	f.time(3, &p.Day)
+	text(f, 4, &p.Currency)
+	f.signed(5, &p.AmountMinor)
+	text(f, 6, &p.Reference)
+	text(f, 7, &p.State)
+	text(f, 8, &p.Doubt)
+	text(f, 9, &p.Registrar)
+	number(f, 10, &p.Row)
+	text(f, 11, &p.Payer)
+	text(f, 12, &p.Text)
+}
+
+func (p *BankPayment) dayKey() key {
+	return tableBankDay.key().str(p.Currency).uint(uint64(p.Day.Unix())).uint(uint64(p.AmountMinor))
+}
+
+// PutBankPayment writes a payment. It drops the payer and the text of one that does not wait.
+func (tx *Tx) PutBankPayment(p BankPayment) {
+	if waiting := tableBankWaiting.key().uint(p.Number); p.State == BankWaiting {
+		tx.set(waiting, uintRow(p.Number))
+	} else if p.Payer, p.Text = "", ""; tx.has(waiting) {
+		tx.del(waiting)
+	}
+	tx.set(tableBankPayment.key().uint(p.Number), writeRow(&p, bankPaymentFields))
+	tx.set(p.dayKey().bytes(p.ID), uintRow(p.Number))
+}
+
+// BankPayment returns the payment with the number.
+func (tx *ReadTx) BankPayment(number uint64) (*BankPayment, bool) {
+	value, found := tx.get(tableBankPayment.key().uint(number))
+	if !found {
+		return nil, false
+	}
+	return new(readValue("bank payment", value, bankPaymentFields)), true
+}
+
+// LastBankPayment returns the highest number of a payment, 0 if there is none.
+func (tx *ReadTx) LastBankPayment() (last uint64) {
+	tx.scanBack(tableBankPayment.key(), tableBankPayment.key().uint(math.MaxUint64), func(rest, _ []byte) bool {
+		last = decodeUint("bank payment", rest)
+		return false
+	})
+	return last
+}
+
+// ImportedAs returns the number of the payment with the same currency, day, amount and id.
+func (tx *ReadTx) ImportedAs(p *BankPayment) (number uint64, found bool) {
+	return tx.rowNumber(p.dayKey().bytes(p.ID))
+}
+
+// CountLookalikes returns how many payments have the same currency, day and amount.
+func (tx *ReadTx) CountLookalikes(p *BankPayment) (count int) {
+	tx.scan(p.dayKey(), nil, func(_, _ []byte) bool { count++; return true })
+	return count
+}
+
+// IsBankPaymentQueued reports whether the payment is on the list of those that wait.
+func (tx *ReadTx) IsBankPaymentQueued(number uint64) bool {
+	return tx.has(tableBankWaiting.key().uint(number))
+}
+
+// CountWaitingPayments returns the length of that list.
+func (tx *ReadTx) CountWaitingPayments() (count int) {
+	tx.scan(tableBankWaiting.key(), nil, func(_, _ []byte) bool { count++; return true })
+	return count
+}
+
+// BankPaymentsAfter calls fn for the payments behind a number, until it returns false.
+func (tx *ReadTx) BankPaymentsAfter(number uint64, onlyWaiting bool, fn func(*BankPayment) bool) {
+	from := tableBankPayment
+	if onlyWaiting {
+		from = tableBankWaiting
+	}
+	tx.scan(from.key(), from.key().uint(number+1), func(rest, _ []byte) bool {
+		p, found := tx.BankPayment(decodeUint("bank payment", rest))
+		if !found {
+			corrupt("index of bank payments", errRow)
+		}
+		return fn(p)
+	})
+}
