@@ -27,7 +27,7 @@ const (
 	WhatPayment  = "payment"  // the BankPayment with the number
 	WhatPayments = "payments" // a list of BankPayment
 	WhatWaiting  = "waiting"  // a list of those that wait
-	WhatRevenue  = "revenue"  // a ledger.RevenueReport
+	WhatRevenue  = "pictures" // a ledger.RevenueReport; "revenue" is one of the Exports
 )
 
 // Request is what the command line asks a node for. Its filters may be zero.
