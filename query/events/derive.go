@@ -4,7 +4,6 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -22,7 +21,11 @@ type fact struct {
 	isSecret bool
 }
 
-func isImport(c *store.Change) bool { return strings.HasSuffix(fsm.CauseVerb(&c.Cause), "_import") }
+// isImport reports whether the change brings data from another registry. The payments in a bank's
+// file are news, although its command is called an import too.
+func isImport(c *store.Change) bool {
+	return slices.Contains([]string{"object_import", "domain_import", "host_import", "zone_key_import"}, fsm.CauseVerb(&c.Cause))
+}
 
 func isByStaff(c *store.Change) bool {
 	return fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
@@ -37,7 +40,7 @@ func factOf(tx *store.ReadTx, c *store.Change) *fact {
 		f.Data.By = "registrar"
 	}
 	if c.Kind == 0 {
-		return f.ofCluster(c)
+		return f.ofCluster(tx, c)
 	}
 	var before *store.Version
 	if !c.IsFirst {
@@ -212,7 +215,7 @@ func changedParts(old, next *registry.Domain) (parts []string) {
 
 // ofCluster returns the event of a change that made no version, or nil. The subject of a proposal is
 // left out: it may be a person or a secret case.
-func (f *fact) ofCluster(c *store.Change) *fact {
+func (f *fact) ofCluster(tx *store.ReadTx, c *store.Change) *fact {
 	switch verb := fsm.CauseVerb(&c.Cause); {
 	case c.Proposal != 0 && (verb == "approval_decide" || verb == "call_end"):
 		f.Type, f.Data.ID = "approval.decided", strconv.FormatUint(c.Proposal, 10)
@@ -220,6 +223,13 @@ func (f *fact) ofCluster(c *store.Change) *fact {
 		f.Type, f.Data.ID, f.Data.Command = "approval.requested", strconv.FormatUint(c.Proposal, 10), verb
 	case verb == "contact_erase": // of a contact that was deleted before
 		f.Type, f.Data.ID = "contact.erased", c.Key
+		tx.VersionsBack(registry.ROID(c.Key), c.Index, c.InEntry, func(v *store.Version) bool { // the command may name its ROID
+			if v.Kind == registry.KindContact && !v.Deleted {
+				f.Data.ID = v.Key
+				f.own(&v.Contact().Provenance)
+			}
+			return v.Deleted
+		})
 	default:
 		return nil
 	}

@@ -322,3 +322,22 @@ func FuzzCursor(f *testing.F) {
 		})
 	})
 }
+
+func TestLastSponsorHearsOfTheErasureOfADeletedContact(t *testing.T) {
+	w := newWorld(t)
+	w.Must(`reg-a contact_create {"id": "c-one", "postal": [{"type": "int", "name": "Jane", "city": "Bern", "country_code": "CH"}], "email": "jane@example.net"}`)
+	w.Must(`reg-a contact_delete {"id": "c-one"}`)
+	w.Must(fmt.Sprintf(`staff contact_erase {"id": %q}`, w.seenBy(staff())[0].Data.ROID))
+	w.Pass(time.Minute)
+	w.expect("the sponsor", w.seenBy(personOf("reg-a", registry.TechnicalRole), "contact.erased"), "contact.erased c-one")
+	w.expect("another registrar", w.seenBy(personOf("reg-b", registry.TechnicalRole)))
+}
+
+func TestPaymentsOfABankFileAreSent(t *testing.T) {
+	w := newWorld(t)
+	w.Must(fmt.Sprintf(`staff billing_import {"payments": [{"id": "AAAAAAAAAAAAAAAAAAAAAA==", "day": "2000-01-01", "currency": "EUR", "amount_minor": 500, "reference": "B1", "creditor_references": [%q]}]}`,
+		registry.PaymentReference("reg-a")))
+	if got := w.seenBy(staff(), "payment.*"); len(got) != 1 || got[0].IsImport || got[0].Data.Amount != "5.00" {
+		t.Errorf("payments: %+v", got)
+	}
+}
