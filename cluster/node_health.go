@@ -20,7 +20,7 @@ func (s *Server) statusFor(req *clusterpb.StatusRequest) (*clusterpb.StatusRespo
 	}
 	if s.watch != nil {
 		status.Health.MailsFindings, status.Health.MailedFindings = s.watch.Mailed()
-		status.Health.Findings = s.watch.Findings()
+		status.Health.Findings, status.Health.ComingFindings = s.watch.Findings(), s.watch.Coming()
 	}
 	for _, c := range s.creds.ClientExpiries(time.Now()) {
 		status.Health.Clients = append(status.Health.Clients, &clusterpb.ClientCertificate{Kind: string(c.Kind), Name: c.Name, ExpiresAtMs: c.Expires.UnixMilli()})

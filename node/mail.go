@@ -135,6 +135,7 @@ func (n *node) readFindings(ctx context.Context, service *admin.Service) (*mail.
 			status.Mailed[m.GetId()] = m.GetHealth().GetMailedFindings()
 		}
 	}
+	status.Unsure = unsureFindings(reading.Members.GetMembers())
 	for _, f := range reading.Findings(time.Now()) {
 		status.Findings = append(status.Findings, mail.Finding{Subject: subjectOf(&f), Urgency: f.Severity(), About: f.About, Text: f.Text, Command: f.Command})
 	}
@@ -142,14 +143,34 @@ func (n *node) readFindings(ctx context.Context, service *admin.Service) (*mail.
 }
 
 // subjectOf returns what stays the same of a finding while it lasts: not the figures in its text, and
-// not the stage of a certificate's end.
+// not the stage of a certificate's end. The first words tell apart findings with the same alert.
 func subjectOf(f *health.Finding) string {
 	alert, _, _ := strings.Cut(f.Alert, "Expire")
-	words, _, _ := strings.Cut(f.Text, ":")
-	if at := strings.IndexAny(words, "0123456789"); at >= 0 {
+	words := f.Text
+	for _, end := range []string{" expires", " has expired"} {
+		words, _, _ = strings.Cut(words, end)
+	}
+	if at := strings.IndexAny(words, ":0123456789"); at >= 0 {
 		words = words[:at]
 	}
-	return f.About + " " + cmp.Or(alert, words)
+	return f.About + " " + alert + " " + words
+}
+
+// unsureFindings returns a mail.Status.Unsure. After a restart, a rule has to be met for its whole time
+// again, and a client's certificate is unknown until the client connects.
+func unsureFindings(members []*clusterpb.Member) func(*mail.Finding) bool {
+	isComing, isKnownClient := map[string]bool{}, map[string]bool{}
+	for _, m := range members {
+		for _, f := range m.GetHealth().GetComingFindings() {
+			isComing[subjectOf(&health.Finding{About: cmp.Or(f.GetAbout(), m.GetId()), Alert: f.GetAlert(), Text: f.GetText()})] = true
+		}
+		for _, c := range m.GetHealth().GetClients() {
+			isKnownClient[c.GetName()] = true
+		}
+	}
+	return func(f *mail.Finding) bool {
+		return isComing[f.Subject] || strings.HasPrefix(f.Subject, f.About+" CadastreClientCertificate") && !isKnownClient[f.About]
+	}
 }
 
 // mailDescs describes the numbers about mail. Those of notices come from the state, so that every

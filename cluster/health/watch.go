@@ -29,6 +29,8 @@ type Watch struct {
 	// groups are, for each rule, the series that it follows, by the values of the rule's labels.
 	groups   []map[string]*group
 	findings []*clusterpb.NodeFinding
+	// coming are the findings whose rule is met, but not yet for long enough.
+	coming []*clusterpb.NodeFinding
 	// mailed are the keys of the findings that this node has mailed; mails is set if it does that.
 	mailed []string
 	mails  bool
@@ -68,9 +70,9 @@ func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) 
 	if w.groups == nil {
 		w.groups = make([]map[string]*group, len(metricRules))
 	}
-	w.findings = nil
+	w.findings, w.coming = nil, nil
 	for i, row := range metricRules {
-		rule, found := &row, 0
+		rule, found, coming := &row, 0, 0
 		points, groups := rule.read(now, metrics), map[string]*group{}
 		for _, labels := range slices.Sorted(maps.Keys(points)) {
 			g := w.groups[i][labels]
@@ -79,8 +81,11 @@ func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) 
 			}
 			groups[labels] = g
 			value := g.measure(rule, points[labels], registryNow)
-			if g.holds(rule, value, now) && found < maxFindingsOfRule {
+			switch holds := g.holds(rule, value, now); {
+			case holds && found < maxFindingsOfRule:
 				w.findings, found = append(w.findings, rule.finding(labels, value)), found+1
+			case !holds && !g.metSince.IsZero() && coming < maxFindingsOfRule:
+				w.coming, coming = append(w.coming, rule.finding(labels, value)), coming+1
 			}
 		}
 		w.groups[i] = groups
@@ -92,6 +97,14 @@ func (w *Watch) Findings() []*clusterpb.NodeFinding {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.findings
+}
+
+// Coming returns the findings whose rule the last sample met, but that have not lasted long enough.
+// The caller must not change them.
+func (w *Watch) Coming() []*clusterpb.NodeFinding {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.coming
 }
 
 // labelSeparator joins the values of labels into the key of a group.

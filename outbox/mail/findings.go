@@ -39,6 +39,9 @@ type Status struct {
 	IsPartial bool
 	// Silent are the nodes that do not answer.
 	Silent []string
+	// Unsure reports whether a finding that is missing may still hold, because the nodes have
+	// forgotten in a restart what it rests on. It may be nil.
+	Unsure func(*Finding) bool
 	// Mailed has, for each other node that answers and mails findings, the keys of those that it has mailed.
 	Mailed map[string][]string
 }
@@ -157,7 +160,7 @@ func (r *Reporter) news(status *Status, now time.Time) (fresh, ended []*followed
 			}
 		case f.By == "" || isReplaced:
 			delete(r.followed, key)
-		case status.IsPartial || slices.Contains(status.Silent, f.About): // it may only be out of sight
+		case status.IsPartial || slices.Contains(status.Silent, f.About) || status.Unsure != nil && status.Unsure(&f.Finding): // it may only be out of sight
 			f.seenAt = now
 		case now.Sub(f.seenAt) < endIntervals*r.Interval:
 		case f.By == r.NodeID || turn == 0 && !slices.Contains(slices.Collect(maps.Keys(status.Mailed)), f.By):

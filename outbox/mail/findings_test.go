@@ -50,6 +50,7 @@ func TestEachFindingAndItsEndAreMailedOnce(t *testing.T) {
 	start("n3")
 	pass(of(disk), "n1 [warning] n3: low")
 	start("n1")
+	pass(Status{Unsure: func(*Finding) bool { return true }})
 	pass(of(disk))
 	pass(of(worse), "n1 [critical] n3: full")
 	delete(nodes, "n1")
