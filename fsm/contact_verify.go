@@ -200,6 +200,9 @@ func keepsField(old, next *registry.Contact, field registry.CheckedField) bool {
 	case registry.CheckedName:
 		return keepsIdentity(old, next)
 	case registry.CheckedEmail:
+		if old.MailAddress() != next.MailAddress() && strings.HasPrefix(old.Checks.Of(field).Reference, linkReference) {
+			return false // a link proves only the address that it went to
+		}
 		return old.Email == next.Email && (old.AdditionalEmail == next.AdditionalEmail || !next.AdditionalEmail.Primary)
 	case registry.CheckedPhone:
 		return old.Voice == next.Voice

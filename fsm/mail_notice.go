@@ -25,6 +25,8 @@ const (
 	maxNoticeKeyBytes = 300
 	// maxNoticeDelay is above the longest wait, which is that for the daily bound.
 	maxNoticeDelay = 2 * day
+	// linkReference begins the reference of a check that a link has made.
+	linkReference = "link in mail "
 )
 
 // tellRegistrant queues a notice about a name, if its TLD wants that. A second one of the same day
@@ -58,6 +60,7 @@ func (r *applier) tellRegistrantOf(d *registry.Domain, m *registry.PollMessage) 
 	case m.Kind == registry.PollExpired, m.Kind == registry.PollRedemption:
 		r.tellRegistrant(d, registry.NoticeExpired)
 	case m.Kind != registry.PollTransfer || m.Transfer == nil:
+	case r.tx.Cause().SecretCase != "": // the registrars must know, but the case may be against the holder
 	case m.Transfer.IsPending():
 		r.tellRegistrant(d, registry.NoticeTransferRequested)
 	case m.Transfer.Status.IsApproval():
@@ -128,12 +131,19 @@ func (r *applier) advanceNotice(n *registry.Notice, c *fsmpb.MailStep, link []by
 		if c.GetCode() != 0 {
 			n.Code = c.GetCode()
 		}
-		if now.Sub(n.QueuedAt) >= registry.NoticePatience {
+		if r.hasTriedEnough(n.QueuedAt) {
 			n.State, n.Code = registry.NoticeFailed, registry.MailTimedOut
 		} else {
 			n.State, n.At = registry.NoticeWaiting, now.Add(time.Duration(c.GetDelaySeconds())*time.Second)
 		}
 	}
+}
+
+// hasTriedEnough reports whether a notice that has waited since then is given up. Its time begins
+// anew after a hold, during which nobody could send it.
+func (r *applier) hasTriedEnough(since time.Time) bool {
+	o := r.tx.Outbox()
+	return !o.IsHeld() && r.tx.LeaderNow().Sub(later(since, o.ResumedAt)) >= registry.NoticePatience
 }
 
 // RecipientExists reports whether the registry knows the contact, the registrar or the person.
@@ -159,8 +169,7 @@ func (r *applier) sweepNotices() bool {
 	var old []*registry.Notice
 	for _, queue := range []store.NoticeQueue{store.OpenNotices, store.FailedNotices, store.DoneNotices} {
 		r.tx.EachNotice(queue, func(n *registry.Notice) bool {
-			age := now.Sub(n.At)
-			if len(old) == MaxNoticesOfStep || age < registry.NoticePatience || !n.IsOpen() && age < registry.NoticeMemory {
+			if len(old) == MaxNoticesOfStep || n.IsOpen() && !r.hasTriedEnough(n.At) || !n.IsOpen() && now.Sub(n.At) < registry.NoticeMemory {
 				return false
 			}
 			old = append(old, n)
@@ -249,7 +258,7 @@ func (r *applier) mailConfirm(c *fsmpb.MailConfirm) (*fsmpb.Result, error) {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "link", "", "the link is unknown, used or too old")
 	}
 	next := *old
-	report := &fsmpb.CheckReport{Fields: []string{string(registry.CheckedEmail)}, Method: "reachability", Reference: "link in mail " + n.MessageID}
+	report := &fsmpb.CheckReport{Fields: []string{string(registry.CheckedEmail)}, Method: "reachability", Reference: linkReference + n.MessageID}
 	if err := r.recordReports(&next, []*fsmpb.CheckReport{report}); err != nil {
 		return nil, err
 	}

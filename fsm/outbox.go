@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"time"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -8,6 +10,9 @@ import (
 
 // maxPlainName is the length of the name of a job or a webhook.
 const maxPlainName = 40
+
+// catchUpTime is how long a restored registry may take to queue again what fell due since its backup.
+const catchUpTime = time.Hour
 
 // isPlainName reports whether a name can stand in an address and on a command line as it is.
 func isPlainName(name string) bool {
@@ -64,15 +69,21 @@ func (r *applier) requireSending() error {
 
 // outboxHold stops or resumes the sending of webhooks and mail.
 func (r *applier) outboxHold(c *fsmpb.OutboxHold) (*fsmpb.Result, error) {
-	if !c.GetHold() {
-		r.tx.PutOutbox(registry.Outbox{})
-		r.tx.RecordClusterChange("resume")
-		return ok(), nil
+	o, now, what := r.tx.Outbox(), r.tx.LeaderNow(), "resume"
+	if c.GetHold() {
+		what = "hold"
 	}
-	if !r.tx.Outbox().IsHeld() {
-		r.tx.PutOutbox(registry.Outbox{HeldAt: r.tx.LeaderNow(), HeldBy: r.actor.GetId()})
+	switch {
+	case c.GetHold() == o.IsHeld():
+	case c.GetHold():
+		o.HeldAt, o.HeldBy = now, r.actor.GetId()
+	case o.HeldBy == "":
+		o = registry.Outbox{ResumedAt: now, RepeatsUntil: now.Add(catchUpTime)}
+	default:
+		o = registry.Outbox{ResumedAt: now, RepeatsUntil: o.RepeatsUntil}
 	}
-	r.tx.RecordClusterChange("hold")
+	r.tx.PutOutbox(o)
+	r.tx.RecordClusterChange(what)
 	return ok(), nil
 }
 

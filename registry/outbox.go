@@ -24,6 +24,11 @@ type Outbox struct {
 	HeldAt time.Time
 	// HeldBy is the operator who stopped it, or "" if a restore or a recovery did.
 	HeldBy string
+	// ResumedAt is when the last hold ended.
+	ResumedAt time.Time
+	// RepeatsUntil is set when sending goes on after a restore or a recovery. The lost part of the log
+	// may have mailed the notices that are queued before it.
+	RepeatsUntil time.Time
 }
 
 // IsHeld reports whether nothing may be sent.

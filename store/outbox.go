@@ -22,6 +22,8 @@ func (tx *Tx) PutOutbox(o registry.Outbox) {
 func outboxFields(f *fields, o *registry.Outbox) {
 	f.time(1, &o.HeldAt)
 	text(f, 2, &o.HeldBy)
+	f.time(3, &o.ResumedAt)
+	f.time(4, &o.RepeatsUntil)
 }
 
 // OutboxLease returns which node does the job, or did until its lease ran out. It is zero if none

@@ -75,11 +75,13 @@ func (s *Sender) draft(g *group) (*draft, error) {
 	})
 	err := s.Store.View(func(tx *store.ReadTx) error {
 		about, links := []string{tx.ClusterID(), g.kind}, map[registry.Recipient]string{}
+		repeatsUntil := tx.Outbox().RepeatsUntil
 		for _, n := range g.notices {
 			now := s.describe(tx, k, n)
 			if now.groupKey != g.groupKey {
 				continue
 			}
+			now.item.mayRepeat = n.QueuedAt.Before(repeatsUntil)
 			ref := &fsmpb.NoticeRef{Recipient: string(n.Recipient), Kind: n.Kind, Key: n.Key, QueuedAtMs: n.QueuedAt.UnixMilli(), Attempts: n.Attempts}
 			if _, isMade := links[n.Recipient]; now.item.wantsLink && !isMade {
 				links[n.Recipient], ref.LinkSha256 = s.newLink(tx, n.Recipient, cmp.Or(g.language, s.Language))

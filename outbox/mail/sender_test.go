@@ -278,3 +278,40 @@ func TestMailToStaff(t *testing.T) {
 		}
 	})
 }
+
+func TestSecretTransferIsNotMailedToTheHolder(t *testing.T) {
+	w := newWorld(t, allOccasions)
+	w.holder("one", "Jane", "jane@mail.test", "open.example", "secret.example")
+	for _, name := range []string{"open", "secret"} {
+		w.must(`operator "reason": "order", "case_open": {"id": %q, "type": "court", "names": ["%[1]s.example"], "secret": %v}`, name, name == "secret")
+		w.must(`operator "reason": "order", "domain_server_transfer": {"name": "%s.example", "to": "reg-b", "case": {"type": "custom", "name": "court", "id": %[1]q}}`, name)
+	}
+	has(t, w.mails(0, 1)[0], "Subject: open.example has a new registrar")
+}
+
+func TestLinkProvesOnlyTheAddressThatItWentTo(t *testing.T) {
+	w := newWorld(t, verifying)
+	w.holder("one", "Jane", "nobody@mail.test", "a.example")
+	w.must(`reg-a "contact_update": {"id": "one", "additional_email": {"address": "jane@mail.test", "primary": true}}`)
+	if err := w.confirm(w.mails(0, 1)[0]); err != nil {
+		t.Fatal(err)
+	}
+	w.must(`reg-a "contact_update": {"id": "one", "additional_email": {}}`)
+	w.view(func(tx *store.ReadTx) {
+		if c, _ := tx.Contact("one"); c.Checks.Of(registry.CheckedEmail).State == registry.CheckVerified {
+			t.Errorf("%s counts as verified", c.MailAddress())
+		}
+	})
+}
+
+func TestNoticesOutlastALongHold(t *testing.T) {
+	w := newWorld(t, verifying)
+	w.must(`operator "outbox_hold": {"hold": true}`)
+	w.holder("one", "Jane", "later@mail.test", "a.example")
+	w.pass(6 * day)
+	w.must(`operator "outbox_hold": {}`)
+	w.mails(2*time.Hour, 0) // the relay wants it later
+	if m := w.mails(time.Hour, 1)[0]; strings.Contains(m.Body, "backup") {
+		t.Errorf("a hold repeats nothing:\n%s", m.Body)
+	}
+}

@@ -33,6 +33,8 @@ const fallbackLanguage = "en"
 type letter struct {
 	Registry, Recipient, Console, Node string
 	Items                              []Item
+	// MayRepeat says that a restore may have lost the record of an earlier mail about the same.
+	MayRepeat bool
 }
 
 // Item is one thing that a mail tells of. docs/operators/mail.md says what its fields mean for each kind.
@@ -50,6 +52,8 @@ type Item struct {
 	address, language string
 	// wantsLink asks for a link that verifies the recipient's address.
 	wantsLink bool
+	// mayRepeat sets letter.MayRepeat.
+	mayRepeat bool
 	// attach, if set, is called outside of any view of the state.
 	attach func() ([]Attachment, error)
 }
@@ -116,7 +120,7 @@ func parseTemplate(name, content string, hasSubject bool) (*template.Template, e
 	full := Item{Name: "a.example", Registrar: "r", Text: "t", Amount: "1", Limit: "1", Date: at, Until: at, IsOver: true, Lines: []string{"email"}, Count: 2, Link: "l"}
 	for _, items := range [][]Item{{full}, {full, {}}} {
 		var out strings.Builder
-		if err := parsed.Execute(&out, &letter{Registry: "r", Recipient: "r", Console: "c", Items: items}); err != nil {
+		if err := parsed.Execute(&out, &letter{Registry: "r", Recipient: "r", Console: "c", Items: items, MayRepeat: len(items) > 1}); err != nil {
 			return nil, err
 		}
 		if _, _, err := cutSubject(out.String()); hasSubject && err != nil {
@@ -165,6 +169,7 @@ func (t templates) fill(kind, language string, data *letter) (subject, body stri
 	data.Items = slices.Clone(data.Items)
 	for i := range data.Items {
 		item := &data.Items[i]
+		data.MayRepeat = data.MayRepeat || item.mayRepeat
 		item.Name, item.Registrar, item.Text = oneLine(item.Name, maxValueChars), oneLine(item.Registrar, maxValueChars), oneLine(item.Text, maxValueChars)
 		item.Lines = slices.Clone(item.Lines)
 		for j, line := range item.Lines {

@@ -3,6 +3,7 @@ package e2e
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/api"
 	"cadastre/test/await"
 	"cadastre/test/devtest"
 	"cadastre/test/smtptest"
@@ -110,4 +112,91 @@ func TestStoryMail(t *testing.T) {
 	o.start("n1")
 	o.start("n2")
 	awaitMail("Ended: cluster: no leader")
+}
+
+// checkMailRoutes changes and reads settings over the API, and finds Jane's notice waiting.
+func checkMailRoutes(t *testing.T, c *devtest.Cluster) {
+	t.Helper()
+	info := c.Info()
+	client := newFeedClient(t, info, info.Operator)
+	call := func(method, path, body string, answer any) {
+		t.Helper()
+		if status, err := client.call(info.Nodes[0], method, path, body, answer); status != http.StatusOK || err != nil {
+			t.Fatalf("%s %s: %d %v", method, path, status, err)
+		}
+	}
+	c.MustCLI("person", "set", "vic", "--role", "viewer")
+	for _, path := range []string{"/v1/registrars/registrar-b/mail", "/v1/staff/vic/mail"} {
+		var got api.MailSettings
+		call("PATCH", path, `{"address": "noc@mail.test"}`, &struct{}{})
+		call("PATCH", path, `{"language": "en"}`, &struct{}{})
+		if call("GET", path, "", &got); got != (api.MailSettings{Address: "noc@mail.test", SentTo: "noc@mail.test", Language: "en"}) {
+			t.Errorf("%s: %+v", path, got)
+		}
+	}
+	var list api.Notices
+	if call("GET", "/v1/mail/notices?state=waiting", "", &list); len(list.Items) != 1 || list.Items[0].Recipient != "contact:jane" || list.Items[0].Subject != "jane.example" {
+		t.Errorf("the notices: %+v", list)
+	}
+}
+
+// TestStoryMailAfterARestore holds the outbox, and restores a backup whose waiting mail has gone out since.
+func TestStoryMailAfterARestore(t *testing.T) {
+	t.Parallel()
+	c := devtest.Start(t, program(t), "--nodes", "1")
+	info, dir := c.Info(), t.TempDir()
+	c.MustCLI("outbox", "hold")
+	c.MustCLI("webhook", "add", "unused", "--url", "https://127.0.0.1:1/") // so that status reports the hold
+	c.MustCLI("webhook", "set", "unused", "--off")
+	policy, backup := filepath.Join(dir, "example.toml"), filepath.Join(dir, "backup")
+	tables := regexp.MustCompile(`(?m)^\[(mail|verification)\]\n(([^\[\n].*)?\n)*`)
+	text := tables.ReplaceAllString(c.MustCLI("tld", "show", "example"), "") + "\n[mail]\nregistrants = ['verification']\n[verification]\non_create = true\nfields = ['email']\n"
+	noError(t, os.WriteFile(policy, []byte(text), 0o600))
+	c.MustCLI("tld", "apply", "-f", policy, "--yes")
+	c.MustCLI("epp", "create", "contact", "jane", "--name", "Jane", "--city", "Bern", "--cc", "CH", "--email", "jane@mail.test")
+	c.MustCLI("epp", "create", "domain", "jane.example", "--registrant", "jane")
+	checkMailRoutes(t, c)
+	c.MustCLI("backup", "--out", backup)
+
+	o := killAll(t, c)
+	config, err := os.ReadFile(o.node("n1").Config)
+	noError(t, err)
+	noError(t, os.WriteFile(o.node("n1").Config, []byte(strings.Replace(string(config), "interval = '5s'", "interval = '100ms'", 1)), 0o600))
+	// resume starts the node, lets it run until it reports the hold, and returns the mail that follows the end of that.
+	resume := func(name string) string {
+		t.Helper()
+		noError(t, os.RemoveAll(filepath.Join(c.Dir, "mail")))
+		o.start("n1")
+		o.waitVoters("n1", 1)
+		await.True(t, time.Minute, "the finding", func() bool { return strings.Contains(o.try("n1", "status").Stdout, "cadastre outbox resume") })
+		if early := mailIn(c, "Subject:"); len(early) > 0 {
+			t.Errorf("%s, mail went out: %q", name, early)
+		}
+		o.operate("n1", "outbox", "resume")
+		await.True(t, time.Minute, name, func() bool { return len(mailIn(c, "<jane@mail.test>")) == 1 })
+		return mailIn(c, "<jane@mail.test>")[0]
+	}
+	first := resume("during a hold")
+
+	o.must("ca", "registrar", "registrar-b", "--dir", filepath.Join(c.Dir, "ca"), "--out", dir, "--lifetime", "240h")
+	o.operate("n1", "registrar", "set", "registrar-b", "--add-epp-cert", filepath.Join(dir, "registrar-b.crt"))
+	for _, r := range info.Registrars {
+		if r.ID == "registrar-b" {
+			noError(t, os.WriteFile(filepath.Join(dir, "password"), []byte(r.Password), 0o600))
+			o.must("epp", "check", "domain", "jane.example", "--addr", o.node("n1").EPP, "--ca", info.CA, "--id", r.ID, "--password-file", filepath.Join(dir, "password"),
+				"--cert", filepath.Join(dir, r.ID+".crt"), "--key", filepath.Join(dir, r.ID+".key"))
+		}
+	}
+	await.True(t, time.Minute, "the mail about the certificate", func() bool { return len(mailIn(c, "certificate with which registrar-b connects")) == 1 })
+	o.stop("n1")
+
+	data := o.node("n1").Data
+	noError(t, errors.Join(os.Rename(data, data+".lost"), os.Mkdir(data, 0o700), os.Rename(data+".lost/keys", data+"/keys")))
+	o.must("restore", "--new-cluster", "--from", backup, "--config", o.node("n1").Config)
+	second := resume("after a restore")
+	const warning = "you may have had this mail before"
+	id := regexp.MustCompile(`Message-ID: \S+`)
+	if strings.Contains(first, warning) || !strings.Contains(second, warning) || id.FindString(first) != id.FindString(second) {
+		t.Errorf("only the repeat has a warning, and it has the same id:\n%s\n%s", first, second)
+	}
 }

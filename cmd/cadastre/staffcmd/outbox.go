@@ -71,6 +71,9 @@ func printOutbox(ctx context.Context, a *cli.App, client *cli.Client) error {
 	if isHeld {
 		text = cli.Printable(fmt.Sprintf("Stopped by %s at %s.", cmp.Or(status.GetHeldBy(), "a restore or a recovery"), since)) + " " + heldNote
 	}
+	if isHeld && status.GetHeldBy() == "" {
+		text += "What was sent after the backup is then sent again. To see the mail that waits: cadastre mail list --state waiting\n"
+	}
 	for _, lease := range status.GetSenders() {
 		senders[lease.GetJob()] = lease.GetNode()
 		text += fmt.Sprintf("Node %s sends %s.\n", lease.GetNode(), lease.GetJob())
