@@ -79,7 +79,7 @@ type planErasureInput struct {
 
 func planErasure(c *call, in *planErasureInput) (*ErasurePlan, error) {
 	plan, err := c.admin().ErasurePlan(c.ctx, &clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former}})
-	return &ErasurePlan{UnrelatedQuotes: uint64(plan.GetUnrelatedQuotes()), Contacts: converted(plan.GetContacts(), func(p *clusterpb.PlannedErasure) ErasedContact {
+	return &ErasurePlan{UnrelatedQuotes: plan.GetUnrelatedQuotes(), Contacts: converted(plan.GetContacts(), func(p *clusterpb.PlannedErasure) ErasedContact {
 		return ErasedContact{ID: p.GetId(), ROID: p.GetRoid(), Sponsor: p.GetSponsor(), Erased: map[bool]string{true: "former", false: "all"}[p.GetStays()]}
 	})}, err
 }

@@ -82,11 +82,10 @@ func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
 	if c.isStaff() {
 		out.Proposal = result.GetProposal()
 	}
-	switch {
-	case registry.Code(result.GetCode()) != registry.CodeOKPending:
-	case out.Proposal != 0:
-		return &Outcome{Status: statusWaits, Proposal: out.Proposal}, nil
-	default:
+	if result.GetCode() == uint32(registry.CodeOKPending) {
+		if out.Proposal != 0 {
+			return &Outcome{Status: statusWaits, Proposal: out.Proposal}, nil
+		}
 		out.Status = statusPending
 	}
 	return out, nil

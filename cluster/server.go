@@ -112,7 +112,7 @@ type Server struct {
 	refused    *refusedClones
 	told       *AddressOverrides
 	probers    *Probers
-	placement  placement
+	placement  *placement
 	// checkpoints holds a place for each checkpoint being sent.
 	checkpoints chan struct{}
 
@@ -131,6 +131,7 @@ type Server struct {
 func NewServer(cfg ServerConfig) *Server {
 	s := &Server{
 		nodeID:       cfg.NodeID,
+		placement:    &placement{},
 		creds:        cfg.Credentials,
 		raft:         cfg.Raft,
 		store:        cfg.Store,

@@ -111,7 +111,7 @@ func TestOperatorsTemplates(t *testing.T) {
 	for _, c := range []struct{ file, content, want string }{
 		{"fr/test.txt", "Subject: Essai\r\n\r\nVoilà {{.Node}}\r\n", "Voilà n1\r\n\r\n-- \r\nExample Registry"},
 		{"fr/tset.txt", "Subject: a\n\nb", "fr/tset.txt is no template"},
-		{"fr/expiry.txt", "Subject: a\n\n{{range .Items}}{{.Nmae}}{{end}}", "Nmae"},
+		{"fr/expiry.txt", "Subject: a\n\n{{range .Items}}{{.Surname}}{{end}}", "Surname"},
 		{"fr/test.txt", "Subject: a\nBcc: b\n\nc", "begins with one line"},
 		{"it/test.txt", "Subject: a\n\nb", `no templates in the language`},
 	} {
