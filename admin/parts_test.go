@@ -66,6 +66,8 @@ func fillTables(tx *store.Tx) {
 		tx.AddProposal(&registry.Proposal{Group: registry.ApproveNames, State: registry.ProposalWaits, Author: "bob", Reason: text[:250], At: at}, listedRows)
 		tx.PutDataRequest(nil, &registry.DataRequest{ID: id, Purpose: text[:250], ReceivedAt: at})
 		tx.BeginErasure(&registry.Erasure{ROID: registry.ROID("C" + id), At: at}, text[:250])
+		tx.PutLogins(&registry.Logins{Name: id, APITokens: []registry.APIToken{{SHA256: sum[:], Label: text[:250], ExpiresAt: at}}})
+		tx.PutWebhook(&registry.Webhook{Name: id, URL: "https://hooks.example/" + text[:250]})
 		if i < 500 { // long rows, of which a fixed number does not fit
 			tx.AddDisclosure(&registry.Disclosure{At: at, GrantID: id, Requester: text, Purpose: text, QueryPurpose: text})
 			tx.PutApplication(&registry.Application{ID: "A" + id, Domain: registry.Domain{Name: name}, Codes: slices.Repeat([]registry.LaunchCode{{Code: text}}, 6)})
@@ -88,6 +90,8 @@ type list struct {
 // filledLists are the calls that fillTables gives rows for.
 func filledLists() map[protoreflect.Name]list {
 	return map[protoreflect.Name]list{
+		"APITokens":        {request: &clusterpb.APITokensRequest{}, field: "tokens", rows: listedRows},
+		"Webhooks":         {request: &clusterpb.WebhooksRequest{All: true}, field: "webhooks", rows: listedRows},
 		"AllocationTokens": {request: &clusterpb.AllocationTokensRequest{}, field: "tokens", rows: listedRows},
 		"Applications":     {request: &clusterpb.ApplicationsRequest{}, field: "applications", rows: 500},
 		"Audit":            {request: &clusterpb.AuditRequest{Limit: listedRows}, field: "changes", rows: listedRows},
@@ -135,6 +139,8 @@ func smallLists() map[protoreflect.Name]string {
 		"Check":           "nothing; TestCheckSendsAnyNumberOfProblems has a state of its own",
 		"ErasurePlan":     "a contact and at most 200 copies of it",
 		"MailNotices":     "at most 1,000 rows, each of a bounded size",
+		"OutboxStatus":    "a row for webhooks and one for mail",
+		"SetWebhook":      oneCommand,
 		"GetRegistrar":    "one registrar",
 	}
 }

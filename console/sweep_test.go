@@ -202,7 +202,7 @@ func checkStranger(t *testing.T, s *site) {
 	for _, port := range []int{devcluster.PortConsole, devcluster.PortConsoleCert} {
 		c := s.newClient(t, port)
 		for _, r := range console.Routes() {
-			if r.IsPublic != (strings.HasPrefix(r.Path, "/login") || r.Path == "/logout") {
+			if r.IsPublic != (strings.HasPrefix(r.Path, "/login") || r.Path == "/logout" || r.Path == "/confirm-email") {
 				t.Errorf("%s is public: %t", r.Path, r.IsPublic)
 			}
 			if address := fillPath(r.Path, "example"); !r.IsPublic {
