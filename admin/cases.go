@@ -13,13 +13,16 @@ import (
 // caseNamesPage is the number of a case's names in one response.
 const caseNamesPage = 1000
 
-// ListCases lists all cases, by id.
-func (s *Service) ListCases(ctx context.Context, _ *clusterpb.ListCasesRequest) (*clusterpb.ListCasesResponse, error) {
+// ListCases lists the cases that the request asks for, by id.
+func (s *Service) ListCases(ctx context.Context, req *clusterpb.ListCasesRequest) (*clusterpb.ListCasesResponse, error) {
 	out := &clusterpb.ListCasesResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		texts := s.texts(ctx, tx)
-		tx.EachCaseFile(func(c *store.CaseFile) bool {
-			if !fsm.SeesCase(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), c) {
+		tx.EachCaseFileFrom(max(req.GetId(), req.GetAfter()), func(c *store.CaseFile) bool {
+			if req.GetId() != "" && c.ID != req.GetId() {
+				return false
+			}
+			if c.ID == req.GetAfter() || req.GetOpenOnly() && !c.ClosedAt.IsZero() || !fsm.SeesCase(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), c) {
 				return true
 			}
 			message := &clusterpb.CaseFile{
@@ -33,7 +36,7 @@ func (s *Service) ListCases(ctx context.Context, _ *clusterpb.ListCasesRequest) 
 				}
 			}
 			out.Cases = append(out.Cases, message)
-			return true
+			return len(out.GetCases()) != int(req.GetLimit())
 		})
 		return nil
 	})

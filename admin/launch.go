@@ -13,12 +13,12 @@ import (
 
 // AllocationTokens sends all allocation tokens: what they are for, and their hashes, from
 // which nobody can make a token.
-func (s *Service) AllocationTokens(_ *clusterpb.AllocationTokensRequest, stream grpc.ServerStreamingServer[clusterpb.AllocationTokensChunk]) error {
+func (s *Service) AllocationTokens(req *clusterpb.AllocationTokensRequest, stream grpc.ServerStreamingServer[clusterpb.AllocationTokensChunk]) error {
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out := newRowSender(ctx, stream)
-		tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
+		tx.EachAllocationTokenAfter(req.GetAfter(), func(t *registry.AllocationToken) bool {
 			token := tokenMessage(t)
 			chunk := out.chunkFor(token)
 			chunk.Tokens = append(chunk.Tokens, token)

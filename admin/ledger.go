@@ -34,7 +34,8 @@ func (s *Service) Ledger(req *clusterpb.LedgerRequest, stream grpc.ServerStreami
 	defer cancel()
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out := newRowSender(ctx, stream)
-		st, err := report.ReadStatement(ctx, tx, id, req.GetCurrency(), time.UnixMilli(req.GetFromMs()), to, func(e *report.Entry) error {
+		after := report.Place{Number: req.GetAfter(), BalanceMinor: req.GetAfterBalanceMinor()}
+		st, err := report.ContinueStatement(ctx, tx, id, req.GetCurrency(), time.UnixMilli(req.GetFromMs()), to, after, func(e *report.Entry) error {
 			entry := &clusterpb.LedgerEntry{
 				Number: e.Number, AtMs: e.At.UnixMilli(), Kind: uint32(e.Kind), AmountMinor: e.ChangeMinor, BalanceMinor: e.BalanceMinor,
 				Counterparty: string(e.Counterparty), Object: e.Object, Years: e.Years, Undoes: e.Undoes, Index: e.Index,

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
+	"encoding/hex"
 	"slices"
 
 	"cadastre/admin/jsondoc"
@@ -22,9 +23,9 @@ func allocationTokenRoutes() []route {
 	}
 }
 
-// eachAllocationToken calls fn for the tokens in the order of their hashes, until it returns false.
-func (c *call) eachAllocationToken(fn func(*clusterpb.AllocationToken) bool) error {
-	stream, err := c.admin().AllocationTokens(c.ctx, &clusterpb.AllocationTokensRequest{})
+// eachAllocationToken calls fn for the tokens whose hashes sort after some bytes, in that order, until it returns false.
+func (c *call) eachAllocationToken(after []byte, fn func(*clusterpb.AllocationToken) bool) error {
+	stream, err := c.admin().AllocationTokens(c.ctx, &clusterpb.AllocationTokensRequest{After: after})
 	if err != nil {
 		return err
 	}
@@ -39,9 +40,8 @@ func listAllocationTokens(c *call, in *paging) (*Page[jsondoc.AllocationToken], 
 		return nil, err
 	}
 	page := &pager[jsondoc.AllocationToken]{size: in.size()}
-	return &page.Page, c.eachAllocationToken(func(t *clusterpb.AllocationToken) bool {
-		sum := string(t.GetTokenSha256())
-		return sum <= after || page.add(sum, jsondoc.AllocationTokenOf(t))
+	return &page.Page, c.eachAllocationToken([]byte(after), func(t *clusterpb.AllocationToken) bool {
+		return page.add(string(t.GetTokenSha256()), jsondoc.AllocationTokenOf(t))
 	})
 }
 
@@ -87,11 +87,12 @@ type revokeAllocationTokenInput struct {
 
 func revokeAllocationToken(c *call, in *revokeAllocationTokenInput) (*Outcome, error) {
 	revoke := &fsmpb.AllocationTokenRevoke{}
-	err := c.eachAllocationToken(func(t *clusterpb.AllocationToken) bool {
+	beginning, _ := hex.DecodeString(in.ID) // it has matched its pattern
+	err := c.eachAllocationToken(beginning, func(t *clusterpb.AllocationToken) bool {
 		if policy.TokenID(t.GetTokenSha256()) == in.ID {
 			revoke.TokenSha256 = t.GetTokenSha256()
 		}
-		return revoke.TokenSha256 == nil
+		return false
 	})
 	if err != nil || revoke.TokenSha256 == nil {
 		return nil, cmp.Or(err, notFound("token", in.ID))

@@ -84,7 +84,7 @@ func (c *call) view(read func(tx *store.ReadTx) error) error { return c.server.c
 func (c *call) adminCaller() AdminCaller {
 	return AdminCaller{
 		Registrar: c.person.Registrar, Name: c.person.Name, ReadsLocally: !c.route.isWrite(),
-		IsUrgent: c.isUrgent, FirstRequest: c.requestID, Seen: c.seen,
+		IsUrgent: c.isUrgent, FirstRequest: c.requestID, Seen: c.seen, ClTRID: c.clTRID(),
 	}
 }
 
@@ -107,7 +107,7 @@ func (c *call) clTRID() string {
 	if c.token == nil {
 		return "api"
 	}
-	return "api-" + c.token.ID()
+	return registry.APITokenTransaction + c.token.ID()
 }
 
 // execute has the command done in the caller's name.

@@ -48,12 +48,15 @@ type listCasesInput struct {
 }
 
 func listCases(c *call, in *listCasesInput) (*Page[jsondoc.Case], error) {
-	response, err := c.admin().ListCases(c.ctx, &clusterpb.ListCasesRequest{})
+	after, err := in.key()
 	if err != nil {
 		return nil, err
 	}
-	cases := slices.DeleteFunc(response.GetCases(), func(file *clusterpb.CaseFile) bool { return !in.All && file.GetClosedAtMs() != 0 })
-	return pageOf(converted(cases, jsondoc.CaseOf), in.paging, func(file jsondoc.Case) string { return file.ID })
+	response, err := c.admin().ListCases(c.ctx, &clusterpb.ListCasesRequest{After: after, Limit: uint32(in.size()) + 1, OpenOnly: !in.All})
+	if err != nil {
+		return nil, err
+	}
+	return pageOf(converted(response.GetCases(), jsondoc.CaseOf), in.paging, func(file jsondoc.Case) string { return file.ID })
 }
 
 func getCase(c *call, in *casePath) (*jsondoc.Case, error) {
@@ -61,16 +64,14 @@ func getCase(c *call, in *casePath) (*jsondoc.Case, error) {
 	if err := c.view(func(tx *store.ReadTx) error { c.version = versionOf(tx, store.CaseROID(in.ID)); return nil }); err != nil {
 		return nil, err
 	}
-	response, err := c.admin().ListCases(c.ctx, &clusterpb.ListCasesRequest{})
+	response, err := c.admin().ListCases(c.ctx, &clusterpb.ListCasesRequest{Id: in.ID})
 	if err != nil {
 		return nil, err
 	}
-	for _, file := range response.GetCases() {
-		if file.GetId() == in.ID {
-			return new(jsondoc.CaseOf(file)), nil
-		}
+	if len(response.GetCases()) == 0 {
+		return nil, notFound("case", in.ID)
 	}
-	return nil, notFound("case", in.ID)
+	return new(jsondoc.CaseOf(response.GetCases()[0])), nil
 }
 
 // CaseName is a name in a case.

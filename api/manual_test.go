@@ -99,7 +99,7 @@ func TestStoryAPIGeneratedClient(t *testing.T) {
 	generator, python, dir := tool(t, "openapi-python-client"), tool(t, "python"), t.TempDir()
 	s := newSite(t, 1)
 	must(t, os.WriteFile(filepath.Join(dir, "openapi.json"), s.client("").call("GET /v1/openapi.json", "").raw, 0o600))
-	must(t, os.WriteFile(filepath.Join(dir, "config.json"), []byte(`{"post_hooks": []}`), 0o600))
+	must(t, os.WriteFile(filepath.Join(dir, "config.json"), []byte(`{"post_hooks": [], "content_type_overrides": {"application/pdf": "application/octet-stream", "application/xml": "application/octet-stream"}}`), 0o600))
 	generate := exec.CommandContext(t.Context(), generator, "generate", "--path", "openapi.json", "--config", "config.json", "--meta", "none", "--fail-on-warning")
 	generate.Dir = dir
 	if output, err := generate.CombinedOutput(); err != nil {

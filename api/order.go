@@ -19,6 +19,8 @@ type EPPService interface {
 	// Exchange answers an EPP frame. It also returns what the log answered if the command got that
 	// far, and why the command failed if it did.
 	Exchange(ctx context.Context, from *Sender, frame []byte) (response []byte, result *fsmpb.Result, refusal error)
+	// ResultCode returns the code of RFC 5730 for a refusal.
+	ResultCode(registry.Code) int
 	// Message returns the sentence and the frame of a message in a queue.
 	Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error)
 }

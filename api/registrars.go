@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"crypto/rand"
 	"fmt"
 	"io"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/argon2id"
 	"cadastre/query/report"
 	"cadastre/registry"
 	"cadastre/store"
@@ -23,6 +25,8 @@ func registrarRoutes() []route {
 	staff, money := access{staff: registry.ViewerRole}, access{staff: registry.ViewerRole, people: accountants()}
 	return []route{
 		handle("GET /v1/registrars", "listRegistrars", "List the registrars, by id", staff, listRegistrars),
+		handle("POST /v1/registrars", "createRegistrar", "Create a registrar", access{staff: registry.PolicyRole}, createRegistrar).created().showsSecret().
+			explained("The answer has its EPP password. Its certificates and people are added on the command line or in the console."),
 		handle("GET /v1/registrars/{id}", "getRegistrar", "Show a registrar", staff, getRegistrar),
 		handle("PATCH /v1/registrars/{id}", "updateRegistrar", "Change a registrar's details, state or TLDs", access{staff: registry.PolicyRole}, updateRegistrar).about(kind),
 		handle("GET /v1/registrars/{id}/accounts", "listAccounts", "List a registrar's accounts with their balances", money, listAccounts),
@@ -70,6 +74,43 @@ func getRegistrar(c *call, in *registrarPath) (*jsondoc.Registrar, error) {
 		return nil, err
 	}
 	return new(jsondoc.RegistrarOf(r)), nil
+}
+
+type createRegistrarInput struct {
+	ID       registry.RegistrarID  `json:"id" example:"registrar-c"`
+	Name     string                `json:"name" example:"Registrar C"`
+	Currency string                `json:"currency" pattern:"^[A-Z]{3}$" example:"EUR"`
+	Email    string                `json:"email,omitempty"`
+	URL      string                `json:"url,omitempty"`
+	IANAID   uint32                `json:"iana_id,omitempty"`
+	TLDs     []registry.DomainName `json:"tlds,omitempty" doc:"The TLDs for which it is accredited."`
+	Reason   string                `json:"reason,omitempty"`
+}
+
+// NewRegistrar is the only answer that has the password.
+type NewRegistrar struct {
+	Outcome
+	Password string `json:"epp_password"`
+}
+
+func createRegistrar(c *call, in *createRegistrarInput) (*NewRegistrar, error) {
+	const chars = 16 // the longest password of RFC 5730, and 80 bits
+	password := rand.Text()[:chars]
+	outcome, err := c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
+		Id: string(in.ID), Name: in.Name, Currency: in.Currency, Email: in.Email, Url: in.URL, IanaId: in.IANAID, Tlds: texts(in.TLDs),
+		PasswordHash: c.server.hashPassword(password), Roid: rand.Text()[:chars],
+	}}})
+	if err != nil {
+		return nil, err
+	}
+	return &NewRegistrar{Outcome: *outcome, Password: password}, nil
+}
+
+// hashPassword makes one hash at a time, since each takes 19 MiB.
+func (s *Server) hashPassword(password string) string {
+	s.hashing.Lock()
+	defer s.hashing.Unlock()
+	return argon2id.New(password)
 }
 
 type updateRegistrarInput struct {
@@ -170,17 +211,17 @@ type listLedgerInput struct {
 	paging
 }
 
-// listLedger has the time of the last entry in its cursor, so that a page is read from the last
-// month that was closed before it.
+// listLedger has the balance and the number of the last entry in its cursor, so that a page reads
+// nothing of the pages before.
 func listLedger(c *call, in *listLedgerInput) (*Page[jsondoc.LedgerEntry], error) {
 	key, err := in.key()
-	var afterMs int64
+	var balance int64
 	var after uint64
-	if _, unread := fmt.Sscan(cmp.Or(key, "0 0"), &afterMs, &after); err != nil || unread != nil {
+	if _, unread := fmt.Sscan(cmp.Or(key, "0 0"), &balance, &after); err != nil || unread != nil {
 		return nil, errCursor()
 	}
 	stream, err := c.admin().Ledger(c.ctx, &clusterpb.LedgerRequest{
-		RegistrarId: string(in.ID), Currency: in.Currency, FromMs: max(afterMs, in.From.unixMilli()), ToMs: in.To.unixMilli(),
+		RegistrarId: string(in.ID), Currency: in.Currency, FromMs: in.From.unixMilli(), ToMs: in.To.unixMilli(), After: after, AfterBalanceMinor: balance,
 	})
 	if err != nil {
 		return nil, err
@@ -188,7 +229,7 @@ func listLedger(c *call, in *listLedgerInput) (*Page[jsondoc.LedgerEntry], error
 	page := &pager[jsondoc.LedgerEntry]{size: in.size()}
 	return &page.Page, receive(stream, func(chunk *clusterpb.LedgerChunk) bool {
 		return !slices.ContainsFunc(chunk.GetEntries(), func(e *clusterpb.LedgerEntry) bool {
-			return e.GetNumber() > after && !page.add(fmt.Sprint(e.GetAtMs(), e.GetNumber()), jsondoc.LedgerEntryOf(e))
+			return !page.add(fmt.Sprint(e.GetBalanceMinor(), e.GetNumber()), jsondoc.LedgerEntryOf(e))
 		})
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -61,6 +62,11 @@ func rightsOfRoutes() []right {
 		{"GET /v1/allocation-tokens", "", "token list", ""},
 		{"POST /v1/allocation-tokens", `{"tld": "example"}`, "token create --tld example", ""},
 		{"DELETE /v1/allocation-tokens/TOKEN", "", "token revoke TOKEN", ""},
+		{"POST " + domain + "/server-transfer", `{"to": "nobody", "reason": "test"}`, "domain transfer meadow.example --to nobody --reason test", ""},
+		{"POST /v1/domains/none.example/server-delete", why, "domain delete none.example --reason test", ""},
+		{"POST " + domain + "/server-restore", why, "domain restore meadow.example --reason test", ""},
+		{"POST " + domain + "/server-renew", why, "domain renew meadow.example --reason test", ""},
+		{"POST /v1/registrars", `{"id": "registrar-c", "name": "C", "currency": "EUR"}`, "registrar create registrar-c --password-file PASSWORD", ""},
 		{"GET /v1/registrars", "", "registrar list", ""},
 		{"GET " + registrar, "", "registrar list", ""},
 		{"PATCH " + registrar, `{"name": "A"}`, "registrar set registrar-a --name A", ""},
@@ -188,7 +194,9 @@ func TestStoryAPIRights(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	s.run("case open C-1 --type abuse --name bad.example --reason test")
-	token := strings.NewReplacer("OWN", s.info.Nodes[0].API, "TOKEN", s.as("operator").call("POST /v1/allocation-tokens", `{"tld": "example"}`).text("id"))
+	password := filepath.Join(t.TempDir(), "password")
+	must(t, os.WriteFile(password, []byte("a-long-password\n"), 0o600))
+	token := strings.NewReplacer("PASSWORD", password, "OWN", s.info.Nodes[0].API, "TOKEN", s.as("operator").call("POST /v1/allocation-tokens", `{"tld": "example"}`).text("id"))
 	clients, heading := map[string]*client{}, "| Route | Compared with |"
 	for _, r := range roles() {
 		s.addPerson(r.name, r.flags)

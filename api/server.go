@@ -51,6 +51,8 @@ type AdminCaller struct {
 	FirstRequest *fsmpb.RequestID
 	// Seen is the version that the first command is based on, if any.
 	Seen *fsmpb.Seen
+	// ClTRID is the client transaction id of the commands that have none.
+	ClTRID string
 }
 
 // Config holds the dependencies and settings of a Server.
@@ -68,9 +70,11 @@ type Config struct {
 
 // Server is the API of one node.
 type Server struct {
-	cfg    Config
-	mux    *http.ServeMux
-	limits *limits
+	cfg     Config
+	mux     *http.ServeMux
+	limits  *limits
+	usage   usage
+	hashing sync.Mutex
 }
 
 // New returns an API that does not serve yet.
@@ -142,7 +146,10 @@ func (s *Server) noRoute(w http.ResponseWriter, r *http.Request) error {
 
 func (s *Server) serveRoute(r *route, w http.ResponseWriter, in *http.Request) {
 	c := &call{server: s, route: r, w: &webserver.Writer{ResponseWriter: w}, r: in}
-	switch err := c.serve(); {
+	began := time.Now()
+	err := c.serve()
+	s.usage.note(r.id, err, time.Since(began))
+	switch {
 	case err == nil:
 	case c.w.HasStarted:
 		s.cfg.Logger.Warn("download cut off", "route", in.Pattern, "error", err)

@@ -7,7 +7,7 @@ import (
 
 func statusRoutes() []route {
 	support := access{staff: registry.SupportRole, scoped: true}
-	return []route{
+	return append(decisionRoutes(), []route{
 		handle("POST /v1/domains/{name}/server-statuses", "setDomainStatuses", "Set and remove server statuses of a domain", support, setDomainStatuses).about(registry.KindDomain),
 		handle("POST /v1/hosts/{name}/server-statuses", "setHostStatuses", "Set and remove server statuses of a host", support, setHostStatuses).about(registry.KindHost),
 		handle("POST /v1/contacts/{id}/server-statuses", "setContactStatuses", "Set and remove server statuses of a contact", access{staff: registry.SupportRole}, setContactStatuses).
@@ -15,21 +15,13 @@ func statusRoutes() []route {
 		handle("POST /v1/domains/{name}/lock", "lockDomain", "Put a domain under registry lock", support, lockDomain).about(registry.KindDomain),
 		handle("POST /v1/domains/{name}/unlock", "unlockDomain", "Lift a registry lock", access{staff: registry.SupportRole, scoped: true, people: technicians()}, unlockDomain).
 			about(registry.KindDomain).explained("For a registrar, two people must ask for the same number of seconds within 24 hours. The first gets the status pending."),
-	}
+	}...)
 }
 
 type statusChange struct {
 	Add    []string `json:"add,omitempty" example:"[\"serverUpdateProhibited\"]" doc:"Statuses such as serverHold."`
 	Remove []string `json:"remove,omitempty"`
-	CaseID string   `json:"case_id,omitempty" doc:"The id of the open case that this belongs to."`
-	reasoned
-}
-
-func (s *statusChange) about() *fsmpb.Case {
-	if s.CaseID == "" {
-		return nil
-	}
-	return &fsmpb.Case{Id: s.CaseID}
+	decision
 }
 
 func setDomainStatuses(c *call, in *struct {

@@ -93,6 +93,9 @@ func (s *site) checkRepeats() {
 	for node := range 2 {
 		manager.at(node).call("DELETE /v1/hosts/ns.brief.invalid", "", key, "gone").is(200)
 	}
+	for node := range 2 {
+		manager.at(node).call("DELETE /v1/contacts/holder-a", "", key, "refused").is(409, `{"code": "in_use", "epp_code": 2305}`)
+	}
 	manager.call("POST /v1/domains/meadow.example/transfer-code", "", key, "code").is(200)
 	manager.at(1).call("POST /v1/domains/meadow.example/transfer-code", "", key, "code").is(409, `{"code": "secret_shown"}`)
 }
@@ -146,7 +149,8 @@ func (s *site) checkApprovals() {
 	vic.call("GET "+proposal, "").is(200, `{"author": "fay", "rule": "money"}`)
 	fay.call("POST "+proposal+"/approve", "").is(403)
 	vic.call("POST "+proposal+"/approve", "").is(403)
-	finn.at(2).call("POST "+proposal+"/approve", "").is(200, `{"status": "done"}`)
+	finn.call("POST "+proposal+"/approve", "").is(403) // the operator has seen both tokens
+	s.withCertificate("finn").at(2).call("POST "+proposal+"/approve", "").is(200, `{"status": "done"}`)
 	if amounts := vic.all("/v1/registrars/registrar-a/ledger?", "amount"); amounts[len(amounts)-1] != "9000.00" {
 		s.t.Errorf("the ledger has %v", amounts)
 	}
@@ -155,7 +159,8 @@ func (s *site) checkApprovals() {
 	asFinn, number := s.client(strings.TrimSpace(waiting.Stdout)), vic.all("/v1/approvals?", "number")[0]
 	asFinn.call("GET /v1/me", "").is(401)
 	vic.call("POST /v1/approvals/"+number+"/approve", "").is(403)
-	kim.call("POST /v1/approvals/"+number+"/approve", "").is(200)
+	kim.call("POST /v1/approvals/"+number+"/approve", "").is(403)
+	s.withCertificate("kim").call("POST /v1/approvals/"+number+"/approve", "").is(200)
 	asFinn.call("GET /v1/me", "").is(200, `{"name": "finn"}`)
 }
 
@@ -167,6 +172,9 @@ func TestStoryAPIOrders(t *testing.T) {
 	s.checkDomains(staff, a)
 	s.checkLife(staff, a, b)
 	s.checkLists(staff, a, b)
+	s.checkDecisions(staff)
+	s.checkPages(staff)
+	s.checkMetrics()
 }
 
 func (s *site) checkContacts(staff, a, b *client) {

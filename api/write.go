@@ -110,7 +110,7 @@ func (c *call) write(input any, body map[string]any) (output any, err error) {
 	switch {
 	case err != nil:
 	case first != nil && c.route.output == reflect.TypeFor[Outcome]():
-		output, err = c.outcomeOf(first)
+		output, err = c.repeat(first)
 	default: // with the same request ids, commands get their first results
 		output, err = c.route.run(c, input)
 	}
@@ -128,6 +128,17 @@ func (c *call) write(input any, body map[string]any) (output any, err error) {
 	default:
 		return nil, err
 	}
+}
+
+// repeat returns the answer that a request got the first time.
+func (c *call) repeat(first *fsmpb.Result) (*Outcome, error) {
+	outcome, err := c.outcomeOf(first)
+	if isOrder := c.route.access.staff == 0; err != nil && isOrder {
+		p := problemOf(err)
+		p.EPPCode = c.server.cfg.EPP.ResultCode(registry.Code(first.GetCode()))
+		return nil, p
+	}
+	return outcome, err
 }
 
 // newRequestID returns the same id on every node for the same person and key. Its digest stands for

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"path"
@@ -30,6 +31,8 @@ type LocalCaller struct {
 	FirstRequest *fsmpb.RequestID
 	// Seen is the version that the first command is based on, if any.
 	Seen *fsmpb.Seen
+	// ClTRID is the client transaction id of the commands that have none.
+	ClTRID string
 }
 
 // LocalAdmin returns the Admin service without a connection. Calls pass the same gatekeeper as
@@ -75,6 +78,7 @@ func (c *localConn) mark(command *fsmpb.Command) {
 	if c == nil || c.FirstRequest == nil {
 		return
 	}
+	command.Cltrid = cmp.Or(command.GetCltrid(), c.ClTRID)
 	before := c.proposed.Add(1) - 1
 	command.RequestId = proto.CloneOf(c.FirstRequest)
 	command.RequestId.Counter += before

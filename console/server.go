@@ -53,6 +53,8 @@ type Caller struct {
 	FirstRequest *fsmpb.RequestID
 	// Seen is the version that the first command is based on, if any.
 	Seen *fsmpb.Seen
+	// ClTRID is the client transaction id of the commands that have none.
+	ClTRID string
 }
 
 // Config holds the dependencies and settings of a Server.

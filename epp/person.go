@@ -41,6 +41,9 @@ func (s *Server) Exchange(ctx context.Context, from *Person, frame []byte) []byt
 	return response
 }
 
+// ResultCode returns the code of RFC 5730 with which the server answers a refusal.
+func ResultCode(code registry.Code) int { return resultCode(code) }
+
 // Message returns the sentence of a message anywhere in a queue, and the frame that a poll would
 // bring.
 func (s *Server) Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error) {

@@ -24,7 +24,7 @@ func (r *applier) apiTokenCreate(c *fsmpb.APITokenCreate) (*fsmpb.Result, error)
 		return nil, err
 	}
 	// Staff without an entry may have all roles, so a mistyped name must not get a token.
-	owner, hasEntry := r.tx.Person(logins.Registrar, logins.Name)
+	_, hasEntry := r.tx.Person(logins.Registrar, logins.Name)
 	isOwn := actor.Registrar == logins.Registrar && actor.Name == logins.Name
 	if !hasEntry && !isOwn {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "person", c.GetName(), "there is nobody of this name; give the person roles first: cadastre person set")
@@ -39,14 +39,10 @@ func (r *applier) apiTokenCreate(c *fsmpb.APITokenCreate) (*fsmpb.Result, error)
 	}
 	token := registry.APIToken{
 		SHA256: c.GetTokenSha256(), Label: c.GetLabel(), Networks: c.GetNetworks(), IsReadOnly: c.GetReadOnly(),
-		CreatedBy: actor.Name, CreatedAt: now, ExpiresAt: now.Add(time.Duration(c.GetLifetimeSeconds()) * time.Second),
+		CreatedBy: actor.Name, IsByStaff: actor.Registrar == "", CreatedAt: now, ExpiresAt: now.Add(time.Duration(c.GetLifetimeSeconds()) * time.Second),
 	}
 	logins.APITokens = append(logins.APITokens, token)
 	r.tx.PutLogins(logins)
-	if actor.Registrar != "" && !isOwn && !token.IsReadOnly { // as if the manager had replaced the colleague's certificate
-		owner.UnlocksFrom = r.now.Add(newPersonWait)
-		r.tx.PutPerson(owner)
-	}
 	result := ok()
 	result.ExpiresAtMs = token.ExpiresAt.UnixMilli()
 	return result, nil

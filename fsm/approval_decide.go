@@ -65,6 +65,8 @@ func (r *applier) requireDecidable(p *registry.Proposal, c *fsmpb.ApprovalDecide
 		return refuse(registry.CodeStatusProhibits, "proposal", number, "the proposal expired at %s: send the command again", LapsesAt(tx, p).Format(time.RFC3339))
 	case c.GetUndone() && (c.GetApprove() || !p.IsUnsettled()):
 		return refuse(registry.CodeParameterPolicy, "undone", "", "--undone applies only when an urgent command is refused")
+	case c.GetApprove() && p.Group != registry.ApproveRegistration:
+		return r.requireOtherHolder(p)
 	}
 	return nil
 }

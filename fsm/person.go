@@ -40,6 +40,7 @@ func (r *applier) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	}
 	r.followIdentity(person)
 	r.tx.PutPerson(person)
+	r.endTokensBeyondRoles()
 	return ok(), nil
 }
 
@@ -120,6 +121,7 @@ func (r *applier) personRemove(c *fsmpb.PersonRemove) (*fsmpb.Result, error) {
 	}
 	r.tx.PutLogins(&registry.Logins{Registrar: person.Registrar, Name: person.Name})
 	r.tx.DeletePerson(person)
+	r.endTokensCreatedBy(person.Registrar, person.Name)
 	if person.Registrar == "" {
 		r.tx.PutMailSettings(registry.MailSettings{Recipient: registry.StaffRecipient(person.Name)})
 	}

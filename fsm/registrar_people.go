@@ -114,6 +114,9 @@ func (r *applier) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsm
 		return nil, refuse(registry.CodeAuthorization, "person", person,
 			"this needs two of the registrar's people, each added by the registry, or by a manager at least %d days ago; otherwise ask the registry", int(newPersonWait.Hours()/24))
 	}
+	if err := r.requireOwnToken(); err != nil {
+		return nil, err
+	}
 	isSecond := request != nil && request.Registrar == old.Sponsor && request.Seconds == c.GetSeconds() && r.now.Before(request.At.Add(unlockAskTime)) &&
 		request.Person != person && slices.Contains(able, request.Person)
 	if !isSecond {

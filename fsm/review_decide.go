@@ -36,6 +36,9 @@ func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 	if slices.Contains(d.Pending.ApprovedBy, r.actor.GetId()) {
 		return false, refuse(registry.CodeStatusProhibits, "proposal", "", "you have already approved this: a second person must approve it too")
 	}
+	if err := r.requireOwnToken(); err != nil && tld.Policy.Approval.People > 1 {
+		return false, err
+	}
 	voices := slices.Clone(d.Pending.ApprovedBy)
 	if r.has(registry.LevelRequestLife) {
 		if r.tx.IsFrozen(d.TLD) {

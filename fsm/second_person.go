@@ -42,6 +42,9 @@ func (r *applier) runOrHold(command *fsmpb.Command, known commandRow, rules *reg
 	p := &registry.Proposal{
 		Group: request[0], State: registry.ProposalUrgent, Author: r.actor.GetId(), Reason: r.reason, At: r.tx.LeaderNow(), Command: marshal(kept), Seen: seen,
 	}
+	if p.TokenCreator, err = r.tokenCreator(); err != nil {
+		return nil, err
+	}
 	if !command.GetUrgent() || !slices.Contains(urgentGroups, p.Group) || effects.has(decisionEffects) {
 		r.drop()
 		result, p.State = &fsmpb.Result{Code: uint32(registry.CodeOKPending)}, registry.ProposalWaits

@@ -116,6 +116,7 @@ func (r *applier) followIdentity(next *registry.Person) {
 	old, found := r.tx.Person(next.Registrar, next.Name)
 	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) || old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
 		logins.Sessions, logins.Passkeys, logins.APITokens = nil, nil, nil
+		r.endTokensCreatedBy(next.Registrar, next.Name)
 	}
 	keepsOpenID := found && old.OpenID == next.OpenID
 	logins.IsRevoked = logins.IsRevoked && keepsOpenID && r.tx.FeatureLevel() >= registry.LevelPersonRules
@@ -127,6 +128,7 @@ func (r *applier) followRevocation(name string, isOfAll bool) {
 	person, found := r.tx.Person("", name)
 	isRevoked := isOfAll && found && person.OpenID.Subject != "" || r.tx.LoginsOf("", name).IsRevoked
 	r.tx.PutLogins(&registry.Logins{Name: name, IsRevoked: isRevoked})
+	r.endTokensCreatedBy("", name)
 }
 
 func (r *applier) loginRefuse(c *fsmpb.LoginRefuse) (*fsmpb.Result, error) {

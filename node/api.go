@@ -12,6 +12,7 @@ import (
 	"cadastre/epp"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/webserver"
+	"cadastre/registry"
 )
 
 // APIConfig is about the registry as JSON over HTTPS.
@@ -75,3 +76,5 @@ func (d apiEPPService) Exchange(ctx context.Context, from *api.Sender, frame []b
 	response := d.n.desk.Exchange(ctx, person, frame)
 	return response, person.Result, person.Refusal
 }
+
+func (apiEPPService) ResultCode(code registry.Code) int { return epp.ResultCode(code) }

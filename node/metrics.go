@@ -50,6 +50,7 @@ type nodeCollector struct {
 	transfers *transferDescs
 	dnsVolume *dnsDescs
 	rdap      *rdapDescs
+	api       *apiDescs
 	token     *tokenDescs
 	failed    *prometheus.Desc
 
@@ -79,6 +80,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		seed:               newSeedDescs(desc),
 		grpc:               newGRPCDescs(desc),
 		rdap:               newRDAPDescs(desc),
+		api:                newAPIDescs(desc),
 		token:              newTokenDescs(desc),
 		mail:               newMailDescs(desc),
 		failed:             desc("metrics_failed", "1 for each part of these metrics that is missing because of an error. The log has the error.", "part"),
@@ -144,6 +146,7 @@ func (c *nodeCollector) Collect(out chan<- prometheus.Metric) {
 	c.collectPart(out, "grpc", func(out chan<- prometheus.Metric) { c.grpc.collect(out, n) })
 	c.collectPart(out, "token", func(out chan<- prometheus.Metric) { c.token.collect(out, n) })
 	c.collectPart(out, "panics", func(out chan<- prometheus.Metric) { collectPanics(counters(out), c.panics, n) })
+	c.collectPart(out, "api", func(out chan<- prometheus.Metric) { c.api.collect(out, n) })
 	c.collectPart(out, "rdap", c.collectRDAP)
 	c.collectPart(out, "whois", c.collectWHOIS)
 	c.collectPart(out, "dns", c.collectDNS)

@@ -33,8 +33,11 @@ type APIToken struct {
 	Networks   []string
 	IsReadOnly bool
 	// IsSuspended is set by a restore: the token may have been revoked after the backup was made.
-	IsSuspended          bool
+	IsSuspended bool
+	// CreatedBy has seen the token: a member of staff if IsByStaff, and otherwise one of the
+	// registrar's own people.
 	CreatedBy            string
+	IsByStaff            bool
 	CreatedAt, ExpiresAt time.Time
 }
 
@@ -43,6 +46,15 @@ func (t *APIToken) ID() string { return APITokenID(t.SHA256) }
 
 // APITokenID returns the id of the token with this hash.
 func APITokenID(sum []byte) string { return hex.EncodeToString(sum[:apiTokenIDBytes]) }
+
+// APITokenTransaction, followed by a token's id, is the client transaction id of the commands that
+// are sent with the token.
+const APITokenTransaction = "api-"
+
+// IsCreatedBy reports whether that person created this token of the owner.
+func (t *APIToken) IsCreatedBy(owner *Logins, registrar RegistrarID, name string) bool {
+	return t.CreatedBy == name && (t.IsByStaff && registrar == "" || !t.IsByStaff && registrar == owner.Registrar)
+}
 
 // Admits reports whether the token may be used from the address.
 func (t *APIToken) Admits(client netip.Addr) bool {

@@ -114,8 +114,10 @@ type Proposal struct {
 	Group  ApprovalGroup
 	State  ProposalState
 	Author string
-	Reason string
-	At     time.Time
+	// TokenCreator is who created the API token with which it was made, if that was not its author.
+	TokenCreator string
+	Reason       string
+	At           time.Time
 	// Command is a marshalled command or, with Method, the request of a call.
 	Command []byte
 	Method  string

@@ -84,6 +84,7 @@ func proposalFields(f *fields, p *registry.Proposal) {
 	number(f, 11, &p.Code)
 	text(f, 12, &p.NodeID)
 	text(f, 13, &p.TLD)
+	text(f, 910, &p.TokenCreator)
 }
 
 // ProposalsBack calls fn for the proposals before the number, the latest first, until it returns

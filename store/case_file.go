@@ -41,6 +41,11 @@ func (tx *ReadTx) EachCaseFile(fn func(*CaseFile) bool) {
 	tx.scan(tableCase.key(), nil, func(rest, value []byte) bool { return fn(decodeCase(string(rest), value)) })
 }
 
+// EachCaseFileFrom is EachCaseFile from an id on.
+func (tx *ReadTx) EachCaseFileFrom(id string, fn func(*CaseFile) bool) {
+	tx.scan(tableCase.key(), tableCase.key().tail(id), func(rest, value []byte) bool { return fn(decodeCase(string(rest), value)) })
+}
+
 // PutCaseFile writes a case.
 func (tx *Tx) PutCaseFile(c *CaseFile) {
 	old, found := tx.CaseFile(c.ID)

@@ -114,6 +114,7 @@ func apiTokenFields(f *fields, t *registry.APIToken) {
 	text(f, 6, &t.CreatedBy)
 	f.time(7, &t.CreatedAt)
 	f.time(8, &t.ExpiresAt)
+	f.flag(9, &t.IsByStaff)
 }
 
 func sessionFields(f *fields, s *registry.Session) {

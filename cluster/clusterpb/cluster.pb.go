@@ -9545,10 +9545,13 @@ type LedgerRequest struct {
 	// Of the account; empty: the main one.
 	Currency string `protobuf:"bytes,840,opt,name=currency,proto3" json:"currency,omitempty"`
 	// Unix milliseconds; rows from from_ms on and before to_ms. 0: without such a bound.
-	FromMs        int64 `protobuf:"varint,2,opt,name=from_ms,json=fromMs,proto3" json:"from_ms,omitempty"`
-	ToMs          int64 `protobuf:"varint,3,opt,name=to_ms,json=toMs,proto3" json:"to_ms,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	FromMs int64 `protobuf:"varint,2,opt,name=from_ms,json=fromMs,proto3" json:"from_ms,omitempty"`
+	ToMs   int64 `protobuf:"varint,3,opt,name=to_ms,json=toMs,proto3" json:"to_ms,omitempty"`
+	// To continue a statement: the number of its last entry so far, and the balance after that.
+	After             uint64 `protobuf:"varint,910,opt,name=after,proto3" json:"after,omitempty"`
+	AfterBalanceMinor int64  `protobuf:"varint,911,opt,name=after_balance_minor,json=afterBalanceMinor,proto3" json:"after_balance_minor,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *LedgerRequest) Reset() {
@@ -9605,6 +9608,20 @@ func (x *LedgerRequest) GetFromMs() int64 {
 func (x *LedgerRequest) GetToMs() int64 {
 	if x != nil {
 		return x.ToMs
+	}
+	return 0
+}
+
+func (x *LedgerRequest) GetAfter() uint64 {
+	if x != nil {
+		return x.After
+	}
+	return 0
+}
+
+func (x *LedgerRequest) GetAfterBalanceMinor() int64 {
+	if x != nil {
+		return x.AfterBalanceMinor
 	}
 	return 0
 }
@@ -10545,7 +10562,9 @@ func (x *ObjectFact) GetValue() string {
 }
 
 type AllocationTokensRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Only the tokens whose hashes sort after these bytes.
+	After         []byte `protobuf:"bytes,910,opt,name=after,proto3" json:"after,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10578,6 +10597,13 @@ func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use AllocationTokensRequest.ProtoReflect.Descriptor instead.
 func (*AllocationTokensRequest) Descriptor() ([]byte, []int) {
 	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{162}
+}
+
+func (x *AllocationTokensRequest) GetAfter() []byte {
+	if x != nil {
+		return x.After
+	}
+	return nil
 }
 
 type AllocationTokensChunk struct {
@@ -12393,7 +12419,13 @@ func (*ListPeopleRequest) Descriptor() ([]byte, []int) {
 }
 
 type ListCasesRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Only this case.
+	Id string `protobuf:"bytes,910,opt,name=id,proto3" json:"id,omitempty"`
+	// Only the cases with greater ids, and at most so many; 0: all.
+	After         string `protobuf:"bytes,911,opt,name=after,proto3" json:"after,omitempty"`
+	Limit         uint32 `protobuf:"varint,912,opt,name=limit,proto3" json:"limit,omitempty"`
+	OpenOnly      bool   `protobuf:"varint,913,opt,name=open_only,json=openOnly,proto3" json:"open_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12426,6 +12458,34 @@ func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ListCasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCasesRequest) Descriptor() ([]byte, []int) {
 	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
+}
+
+func (x *ListCasesRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *ListCasesRequest) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+func (x *ListCasesRequest) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *ListCasesRequest) GetOpenOnly() bool {
+	if x != nil {
+		return x.OpenOnly
+	}
+	return false
 }
 
 type ListCasesResponse struct {
@@ -18877,12 +18937,14 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x05month\x18\x02 \x01(\tR\x05month\x12!\n" +
 	"\fregistrar_id\x18\x03 \x01(\tR\vregistrarId\x12\x16\n" +
 	"\x06number\x18\x04 \x01(\tR\x06number\x12=\n" +
-	"\tstatement\x18\xf0\x06 \x01(\v2\x1e.cadastre.fsm.v1.BillingImportR\tstatement\"}\n" +
+	"\tstatement\x18\xf0\x06 \x01(\v2\x1e.cadastre.fsm.v1.BillingImportR\tstatement\"\xc5\x01\n" +
 	"\rLedgerRequest\x12!\n" +
 	"\fregistrar_id\x18\x01 \x01(\tR\vregistrarId\x12\x1b\n" +
 	"\bcurrency\x18\xc8\x06 \x01(\tR\bcurrency\x12\x17\n" +
 	"\afrom_ms\x18\x02 \x01(\x03R\x06fromMs\x12\x13\n" +
-	"\x05to_ms\x18\x03 \x01(\x03R\x04toMs\"\xe8\x01\n" +
+	"\x05to_ms\x18\x03 \x01(\x03R\x04toMs\x12\x15\n" +
+	"\x05after\x18\x8e\a \x01(\x04R\x05after\x12/\n" +
+	"\x13after_balance_minor\x18\x8f\a \x01(\x03R\x11afterBalanceMinor\"\xe8\x01\n" +
 	"\vLedgerChunk\x12:\n" +
 	"\aentries\x18\x01 \x03(\v2 .cadastre.cluster.v1.LedgerEntryR\aentries\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\bR\x04done\x12#\n" +
@@ -18963,8 +19025,9 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"ObjectFact\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value\"\x19\n" +
-	"\x17AllocationTokensRequest\"i\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"0\n" +
+	"\x17AllocationTokensRequest\x12\x15\n" +
+	"\x05after\x18\x8e\a \x01(\fR\x05after\"i\n" +
 	"\x15AllocationTokensChunk\x12<\n" +
 	"\x06tokens\x18\x01 \x03(\v2$.cadastre.cluster.v1.AllocationTokenR\x06tokens\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\bR\x04done\"\xfc\x04\n" +
@@ -19106,8 +19169,12 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\rcreated_at_ms\x18\t \x01(\x03R\vcreatedAtMs\x12\"\n" +
 	"\rexpires_at_ms\x18\n" +
 	" \x01(\x03R\vexpiresAtMs\"\x13\n" +
-	"\x11ListPeopleRequest\"\x12\n" +
-	"\x10ListCasesRequest\"H\n" +
+	"\x11ListPeopleRequest\"o\n" +
+	"\x10ListCasesRequest\x12\x0f\n" +
+	"\x02id\x18\x8e\a \x01(\tR\x02id\x12\x15\n" +
+	"\x05after\x18\x8f\a \x01(\tR\x05after\x12\x15\n" +
+	"\x05limit\x18\x90\a \x01(\rR\x05limit\x12\x1c\n" +
+	"\topen_only\x18\x91\a \x01(\bR\bopenOnly\"H\n" +
 	"\x11ListCasesResponse\x123\n" +
 	"\x05cases\x18\x01 \x03(\v2\x1d.cadastre.cluster.v1.CaseFileR\x05cases\"\xd7\x02\n" +
 	"\bCaseFile\x12\x0e\n" +

@@ -28,7 +28,19 @@ type Statement struct {
 
 // ReadStatement calls fn for the entries of a registrar's account from an instant on and before
 // another, the oldest first. A zero time is no bound, and an empty currency is that of the main account.
-func ReadStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, currency string, from, to time.Time, fn func(*Entry) error) (s Statement, err error) {
+func ReadStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, currency string, from, to time.Time, fn func(*Entry) error) (Statement, error) {
+	return ContinueStatement(ctx, tx, id, currency, from, to, Place{}, fn)
+}
+
+// Place is the number of an entry, and the balance after it.
+type Place struct {
+	Number       uint64
+	BalanceMinor int64
+}
+
+// ContinueStatement is ReadStatement for the entries after a place, unless that is zero. It reads
+// none before the place.
+func ContinueStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, currency string, from, to time.Time, after Place, fn func(*Entry) error) (s Statement, err error) {
 	registrar, found := tx.Registrar(id)
 	if !found {
 		return s, refuse(registry.CodeObjectDoesNotExist, "registrar", string(id), "there is no such registrar")
@@ -39,11 +51,13 @@ func ReadStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarI
 	}
 	account := store.RegistrarAccount(id)
 	s.Currency, s.BalanceMinor = terms.Currency, tx.BalanceMinor(account, terms.Currency)
-	// The last month that was closed before the statement has the balance up to its last row.
-	closed, _ := tx.ClosedMonth(min(tx.Books().Closed, MonthOf(from).Add(-1)))
-	before, _ := tx.AccountMonth(id, s.Currency, closed.Month)
-	s.OpeningMinor, s.ClosingMinor = before.ClosingMinor, before.ClosingMinor
-	tx.AccountRowsAfter(account, closed.LastRow, func(row *store.LedgerRow) bool {
+	if after.Number == 0 { // the last month that was closed before the statement has the balance up to its last row
+		closed, _ := tx.ClosedMonth(min(tx.Books().Closed, MonthOf(from).Add(-1)))
+		before, _ := tx.AccountMonth(id, s.Currency, closed.Month)
+		after = Place{Number: closed.LastRow, BalanceMinor: before.ClosingMinor}
+	}
+	s.OpeningMinor, s.ClosingMinor = after.BalanceMinor, after.BalanceMinor
+	tx.AccountRowsAfter(account, after.Number, func(row *store.LedgerRow) bool {
 		if err = ctx.Err(); err != nil || !to.IsZero() && !row.At.Before(to) {
 			return false
 		}

@@ -1,0 +1,88 @@
+package fsm
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+)
+
+// Whoever creates a token for somebody else has seen it, and can act as that person. Such a token
+// therefore ends with its creator's access, and is never a second person beside its creator.
+
+// tokenCreator returns who created the token with which the command came, "" if that was its sender
+// or there is no token.
+func (r *applier) tokenCreator() (string, error) {
+	id, hasToken := strings.CutPrefix(r.clTRID, registry.APITokenTransaction)
+	if !hasToken || !r.has(registry.LevelAPI) {
+		return "", nil
+	}
+	if sender, found := r.actingPerson(); found {
+		logins := r.tx.LoginsOf(sender.Registrar, sender.Name)
+		for _, t := range logins.APITokens {
+			switch {
+			case t.ID() != id:
+			case t.IsCreatedBy(logins, sender.Registrar, sender.Name):
+				return "", nil
+			default:
+				return t.CreatedBy, nil
+			}
+		}
+	}
+	return "", refuse(registry.CodeAuthentication, "token", id, "the token has ended while the request was under way")
+}
+
+// requireOwnToken refuses one of several voices that comes with a token which somebody else created.
+func (r *applier) requireOwnToken() error {
+	creator, err := r.tokenCreator()
+	if creator == "" {
+		return err
+	}
+	return refuse(registry.CodeAuthorization, "token", "", "this needs two of the people themselves, and %s created this token: use a token of your own making, the command line or the console", creator)
+}
+
+// requireOtherHolder refuses an approval if one person could have sent both it and the proposal.
+func (r *applier) requireOtherHolder(p *registry.Proposal) error {
+	creator, err := r.tokenCreator()
+	for _, holder := range []string{r.actor.GetId(), creator} {
+		if holder != "" && (holder == p.Author || holder == p.TokenCreator) {
+			return refuse(registry.CodeAuthorization, "proposal", "", "a second person must decide, because %s could send both the proposal and this approval, with a token created for somebody else", holder)
+		}
+	}
+	return err
+}
+
+// endTokensCreatedBy ends all tokens that the person has created.
+func (r *applier) endTokensCreatedBy(registrar registry.RegistrarID, name string) {
+	r.endTokens(func(owner *registry.Logins, t *registry.APIToken) bool { return t.IsCreatedBy(owner, registrar, name) })
+}
+
+// endTokensBeyondRoles ends the tokens that their creators could no longer create.
+func (r *applier) endTokensBeyondRoles() {
+	r.endTokens(func(owner *registry.Logins, t *registry.APIToken) bool {
+		creator, found := r.tx.Person(owner.Registrar, t.CreatedBy)
+		if t.IsByStaff {
+			creator, found = r.tx.ConsolePerson("", t.CreatedBy)
+		}
+		return !found || !creator.ManagesLoginsOf(owner.Registrar, owner.Name)
+	})
+}
+
+func (r *applier) endTokens(ends func(owner *registry.Logins, t *registry.APIToken) bool) {
+	if !r.has(registry.LevelAPI) {
+		return
+	}
+	var owners []*registry.Logins // what is written is not to disturb the scan
+	r.tx.EachLogins(func(l *registry.Logins) {
+		if len(l.APITokens) > 0 {
+			owners = append(owners, l)
+		}
+	})
+	for _, l := range owners {
+		before := len(l.APITokens)
+		l.APITokens = slices.DeleteFunc(l.APITokens, func(t registry.APIToken) bool { return ends(l, &t) })
+		if len(l.APITokens) < before {
+			r.tx.PutLogins(l)
+		}
+	}
+}
