@@ -116,6 +116,16 @@ func (d *decoder) next() bool {
 	return true
 }
 
+// countFields returns how often the row has the field, so that a list can be made at its size.
+func countFields(row []byte, num protowire.Number) (count int) {
+	for d := (decoder{b: row}); d.next(); {
+		if d.num == num {
+			count++
+		}
+	}
+	return count
+}
+
 // decoderOfText is for rows that are mostly strings and are kept or dropped as a whole.
 func decoderOfText(row []byte) decoder { return decoder{b: row, text: string(row)} }
 

@@ -77,7 +77,7 @@ func domainIndexKeys(d *registry.Domain) []key {
 	if d == nil {
 		return nil
 	}
-	var keys []key
+	keys := make([]key, 0, len(d.Contacts)+len(d.NameServers)+2) // with the registrant and the due time
 	name := string(d.Name)
 	if d.Registrant != "" {
 		keys = append(keys, tableContactUse.key().str(d.Registrant.Key()).tail(name))

@@ -30,7 +30,10 @@ type keyFilter struct {
 	seed  maphash.Seed
 	full  atomic.Bool
 	parts atomic.Pointer[[]*filterPart]
-	mu    sync.Mutex // guards adding
+	// hasKeys spares the look at the blocks, which are seldom in the processor's cache, for the tables of
+	// features that the registry does not use.
+	hasKeys [256]atomic.Bool
+	mu      sync.Mutex // guards adding
 }
 
 type filterPart struct {
@@ -68,6 +71,9 @@ func (f *keyFilter) excludes(k []byte) bool {
 	if !isFiltered(table(k[0])) || !f.full.Load() {
 		return false
 	}
+	if !f.hasKeys[k[0]].Load() {
+		return true
+	}
 	hash := maphash.Bytes(f.seed, k)
 	for _, part := range *f.parts.Load() {
 		if part.mayContain(hash) {
@@ -79,6 +85,9 @@ func (f *keyFilter) excludes(k []byte) bool {
 
 // add makes the key known. It comes before the commit of the key's row.
 func (f *keyFilter) add(k string) {
+	if has := &f.hasKeys[k[0]]; !has.Load() {
+		has.Store(true)
+	}
 	if table(k[0]) == tableVariant { // what the variants have in common is looked for too
 		f.addOne(k[:strings.LastIndexByte(k, separator)+1])
 	}

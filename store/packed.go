@@ -277,11 +277,11 @@ func encodePostings(rows []LedgerRow) []byte {
 }
 
 func decodePostings(last uint64, value []byte) []LedgerRow {
-	var rows []LedgerRow
-	var common LedgerRow
+	rows := make([]LedgerRow, 0, countFields(value, fieldPackedItem))
+	var common, row LedgerRow
 	decodeRow("postings of an entry", value, func(d *decoder) {
 		for d.next() {
-			row := common
+			row = common
 			switch d.num {
 			case fieldPackedCommon:
 				row = LedgerRow{}

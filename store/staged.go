@@ -6,7 +6,7 @@ import "slices"
 // later one of the same key replaces the earlier.
 type staged struct {
 	writes []stagedWrite
-	// places is made once there are more than searchedRows; nil before.
+	// places is used while there are more than searchedRows, and empty otherwise.
 	places map[string]int
 }
 
@@ -19,7 +19,7 @@ type stagedWrite struct {
 
 // find returns the write of the key, nil if there is none.
 func (s *staged) find(k []byte) *stagedWrite {
-	if s.places != nil {
+	if len(s.writes) > searchedRows {
 		if at, ok := s.places[string(k)]; ok {
 			return &s.writes[at]
 		}
@@ -47,10 +47,12 @@ func (s *staged) put(k key, value []byte, w stagedWrite) {
 	w.key = string(k)
 	s.writes = append(s.writes, w)
 	switch {
-	case s.places != nil:
+	case len(s.writes) > searchedRows+1:
 		s.places[w.key] = len(s.writes) - 1
-	case len(s.writes) > searchedRows:
-		s.places = make(map[string]int, 4*searchedRows)
+	case len(s.writes) == searchedRows+1:
+		if s.places == nil {
+			s.places = map[string]int{}
+		}
 		for i := range s.writes {
 			s.places[s.writes[i].key] = i
 		}
@@ -62,7 +64,15 @@ func (s *staged) changes(t table) bool {
 	return slices.ContainsFunc(s.writes, func(w stagedWrite) bool { return table(w.key[0]) == t })
 }
 
+// clear forgets the writes and keeps their room, unless they were unusually many.
 func (s *staged) clear() {
+	if len(s.writes) > maxReusedRows {
+		*s = staged{}
+		return
+	}
+	if len(s.writes) > searchedRows {
+		clear(s.places)
+	}
 	clear(s.writes)
-	s.writes, s.places = s.writes[:0], nil
+	s.writes = s.writes[:0]
 }

@@ -312,6 +312,7 @@ func (s *Store) Update(fn func(tx *Tx) error) error {
 	s.hash = tx.hash
 	tx.cache.committed()
 	s.dirty.committed(tx.cache.rows)
+	tx.release()
 	return nil
 }
 

@@ -249,7 +249,16 @@ type Tx struct {
 
 func newTx(db *pebble.DB, hash StateHash, m *txCache, requests *requestIndex) *Tx {
 	m.begin()
-	return &Tx{ReadTx: ReadTx{source: db, cache: m, requests: requests}, hash: hash}
+	tx := &Tx{ReadTx: ReadTx{source: db, cache: m, requests: requests, staged: m.spareStaged}, hash: hash, results: m.spareResults}
+	m.spareStaged, m.spareResults = staged{}, nil
+	return tx
+}
+
+// release leaves the transaction's buffers to the next one.
+func (tx *Tx) release() {
+	tx.staged.clear()
+	clear(tx.results)
+	tx.cache.spareStaged, tx.cache.spareResults = tx.staged, tx.results[:0]
 }
 
 // set writes a row.

@@ -71,6 +71,9 @@ type txCache struct {
 	// tldRules are what package policy has made of them together.
 	tldRules *registry.WorkedOut
 	work     Work
+	// spareStaged and spareResults are the empty buffers that the last transaction left.
+	spareStaged  staged
+	spareResults []keptResult
 }
 
 // keptRow is a row that the transaction writes or deletes.

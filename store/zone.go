@@ -192,7 +192,7 @@ func (tx *ReadTx) Journal(tld registry.DomainName, after uint64) ([]Publication,
 }
 
 func decodePublication(value []byte) Publication {
-	var p Publication
+	p := Publication{Owners: slices.Grow([]OwnerRecords(nil), countFields(value, 2))}
 	readRow("journal", value, &p, func(f *fields, p *Publication) { // Publish writes it
 		number(f, 1, &p.Serial)
 		f.time(780, &p.At)

@@ -5,6 +5,9 @@ import "cadastre/registry/idn/unicode15"
 // isRightToLeft reports whether the label makes a name one to which the Bidi rule applies (RFC 5893
 // section 1.4).
 func isRightToLeft(u string) bool {
+	if unicode15.IsASCII(u) { // every create asks this of its TLD
+		return false
+	}
 	for _, r := range u {
 		switch unicode15.Of(r).Bidi {
 		case unicode15.BidiR, unicode15.BidiAL, unicode15.BidiAN:
