@@ -7,6 +7,7 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/epp/sandbox"
+	"cadastre/internal/gcpace"
 	"cadastre/node"
 )
 
@@ -43,6 +44,7 @@ cluster, it is being rebuilt, or it stopped because its data differs from the ot
 			if err != nil {
 				return err
 			}
+			defer gcpace.Start()()
 			err = node.Run(cmd.Context(), cfg, a.Stderr, a.BeforeCommand)
 			if _, staysDown := errors.AsType[*node.StayDownError](err); staysDown {
 				a.Printf("cadastre: %s\n", cli.OneLine(err))

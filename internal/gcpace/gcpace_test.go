@@ -1,0 +1,34 @@
+package gcpace
+
+import (
+	"runtime/debug"
+	"runtime/metrics"
+	"testing"
+)
+
+func TestOnlySmallHeapsGetMoreRoom(t *testing.T) {
+	for live, want := range map[uint64]int{0: 400, 8 << 20: 400, 32 << 20: 400, 64 << 20: 200, 128 << 20: 100, 4 << 30: 100} {
+		if got := percentFor(live); got != want {
+			t.Errorf("a heap of %d MB may grow by %d%%, want %d%%", live>>20, got, want)
+		}
+	}
+}
+
+func TestStartYieldsToGOGCAndStopRestoresTheSetting(t *testing.T) {
+	const own = 150
+	defer debug.SetGCPercent(debug.SetGCPercent(own))
+	setting := func() uint64 {
+		sample := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+		metrics.Read(sample)
+		return sample[0].Value.Uint64()
+	}
+	for variable, want := range map[string]uint64{"150": own, "": maxPercent} {
+		t.Setenv("GOGC", variable)
+		stop := Start()
+		during := setting()
+		stop()
+		if after := setting(); during != want || after != own {
+			t.Errorf("with GOGC=%q the setting was %d and then %d, want %d and %d", variable, during, after, want, own)
+		}
+	}
+}
