@@ -77,7 +77,7 @@ func importStatement(req *request) (*change, error) {
 			{Name: "columns", Label: "Columns of a CSV file", Hint: "A line FIELD=HEADING for each. The fields are " + strings.Join(bankfile.Fields(), ", ") + ".", Kind: fieldLines, Mono: true},
 			{Name: "currency", Label: "Currency", Hint: "If no column has it."},
 			{Name: "date-order", Label: "Order of dates", Kind: fieldSelect, Options: []option{{"", "2027-03-31 or 31.03.2027"}, {"dmy", "Day first: 31/03/2027"}, {"mdy", "Month first: 03/31/2027"}}},
-			{Name: "opening", Label: "Opening balance", Hint: "If no column has the balance."}, {Name: "closing", Label: "Closing balance"},
+			{Name: "opening", Label: "Opening balance", Hint: "For CSV, from the bank's statement. The two balances show that no row is missing."}, {Name: "closing", Label: "Closing balance"},
 			{Name: "unchecked", Label: "Without balances", Kind: fieldTicks, Options: []option{{"yes", "Accept the file unchecked"}}},
 			encodingField(),
 		},

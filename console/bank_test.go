@@ -16,7 +16,7 @@ func TestStoryBankStatement(t *testing.T) {
 	own.get("/registrars/registrar-a/pay-in").has(reference)
 	table := "Day;amount;currency;payer;text;balance\n2027-03-01;71,00;EUR;A;" + reference + ";71\n2027-03-02;29,00;EUR;=Somebody;<b>;100\n2027-03-03;-3;EUR;Bank;charges;97\n"
 	upload := func(content string) *page {
-		return finance.get("/billing").follow("Bank payments").follow("Import a statement").submit(showChanges, "file", content, "columns", "date=Day")
+		return finance.get("/billing").follow("Bank payments").follow("Import a statement").submit(showChanges, "file", content, "columns", "date=Day", "opening", "0", "closing", "97")
 	}
 	upload(strings.Replace(table, ";97", ";98", 1)).has("othing was booked", "line 4")
 	upload(table).has("Booked to registrar-a", "from 0.00 to 97.00 EUR").submit("Import 3 payments").has("1 booked, 2 waiting", "=Somebody", "<b>")
@@ -31,8 +31,8 @@ func TestStoryBankStatement(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "table.csv")
 	must(t, os.WriteFile(file, []byte(table+"2027-03-04;5;EUR;B;none;102\n"), 0o600))
 	for _, step := range [][2]string{
-		{"billing import " + file + " --column date=Day --dry-run", "0 booked, 1 waiting for a person, 3 imported before"},
-		{"billing payments", "no such payments"}, {"billing import " + file + " --column date=Day", "1 waiting"},
+		{"billing import " + file + " --column date=Day --unchecked --dry-run", "0 booked, 1 waiting for a person, 3 imported before"},
+		{"billing payments", "no such payments"}, {"billing import " + file + " --column date=Day --opening 0 --closing 102", "1 waiting"},
 		{"billing payments", "waits: no known reference"}, {"billing assign 4 registrar-b", "Booked 5.00 EUR to registrar-b"}, {"check", ""},
 	} {
 		if out := s.run(t, strings.Fields(step[0])...); !strings.Contains(out, step[1]) {

@@ -43,7 +43,7 @@ type Options struct {
 	DateOrder string
 	// Opening and Closing are the balances before and after the file.
 	Opening, Closing string
-	// Unchecked accepts a table whose balances are not known.
+	// Unchecked accepts a table without Opening and Closing.
 	Unchecked bool
 }
 
@@ -140,10 +140,7 @@ func (f *File) add(p payment) error {
 	if len(f.Import.GetPayments()) == fsm.MaxBankPayments {
 		return fmt.Errorf("the file has more than %d payments: export a shorter period", fsm.MaxBankPayments)
 	}
-	reference := oneLine(p.reference, maxBankReferenceBytes)
-	if slices.Contains([]string{"NOTPROVIDED", "NONREF", "NOTAVAILABLE"}, compact(reference)) || compact(reference) == "" {
-		reference = ""
-	}
+	reference := bankReference(p.reference)
 	day := p.day.Format(time.DateOnly)
 	identity := fmt.Sprintf("%q %s %s %d %q %d", compact(p.account), p.currency, day, p.minor, cmp.Or(reference, p.place), p.position)
 	f.seen[identity]++
@@ -159,6 +156,15 @@ func (f *File) add(p payment) error {
 		Payer: oneLine(p.payer, fsm.MaxBankTextBytes), Text: oneLine(p.text, fsm.MaxBankTextBytes),
 	})
 	return nil
+}
+
+// bankReference returns "" for what banks write where a payment has no reference.
+func bankReference(text string) string {
+	reference := oneLine(text, maxBankReferenceBytes)
+	if slices.Contains([]string{"", "NOTPROVIDED", "NONREF", "NOTAVAILABLE"}, compact(reference)) {
+		return ""
+	}
+	return reference
 }
 
 // creditorReferences finds references of the registry's form with the right check digits. Payers

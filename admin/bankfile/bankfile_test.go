@@ -18,18 +18,27 @@ func statement(version string) string {
 		status, party, amount = "<Cd>%s</Cd>", "<Pty><Nm>%s</Nm></Pty>", `<Amt Ccy="EUR">%s</Amt>`
 	}
 	entry := func(sum, direction, state, rest string) string {
-		return `<Ntry><Amt Ccy="EUR">` + sum + `</Amt><CdtDbtInd>` + direction + `</CdtDbtInd><Sts>` + fmt.Sprintf(status, state) + `</Sts><BookgDt><Dt>2027-03-01</Dt></BookgDt>` + rest + "</Ntry>\n"
+		reversal, reference, details := "", "", rest
+		if strings.HasPrefix(rest, "<RvslInd>") {
+			reversal, details = "<RvslInd>true</RvslInd>", strings.TrimPrefix(rest, "<RvslInd>true</RvslInd>")
+		}
+		if before, after, found := strings.Cut(details, "</AcctSvcrRef>"); found {
+			reference, details = before+"</AcctSvcrRef>", after
+		}
+		return `<Ntry><Amt Ccy="EUR">` + sum + `</Amt><CdtDbtInd>` + direction + `</CdtDbtInd>` + reversal + `<Sts>` + fmt.Sprintf(status, state) +
+			`</Sts><BookgDt><Dt>2027-03-01</Dt></BookgDt>` + reference + "<BkTxCd/>" + details + "</Ntry>\n"
 	}
 	part := func(sum, payer, remittance string) string {
 		return "<TxDtls>" + fmt.Sprintf(amount, sum) + "<RltdPties><Dbtr>" + fmt.Sprintf(party, payer) + "</Dbtr></RltdPties><RmtInf>" + remittance + "</RmtInf></TxDtls>"
 	}
 	balance := func(kind, sum string) string {
-		return `<Bal><Tp><CdOrPrtry><Cd>` + kind + `</Cd></CdOrPrtry></Tp><Amt Ccy="EUR">` + sum + `</Amt><CdtDbtInd>CRDT</CdtDbtInd></Bal>`
+		return `<Bal><Tp><CdOrPrtry><Cd>` + kind + `</Cd></CdOrPrtry></Tp><Amt Ccy="EUR">` + sum + `</Amt><CdtDbtInd>CRDT</CdtDbtInd><Dt><Dt>2027-03-01</Dt></Dt></Bal>`
 	}
 	a, b := registry.PaymentReference("reg-a"), strings.ToLower(registry.PaymentReference("reg-b"))
+	const created = "<CreDtTm>2027-03-02T06:00:00Z</CreDtTm>"
 	structured := "<Strd><CdtrRefInf><Ref>" + a + "</Ref></CdtrRefInf></Strd>"
-	return `<?xml version="1.0" encoding="UTF-8"?><Document xmlns="urn:iso:std:iso:20022:tech:xsd:camt.053.001.` + version + `"><BkToCstmrStmt><Stmt><Id>S1</Id>` +
-		`<Acct><Id><IBAN>NL91ABNA0417164300</IBAN></Id></Acct>` + balance("OPBD", "100") + balance("CLBD", "395.50000") +
+	return `<?xml version="1.0" encoding="UTF-8"?><Document xmlns="urn:iso:std:iso:20022:tech:xsd:camt.053.001.` + version + `"><BkToCstmrStmt>` +
+		`<GrpHdr><MsgId>M1</MsgId>` + created + `</GrpHdr><Stmt><Id>S1</Id>` + created + `<Acct><Id><IBAN>NL91ABNA0417164300</IBAN></Id></Acct>` + balance("OPBD", "100") + balance("CLBD", "395.50000") +
 		entry("200.00", "CRDT", "BOOK", "<AcctSvcrRef>B1</AcctSvcrRef><NtryDtls>"+part("200.00", "A", structured)+"</NtryDtls>") +
 		entry("80.00", "CRDT", "BOOK", "<AcctSvcrRef>B2</AcctSvcrRef><NtryDtls>"+part("50", "B", "<Ustrd>for "+b[:7]+"</Ustrd><Ustrd>"+b[7:]+" 2027</Ustrd>")+part("30", "C\n\u202e", "<Ustrd>RF000000000000000000</Ustrd>")+"</NtryDtls>") +
 		entry("40.00", "CRDT", "BOOK", "<AcctSvcrRef>B3</AcctSvcrRef><NtryDtls><Btch><NbOfTxs>2</NbOfTxs></Btch>"+part("10", "A", structured)+"</NtryDtls>") +
@@ -78,7 +87,7 @@ func TestWrongCamt(t *testing.T) {
 		{"PDNG", "DONE", `the status "DONE"`},
 		{"camt.053", "camt.052", "ask the bank for the statement camt.053"},
 		{"</Document>", "</Document><Document/>", "import each file by itself"},
-		{"2027-03-01", "2027-02-30", "is no date"},
+		{"<BookgDt><Dt>2027-03-01", "<BookgDt><Dt>2027-02-30", "is no date"},
 	} {
 		if _, err := bankfile.Read([]byte(strings.Replace(statement("02"), test[0], test[1], 1)), bankfile.Options{}); err == nil || !strings.Contains(err.Error(), test[2]) {
 			t.Errorf("with %s: %v", test[1], err)
@@ -88,7 +97,7 @@ func TestWrongCamt(t *testing.T) {
 
 func TestTables(t *testing.T) {
 	const plain = "date,amount,text,id,balance\n2027-03-01,1200.00,x,B1,1300.00\n2027-03-02,-4.50,y,B2,1295.50\n"
-	eur := bankfile.Options{Currency: "EUR"}
+	eur := bankfile.Options{Currency: "EUR", Unchecked: true}
 	for _, test := range []struct {
 		text    string
 		options bankfile.Options
@@ -96,7 +105,7 @@ func TestTables(t *testing.T) {
 	}{
 		{plain, eur, ""},
 		{"Konto;DE02\r\n\r\nTag;Soll;Haben;Zweck;Ref;Saldo\r\n02.03.27;4,50;;y;B2;1.295,50 €\r\n01.03.27;;1.200,00;x;B1;1.300,00 €\r\n",
-			bankfile.Options{Currency: "eur", Columns: []string{"date=tag", "debit=Soll", "credit=Haben", "text=Zweck", "id=Ref", "balance=Saldo"}}, ""},
+			bankfile.Options{Currency: "eur", Opening: "100", Closing: "1.295,50", Columns: []string{"date=tag", "debit=Soll", "credit=Haben", "text=Zweck", "id=Ref", "balance=Saldo"}}, ""},
 		{"date,amount,direction,currency,text,id,status\n3/1/2027,1200,C,EUR,x,B1,booked\n3/2/2027,4.5,D,EUR,y,B2,booked\n,7,C,EUR,z,,pending",
 			bankfile.Options{DateOrder: "mdy", Opening: "100", Closing: "1295.50"}, ""},
 		{plain, bankfile.Options{}, "currency is not known"},
@@ -108,7 +117,8 @@ func TestTables(t *testing.T) {
 		{strings.Replace(plain, "1200.00", "1.200", 1), eur, "line 2"},
 		{strings.Replace(plain, "1200.00", "$1200.00", 1), eur, "no amount in EUR"},
 		{strings.Replace(plain, "2027-03-01", "01/03/2027", 1), eur, "day or the month first"},
-		{strings.Replace(plain, "balance", "other", 1), eur, "cannot be checked"},
+		{plain, bankfile.Options{Currency: "EUR"}, "nothing shows that the table is whole"},
+		{strings.Replace(plain, "balance", "other", 1), bankfile.Options{Currency: "EUR", Closing: "5", Unchecked: true}, "nothing shows that the table is whole"},
 	} {
 		f, err := bankfile.Read([]byte(test.text), test.options)
 		switch {
@@ -139,13 +149,45 @@ func TestRowsKeepTheirIDsInAnotherExport(t *testing.T) {
 	}
 }
 
+func TestCutTableBooksNoOtherAmounts(t *testing.T) {
+	const first, second = "2027-03-01,x,1300.00,1200.00\n", "2027-03-02,y,1425.00,125.00\n"
+	for _, rows := range []string{first + second, second + first} {
+		whole := "date,text,balance,amount\n" + rows
+		for _, o := range []bankfile.Options{{Opening: "100", Closing: "1425"}, {Opening: "100"}, {Closing: "1425"}, {}} {
+			o.Currency = "EUR"
+			for length := range len(whole) + 1 {
+				// Without the last ".00" the file still says the same.
+				_, err := bankfile.Read([]byte(whole[:length]), o)
+				if isWhole := length >= len(whole)-len(".00\n") && o.Opening != "" && o.Closing != ""; err == nil && !isWhole || err != nil && isWhole && length == len(whole) {
+					t.Errorf("%q with %+v: %v", whole[:length], o, err)
+				}
+			}
+		}
+	}
+}
+
+func TestDifferentPaymentsOfOneDayAndAmount(t *testing.T) {
+	ids := map[string]string{}
+	for _, row := range []string{"A,x,5", "A,x,10", "A,x,", "B,x,", "A,один,", "A,два,"} {
+		f, err := bankfile.Read([]byte("date,amount,payer,text,balance\n2027-03-01,5,"+row+"\n"), bankfile.Options{Currency: "EUR", Unchecked: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		id := string(f.Import.GetPayments()[0].GetId())
+		if other, isTaken := ids[id]; isTaken || strings.Contains(f.Notes[0], "export whole days") != strings.HasSuffix(row, ",") {
+			t.Errorf("%s counts as %q, with the notes %q", row, other, f.Notes)
+		}
+		ids[id] = row
+	}
+}
+
 // FuzzRead wants a valid command or a refusal, and no file that is accepted without its last byte.
 func FuzzRead(f *testing.F) {
 	f.Add(statement("02"))
 	f.Add(statement("08"))
 	f.Add("date;amount;currency;text;balance;status\n01.03.2027;(1.200,00);EUR;\"x\ny\";5;booked\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		file, err := bankfile.Read([]byte(text), bankfile.Options{})
+		file, err := bankfile.Read([]byte(text), bankfile.Options{Unchecked: !strings.HasPrefix(text, "<")})
 		if (file == nil) == (err == nil) {
 			t.Fatalf("%v, %v", file, err)
 		}

@@ -83,6 +83,8 @@ type table struct {
 	places  map[string][]int
 	// currency is that of all rows.
 	currency string
+	// unmarked counts the rows that nothing tells from an equal payment of the same day.
+	unmarked int
 }
 
 func openTable(text string, o Options) (*table, error) {
@@ -152,8 +154,11 @@ func (f *File) readTable(text string, o Options) error {
 			movements = append(movements, *m)
 		}
 	}
-	if !strings.HasSuffix(text, "\n") && !strings.HasSuffix(text, "\r") && o.Closing == "" && !o.Unchecked {
-		return errors.New("the last line has no line break, so the file may be cut off: give the closing balance to show that it is whole")
+	if !strings.HasSuffix(text, "\n") && !strings.HasSuffix(text, "\r") && (o.Opening == "" || o.Closing == "") {
+		return errors.New("the last line has no line break, so the file may be cut off: give the opening and the closing balance to show that it is whole")
+	}
+	if t.unmarked > 0 {
+		f.note("Rows with neither an id nor a balance: %d. An equal row of the same day in another file counts as the same payment, so export whole days.", t.unmarked)
 	}
 	return f.checkBalances(t, movements)
 }
@@ -193,9 +198,15 @@ func (f *File) readRow(t *table, cells []string) (*movement, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A row moves when another period is exported, so its text stands for its place.
-	text := t.value(cells, "text")
-	return m, f.add(payment{day: day, currency: currency, minor: m.minor, reference: t.value(cells, "id"), place: compact(text), payer: t.value(cells, "payer"), text: text})
+	p := payment{day: day, currency: currency, minor: m.minor, reference: t.value(cells, "id"), payer: t.value(cells, "payer"), text: t.value(cells, "text")}
+	// A row moves when another period is exported, so what it says stands for its place.
+	p.place = strings.ToUpper(strings.Join(strings.Fields(p.payer+"\x00"+p.text), ""))
+	if m.hasBalance {
+		p.place += fmt.Sprint(" ", m.balance)
+	} else if bankReference(p.reference) == "" {
+		t.unmarked++
+	}
+	return m, f.add(p)
 }
 
 // amount reads one column with a sign, one with a direction beside it, or one for each direction.
@@ -222,7 +233,8 @@ func (t *table) amount(cells []string) (int64, error) {
 	}
 }
 
-// checkBalances follows the balances through the rows, which may begin with the newest.
+// checkBalances follows the balances through the rows, which may begin with the newest. A table
+// that has lost rows at either end agrees with itself, so only the two balances given show that it is whole.
 func (f *File) checkBalances(t *table, movements []movement) error {
 	o := t.options
 	var ends [2]movement
@@ -235,14 +247,6 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 			ends[i] = movement{balance: minor, hasBalance: true}
 		}
 	}
-	hasColumn := slices.ContainsFunc(movements, func(m movement) bool { return m.hasBalance })
-	if !hasColumn && (o.Opening == "" || o.Closing == "") && (len(movements) > 0 || o.Opening+o.Closing != "") {
-		if !o.Unchecked || o.Opening+o.Closing != "" {
-			return errors.New("the balances cannot be checked: name the column of the balance, give both the opening and the closing balance, or accept the file unchecked")
-		}
-		f.note("The balances were not checked.")
-		return nil
-	}
 	opening, closing, err := follow(slices.Concat(ends[:1], movements, ends[1:]))
 	if err != nil {
 		slices.Reverse(movements)
@@ -251,8 +255,17 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 			return err
 		}
 	}
-	if len(movements) > 0 {
+	hasColumn := slices.ContainsFunc(movements, func(m movement) bool { return m.hasBalance })
+	switch {
+	case o.Opening != "" && o.Closing != "":
 		f.noteBalances("The table", opening, closing, oneLine(t.currency, 3))
+	case !o.Unchecked || !hasColumn && o.Opening+o.Closing != "":
+		return errors.New("nothing shows that the table is whole: give both the opening and the closing balance from the bank's statement, or accept the file unchecked")
+	case hasColumn:
+		f.note("The rows lead from %s to %s %s. Rows that are missing at either end would not be noticed.",
+			registry.FormatMinorUnits(opening), registry.FormatMinorUnits(closing), oneLine(t.currency, 3))
+	default:
+		f.note("The balances were not checked.")
 	}
 	return nil
 }

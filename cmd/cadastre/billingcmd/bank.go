@@ -28,7 +28,7 @@ payment reference are booked. All others wait for a person: see "billing payment
 overlaps with it, books nothing twice. A file that is damaged books nothing at all.
 
 The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.`,
-		Example: "  cadastre billing import march.xml --dry-run\n  cadastre billing import march.csv --currency EUR --column date=Booked --column amount=Amount --column text=Purpose --column balance=Balance",
+		Example: "  cadastre billing import march.xml --dry-run\n  cadastre billing import march.csv --currency EUR --column date=Booked --column text=Purpose --opening 5000.00 --closing 6237.50",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Encoding = a.Encoding
@@ -61,7 +61,7 @@ The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.`,
 	f.StringVar(&o.DateOrder, "date-order", "", "CSV: dmy or mdy, for dates such as 03/04/2027")
 	f.StringVar(&o.Opening, "opening", "", "CSV: the balance before the first payment")
 	f.StringVar(&o.Closing, "closing", "", "CSV: the balance after the last payment")
-	f.BoolVar(&o.Unchecked, "unchecked", false, "CSV: accept a file whose balances are not known")
+	f.BoolVar(&o.Unchecked, "unchecked", false, "CSV: accept a file without --opening and --closing")
 	f.StringVar(&reason, "reason", "", "reason, recorded in the audit log")
 	a.AddEncodingFlag(f)
 	return cmd
