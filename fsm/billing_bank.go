@@ -138,7 +138,8 @@ func (r *applier) billingImport(c *fsmpb.BillingImport) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	result, last := ok(), r.tx.LastBankPayment()
+	// After a restore, a number that staff have seen must not name another payment.
+	result, last := ok(), max(r.tx.LastBankPayment(), r.tx.NumberFloor().Floor)
 	for _, p := range plan {
 		switch {
 		case p.Number != 0:
@@ -195,7 +196,9 @@ func (r *applier) billingDecide(c *fsmpb.BillingDecide) (*fsmpb.Result, error) {
 	}
 	r.tx.PutBankPayment(*p)
 	result := ok()
-	result.LedgerRow = p.Row
+	if registrar, found := r.tx.Registrar(p.Registrar); found && p.Row != 0 {
+		result.LedgerRow, result.Account = p.Row, r.accountState(registrar, p.Currency)
+	}
 	return result, nil
 }
 

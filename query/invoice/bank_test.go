@@ -96,6 +96,16 @@ func TestBankImport(t *testing.T) {
 	})
 }
 
+func TestBankImportAfterARestore(t *testing.T) {
+	w := january(t)
+	command, _ := w.importing(bankPayment("B1", 100, "a-prepaid"), bankPayment("B2", 200))
+	w.apply(command)
+	w.must("offline", "numbers_raise", `"floor": 1000`)
+	command, _ = w.importing(bankPayment("B1", 100, "a-prepaid"), bankPayment("B3", 300), bankPayment("B4", 400, "a-prepaid"))
+	w.apply(command)
+	w.wantBank(20500, 2, 1001)
+}
+
 func TestDecidedImportKeepsNoPayer(t *testing.T) {
 	w := january(t)
 	w.must("operator", "approval_rules", `"groups": [%d], "money_minor": 150`, registry.ApproveMoney)
