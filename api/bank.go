@@ -10,8 +10,6 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/query/ledger"
 	"cadastre/registry"
-	"cadastre/registry/policy"
-	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 
@@ -25,8 +23,6 @@ func bankRoutes() []route {
 		handle("POST /v1/bank-payments/{number}/assign", "assignBankPayment", "Book a waiting bank payment to a registrar", finance, assignBankPayment),
 		handle("POST /v1/bank-payments/{number}/dismiss", "dismissBankPayment", "Take a waiting bank payment off the list", finance, dismissBankPayment),
 		handle("GET /v1/revenue", "getRevenue", "Show revenue by month, TLD and operation, and the renewal rate", staff, getRevenue),
-		handle("GET /v1/registrars/{id}/promotions", "listPromotions", "List the promotions that run or are announced for a registrar",
-			access{staff: registry.ViewerRole, people: registry.RegistrarRoles()}, listPromotions),
 	}
 }
 
@@ -36,9 +32,9 @@ type bankStatementInput struct {
 	Columns   []string `json:"columns,omitempty" doc:"For CSV: FIELD=HEADING for each column whose heading is not the name of its field."`
 	Currency  string   `json:"currency,omitempty" doc:"For CSV: the currency, if no column has it."`
 	DateOrder string   `json:"date_order,omitempty" enum:"dmy,mdy" doc:"For CSV: the order of dates such as 03/04/2027."`
-	Opening   string   `json:"opening,omitempty" doc:"For CSV: the balance before the first payment."`
-	Closing   string   `json:"closing,omitempty" doc:"For CSV: the balance after the last payment."`
-	Unchecked bool     `json:"unchecked,omitempty" doc:"For CSV: accept a file whose balances are not known."`
+	Opening   string   `json:"opening,omitempty" example:"0.00" doc:"For CSV: the balance before the first payment."`
+	Closing   string   `json:"closing,omitempty" example:"5.00" doc:"For CSV: the balance after the last payment."`
+	Unchecked bool     `json:"unchecked,omitempty" doc:"For CSV: accept a file without opening and closing."`
 }
 
 // BankStatementPlan is what a statement would book.
@@ -164,45 +160,4 @@ func getRevenue(c *call, in *revenueInput) (*ledger.RevenueReport, error) {
 	}
 	report := &ledger.RevenueReport{}
 	return report, json.Unmarshal(content.Bytes(), report)
-}
-
-// Promotion lowers prices under a TLD for a period.
-type Promotion struct {
-	TLD             string   `json:"tld"`
-	Name            string   `json:"name"`
-	From            string   `json:"from" format:"date-time"`
-	Until           string   `json:"until" format:"date-time"`
-	Operations      []string `json:"operations" enum:"create,renew,transfer,restore"`
-	Years           []uint32 `json:"years" doc:"The terms that it is for. An empty list means all."`
-	Price           string   `json:"price,omitempty" doc:"The price of a year, or of a restore."`
-	Currency        string   `json:"currency"`
-	DiscountPercent uint32   `json:"discount_percent,omitempty"`
-	Premium         bool     `json:"premium" doc:"Whether it is for premium names too."`
-}
-
-type listPromotionsInput struct {
-	ID string `path:"id" example:"registrar-a"`
-	paging
-}
-
-func listPromotions(c *call, in *listPromotionsInput) (*Page[Promotion], error) {
-	var all []Promotion
-	err := c.view(func(tx *store.ReadTx) error {
-		registrar, found := tx.Registrar(registry.RegistrarID(in.ID))
-		if !found {
-			return notFound("registrar", in.ID)
-		}
-		for _, name := range registrar.TLDs {
-			if tld, found := tx.TLD(name); found {
-				for _, p := range document.Promotions(policy.PromotionsFor(&tld.Policy, registrar.ID, tx.Now())) {
-					all = append(all, Promotion{string(name), p.Name, string(p.From), string(p.Until), p.Operations, p.Years, p.Price, tld.Policy.Currency, p.DiscountPercent, p.Premium})
-				}
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	return pageOf(all, in.paging, func(p Promotion) string { return p.TLD + " " + p.Name })
 }

@@ -82,7 +82,7 @@ func rightsOfRoutes() []right {
 }
 
 func rightsOfBank() []right {
-	file := `{"file": "` + base64.StdEncoding.EncodeToString([]byte("date,amount,currency,text,balance\n2027-03-01,5.00,EUR,x,5.00\n")) + `"}`
+	file := `{"file": "` + base64.StdEncoding.EncodeToString([]byte("date,amount,currency,text,balance\n2027-03-01,5.00,EUR,x,5.00\n")) + `", "unchecked": true}`
 	return []right{
 		{"POST /v1/bank-statements/dry-run", file, "billing payments", ""},
 		{"POST /v1/bank-statements", file, "/billing/import", ""},
@@ -91,6 +91,9 @@ func rightsOfBank() []right {
 		{"POST /v1/bank-payments/1/assign", `{"registrar": "registrar-a"}`, "/billing/assign", ""},
 		{"GET /v1/revenue", "", "billing revenue", ""},
 		{"GET /v1/registrars/registrar-a/promotions", "", "/registrars/registrar-a/promotions", ""},
+		{"GET /v1/tlds/example/promotions", "", "tld show example", ""},
+		{"PUT /v1/tlds/example/promotions/P", `{"from": "2030-01-01", "until": "2030-02-01", "operations": ["create"], "price": "1"}`, "/tlds/example/toml/change", ""},
+		{"DELETE /v1/tlds/example/promotions/P", "", "/tlds/example/toml/change", ""},
 	}
 }
 

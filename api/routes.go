@@ -18,7 +18,7 @@ func routes() []route {
 		registrarRoutes(), messageRoutes(), approvalRoutes(),
 		domainOrderRoutes(), hostOrderRoutes(), contactOrderRoutes(), transferRoutes(),
 		caseRoutes(),
-		billingRoutes(), bankRoutes(),
+		billingRoutes(), bankRoutes(), promotionRoutes(),
 		mailRoutes(),
 		eventRoutes(), webhookRoutes(),
 	)
