@@ -86,6 +86,15 @@ api-tools: ## Install Schemathesis and a generator of clients into bin/api-tools
 test-api: api-tools ## All stories of the HTTP API, with Schemathesis at length against a dev cluster of its own.
 	CADASTRE_API_EXAMPLES=$(API_EXAMPLES) CADASTRE_API_PHASES=examples,coverage,fuzzing $(GO) test -v -count 1 -timeout 60m ./api
 
+# aiosmtpd is installed here for its types. Tests run Debian's.
+PYTHON_TYPES := mypy==2.4.1 aiosmtpd==1.4.6
+
+.PHONY: python-types
+python-types: ## Check the types of the Python programs that tests run (needs Python with venv).
+	test -d bin/api-tools || python3 -m venv bin/api-tools
+	bin/api-tools/bin/pip install --quiet $(PYTHON_TYPES)
+	bin/api-tools/bin/mypy --strict --cache-dir bin/mypy-cache $$(git ls-files '*.py')
+
 .PHONY: race
 race: ## Run all tests under the race detector.
 	$(GO) test -race -timeout 30m ./...

@@ -12,11 +12,12 @@ import ssl
 import sys
 import typing
 
-import cadastre_client
-import cadastre_client.api
+# The client exists only while the test runs.
+import cadastre_client  # type: ignore[import-not-found]
+import cadastre_client.api  # type: ignore[import-not-found]
 
 
-def operations():
+def operations() -> dict[str, typing.Callable[..., typing.Any]]:
     """Imports every generated operation, by its id in lower case."""
     found = {}
     for module in pkgutil.walk_packages(cadastre_client.api.__path__, "cadastre_client.api."):
@@ -26,13 +27,13 @@ def operations():
     return found
 
 
-def typed(annotation, value):
+def typed(annotation: typing.Any, value: object) -> object:
     """Converts a value to the first type of the annotation."""
     kind = (typing.get_args(annotation) or [annotation])[0]
     return kind.from_dict(value) if hasattr(kind, "from_dict") else kind(value)
 
 
-def main():
+def main() -> None:
     job = json.load(sys.stdin)
     functions = operations()
     trust = ssl.create_default_context(cafile=job["ca"])

@@ -13,23 +13,24 @@ import os
 import ssl
 import sys
 import warnings
+from typing import Any
 
-from aiosmtpd.smtp import SMTP, AuthResult
+from aiosmtpd.smtp import SMTP, AuthResult, Envelope, Session
 
 directory, user, password, *options = sys.argv[1:]
 warnings.simplefilter("ignore")
 logging.disable(logging.CRITICAL)
 
 
-def text(value):
+def text(value: object) -> str:
     return str(value).encode("utf-8", "surrogateescape").decode("utf-8", "replace")
 
 
 class Handler:
     count = 0
-    deferred = set()
+    deferred: set[str] = set()
 
-    async def handle_RCPT(self, server, session, envelope, address, rcpt_options):
+    async def handle_RCPT(self, server: SMTP, session: Session, envelope: Envelope, address: str, rcpt_options: list[str]) -> str:
         if address.startswith("unknown"):
             return f"550 5.1.1 <{address}> is not known here"
         if address.startswith("later") and address not in self.deferred:
@@ -38,10 +39,12 @@ class Handler:
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
-    async def handle_DATA(self, server, session, envelope):
+    async def handle_DATA(self, server: SMTP, session: Session, envelope: Envelope) -> str:
         if envelope.rcpt_tos[0].startswith("spam"):
             return "554 5.7.1 the content is refused"
-        message = email.message_from_string(envelope.content.decode("utf-8"), policy=email.policy.default)
+        assert isinstance(envelope.content, bytes)
+        raw = envelope.content.decode("utf-8")
+        message: Any = email.message_from_string(raw, policy=email.policy.default)
         self.count += 1
         path = os.path.join(directory, f"{self.count:06}")
         with open(path, "w") as file:
@@ -49,7 +52,7 @@ class Handler:
                 "From": envelope.mail_from,
                 "To": envelope.rcpt_tos,
                 "SMTPUTF8": envelope.smtp_utf8,
-                "Raw": envelope.content.decode("utf-8"),
+                "Raw": raw,
                 "Header": {name: text(value) for name, value in message.items()},
                 "Body": message.get_body().get_content().replace("\r\n", "\n"),
                 "Attachments": {part.get_filename(): base64.b64encode(part.get_payload(decode=True)).decode() for part in message.iter_attachments()},
@@ -58,11 +61,11 @@ class Handler:
         return "250 OK"
 
 
-def authenticate(server, session, envelope, mechanism, data):
+def authenticate(server: SMTP, session: Session, envelope: Envelope, mechanism: str, data: Any) -> AuthResult:
     return AuthResult(success=(data.login, data.password) == (user.encode(), password.encode()), handled=False)
 
 
-async def main():
+async def main() -> None:
     loop, handler = asyncio.get_running_loop(), Handler()
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(os.path.join(directory, "cert.pem"), os.path.join(directory, "key.pem"))
