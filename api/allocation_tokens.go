@@ -10,6 +10,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/streams"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 )
@@ -29,7 +30,7 @@ func (c *call) eachAllocationToken(after []byte, fn func(*clusterpb.AllocationTo
 	if err != nil {
 		return err
 	}
-	return receive(stream, func(chunk *clusterpb.AllocationTokensChunk) bool {
+	return streams.Each(stream, func(chunk *clusterpb.AllocationTokensChunk) bool {
 		return !slices.ContainsFunc(chunk.GetTokens(), func(t *clusterpb.AllocationToken) bool { return !fn(t) })
 	})
 }

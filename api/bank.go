@@ -7,6 +7,7 @@ import (
 
 	"cadastre/admin/bankfile"
 	"cadastre/cluster/clusterpb"
+	"cadastre/internal/streams"
 	"cadastre/query/invoice"
 	"cadastre/query/ledger"
 	"cadastre/registry"
@@ -155,7 +156,7 @@ func getRevenue(c *call, in *revenueInput) (*ledger.RevenueReport, error) {
 		return nil, err
 	}
 	var content bytes.Buffer
-	if err := receive(stream, func(chunk *clusterpb.ReportChunk) bool { content.Write(chunk.GetData()); return true }); err != nil {
+	if err := streams.Each(stream, func(chunk *clusterpb.ReportChunk) bool { content.Write(chunk.GetData()); return true }); err != nil {
 		return nil, err
 	}
 	report := &ledger.RevenueReport{}

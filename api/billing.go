@@ -8,6 +8,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/streams"
 	"cadastre/query/invoice"
 	"cadastre/query/invoice/pdf"
 	"cadastre/registry"
@@ -94,7 +95,7 @@ func exportMonth(c *call, in *exportMonthInput) (*File, error) {
 			return err
 		}
 		var unsent error
-		err = receive(stream, func(chunk *clusterpb.ReportChunk) bool {
+		err = streams.Each(stream, func(chunk *clusterpb.ReportChunk) bool {
 			_, unsent = w.Write(chunk.GetData())
 			return unsent == nil
 		})

@@ -2,8 +2,6 @@ package api
 
 import (
 	"context"
-	"errors"
-	"io"
 	"net/http"
 	"reflect"
 
@@ -118,17 +116,4 @@ func (c *call) execute(reason string, command *fsmpb.Command) (*Outcome, error) 
 		return nil, err
 	}
 	return c.outcomeOf(response.GetResult())
-}
-
-// receive calls each with the messages of a stream of admin, until it returns false.
-func receive[T any](stream interface{ Recv() (*T, error) }, each func(*T) bool) error {
-	for {
-		message, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil || !each(message) {
-			return err
-		}
-	}
 }

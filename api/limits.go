@@ -22,7 +22,7 @@ const (
 	// maxRequests bounds the requests under way, and with them the bodies in memory.
 	// maxRequestsOfParty is the share of one registrar, or of one member of staff.
 	maxRequests, maxRequestsOfParty = 512, 32
-	// strangersPerSecond and strangersAtOnce bound the requests from one address that prove nobody.
+	// strangersPerSecond and strangersAtOnce bound the requests from one address without credentials.
 	strangersPerSecond, strangersAtOnce = 10, 200
 	// maxBodyBytes has room for the longest list of names.
 	maxBodyBytes = 256 << 10

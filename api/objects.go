@@ -7,6 +7,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/orders"
+	"cadastre/internal/streams"
 	"cadastre/query/disclose"
 	"cadastre/query/history"
 	"cadastre/registry"
@@ -271,7 +272,7 @@ func (c *call) history(kind registry.ObjectKind, key string, in *historyQuery) (
 	}
 	var versions []*clusterpb.ObjectVersion
 	places, notes := map[*clusterpb.ObjectVersion]string{}, 0
-	err = receive(stream, func(chunk *clusterpb.HistoryChunk) bool {
+	err = streams.Each(stream, func(chunk *clusterpb.HistoryChunk) bool {
 		for _, v := range chunk.GetVersions() {
 			place := fmt.Sprintf("%s %020d %010d", jsondoc.Time(v.GetAtMs()), v.GetIndex(), v.GetInEntry())
 			if v.GetKind() == 0 { // a note has no place in the log

@@ -13,6 +13,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
+	"cadastre/internal/streams"
 	"cadastre/query/report"
 	"cadastre/registry"
 	"cadastre/store"
@@ -227,7 +228,7 @@ func listLedger(c *call, in *listLedgerInput) (*Page[jsondoc.LedgerEntry], error
 		return nil, err
 	}
 	page := &pager[jsondoc.LedgerEntry]{size: in.size()}
-	return &page.Page, receive(stream, func(chunk *clusterpb.LedgerChunk) bool {
+	return &page.Page, streams.Each(stream, func(chunk *clusterpb.LedgerChunk) bool {
 		return !slices.ContainsFunc(chunk.GetEntries(), func(e *clusterpb.LedgerEntry) bool {
 			return !page.add(fmt.Sprint(e.GetBalanceMinor(), e.GetNumber()), jsondoc.LedgerEntryOf(e))
 		})

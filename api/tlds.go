@@ -10,6 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
+	"cadastre/internal/streams"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -213,7 +214,7 @@ func (c *call) writeReport(w io.Writer, request *clusterpb.ReportRequest) (summa
 		return nil, err
 	}
 	var errWrite error
-	err = receive(stream, func(chunk *clusterpb.ReportChunk) bool {
+	err = streams.Each(stream, func(chunk *clusterpb.ReportChunk) bool {
 		summary = chunk.GetSummary()
 		_, errWrite = w.Write(chunk.GetData())
 		return errWrite == nil

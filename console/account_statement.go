@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/internal/streams"
 	"cadastre/query/ledger"
 	"cadastre/query/report"
 	"cadastre/registry"
@@ -109,7 +110,7 @@ func (req *request) sendStatement(r *registry.Registrar, month report.Month) err
 	}
 	out := req.download(in.FileName(), "text/csv; charset=utf-8")
 	var unsent error
-	err = receive(stream, func(chunk *clusterpb.ReportChunk) bool {
+	err = streams.Each(stream, func(chunk *clusterpb.ReportChunk) bool {
 		_, unsent = out.Write(chunk.GetData())
 		return unsent == nil
 	})

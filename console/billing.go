@@ -13,6 +13,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/streams"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
@@ -122,7 +123,7 @@ func downloadExport(req *request) error {
 	}
 	var out io.Writer
 	var unsent error
-	err = receive(stream, func(chunk *clusterpb.ReportChunk) bool {
+	err = streams.Each(stream, func(chunk *clusterpb.ReportChunk) bool {
 		if out == nil { // a refusal is still a page
 			out = req.download(in.GetWhat()+"-"+cmp.Or(in.GetMonth(), "last")+".csv", "text/csv; charset=utf-8")
 		}

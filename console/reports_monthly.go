@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/internal/streams"
 	"cadastre/query/listing"
 	"cadastre/query/report"
 	"cadastre/registry"
@@ -101,7 +102,7 @@ func downloadMonthlyReport(req *request) error {
 		return err
 	}
 	var content []byte
-	if err := receive(stream, func(chunk *clusterpb.ReportChunk) bool { content = append(content, chunk.GetData()...); return true }); err != nil {
+	if err := streams.Each(stream, func(chunk *clusterpb.ReportChunk) bool { content = append(content, chunk.GetData()...); return true }); err != nil {
 		return err
 	}
 	_, err = io.WriteString(req.download(requested.FileName(), "text/csv; charset=utf-8"), withInertNames(string(content)))

@@ -2,7 +2,6 @@ package console
 
 import (
 	"context"
-	"errors"
 	"io"
 	"mime"
 	"net/http"
@@ -87,19 +86,6 @@ func (req *request) execute(command *fsmpb.Command) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	return response.GetResult(), fsm.ResultError(response.GetResult())
-}
-
-// receive calls each with the messages of a stream of admin, until it returns false.
-func receive[T any](stream interface{ Recv() (*T, error) }, each func(*T) bool) error {
-	for {
-		message, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil || !each(message) {
-			return err
-		}
-	}
 }
 
 // redirect sends the browser to another page of the console.

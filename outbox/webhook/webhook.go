@@ -37,7 +37,7 @@ const (
 	saveTimeout = 10 * time.Second
 
 	// rushRows is the number of rows written in a second from which on the registry counts as being in
-	// a rush: some hundred registrations. All webhooks together then get rushTurns turns a second, and
+	// a rush: a few hundred registrations. All webhooks together then get rushTurns turns a second, and
 	// catch up afterwards. A turn is one request, or reading changesPerTurn changes.
 	rushRows, rushTurns, changesPerTurn = 4000, 100, 32
 	// rushLasts bridges the gaps within a rush.

@@ -104,7 +104,7 @@ func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) (err 
 }
 
 func writeFiles(ctx context.Context, tx *store.ReadTx, r *Request, out *json.Encoder) error {
-	if c := tx.Books().Closing; c != nil && c.Month == r.Month { // or the folder would silently lack some
+	if c := tx.Books().Closing; c != nil && c.Month == r.Month { // or the directory would silently lack some
 		return errNotClosed(r.Month)
 	}
 	list, err := List(tx, r)
