@@ -169,7 +169,7 @@ func webhookFields(w *registry.Webhook) []field {
 	return []field{
 		{Name: "url", Label: "Address", Hint: "It begins with https://", Value: w.URL, Required: true, Mono: true},
 		{Name: "type", Label: "Only these events", Value: strings.Join(w.Types, " "), Mono: true,
-			Hint: "With spaces between them, such as domain.created contact.* payment.booked. Empty for all; a registrar gets payments only if they are named."},
+			Hint: "With spaces between them, such as domain.created contact.* payment.booked. Empty for all; a registrar gets payments and invoices only if they are named."},
 	}
 }
 

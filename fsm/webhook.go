@@ -80,7 +80,7 @@ func (r *applier) requirePaymentRight(w *registry.Webhook) error {
 	if p, found := r.tx.Person(r.registrarID(), r.actor.GetPerson()); found && (p.Has(registry.BillingRole) || p.Has(registry.ManagerRole)) {
 		return nil
 	}
-	return refuse(registry.CodeAuthorization, "role", r.actor.GetPerson(), "a webhook that gets payments also needs the role billing or manager")
+	return refuse(registry.CodeAuthorization, "role", r.actor.GetPerson(), "a webhook that gets payments or invoices also needs the role billing or manager")
 }
 
 // newWebhook returns one that begins with the present entry.

@@ -3,6 +3,7 @@ package registry
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -95,10 +96,10 @@ func (w *Webhook) State() string {
 	}
 }
 
-// NamesPayments reports whether the types ask for payments by name. A registrar's webhook gets them
+// NamesPayments reports whether the types ask for payments or invoices by name. A registrar's webhook gets them
 // only then, since not all of its people may see its money.
 func (w *Webhook) NamesPayments() bool {
-	return slices.Contains(w.Types, "payment.*") || slices.Contains(w.Types, "payment.booked")
+	return slices.ContainsFunc(w.Types, func(t string) bool { return strings.HasPrefix(t, "payment.") || strings.HasPrefix(t, "invoice.") })
 }
 
 // WebhookAttempt is a row of a delivery log.

@@ -2,6 +2,7 @@ package store
 
 import (
 	"math"
+	"sort"
 	"time"
 
 	"cadastre/registry"
@@ -30,6 +31,8 @@ type Invoice struct {
 	// IsRecovered is set if a restore lost the document and staff entered its totals again. Without
 	// a Registrar nothing is known of it but that its number was taken.
 	IsRecovered bool
+	// Index is the entry of the log that wrote it.
+	Index uint64
 }
 
 // GrossMinor returns the total with tax.
@@ -49,6 +52,7 @@ func invoiceKeys(i *Invoice) []key {
 
 // AddInvoice writes a new document and adds its total to what its account was billed.
 func (tx *Tx) AddInvoice(i *Invoice) {
+	i.Index = tx.at.Index
 	tx.set(tableInvoice.key().uint(i.Sequence), writeRow(i, invoiceFields))
 	tx.moveIndexes(nil, invoiceKeys(i))
 	tx.AddBilled(i.Registrar, i.Currency, i.GrossMinor())
@@ -69,6 +73,21 @@ func (tx *ReadTx) Invoice(number string) (*Invoice, bool) {
 		return i, true
 	}
 	return nil, false
+}
+
+// FirstInvoiceFrom returns the first document that the entry at an index, or a later one, wrote; nil if
+// there is none.
+func (tx *ReadTx) FirstInvoiceFrom(index uint64) *Invoice {
+	last := tx.Books().LastInvoice
+	isEarlier := func(back int) bool {
+		i, found := tx.InvoiceAt(last - uint64(back))
+		return !found || i.Index < index
+	}
+	if last == 0 || isEarlier(0) { // as for all readers that keep up
+		return nil
+	}
+	first, _ := tx.InvoiceAt(last + 1 - uint64(sort.Search(int(min(last, math.MaxInt32)), isEarlier)))
+	return first
 }
 
 // InvoicesBack calls fn for the documents of a registrar, or of all if id is empty, the newest first,
@@ -154,4 +173,5 @@ func invoiceFields(f *fields, i *Invoice) {
 	text(f, 12, &i.Corrects)
 	text(f, 13, &i.Text)
 	f.flag(14, &i.IsRecovered)
+	number(f, 15, &i.Index)
 }

@@ -44,7 +44,7 @@ func (a *Audience) shape(tx *store.ReadTx, f *fact) bool {
 		return false
 	}
 	switch kindOf(f.Type) {
-	case "payment":
+	case "payment", "invoice":
 		return a.seesMoney
 	case "registrar":
 		return true

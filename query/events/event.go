@@ -32,7 +32,7 @@ type Event struct {
 // EventData says what an event is about. Each type has some of the members.
 type EventData struct {
 	Name       string   `json:"name,omitempty" doc:"The name of the domain, host, TLD or webhook, or the owner name in a zone."`
-	ID         string   `json:"id,omitempty" doc:"The id of a contact, organisation, registrar, case, application or maintenance, or the number of a proposal or of a row of the ledger."`
+	ID         string   `json:"id,omitempty" doc:"The id of a contact, organisation, registrar, case, application or maintenance, or the number of a proposal, of an invoice or of a row of the ledger."`
 	ROID       string   `json:"roid,omitempty"`
 	TLD        string   `json:"tld,omitempty"`
 	Registrar  string   `json:"registrar,omitempty" doc:"The sponsor after the event, or the owner of the account."`
@@ -45,7 +45,7 @@ type EventData struct {
 	Changed    []string `json:"changed,omitempty" doc:"What differs from the domain's previous version."`
 	Purged     bool     `json:"purged,omitempty" doc:"The domain is gone, and not just in its redemption period."`
 	Command    string   `json:"command,omitempty" doc:"The command that was proposed."`
-	Amount     string   `json:"amount,omitempty" doc:"A payment, negative if it was taken back."`
+	Amount     string   `json:"amount,omitempty" doc:"A payment, negative if it was taken back, or the total of an invoice, negative for a credit note."`
 	Currency   string   `json:"currency,omitempty"`
 	Serial     *uint32  `json:"serial,omitempty" doc:"The serial of the zone that brought the change."`
 	Records    []string `json:"records,omitempty" doc:"The records of the name after the change, without signatures."`
@@ -62,7 +62,7 @@ func Types() []string {
 		contact.transfer_requested contact.transfer_rejected contact.transfer_cancelled contact.transferred contact.imported
 		org.created org.updated org.deleted org.transferred org.imported
 		application.created application.updated application.deleted
-		registrar.created registrar.updated registrar.imported payment.booked
+		registrar.created registrar.updated registrar.imported payment.booked invoice.issued
 		tld.created tld.updated tld.deleted tld.imported maintenance.created maintenance.updated
 		case.opened case.updated case.closed approval.requested approval.decided`)
 }

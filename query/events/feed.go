@@ -55,18 +55,18 @@ func Read(tx *store.ReadTx, q Query) (*Page, error) {
 		page.More = len(page.Events) >= q.Limit
 		return !page.More
 	}
-	tx.ChangesFrom(q.After.Index, func(index uint64, changes []store.Change) bool {
+	entriesFrom(tx, q.After.Index, func(index uint64, changes []store.Change, invoices []*store.Invoice) bool {
 		if page.More = page.Read >= q.MaxRead; page.More {
 			return false
 		}
-		page.Read += len(changes)
-		payments := paymentsOf(tx, index, changes)
-		for n := range len(changes) + len(payments) {
+		page.Read += len(changes) + len(invoices)
+		money := append(paymentsOf(tx, index, changes), issuedOf(invoices)...)
+		for n := range len(changes) + len(money) {
 			place := registry.EventPlace{Index: index, Count: uint32(n + 1)}
 			if place.Compare(q.After) <= 0 {
 				continue
 			}
-			if n >= len(changes) && !add(place, payments[n-len(changes)]) || n < len(changes) && !add(place, factOf(tx, &changes[n])) {
+			if n >= len(changes) && !add(place, money[n-len(changes)]) || n < len(changes) && !add(place, factOf(tx, &changes[n])) {
 				return false
 			}
 		}

@@ -1,0 +1,49 @@
+package events
+
+import (
+	"math"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// entriesFrom calls fn for the entries from an index on that changed objects or wrote invoices, until
+// it returns false. The steps of a closing change no object, so the history does not have them.
+func entriesFrom(tx *store.ReadTx, from uint64, fn func(index uint64, changes []store.Change, invoices []*store.Invoice) bool) {
+	next, goesOn := tx.FirstInvoiceFrom(from), true
+	visit := func(index uint64, changes []store.Change) {
+		var invoices []*store.Invoice
+		for ; next != nil && next.Index == index; next, _ = tx.InvoiceAt(next.Sequence + 1) {
+			invoices = append(invoices, next)
+		}
+		goesOn = fn(index, changes, invoices)
+	}
+	visitBefore := func(index uint64) {
+		for goesOn && next != nil && next.Index < index {
+			visit(next.Index, nil)
+		}
+	}
+	tx.ChangesFrom(from, func(index uint64, changes []store.Change) bool {
+		if visitBefore(index); goesOn {
+			visit(index, changes)
+		}
+		return goesOn
+	})
+	visitBefore(math.MaxUint64)
+}
+
+// issuedOf returns the events of invoices and credit notes. One that staff entered again after a
+// restore has none, since it was issued before.
+func issuedOf(invoices []*store.Invoice) (issued []*fact) {
+	for _, i := range invoices {
+		if i.IsRecovered {
+			continue
+		}
+		data := EventData{ID: i.Number, Registrar: string(i.Registrar), By: "registry", Amount: registry.FormatMinorUnits(i.GrossMinor()), Currency: i.Currency}
+		if i.Corrects != "" {
+			data.By = "staff"
+		}
+		issued = append(issued, &fact{Event: Event{Type: "invoice.issued", Timestamp: timeText(i.IssuedAt), Data: data}, parties: []registry.RegistrarID{i.Registrar}})
+	}
+	return issued
+}

@@ -1,0 +1,44 @@
+package events_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"cadastre/query/events"
+	"cadastre/registry"
+)
+
+func TestInvoicesAreEventsInTheOrderOfTheLog(t *testing.T) {
+	w, month := newWorld(t), registry.MonthOf(time.Now().Add(62*day))
+	w.Must(`staff billing_settings {"seller": {"name": "R", "country": "NL", "tax_number": "NL1", "registration_number": "1"},
+		"tax": {"category": "S", "rate": 2100}, "number_prefix": "I-", "first_number": 70}`)
+	w.Pass(time.Until(month.Begin()) + day)
+	for _, id := range []string{"reg-a", "reg-b"} {
+		w.Must(fmt.Sprintf(`staff registrar_update {"id": %q, "billing": {"party": {"country": "NL"}}}`, id),
+			fmt.Sprintf(`staff billing_book {"registrar": %q, "kind": "fee", "amount_minor": 1000, "text": "fee"}`, id))
+	}
+	w.Pass(32 * day)
+	w.start, _ = w.placeOf(events.Now)
+	w.Must(fmt.Sprintf(`staff billing_close {"month": %q}`, month))
+	for range 3 {
+		w.Must(`system tick {}`)
+	}
+	w.Must(create("reg-a", "one.example"))
+	w.Must(`staff billing_book {"registrar": "reg-a", "kind": "credit", "invoice": "I-000070", "amount_minor": 100, "text": "error"}`)
+
+	want := []string{"invoice.issued I-000070", "invoice.issued I-000071", "domain.created one.example", "invoice.issued I-000072"}
+	w.expect("staff", w.seenBy(staff()), want...)
+	var paged []events.Event
+	for page := (&events.Page{Next: w.start, More: true}); page.More; paged = append(paged, page.Events...) {
+		page = w.read(events.Query{After: page.Next, Audience: staff(), Limit: 1, MaxRead: 1})
+	}
+	w.expect("staff, one at a time", paged, want...)
+	own := w.seenBy(personOf("reg-a", registry.BillingRole))
+	if w.expect("an accountant", own, want[0], want[3]); len(own) == 2 && (own[0].Data.Amount != "12.10" || own[1].Data.Amount != "-1.21") {
+		t.Errorf("the totals: %+v", own)
+	}
+	w.expect("a technician", w.seenBy(personOf("reg-a", registry.TechnicalRole)), want[2])
+	w.expect("a webhook that does not name them", w.seenBy(events.AudienceOfWebhook(&registry.Webhook{Registrar: "reg-b"})))
+	w.expect("one that does", w.seenBy(events.AudienceOfWebhook(&registry.Webhook{Registrar: "reg-b", Types: []string{"invoice.*"}})), want[1])
+}
