@@ -76,6 +76,12 @@ var metricRules = []metricRule{
 	{alert: "CadastreMailFailed", urgency: Note, series: []string{`cadastre_mail_messages_total{result="failed"}`}, measure: increase, window: 6 * time.Hour, op: ">", limit: 0,
 		text: "mails that failed for good in six hours: {value}", command: "cadastre mail list --state failed"},
 
+	// Billing.
+	{alert: "CadastreClosingWaits", urgency: Soon, series: []string{"cadastre_billing_closing_waits"}, op: "==", limit: 1,
+		about: "cluster", text: "the closing of a month waits for the billing details of a registrar", command: "cadastre billing status"},
+	{alert: "CadastreInvoicesHeld", urgency: Soon, series: []string{"cadastre_billing_invoices_held"}, op: "==", limit: 1,
+		about: "cluster", text: "no invoices are issued since a restore", command: `see docs/staff/invoices.md, "After a restore"`},
+
 	// The program and its secrets.
 	{alert: "CadastreProgramFaults", urgency: Soon, series: []string{"cadastre_panics_total"}, by: []string{"service"}, measure: increase, window: 10 * time.Minute, op: ">", limit: 0,
 		text: "hit a bug in {service} within the last ten minutes", command: "please report the stack trace from its log"},

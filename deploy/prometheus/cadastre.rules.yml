@@ -426,6 +426,20 @@ groups:
           summary: "the deliveries of {{ $value }} webhooks of the staff fail"
           description: "Run `cadastre webhook list` to see which and why. No event is lost meanwhile. See docs/webhooks.md, \"When deliveries fail\"."
 
+      - alert: CadastreClosingWaits
+        expr: max by (job) (cadastre_billing_closing_waits) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "the closing of a month waits for the billing details of a registrar"
+          description: "The remaining registrars get no invoices until then. Run `cadastre billing status` to see what is missing. See docs/staff/invoices.md, \"Close the month\"."
+
+      - alert: CadastreInvoicesHeld
+        expr: max by (job) (cadastre_billing_invoices_held) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "no invoices are issued since a restore"
+          description: "No month closes until staff confirm the last invoice number with `cadastre billing resume`. See docs/staff/invoices.md, \"After a restore\"."
+
       - alert: CadastreDataRequestOverdue
         expr: max by (job) (cadastre_data_requests_overdue) > 0
         labels: {severity: warning}

@@ -46,6 +46,7 @@ func TestStoryBilling(t *testing.T) {
 	c.MustCLI("backup", "--out", backup)
 
 	requireLines(t, "close", c.CLI("billing", "close", "--month", "2027-03").Stderr, "waits, because the invoice for registrar-b lacks a billing address")
+	await.True(t, time.Minute, "status says that the closing waits", func() bool { return strings.Contains(c.CLI("status").Stdout, "closing of a month waits") })
 	o := killAll(t, c) // between the two invoices
 	o.start("n2")
 	o.start("n3")
