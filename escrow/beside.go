@@ -75,31 +75,33 @@ func (c *content) countBeside() {
 
 // countAccounts counts for the deposit's registrars, whose accounts are for all their TLDs.
 func (c *content) countAccounts() {
-	balances := map[store.Account]int64{}
+	type account struct {
+		owner    store.Account
+		currency string
+	}
+	held, balances := map[store.Account]bool{}, map[account]int64{}
 	for id, r := range c.registrars {
 		if c.holdsRegistrar(r) {
-			balances[store.RegistrarAccount(id)] = 0
+			held[store.RegistrarAccount(id)] = true
 			c.notHeld.count("registrars' credentials", r.PasswordHash != "" || len(r.CertificateSHA256) > 0)
 		}
 	}
 	var rows uint64
 	c.tx.LedgerAfter(0, func(row *store.LedgerRow) bool {
-		_, pays := balances[row.From]
-		_, gets := balances[row.To]
+		pays, gets := held[row.From], held[row.To]
 		if (pays || gets) && c.hasHappened(row.At) {
 			if rows++; pays {
-				balances[row.From] -= row.AmountMinor
+				balances[account{row.From, row.Currency}] -= row.AmountMinor
 			}
 			if gets {
-				balances[row.To] += row.AmountMinor
+				balances[account{row.To, row.Currency}] += row.AmountMinor
 			}
 		}
 		return c.canContinue()
 	})
 	c.notHeld.add("rows of the ledger", rows)
 	c.tx.InvoicesBack("", func(i *store.Invoice) bool {
-		_, isHeld := balances[store.RegistrarAccount(i.Registrar)]
-		c.notHeld.count("invoices and credit notes", isHeld && c.hasHappened(i.IssuedAt))
+		c.notHeld.count("invoices and credit notes", held[store.RegistrarAccount(i.Registrar)] && c.hasHappened(i.IssuedAt))
 		return c.canContinue()
 	})
 	for _, balance := range balances {

@@ -88,7 +88,8 @@ func (c *content) registrar(r *registry.Registrar) {
 			account.Currency = r.Currency
 		}
 		w.extra("currency", account.Currency)
-		c.notHeld.count("registrars' billing details and accounts in further currencies", r.Billing != nil || len(r.OtherAccounts) > 0)
+		c.notHeld.count("registrars' billing details", r.Billing != nil)
+		c.notHeld.add("registrars' accounts in other currencies than the TLD's", uint64(len(r.OtherAccounts)))
 		c.notHeld.count("registrars' opt-outs from automatic updates", r.NoAutomation)
 	}
 	w.close("registrar")

@@ -236,6 +236,10 @@ func (m *importer) ttls(tld *registry.TLD, kind registry.ObjectKind, input []*fs
 func (m *importer) registrar(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	id, c := registry.RegistrarID(o.GetKey()), o.GetRegistrar()
 	if have, found := m.tx.Registrar(id); found {
+		if opened := m.openAccount(have, c); opened != nil {
+			m.correctRegistrar(opened, c)
+			return ImportCorrected, nil
+		}
 		return m.correctRegistrar(have, c), nil
 	}
 	roid, _, err := m.identify(o, operatorROIDSuffix)

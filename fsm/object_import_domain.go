@@ -95,7 +95,11 @@ func (m *importer) label(tld *registry.TLD, name registry.DomainName, table stri
 
 // requireCurrency refuses a name for a registrar that could not pay for its renewals.
 func (m *importer) requireCurrency(tld *registry.TLD, sponsor registry.RegistrarID) error {
-	if registrar, found := m.tx.Registrar(sponsor); found && !registrar.HasAccount(tld.Policy.Currency) && m.tx.FeatureLevel() >= registry.LevelGate {
+	registrar, found := m.tx.Registrar(sponsor)
+	if found && m.writer == nil && m.mayOpenAccount(registrar) { // a dry run has not opened it
+		return nil
+	}
+	if found && !registrar.HasAccount(tld.Policy.Currency) && m.tx.FeatureLevel() >= registry.LevelGate {
 		return refuse(registry.CodeBilling, "currency", registrar.Currency, "the registrar's account is not in %s, the currency of .%s", tld.Policy.Currency, tld.Name)
 	}
 	return nil
