@@ -1,6 +1,11 @@
 package console_test
 
 import (
+	"archive/zip"
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -43,4 +48,43 @@ func TestStoryBillingInTheConsole(t *testing.T) {
 	finance.get("/billing/unpaid").lacks("INV-000001")
 	row, _, _ := strings.Cut(strings.Split(own.get(home+"/ledger.csv?currency=USD&kind=deposit").Body, "\n")[1], ",")
 	finance.get(home+"/reverse").submit(showChanges, "row", row, "text", "Returned").submit("Book 21.00 USD").has("0.00 USD")
+}
+
+func TestStoryBillingOfTwoCurrenciesAndARestoreInTheConsole(t *testing.T) {
+	s := newSite(t, 1)
+	dir, node := t.TempDir(), s.info.Nodes[0]
+	policy := strings.NewReplacer("example", "shop", "EUR", "USD").Replace(s.run(t, "tld", "show", "example"))
+	must(t, os.WriteFile(dir+"/shop.toml", []byte(policy), 0o600))
+	s.run(t, "tld", "apply", "-f", dir+"/shop.toml", "--yes")
+	s.run(t, "registrar", "set", "registrar-a", "--add-currency", "USD", "--add-tld", "shop", "--currency", "USD", "--deposit", "10.00")
+	finance, tech := s.as(t, "finance"), s.as(t, "tech-a")
+	tech.order("domain/create", "name", "both.example\nboth.shop\nmore.shop").has("for 10.00 EUR and 20.00 USD", "does not cover")
+	tech.order("domain/create", "name", "both.example\nboth.shop").lacks("does not cover").submit("Register")
+	finance.get("/registrars").has("out of money in USD")
+
+	finance.get("/billing").follow("Settings").
+		submit(showChanges, "name", "Registry", "country", "NL", "tax-number", "NL1", "registration-number", "1", "tax-category", "S", "tax-rate", "21").
+		submit("Change the settings", "reason", "first")
+	for _, id := range []string{"registrar-a", "registrar-b"} {
+		s.run(t, "billing", "details", id, "--country", "NL")
+	}
+	s.run(t, "clock", "set", "2027-04-01T00:00:00Z")
+	s.run(t, "backup", "--out", dir+"/backup")
+	s.run(t, "billing", "close", "--month", "2027-03")
+	s.run(t, "billing", "invoices", "--month", "2027-03", "--out", dir+"/invoices")
+	files, err := filepath.Glob(dir + "/invoices/*.xml")
+	must(t, err)
+	last := strings.TrimSuffix(filepath.Base(files[len(files)-1]), ".xml")
+	var archive bytes.Buffer
+	packer := zip.NewWriter(&archive)
+	must(t, errors.Join(packer.AddFS(os.DirFS(dir+"/invoices")), packer.Close()))
+
+	must(t, s.KillNode(t.Context(), node.ID))
+	must(t, errors.Join(os.Rename(node.Data, dir+"/lost"), os.Mkdir(node.Data, 0o700), os.Rename(dir+"/lost/keys", node.Data+"/keys")))
+	_, err = s.Run(t.Context(), "restore", "--new-cluster", "--from", dir+"/backup", "--config", node.Config)
+	must(t, errors.Join(err, s.StartNode(t.Context(), node.ID)))
+	finance = s.as(t, "finance")
+	finance.get("/billing/resume").submit(showChanges, "last", last, "files", archive.String()).has("registrar-a, 12.10 USD").
+		submit("Resume invoices", "reason", "restored").has("2027-03 is over")
+	holdsAll(t, s.run(t, "billing", "close", "--month", "2027-03"), "Invoices and credit notes: 0")
 }

@@ -77,9 +77,17 @@ func (o *ordering) plan() (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	for some := range slices.Chunk(possibleItems(items), namesPerCheck) {
-		if err := o.quote(some); err != nil {
-			return nil, err
+	byCurrency := map[string][]*orderItem{} // an answer has its fees in one currency
+	for _, i := range possibleItems(items) {
+		if o.fee != "" {
+			byCurrency[i.tld.Policy.Currency] = append(byCurrency[i.tld.Policy.Currency], i)
+		}
+	}
+	for _, currency := range slices.Sorted(maps.Keys(byCurrency)) {
+		for some := range slices.Chunk(byCurrency[currency], namesPerCheck) {
+			if err := o.quote(some); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return o.planOf(items, balances), nil
@@ -116,9 +124,6 @@ func (o *ordering) prepare(i *orderItem) error {
 
 // quote asks what the items cost, and has their commands agree to no more than that (RFC 8748).
 func (o *ordering) quote(items []*orderItem) error {
-	if o.fee == "" {
-		return nil
-	}
 	var names []string
 	for _, i := range items {
 		names = append(names, i.name)

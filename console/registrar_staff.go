@@ -49,19 +49,33 @@ func registrarList(req *request) (*list, error) {
 	return l, nil
 }
 
+// shortageOf says which of a registrar's accounts is worst off, "" if none is short of money.
+func shortageOf(tx *store.ReadTx, r *registry.Registrar) (shortage string) {
+	for _, a := range r.Accounts() {
+		balance, in := tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency), ""
+		if len(r.OtherAccounts) > 0 {
+			in = " in " + a.Currency
+		}
+		if balance+a.CreditLimitMinor <= 0 {
+			return "out of money" + in
+		}
+		if a.LowBalanceMinor > 0 && balance < a.LowBalanceMinor {
+			shortage = "balance is low" + in
+		}
+	}
+	return shortage
+}
+
 func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
 	balance, messages, names := tx.Balance(r.ID), tx.PollQueue(r.ID).Count, uint64(0)
 	for _, tld := range tx.TLDs() {
 		names += tx.NamesOf(tld.Name, r.ID)
 	}
 	state := cell{Text: r.State.String(), Value: r.State.String()}
-	switch {
-	case r.State != registry.RegistrarActive:
+	if r.State != registry.RegistrarActive {
 		state.Class = "st stop"
-	case balance+r.CreditLimit <= 0:
-		state.Text, state.Class = "active, out of money", "st warn"
-	case r.LowBalanceMinor > 0 && balance < r.LowBalanceMinor:
-		state.Text, state.Class = "active, balance is low", "st warn"
+	} else if shortage := shortageOf(tx, r); shortage != "" {
+		state.Text, state.Class = "active, "+shortage, "st warn"
 	}
 	return row{Cursor: string(r.ID), Cells: []cell{
 		{Text: string(r.ID), URL: accountPath(r), Class: "m"}, {Text: r.Name}, state, {Text: formatCount(names), Value: fmt.Sprint(names)},
