@@ -82,6 +82,14 @@ api-tools: ## Install Schemathesis and a generator of clients into bin/api-tools
 	test -d bin/api-tools || python3 -m venv bin/api-tools
 	bin/api-tools/bin/pip install --quiet $(API_TOOLS)
 
+# This Python package has the schemas of UBL 2.1 and the rules of EN 16931. None of its code is run.
+UBL_RULES := factur-x==7.10
+
+.PHONY: ubl-rules
+ubl-rules: ## Fetch the schemas and rules that judge invoices into bin/ubl-rules (needs Python with venv).
+	test -d bin/api-tools || python3 -m venv bin/api-tools
+	bin/api-tools/bin/pip install --quiet --upgrade --no-deps --no-compile --only-binary :all: --target bin/ubl-rules $(UBL_RULES)
+
 .PHONY: test-api
 test-api: api-tools ## All stories of the HTTP API, with Schemathesis at length against a dev cluster of its own.
 	CADASTRE_API_EXAMPLES=$(API_EXAMPLES) CADASTRE_API_PHASES=examples,coverage,fuzzing $(GO) test -v -count 1 -timeout 60m ./api

@@ -13,7 +13,8 @@ import (
 )
 
 // BenchmarkClose closes a month of 2000 registrars and a million ledger rows on disk, with a
-// registration after each step. The longest step is how long a registration can be held up.
+// registration after each step. The time of a step and of its registration is what one takes
+// that arrives at the worst moment. Raft is left out: a cluster adds one commit to each step.
 func BenchmarkClose(b *testing.B) {
 	const registrars, rows, rowsPerEntry = 2000, 1_000_000, 4
 	id := func(n int) registry.RegistrarID { return registry.RegistrarID(fmt.Sprintf("reg-%04d", n)) }
@@ -46,14 +47,22 @@ func BenchmarkClose(b *testing.B) {
 			}))
 		}
 		w.now = registry.MonthOf(w.now).End()
-		var steps []time.Duration
+		var atRest, steps []time.Duration
+		create := func() {
+			w.must(string(id(0)), "domain_create", `"name": "new%d.example", "roid": "D", "period_years": 1`, w.index)
+		}
+		for range 1000 {
+			began := time.Now()
+			create()
+			atRest = append(atRest, time.Since(began))
+		}
 		b.StartTimer()
 		w.must("operator", "billing_close", `"month": "2026-01"`)
 		for more := true; more; {
 			began := time.Now()
 			more = w.must("system", "tick", "").GetMoreDue()
+			create()
 			steps = append(steps, time.Since(began))
-			w.must(string(id(0)), "domain_create", `"name": "new%d.example", "roid": "D", "period_years": 1`, len(steps))
 		}
 		w.view(func(tx *store.ReadTx) error {
 			if closed, _ := tx.ClosedMonth(registry.MonthOf(w.now).Add(-1)); closed.Invoices != registrars || closed.LastRow != rows {
@@ -61,10 +70,12 @@ func BenchmarkClose(b *testing.B) {
 			}
 			return nil
 		})
-		slices.Sort(steps)
 		b.ReportMetric(float64(len(steps)), "steps")
-		for name, at := range map[string]int{"median": len(steps) / 2, "p99": len(steps) * 99 / 100, "longest": len(steps) - 1} {
-			b.ReportMetric(steps[at].Seconds()*1000, name+"-step-ms")
+		for when, times := range map[string][]time.Duration{"at-rest": atRest, "behind-a-step": steps} {
+			slices.Sort(times)
+			for name, at := range map[string]int{"median": len(times) / 2, "p99": len(times) * 99 / 100, "longest": len(times) - 1} {
+				b.ReportMetric(times[at].Seconds()*1000, "ms-"+name+"-create-"+when)
+			}
 		}
 	}
 }

@@ -159,13 +159,18 @@ func FuzzParseUBL(f *testing.F) {
 	})
 }
 
-// TestStoryUBLIsValid needs the schemas of UBL 2.1 and the validation stylesheet of EN 16931 in the
-// directory that CADASTRE_TEST_UBL names, with xmllint and Saxon.
+// TestStoryUBLIsValid needs the schemas of UBL 2.1 and the validation stylesheet of EN 16931 where
+// `make ubl-rules` puts them, or in the directory that CADASTRE_TEST_UBL names, with xmllint and Saxon.
 func TestStoryUBLIsValid(t *testing.T) {
 	const saxon = "/usr/share/java/Saxon-HE.jar"
 	artefacts := os.Getenv("CADASTRE_TEST_UBL")
-	if _, err := os.Stat(saxon); err != nil || artefacts == "" {
-		t.Skip("SKIPPED: needs Saxon (Debian: libsaxonhe-java) and CADASTRE_TEST_UBL; see CONTRIBUTING.md")
+	if artefacts == "" {
+		artefacts = "../../bin/ubl-rules/facturx/xsd_and_schematron/ubl-2.1"
+	}
+	for _, path := range []string{saxon, artefacts} {
+		if _, err := os.Stat(path); err != nil {
+			t.Skip("SKIPPED: needs make ubl-rules, and Saxon (Debian: libsaxonhe-java and default-jre-headless)")
+		}
 	}
 	in, out, documents := t.TempDir(), t.TempDir(), everyKind(t).documents()
 	for _, d := range documents {
