@@ -153,6 +153,7 @@ func closeMonth(req *request) (*change, error) {
 			if len(status.Months) == 0 {
 				p.Warnings = append(p.Warnings, "This is the first closing. What was charged before this month will be on no invoice.")
 			}
+			p.Warnings = append(p.Warnings, status.Warnings...)
 			if count := len(status.Incomplete); count > 0 {
 				p.Warnings = append(p.Warnings, counted(count, "registrar lacks", "registrars lack")+" billing details. The closing waits for those that have charges.")
 			}

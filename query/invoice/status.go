@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -17,6 +18,7 @@ type BillingStatus struct {
 	LastNumber uint64              `json:"last_number" doc:"The place in the sequence of the last invoice or credit note."`
 	Months     []ClosedMonth       `json:"months"`
 	Incomplete []IncompleteDetails `json:"incomplete" doc:"Registrars whose invoices would lack something."`
+	Warnings   []string            `json:"warnings" doc:"What to consider before the next closing."`
 }
 
 // ClosedMonth is a month that is fixed for good.
@@ -72,5 +74,34 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	default:
 		s.Summary = fmt.Sprintf("%s is over and can be closed.", next)
 	}
+	s.Warnings = warnings(tx, &books, next)
 	return s
+}
+
+// warnings names what the next closing would do that nobody can take back.
+func warnings(tx *store.ReadTx, books *store.Books, next registry.Month) []string {
+	all := []string{}
+	settings, found := tx.BillingSettings(0)
+	if !found || settings.NoInvoices {
+		return all
+	}
+	if books.Closed == 0 && books.Closing == nil {
+		tx.LedgerAfter(0, func(first *store.LedgerRow) bool {
+			if began := registry.MonthOf(first.At); began < next {
+				all = append(all, fmt.Sprintf("The ledger begins in %s. What was charged before the first month that is closed will be on no invoice.", began))
+			}
+			return false
+		})
+	}
+	hasAccount := map[string]bool{}
+	for _, a := range settings.BankAccounts {
+		hasAccount[a.Currency] = true
+	}
+	for _, tld := range tx.TLDs() {
+		if currency := tld.Policy.Currency; !hasAccount[currency] {
+			all = append(all, fmt.Sprintf("The settings have no bank account in %s, so invoices in that currency do not say where to pay.", currency))
+			hasAccount[currency] = true
+		}
+	}
+	return all
 }

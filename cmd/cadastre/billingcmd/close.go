@@ -64,7 +64,7 @@ func statusText(status *invoice.BillingStatus) string {
 	for _, r := range status.Incomplete {
 		text += fmt.Sprintf("\nAn invoice for %s would lack %s; see: cadastre billing details %[1]s", r.Registrar, r.Missing)
 	}
-	return text
+	return strings.Join(append([]string{text}, status.Warnings...), "\n")
 }
 
 func newCloseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -112,7 +112,7 @@ func awaitClosed(ctx context.Context, a *cli.App, client *cli.Client, month stri
 			return a.PrintResult(m, fmt.Sprintf("Closed %s. Accounts: %d. Invoices and credit notes: %d.", month, m.Accounts, m.Invoices))
 		}
 		if status.WaitsFor != "" || status.Held {
-			return errors.New(statusText(status))
+			return errors.New(status.Summary + " See: cadastre billing status")
 		}
 		_ = pause.For(ctx, closePollPause) // the next round reports an ended context
 	}
