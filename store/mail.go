@@ -28,6 +28,9 @@ const (
 	DoneNotices NoticeQueue = 3
 )
 
+// NoticeQueues lists the queues.
+func NoticeQueues() []NoticeQueue { return []NoticeQueue{OpenNotices, FailedNotices, DoneNotices} }
+
 // QueueOfNotice returns the queue that a notice is in.
 func QueueOfNotice(n *registry.Notice) NoticeQueue {
 	switch {

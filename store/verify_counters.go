@@ -58,6 +58,9 @@ func (tx *ReadTx) VerifyCounters(next func() bool, report func(CounterMismatch))
 	})
 	c.compare("open cases", tx.OpenCases(), openCases)
 	c.pollQueues()
+	c.compare("waiting notices", tx.CountNotices(OpenNotices), c.countRows(OpenNotices.key()))
+	c.compare("failed notices", tx.CountNotices(FailedNotices), c.countRows(FailedNotices.key()))
+	c.compare("sent and dropped notices", tx.CountNotices(DoneNotices), c.countRows(DoneNotices.key()))
 	if tx.hasProposalQueues() {
 		c.openProposals()
 	}

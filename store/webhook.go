@@ -53,6 +53,14 @@ func (tx *ReadTx) WebhookLog(w *registry.Webhook) []registry.WebhookAttempt {
 	return readValue("delivery log", value, webhookLogFields)
 }
 
+// EachWebhookWithLog calls fn with the owner and name of each delivery log, until it returns false.
+func (tx *ReadTx) EachWebhookWithLog(fn func(owner registry.RegistrarID, name string) bool) {
+	tx.scan(tableWebhookLog.key(), nil, func(rest, _ []byte) bool {
+		owner, name := cutKey("delivery log", rest)
+		return fn(registry.RegistrarID(owner), name)
+	})
+}
+
 // LogWebhookAttempts adds attempts to the delivery log, and forgets the oldest.
 func (tx *Tx) LogWebhookAttempts(w *registry.Webhook, attempts []registry.WebhookAttempt) {
 	log := append(tx.WebhookLog(w), attempts...)

@@ -45,6 +45,9 @@ func (c *checker) objects() {
 	c.tx.EachProposal(func(p *registry.Proposal) bool { o.proposal(p); return c.next() })
 	o.failingDelegations()
 	o.reservedMoney()
+	o.webhooks()
+	o.apiTokens()
+	o.mail()
 	c.erasures()
 }
 

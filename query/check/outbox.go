@@ -1,0 +1,71 @@
+package check
+
+import (
+	"fmt"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// ownedObject names something that belongs to a registrar or, without one, to the staff.
+func ownedObject(kind, name string, owner registry.RegistrarID) string {
+	if owner == "" {
+		return fmt.Sprintf("%s %s of the staff", kind, name)
+	}
+	return fmt.Sprintf("%s %s of %s", kind, name, owner)
+}
+
+// webhooks checks their owners, cursors and delivery logs.
+func (o *objectCheck) webhooks() {
+	applied, _ := o.tx.Applied()
+	for _, w := range o.tx.Webhooks() {
+		object := ownedObject("webhook", w.Name, w.Registrar)
+		if w.Registrar != "" {
+			o.requireRegistrar(object, w.Registrar)
+		}
+		if w.After.Compare(registry.EventPlace{Index: applied + 1}) > 0 {
+			o.problem(WrongCursor, object, "its cursor is at entry %d, but the log ends at %d, so it would skip events", w.After.Index, applied)
+		}
+	}
+	o.tx.EachWebhookWithLog(func(owner registry.RegistrarID, name string) bool {
+		if _, found := o.tx.Webhook(owner, name); !found {
+			o.problem(MissingReference, ownedObject("webhook", name, owner), "it has a delivery log, but does not exist")
+		}
+		return o.next()
+	})
+}
+
+// apiTokens checks that a registrar's tokens have their person. Staff need no entry to have a token.
+func (o *objectCheck) apiTokens() {
+	o.tx.EachLogins(func(l *registry.Logins) {
+		if !o.next() || l.Registrar == "" || len(l.APITokens) == 0 {
+			return
+		}
+		if _, found := o.tx.Person(l.Registrar, l.Name); !found {
+			o.problem(MissingReference, "registrar "+string(l.Registrar), "it has %d API tokens of a person who does not exist", len(l.APITokens))
+		}
+	})
+}
+
+// mail checks that notices and settings have their recipients. The notices of a member of staff who
+// was removed stay until they are old.
+func (o *objectCheck) mail() {
+	for _, queue := range store.NoticeQueues() {
+		o.tx.EachNotice(queue, func(n *registry.Notice) bool {
+			switch kind, id := n.Recipient.Parts(); kind {
+			case registry.ToContact:
+				o.requireContact("a notice of the kind "+n.Kind, "recipient", registry.ContactID(id))
+			case registry.ToRegistrar:
+				o.requireRegistrar("a notice of the kind "+n.Kind, registry.RegistrarID(id))
+			}
+			return o.next()
+		})
+	}
+	for _, settings := range o.tx.AllMailSettings() {
+		if kind, id := settings.Recipient.Parts(); kind == registry.ToRegistrar {
+			o.requireRegistrar("mail settings", registry.RegistrarID(id))
+		} else if _, found := o.tx.Person("", id); !found {
+			o.problem(MissingReference, "mail settings", "they are for a member of staff who does not exist")
+		}
+	}
+}

@@ -1,0 +1,62 @@
+package check_test
+
+import (
+	"testing"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func TestDamageOfWebhooksTokensAndMailIsFound(t *testing.T) {
+	w := newSoundWorld(t)
+	hook := func(tx *store.Tx, owner registry.RegistrarID, name string, after uint64) *registry.Webhook {
+		h := &registry.Webhook{Registrar: owner, Name: name}
+		h.After.Index = after
+		tx.PutWebhook(h)
+		return h
+	}
+	notice := func(to registry.Recipient, kind string) *registry.Notice {
+		return &registry.Notice{Recipient: to, Kind: kind, State: registry.NoticeWaiting, QueuedAt: w.now, At: w.now}
+	}
+	attempts, tokens := []registry.WebhookAttempt{{Number: 1}}, []registry.APIToken{{SHA256: make([]byte, 32)}}
+	w.do("operator", "person_set", `{"name": "tech", "registrar": "reg-a", "roles": [%d]}`, registry.TechnicalRole)
+	w.write(func(tx *store.Tx) {
+		tx.LogWebhookAttempts(hook(tx, "", "sound", w.index), attempts)
+		tx.LogWebhookAttempts(hook(tx, "reg-a", "sound", 1), attempts)
+		tx.PutLogins(&registry.Logins{Registrar: "reg-a", Name: "tech", APITokens: tokens})
+		tx.PutLogins(&registry.Logins{Name: "unlisted", APITokens: tokens})
+		for _, to := range []registry.Recipient{"contact:ada-private", "registrar:reg-a", "staff:removed"} {
+			tx.PutNotice(notice(to, "sound"))
+		}
+		tx.PutMailSettings(registry.MailSettings{Recipient: "registrar:reg-a", Language: "de"})
+	})
+	w.expect()
+	w.write(func(tx *store.Tx) {
+		hook(tx, "reg-z", "orphan", 1)
+		hook(tx, "", "ahead", w.index+10)
+		tx.LogWebhookAttempts(&registry.Webhook{Registrar: "reg-b", Name: "sound"}, attempts)
+		tx.PutLogins(&registry.Logins{Registrar: "reg-b", Name: "tech", APITokens: tokens})
+		tx.PutNotice(notice("contact:gone", "expiry"))
+		tx.PutNotice(notice("registrar:reg-z", "digest"))
+		tx.PutMailSettings(registry.MailSettings{Recipient: "staff:removed", Language: "de"})
+	})
+	w.expect("missing-reference: webhook orphan of reg-z", "wrong-cursor: webhook ahead of the staff", "missing-reference: webhook sound of reg-b",
+		"missing-reference: registrar reg-b", "missing-reference: a notice of the kind expiry", "missing-reference: a notice of the kind digest",
+		"missing-reference: mail settings")
+}
+
+func TestWrongCountOfNoticesIsFound(t *testing.T) {
+	w := newSoundWorld(t)
+	w.write(func(tx *store.Tx) {
+		n := registry.Notice{Recipient: "registrar:reg-a", Kind: "digest", State: registry.NoticeFailed, QueuedAt: w.now, At: w.now}
+		tx.PutNotice(&n)
+		n.Key = "unknown"
+		tx.DeleteNotice(&n)
+	})
+	for _, p := range w.problems() {
+		if p.Object == "count of failed notices" && p.Message == "it is 0, but there are 1" {
+			return
+		}
+	}
+	t.Errorf("got %v", w.problems())
+}
