@@ -14,7 +14,8 @@ func mailRoutes() []route {
 		handle("GET /v1/registrars/{id}/mail", "getRegistrarMail", "Show how a registrar gets mail", access{staff: registry.ViewerRole, people: registry.RegistrarRoles()}, getRegistrarMail),
 		handle("PATCH /v1/registrars/{id}/mail", "setRegistrarMail", "Change how a registrar gets mail",
 			access{staff: registry.PolicyRole, people: []registry.PersonRole{registry.ManagerRole}}, setRegistrarMail),
-		handle("GET /v1/staff/{name}/mail", "getStaffMail", "Show how a member of staff gets mail", viewers, getStaffMail),
+		handle("GET /v1/staff/{name}/mail", "getStaffMail", "Show how a member of staff gets mail", access{staff: registry.ViewerRole, scoped: true}, getStaffMail).
+			explained("Staff who are limited to some TLDs see only their own settings."),
 		handle("PATCH /v1/staff/{name}/mail", "setStaffMail", "Change how a member of staff gets mail", access{staff: registry.ViewerRole, scoped: true}, setStaffMail).
 			explained("All staff can change their own settings. Those of others need the role keeper."),
 	}

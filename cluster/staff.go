@@ -76,7 +76,8 @@ var methodsOfOneTLD = []string{
 	clusterpb.Admin_ClockGet_FullMethodName,
 	clusterpb.Admin_Events_FullMethodName, // shows those of the caller's
 	clusterpb.Admin_ConsoleTicket_FullMethodName,
-	clusterpb.Admin_APITokens_FullMethodName, // shows the caller's
+	clusterpb.Admin_APITokens_FullMethodName,    // shows the caller's
+	clusterpb.Admin_MailSettings_FullMethodName, // only the caller's
 	clusterpb.Admin_StateHash_FullMethodName,
 	clusterpb.Admin_ListTLDs_FullMethodName, // shows the caller's
 	clusterpb.Admin_GetTLD_FullMethodName,
@@ -121,6 +122,11 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	switch r := request.(type) {
 	case *clusterpb.ExecuteRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
 		*clusterpb.APITokensRequest, *clusterpb.EventsRequest, *clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
+		return nil
+	case *clusterpb.MailSettingsRequest:
+		if own := string(registry.StaffRecipient(Caller(ctx).Name)); r.GetRecipient() != own {
+			return Refuse(registry.CodeAuthorization, "recipient", r.GetRecipient(), Caller(ctx).Name+" sees some TLDs only, and so only the settings of "+own)
+		}
 		return nil
 	case interface{ GetTld() string }:
 		subject = r.GetTld()

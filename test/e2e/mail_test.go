@@ -3,6 +3,7 @@ package e2e
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -125,13 +126,24 @@ func checkMailRoutes(t *testing.T, c *devtest.Cluster) {
 			t.Fatalf("%s %s: %d %v", method, path, status, err)
 		}
 	}
-	c.MustCLI("person", "set", "vic", "--role", "viewer")
+	c.MustCLI("person", "set", "vic", "--role", "viewer", "--tld", "example")
 	for _, path := range []string{"/v1/registrars/registrar-b/mail", "/v1/staff/vic/mail"} {
 		var got api.MailSettings
 		call("PATCH", path, `{"address": "noc@mail.test"}`, &struct{}{})
 		call("PATCH", path, `{"language": "en"}`, &struct{}{})
 		if call("GET", path, "", &got); got != (api.MailSettings{Address: "noc@mail.test", SentTo: "noc@mail.test", Language: "en"}) {
 			t.Errorf("%s: %+v", path, got)
+		}
+	}
+	var token struct{ Token string }
+	noError(t, json.Unmarshal([]byte(c.MustCLI("api", "token", "create", "--person", "vic", "--json")), &token))
+	c.MustCLI("person", "set", "val", "--role", "viewer")
+	vic := newFeedClient(t, info, info.Operator)
+	vic.token, vic.Transport.(*http.Transport).TLSClientConfig.Certificates = token.Token, nil
+	for path, want := range map[string]int{"/v1/staff/vic/mail": 200, "/v1/staff/val/mail": 403, "/v1/registrars/registrar-b/mail": 403} {
+		var got api.MailSettings
+		if status, err := vic.call(info.Nodes[0], "GET", path, "", &got); status != want || (got.Address == "noc@mail.test") != (want == 200) {
+			t.Errorf("%s for staff of one TLD: %d %+v %v", path, status, got, err)
 		}
 	}
 	var list api.Notices
