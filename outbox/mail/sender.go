@@ -51,6 +51,8 @@ type Sender struct {
 	Now func() time.Time
 
 	certificates map[registry.RegistrarID]time.Time
+	// nextCaseSearch is when overdue cases are next looked for, in registry time.
+	nextCaseSearch time.Time
 	// recent has the times of the last day's mails, by address in lower case. It is nil until it
 	// has been read from the state.
 	recent map[string][]time.Time

@@ -279,6 +279,22 @@ func TestMailToStaff(t *testing.T) {
 	})
 }
 
+func TestCasesAreSearchedHourlyAndWhenDue(t *testing.T) {
+	w := newWorld(t, "")
+	w.holder("one", "Jane", "jane@mail.test", "a.example")
+	w.must(`operator "person_set": {"name": "alice", "roles": [2, 5]}`)
+	w.must(`alice "mail_set": {"recipient": "staff:alice", "address": "alice@nic.example"}`)
+	open := func(id string, due time.Duration) {
+		w.must(`alice "reason": "order", "case_open": {"id": %q, "type": "court", "names": ["a.example"], "review_at_ms": %d}`, id, w.now.Add(due).UnixMilli())
+	}
+	open("seen", 10*time.Minute)
+	w.mails(0, 0)
+	has(t, w.mails(9*time.Minute, 1)[0], "Case seen is overdue") // on time, at 12:10
+	open("new", time.Minute)
+	w.mails(57*time.Minute, 0) // no search until 13:10
+	has(t, w.mails(time.Minute, 1)[0], "Case new is overdue")
+}
+
 func TestSecretTransferIsNotMailedToTheHolder(t *testing.T) {
 	w := newWorld(t, allOccasions)
 	w.holder("one", "Jane", "jane@mail.test", "open.example", "secret.example")

@@ -14,6 +14,9 @@ import (
 // maxProposalsOfQueue bounds the proposals of each queue that a round looks at, the oldest first.
 const maxProposalsOfQueue = 200
 
+// caseSearchInterval is the longest that an overdue case goes unnoticed.
+const caseSearchInterval = time.Hour
+
 // mailedStaff returns the members of staff who have an address.
 func mailedStaff(tx *store.ReadTx) (staff []*registry.Person) {
 	for _, settings := range tx.AllMailSettings() {
@@ -65,12 +68,18 @@ func isOverdueFor(tx *store.ReadTx, c *store.CaseFile, person *registry.Person) 
 		person.Has(registry.SupportRole) && fsm.SeesCase(tx, person.Name, person.TLDs, c)
 }
 
-func findOverdueCases(_ *Sender, tx *store.ReadTx) (found []occasion) {
-	staff := mailedStaff(tx)
-	if len(staff) == 0 || !tx.HasOpenCases() {
+// findOverdueCases has to read the closed cases too, which are kept for good. So it searches only
+// once in caseSearchInterval, and when a case that it has seen falls due.
+func findOverdueCases(s *Sender, tx *store.ReadTx) (found []occasion) {
+	staff, now := mailedStaff(tx), tx.Now()
+	if len(staff) == 0 || !tx.HasOpenCases() || now.Before(s.nextCaseSearch) {
 		return nil
 	}
+	s.nextCaseSearch = now.Add(caseSearchInterval)
 	tx.EachCaseFile(func(c *store.CaseFile) bool {
+		if c.ClosedAt.IsZero() && c.ReviewAt.After(now) && c.ReviewAt.Before(s.nextCaseSearch) {
+			s.nextCaseSearch = c.ReviewAt
+		}
 		for _, person := range staff {
 			if isOverdueFor(tx, c, person) {
 				found = append(found, occasion{registry.StaffRecipient(person.Name), c.ID + "/" + c.ReviewAt.UTC().Format(time.DateOnly), c.ID})
