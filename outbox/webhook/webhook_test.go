@@ -227,6 +227,37 @@ func TestGoneSwitchesOffAndLosesNothing(t *testing.T) {
 	w.expect("hook", "a hook a b")
 }
 
+func TestFiveDaysOfFailuresSwitchOffAndLoseNothing(t *testing.T) {
+	w := newWorld(t)
+	const fiveDays = 5 * 24 * time.Hour
+	failedFor := map[string]time.Duration{"longer": fiveDays + time.Minute, "shorter": fiveDays - time.Hour}
+	for name := range failedFor {
+		w.add(name, "", http.StatusServiceUnavailable)
+	}
+	w.Must(`system outbox_lease {"job": "webhooks", "node": "n0"}`)
+	for name, d := range failedFor { // as a node that has gone since reported it
+		var hook *registry.Webhook
+		var lease registry.Lease
+		w.View(func(tx *store.ReadTx) {
+			hook, _ = tx.Webhook("", name)
+			lease = tx.OutboxLease(registry.WebhooksJob)
+		})
+		w.Must(fmt.Sprintf(`system webhook_progress {"node": "n0", "attempt": %d, "reports": [{"name": %q, "revision": {"index": %d, "count": %d}, "after": {"index": %d}, `+
+			`"failures": 120, "problem": 1, "failing_since_ms": %d}]}`, lease.Attempt, name, hook.Revision.Index, hook.Revision.Count, hook.After.Index, time.Now().Add(-d).UnixMilli()))
+	}
+	w.create("reg-a", "a", "b")
+	w.Pass(policy.EscrowLease)
+	w.startNode("n1")
+	for name, want := range map[string]string{"longer": "off", "shorter": "failing"} {
+		if hook, _ := w.saved(name, 1); hook.State() != want || hook.Failures != 121 || hook.Problem != registry.WebhookStatus {
+			t.Errorf("want %s: %+v", want, hook)
+		}
+	}
+	w.expect("longer", "a")
+	w.Must(`staff webhook_set {"name": "longer", "off": false}`)
+	w.expect("longer", "a a b")
+}
+
 func TestAnotherNodeRepeatsOnlyWhatWasNotSaved(t *testing.T) {
 	w := newWorld(t)
 	w.add("hook", "")

@@ -329,6 +329,41 @@ func workOn(t *testing.T, config string, connection []string, m *upgradeManifest
 		r := first("zone", "status")
 		return r.Code == cli.ExitOK && !strings.Contains(r.Stdout, badRecord)
 	})
+	readKeptEvents(t, first, m)
+}
+
+// readKeptEvents finds in the feed what fillKept did under the earlier release, in that order.
+func readKeptEvents(t *testing.T, operate operateFunc, m *upgradeManifest) {
+	t.Helper()
+	var feed devcluster.Result
+	await.NoError(t, 30*time.Second, "the earlier history is indexed", func() error {
+		if feed = operate("events", "--json"); feed.Code != cli.ExitOK {
+			return errors.New(feed.Stderr)
+		}
+		return nil
+	})
+	var want, got []string
+	for _, name := range m.Hosts {
+		want = append(want, "host.created "+name)
+	}
+	for _, name := range m.Domains {
+		want = append(want, "domain.created "+name)
+	}
+	want = append(want, "domain.deleted "+m.Domains[keptDeleted], "domain.transfer_requested "+m.Domains[keptMoving], "domain.updated "+m.Domains[keptHeld])
+	all := parseEvents(t, feed.Stdout)
+	for _, e := range all {
+		got = append(got, e.Type+" "+e.Data.Name)
+	}
+	start := slices.Index(got, want[0])
+	named := slices.DeleteFunc(slices.Clone(got[max(start, 0):]), func(line string) bool {
+		return !strings.HasPrefix(line, "host.") && !strings.HasPrefix(line, "domain.")
+	})
+	if len(named) < len(want) || !slices.Equal(named[:len(want)], want) || strings.Contains(feed.Stdout, "Jane") {
+		t.Fatalf("want %q and no personal data in:\n%s", want, feed.Stdout)
+	}
+	if rest := operate("events", "--json", "--after", all[start].Cursor); !strings.HasPrefix(rest.Stdout, strings.SplitAfterN(feed.Stdout, "\n", start+2)[start+1]) {
+		t.Errorf("after the cursor of event %d: %s%s", start, rest.Stdout, rest.Stderr)
+	}
 }
 
 // keptNode writes a configuration for the data folder, with certificates of a new authority
