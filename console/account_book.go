@@ -134,7 +134,7 @@ func (req *request) completeCreditNote(book *fsmpb.BillingBook) error {
 	return req.view(func(tx *store.ReadTx) error {
 		i, err := invoice.Find(tx, registry.RegistrarID(book.GetRegistrar()), book.GetInvoice())
 		if err == nil {
-			book.Currency, book.AmountMinor = i.Currency, cmp.Or(book.GetAmountMinor(), max(0, tx.CreditableMinor(i)))
+			book.Currency, book.AmountMinor = i.Currency, cmp.Or(book.GetAmountMinor(), tx.ReturnableMinor(i))
 		}
 		return err
 	})

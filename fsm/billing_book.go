@@ -121,6 +121,14 @@ func (r *applier) bookReversal(c *fsmpb.BillingBook, row *store.LedgerRow) error
 		return refuse(registry.CodeParameterPolicy, "amount", registry.FormatMinorUnits(c.GetAmountMinor()),
 			"a reversal undoes the whole row, which is of %s %s", registry.FormatMinorUnits(undone.AmountMinor), undone.Currency)
 	}
+	if undone.Kind == store.LedgerFee {
+		left, invoice := r.tx.UnreturnedMinor(registry.RegistrarID(c.GetRegistrar()), undone.Currency, registry.MonthOf(undone.At))
+		if invoice != "" && undone.AmountMinor > left {
+			return refuse(registry.CodeParameterRange, "row", value,
+				"this fee of %s %s is on invoice %s, of which only %s %[2]s is left after credit notes and reversals; a credit note can give back what is left",
+				registry.FormatMinorUnits(undone.AmountMinor), undone.Currency, invoice, registry.FormatMinorUnits(max(0, left)))
+		}
+	}
 	row.Kind, row.From, row.To, row.AmountMinor, row.Currency, row.Undoes = store.LedgerReversal, undone.To, undone.From, undone.AmountMinor, undone.Currency, undone.Number
 	row.Number = r.post(*row)
 	return nil

@@ -55,11 +55,12 @@ func (r *applier) issueCreditNote(registrar *registry.Registrar, c *fsmpb.Billin
 	if !found || invoice.Registrar != registrar.ID {
 		return refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetInvoice(), "the registrar has no such invoice; see: cadastre billing invoices --registrar %s", registrar.ID)
 	}
-	left := r.tx.CreditableMinor(invoice)
+	left := r.tx.ReturnableMinor(invoice)
 	amount := cmp.Or(c.GetAmountMinor(), left)
 	if left <= 0 || amount > left || cmp.Or(c.GetCurrency(), invoice.Currency) != invoice.Currency {
 		return refuse(registry.CodeParameterRange, "amount", registry.FormatMinorUnits(amount),
-			"at most %s %s of this invoice can still be credited, without tax", registry.FormatMinorUnits(max(0, left)), invoice.Currency)
+			"at most %s %s of this invoice can still be credited, without tax; earlier credit notes and reversals of its fees count against it",
+			registry.FormatMinorUnits(left), invoice.Currency)
 	}
 	settings, _ := r.tx.BillingSettings(0) // there is an invoice, so there are settings
 	note := &store.Invoice{

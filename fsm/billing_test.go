@@ -130,6 +130,45 @@ func TestMonthsCloseInOrder(t *testing.T) {
 	w.checkInvariants()
 }
 
+func TestInvoiceIsGivenBackOnce(t *testing.T) {
+	const book = `operator billing_book {"registrar": "reg-b", "text": "x", `
+	const credit, reverse = book + `"kind": "credit", "invoice": "2000-000002"`, book + `"kind": "reversal", "undoes": `
+	// reg-b is invoiced 55.00: fees of 50.00 (row 6) and 8.00 (row 7), a credit of 3.00 (row 8), and
+	// a fee that was reversed within the month.
+	january := func(t *testing.T) *world {
+		w := billingWorld(t)
+		w.must(book + `"kind": "fee", "amount_minor": 800}`)
+		w.must(book + `"kind": "credit", "amount_minor": 300}`)
+		w.must(book + `"kind": "fee", "amount_minor": 900}`)
+		w.must(reverse + `9}`)
+		return w
+	}
+	t.Run("credit note first", func(t *testing.T) {
+		w := january(t)
+		w.closeMonth("2000-01")
+		w.must(credit + `, "amount_minor": 501}`)
+		w.wantAnswer(reverse+`6}`, "fee of 50.00 EUR is on invoice 2000-000002, of which only 49.99 EUR is left")
+		w.must(reverse + `8}`) // charges 3.00 again
+		w.must(reverse + `6}`)
+		w.closeMonth("2000-02")
+		w.wantAnswer(reverse+`7}`, "only 2.99 EUR is left")
+		w.wantAnswer(`show balance reg-b`, "-2.99")
+		w.checkInvariants()
+	})
+	t.Run("reversal first", func(t *testing.T) {
+		w := january(t)
+		w.now = registry.MonthOf(w.now).End()
+		w.must(reverse + `6}`) // before the invoice is issued
+		w.must(`operator billing_book {"registrar": "reg-a", "kind": "reversal", "undoes": 5, "text": "of another account"}`)
+		w.closeMonth("2000-01")
+		w.wantAnswer(credit+`, "amount_minor": 501}`, "at most 5.00 EUR")
+		w.must(credit + `}`)
+		w.wantAnswer(credit+`}`, "at most 0.00 EUR")
+		w.wantAnswer(`show balance reg-b`, "reg-b 0.00")
+		w.checkInvariants()
+	})
+}
+
 func TestClosingWaitsForAnAddress(t *testing.T) {
 	w := billingWorld(t)
 	w.must(`operator registrar_update {"id": "reg-b", "billing": {}}`)

@@ -135,6 +135,41 @@ func (tx *ReadTx) CreditableMinor(invoice *Invoice) int64 {
 	return left
 }
 
+// ReturnableMinor returns the most that a credit note for the invoice can give back, without tax.
+func (tx *ReadTx) ReturnableMinor(invoice *Invoice) int64 {
+	left, _ := tx.UnreturnedMinor(invoice.Registrar, invoice.Currency, invoice.Month)
+	return max(0, min(left, tx.CreditableMinor(invoice)))
+}
+
+// UnreturnedMinor returns what an account was invoiced for a month without tax, less the credit notes
+// for that and the later reversals of the month's rows. It also returns the number of the month's
+// invoice, "" if there is none. Only a restore can lead to several, and then it is the first.
+func (tx *ReadTx) UnreturnedMinor(id registry.RegistrarID, currency string, month registry.Month) (left int64, number string) {
+	tx.InvoicesBack(id, func(i *Invoice) bool {
+		if i.Month == month && i.Currency == currency && i.Corrects == "" {
+			left, number = left+tx.CreditableMinor(i), i.Number
+		}
+		return !i.IssuedAt.Before(month.Begin()) || i.IsRecovered // whose date is what staff entered
+	})
+	account := RegistrarAccount(id)
+	tx.scanBack(tableReversedRow.key(), tableReversedRow.key().uint(math.MaxUint64), func(rest, value []byte) bool {
+		row, found := tx.LedgerRow(decodeUint("reversed row", rest))
+		if !found || row.Currency != currency || row.IsPayment() || registry.MonthOf(row.At) != month {
+			return !found || !row.At.Before(month.Begin())
+		}
+		reversal, found := tx.LedgerRow(decodeUint("number of a ledger row", value))
+		switch {
+		case found && reversal.At.Before(month.End()): // both are on the invoice
+		case row.From == account:
+			left -= row.AmountMinor
+		case row.To == account:
+			left += row.AmountMinor
+		}
+		return true
+	})
+	return left, number
+}
+
 // BilledMinor returns the total of all documents of an account, and of the charges in closed or
 // earlier months that are on none. The registrar owes that, less its payments.
 func (tx *ReadTx) BilledMinor(id registry.RegistrarID, currency string) int64 {
