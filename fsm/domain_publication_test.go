@@ -30,3 +30,16 @@ func TestNewHostGivesGlueToOtherTLDs(t *testing.T) {
 		})
 	}
 }
+
+func TestHostImportedBeforeItsDomainGetsGlue(t *testing.T) {
+	s := newScenario(t, `"registrant_required": false`)
+	s.do(`operator! object_import {"objects": [{"kind": 2, "key": "ns.hoster.example", "sponsor": "reg-a", "host": {"addresses": ["wQACAg=="]}}]}`)
+	s.do(`reg-a domain_create {"name": "bank.third", "registrant": "c-one", "name_servers": ["ns.hoster.example", "ns1.net.test"]}`)
+	s.publishAll()
+	s.register("hoster.example")
+	s.view(func(tx *store.ReadTx) {
+		if dirty := tx.Dirty("example", 9); !slices.Contains(dirty, "ns.hoster.example") {
+			t.Errorf("only %v wait for publication", dirty)
+		}
+	})
+}

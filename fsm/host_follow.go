@@ -19,6 +19,9 @@ func (r *applier) haveHostsFollow(d *registry.Domain, after registry.DomainName)
 	for _, name := range hosts {
 		if host, found := r.tx.Host(name); found {
 			r.follow(d, host)
+			if len(host.Addresses) > 0 && r.has(registry.LevelDerivedPublication) {
+				r.markHostDirty(name) // if it was imported before its domain, it had no glue until now
+			}
 		}
 	}
 	r.extraWork += len(hosts)
