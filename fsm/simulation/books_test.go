@@ -242,6 +242,9 @@ func (b *books) enter(e *event) {
 		if t.old != nil && t.next != nil && t.old.Phase == registry.PhaseNone && t.next.Phase == registry.PhasePendingDelete {
 			b.names[t.old.ROID].isPurgeOrdered = true // in its add grace period, or never granted; only its hosts keep it for a tick
 		}
+		if t.old != nil && t.next != nil && t.old.Phase == registry.PhasePendingDelete && !e.was.isLocked(t.old) && e.is.isLocked(t.next) && !t.old.PhaseEndsAt.After(e.is.now) {
+			b.names[t.old.ROID].isPurgeOrdered = true // the lock comes after the time of the purge
+		}
 		if t.effects.has(returns) {
 			b.names[t.old.ROID].isPurgeOrdered = false
 		}

@@ -93,6 +93,13 @@ func (w *world) observe(tx *store.ReadTx, e *event) {
 		}
 		return c.Index == w.index
 	})
+	if e.verb == "tick" { // a host that moved in an earlier one loses its old name without a new version
+		for _, h := range next.hosts.rows {
+			if h.FormerName != "" && next.host(h.FormerName) != nil {
+				followRename(tx, &next, h.ROID)
+			}
+		}
+	}
 	next.readSettings(tx, e.does)
 	for uint64(len(w.proposed)) < tx.NumberFloor().Floor { // numbers that a restore has skipped
 		w.proposed = append(w.proposed, 0)

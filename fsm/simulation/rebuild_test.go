@@ -272,12 +272,17 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 			return fmt.Sprintf("%+v", answer(tx, d.Shown()))
 		}}
 	}
+	hasTable := d.IDN.Table != "" // else an import gives it the one that the TLD has by now
 	all := []question{
 		of("info", func(_ *store.ReadTx, d *registry.Domain) []any {
 			statuses := slices.DeleteFunc(slices.Clone(d.Statuses.Shown()), func(s registry.Status) bool {
 				return isLifted && registry.CaseLocks().Has(s) || isCancelled && s == registry.StatusPendingTransfer
 			})
-			return []any{d.Provenance, d.ExpiresAt, statuses, d.NameServerNames(), zone.DelegationSigners(d), d.TTLs, d.IDN.Table}
+			table := d.IDN.Table
+			if !hasTable {
+				table = ""
+			}
+			return []any{d.Provenance, d.ExpiresAt, statuses, d.NameServerNames(), zone.DelegationSigners(d), d.TTLs, table}
 		}),
 		of("transfer", func(tx *store.ReadTx, d *registry.Domain) []any {
 			if isCancelled {
