@@ -249,6 +249,10 @@ bench-publish: build ## Measure create acknowledged -> referral served by all no
 bench-retention: build ## Latency of creates while retention walks over a million contacts, against that at rest.
 	$(BENCH) retention -bin $(BIN) $(ARGS)
 
+.PHONY: bench-closing
+bench-closing: build ## Time to close a month of a million ledger rows on three nodes, and the latency of creates meanwhile.
+	$(BENCH) closing -bin $(BIN) $(ARGS)
+
 .PHONY: bench-failover
 bench-failover: build ## Kill the leader under load ten times and measure the time to the next create.
 	$(BENCH) failover -bin $(BIN) $(ARGS)

@@ -33,8 +33,8 @@ func check(t testing.TB, err error) {
 	}
 }
 
-func newWorld(t testing.TB, dir string) *world {
-	st, err := store.Open(dir)
+func newWorld(t testing.TB) *world {
+	st, err := store.Open(store.InMemory)
 	check(t, err)
 	t.Cleanup(func() { _ = st.Close() })
 	w := &world{t: t, store: st, machine: fsm.New(st), now: time.Date(2026, 1, 10, 0, 0, 0, 0, time.UTC)}
@@ -126,7 +126,7 @@ func (w *world) documents() (all []*invoice.InvoiceDocument) {
 
 // january has a prepaid registrar at the standard rate, and postpaid ones in the other tax categories.
 func january(t testing.TB) *world {
-	w := newWorld(t, store.InMemory)
+	w := newWorld(t)
 	for _, r := range [][2]string{
 		{"a-prepaid", `"party": {"name": "=1+1 <b>", "street": ["A 1", "B", "C"], "postal_code": "1", "region": "R", "country": "NL", "email": "a@example.com"}`},
 		{"b-reverse", `"party": {"country": "DE", "tax_number": "DE123456789"}, "tax": {"category": "AE"}, "buyer_reference": "PO 7"`},

@@ -1,0 +1,158 @@
+// Package closing measures how long three nodes take to close a large month, and how much that
+// delays a registrar who creates domains meanwhile.
+//
+// Start with closing.go.
+package closing
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"time"
+
+	"cadastre/internal/devcluster"
+	"cadastre/registry"
+	"cadastre/test/bench/bulk"
+	"cadastre/test/bench/load"
+)
+
+// maxDuration is the target for a closing.
+const maxDuration = time.Minute
+
+type bench struct {
+	registrars, rows int
+	window           time.Duration
+
+	c       *devcluster.Cluster
+	info    *devcluster.Info
+	month   registry.Month
+	session *load.Session
+	created int
+}
+
+// Run is the subcommand "closing"; args are its flags.
+func Run(ctx context.Context, args []string) (err error) {
+	flags := flag.NewFlagSet("closing", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	b := &bench{}
+	flags.IntVar(&b.registrars, "registrars", 2000, "how many registrars get an invoice")
+	flags.IntVar(&b.rows, "rows", 1_000_000, "how many ledger rows the month has")
+	flags.DurationVar(&b.window, "window", 5*time.Second, "for how long creates are timed before the closing, and again after it")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
+	if b.registrars < 1 || b.rows < 20*b.registrars {
+		return errors.New("give at least one registrar and 20 rows for each, so that all of them have charges")
+	}
+	cfg := devcluster.Config{Binary: *bin, Args: []string{"--clock", "manual"}}
+	if cfg.Dir, err = os.MkdirTemp("", "cadastre-bench-"); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(cfg.Dir)) }()
+	if cfg.BasePort, err = devcluster.FreeBasePort(); err != nil {
+		return err
+	}
+	if err := b.fill(ctx, cfg); err != nil {
+		return err
+	}
+	if b.c, err = devcluster.Start(ctx, cfg); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, b.c.Stop()) }()
+	if b.info, err = b.c.Info(); err != nil {
+		return err
+	}
+	return b.run(ctx)
+}
+
+// fill makes a cluster, stops it, and gives all its nodes the month's ledger.
+func (b *bench) fill(ctx context.Context, cfg devcluster.Config) error {
+	c, err := devcluster.Start(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	info, err := c.Info()
+	if err == nil {
+		err = errors.Join(load.MakeHost(ctx, info), load.EqualHashes(ctx, c, len(info.Nodes)))
+	}
+	if err = errors.Join(err, c.Stop()); err != nil {
+		return err
+	}
+	began, dirs := time.Now(), bulk.StoreDirs(info)
+	if b.month, err = bulk.FillLedger(ctx, dirs[0], b.registrars, b.rows); err != nil {
+		return err
+	}
+	fmt.Printf("made %d registrars and %d ledger rows in %.0f s\n", b.registrars, b.rows, time.Since(began).Seconds())
+	return bulk.Share(dirs[0], dirs[1:]...)
+}
+
+func (b *bench) run(ctx context.Context) error {
+	if _, err := b.c.Run(ctx, "clock", "set", b.month.End().Format(time.DateOnly), "--dev", b.c.Dir()); err != nil {
+		return err
+	}
+	b.session = load.NewSession(b.info, b.info.Registrars[0], b.info.Nodes[0].EPP)
+	defer b.session.Close()
+	if err := errors.Join(load.AwaitQuiet(ctx, b.c), b.session.Connect(ctx)); err != nil {
+		return err
+	}
+	rest := func(ctx context.Context) error { load.Pause(ctx, b.window); return nil }
+	var took time.Duration
+	for i, phase := range []struct {
+		name string
+		work func(context.Context) error
+	}{{"before", rest}, {"during", b.closeMonth}, {"after", rest}} {
+		began := time.Now()
+		creates, err := b.createDuring(ctx, phase.work)
+		if err != nil {
+			return err
+		}
+		if i == 1 {
+			took = time.Since(began)
+		}
+		fmt.Printf("creates %s the closing: %v\n", phase.name, creates)
+	}
+	fmt.Printf("closed %s with %d invoices in %.1f s\n", b.month, b.registrars, took.Seconds())
+	var slow error
+	if took > maxDuration {
+		slow = fmt.Errorf("the closing took more than %s", maxDuration)
+	}
+	return errors.Join(slow, load.EqualHashes(ctx, b.c, len(b.info.Nodes)))
+}
+
+// closeMonth returns when the month is closed.
+func (b *bench) closeMonth(ctx context.Context) error {
+	out, err := b.c.Run(ctx, "billing", "close", "--month", b.month.String(), "--json", "--dev", b.c.Dir())
+	if err != nil {
+		return err
+	}
+	var closed struct {
+		Invoices int `json:"invoices"`
+	}
+	if err := json.Unmarshal([]byte(out), &closed); err != nil {
+		return fmt.Errorf("read the result of the closing: %w", err)
+	}
+	if closed.Invoices != b.registrars {
+		return fmt.Errorf("the closing issued %d invoices, want %d", closed.Invoices, b.registrars)
+	}
+	return nil
+}
+
+// createDuring times one create after the other until the work is done.
+func (b *bench) createDuring(ctx context.Context, work func(context.Context) error) (creates load.Samples, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	done := make(chan error, 1)
+	go func() { done <- work(ctx) }()
+	for len(done) == 0 {
+		b.created++
+		began := time.Now()
+		if _, err := b.session.Create(ctx, fmt.Sprintf("new-%d.%s", b.created, b.info.TLDs[0]), load.HostName); err != nil {
+			return nil, err
+		}
+		creates = append(creates, time.Since(began))
+	}
+	return creates, <-done
+}
