@@ -31,7 +31,7 @@ func faultsOfLevel5() []knownFault {
 		{"an import changes a locked name", `^locks by domain_import: .* delegation`, 9},
 		{"a waiting update outlives its sponsor", `^pending by domain_server_transfer`, 1},
 		{"an unlock is tied to no version", `^versions by approved domain_unlock`, 16},
-		{"closing a case is tied to no version", `^versions by approved case_close`, 22},
+		{"closing a case is tied to no version", `^versions by approved case_close`, 39},
 		{"an approved transfer goes to a registrar without the right", `^rights by approved domain_transfer_\w+: .* any more`, 7},
 		{"the proposal of a revoked operator runs", `^rights by approved .* revoked`, 6},
 		{"a refused registration leaves its hosts", `^orphaned-host`, 2},
