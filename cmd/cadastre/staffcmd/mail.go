@@ -214,7 +214,7 @@ func newMailTemplatesCommand(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:     "templates DIR",
 		Short:   "Write the built-in templates into a directory",
-		Long:    "Writes the files LANGUAGE/KIND.txt, which you can edit and name in mail.template_dir. It replaces no file.",
+		Long:    "Writes the files LANGUAGE/KIND.txt, which you can edit and name in template_dir of the section [mail]. It replaces no file.",
 		Example: "  cadastre mail templates /etc/cadastre/mail",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
