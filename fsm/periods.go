@@ -213,7 +213,8 @@ func (r *applier) resume(d *registry.Domain) {
 	if tld, found := r.tx.TLD(d.TLD); found && d.Phase == registry.PhasePendingDelete {
 		d.PhaseEndsAt = policy.PurgeAt(tld, later(d.PhaseEndsAt, r.now))
 	}
-	if d.ExpiryWaits && !d.Transfer.IsPending() {
+	isOverdue := !d.ExpiryGraceEndsAt.IsZero() && !d.ExpiryGraceEndsAt.After(r.now) // and no tick has seen it yet
+	if (d.ExpiryWaits || isOverdue) && !d.Transfer.IsPending() {
 		d.ExpiryGraceEndsAt, d.ExpiryWaits = r.now.Add(timeToRenew), false
 		r.notifyDomain(d.Sponsor, d, registry.PollMessage{Kind: registry.PollExpired, ExpiresAt: d.ExpiresAt, ActAt: d.ExpiryGraceEndsAt})
 	}

@@ -306,3 +306,19 @@ func TestDueRowOfLevel5StopsNoTick(t *testing.T) {
 	s.do(`operator feature_level_raise {"level": %d}`, registry.LevelRepair)
 	want(s, "a tick of level 6", registry.Code(s.tick().GetCode()), registry.CodeOK)
 }
+
+// TestLockAtTheEndOfTheGraceLeavesTimeToRenew has no tick between the end of the grace after expiry
+// and the end of a case's lock.
+func TestLockAtTheEndOfTheGraceLeavesTimeToRenew(t *testing.T) {
+	s := newScenario(t, noAutoRenew+`, "expiry_grace_days": 10`)
+	s.register("bank.example")
+	s.jump(days(367))
+	s.now = s.domain("bank.example").ExpiryGraceEndsAt
+	s.lockByCase("C", "bank.example")
+	s.now = s.now.Add(days(3))
+	s.do(`operator! case_close {"id": "C"}`)
+	s.wait(days(6))
+	want(s, "phase after six days", s.domain("bank.example").Phase, registry.PhaseNone)
+	s.wait(days(2))
+	want(s, "phase after eight days", s.domain("bank.example").Phase, registry.PhaseRedemption)
+}
