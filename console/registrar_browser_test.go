@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"cadastre/cluster/identity"
+	"cadastre/registry"
 )
 
 // busySite has ten weeks of business for registrar-a, a refund, a refused command, and a request
@@ -146,7 +147,7 @@ func accountantsTasks(t *testing.T, s *site, b *browser) {
 	})
 	b.task("pay in", 2, func() {
 		b.click("Pay in")
-		b.has("IBAN", "Reference registrar-a")
+		b.has("IBAN", "Reference "+registry.PaymentReference("registrar-a"))
 	})
 	b.task("change the warning", 2, func() {
 		b.enter("Warn below", "600")
