@@ -251,7 +251,7 @@ bench-retention: build ## Latency of creates while retention walks over a millio
 
 .PHONY: bench-closing
 bench-closing: build ## Time to close a month of a million ledger rows on three nodes, and the latency of creates meanwhile.
-	$(BENCH) closing -bin $(BIN) $(ARGS)
+	CADASTRE_BENCH_CLOSING='-bin $(CURDIR)/$(BIN) $(ARGS)' $(GO) test ./test/bench/bulk -run '^TestBenchClosing$$' -count 1 -v -timeout 30m
 
 .PHONY: bench-failover
 bench-failover: build ## Kill the leader under load ten times and measure the time to the next create.

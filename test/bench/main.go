@@ -10,7 +10,6 @@ import (
 	"slices"
 
 	"cadastre/test/bench/apply"
-	"cadastre/test/bench/closing"
 	"cadastre/test/bench/console"
 	"cadastre/test/bench/eppload"
 	"cadastre/test/bench/escrow"
@@ -32,7 +31,6 @@ type subcommand struct {
 
 var subcommands = []subcommand{
 	{"apply", apply.Run, "CPU time of applying a create on one node, at several sizes"},
-	{"closing", closing.Run, "time to close a month of a million ledger rows, and the latency of creates meanwhile"},
 	{"console", console.Run, "time and memory of the console's pages, on a filled cluster"},
 	{"dns", runDNS, "the name server beside NSD, Knot and an echo server"},
 	{"epp", eppload.Run, "throughput and latency of EPP beside etcd"},

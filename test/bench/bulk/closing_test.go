@@ -1,8 +1,4 @@
-// Package closing measures how long three nodes take to close a large month, and how much that
-// delays a registrar who creates domains meanwhile.
-//
-// Start with closing.go.
-package closing
+package bulk_test
 
 import (
 	"context"
@@ -11,6 +7,8 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"strings"
+	"testing"
 	"time"
 
 	"cadastre/internal/devcluster"
@@ -33,8 +31,20 @@ type bench struct {
 	created int
 }
 
-// Run is the subcommand "closing"; args are its flags.
-func Run(ctx context.Context, args []string) (err error) {
+// TestBenchClosing measures how long three nodes take to close a large month, and how much that
+// delays a registrar who creates domains meanwhile. It is a test because it plants ledger rows, and
+// outside tests only the state machine writes the state.
+func TestBenchClosing(t *testing.T) {
+	args := strings.Fields(os.Getenv("CADASTRE_BENCH_CLOSING"))
+	if len(args) == 0 {
+		t.Skip("a measurement; run it with make bench NAME=closing")
+	}
+	if err := measureClosing(t.Context(), args); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func measureClosing(ctx context.Context, args []string) (err error) {
 	flags := flag.NewFlagSet("closing", flag.ExitOnError)
 	bin := flags.String("bin", "bin/cadastre", "the program")
 	b := &bench{}
