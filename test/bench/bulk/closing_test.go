@@ -37,7 +37,7 @@ type bench struct {
 func TestBenchClosing(t *testing.T) {
 	args := strings.Fields(os.Getenv("CADASTRE_BENCH_CLOSING"))
 	if len(args) == 0 {
-		t.Skip("a measurement; run it with make bench NAME=closing")
+		t.Skip("SKIPPED: a measurement; run it with make bench NAME=closing")
 	}
 	if err := measureClosing(t.Context(), args); err != nil {
 		t.Fatal(err)
