@@ -36,7 +36,8 @@ func TestStoryNameServersInTheConsole(t *testing.T) {
 	policy := filepath.Join(t.TempDir(), "example.toml")
 	must(t, os.WriteFile(policy, []byte(strings.Replace(s.run(t, "tld", "show", "example"), "\nchecks = false", "\nchecks = true", 1)), 0o600))
 	s.run(t, "tld", "apply", "--yes", "-f", policy)
-	for day := 17; day <= 26; day++ {
+	// A week and three days, and one day more: a prober that first looks after the clock has moved begins there.
+	for day := 17; day <= 27; day++ {
 		s.run(t, "clock", "advance", "1d")
 		eventually(t, "the day's scan", func() bool {
 			through, _ := os.ReadFile(filepath.Join(s.info.Nodes[0].Data, "prober-scan.json"))
