@@ -43,3 +43,12 @@ func TestHostImportedBeforeItsDomainGetsGlue(t *testing.T) {
 		}
 	})
 }
+
+func TestTLDWithAnImportedHostIsNotRemoved(t *testing.T) {
+	s := newScenario(t, `"registrant_required": false`)
+	s.do(`operator! object_import {"objects": [{"kind": 2, "key": "ns.hoster.third", "sponsor": "reg-a", "host": {"addresses": ["wQACAg=="]}}]}`)
+	s.tickAll()
+	s.expect("object association prohibits operation: the host ns.hoster.third", `operator! tld_remove {"tld": "third"}`)
+	s.do(`reg-a host_delete {"name": "ns.hoster.third"}`)
+	s.do(`operator! tld_remove {"tld": "third"}`)
+}

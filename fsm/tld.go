@@ -364,7 +364,31 @@ func (r *applier) requireUnused(tld *registry.TLD) error {
 	case r.tx.CountPublished(tld.Name, maxRemovedOwners) == maxRemovedOwners:
 		return refuse(registry.CodeStatusProhibits, "tld", name, "names are still leaving its zone: try again in a minute")
 	}
+	if host := r.waitingHostWithAddresses(tld); host != "" {
+		return refuse(registry.CodeAssociationForbids, "tld", name, "the host %s under it has addresses: have its registrar rename or delete it first", host)
+	}
 	return nil
+}
+
+// maxAwaitedDomains bounds the unregistered domains with hosts at which the removal of a TLD looks.
+const maxAwaitedDomains = 100_000
+
+// waitingHostWithAddresses returns a host that an import has put under the TLD without its domain.
+// Outside the TLDs it could not keep its addresses.
+func (r *applier) waitingHostWithAddresses(tld *registry.TLD) registry.DomainName {
+	if !r.has(registry.LevelRemovalChecksHosts) {
+		return ""
+	}
+	for _, task := range r.tx.Tasks(store.TaskHostsWait, maxAwaitedDomains) {
+		if domain := registry.DomainName(task.Subject); domain.Parent() == tld.Name {
+			for _, name := range r.tx.SubordinateHosts(domain, purgeSubordinateLimit) {
+				if host, found := r.tx.Host(name); found && len(host.Addresses) > 0 {
+					return name
+				}
+			}
+		}
+	}
+	return ""
 }
 
 // requireUnsignedAbove reports whether the parent points to no key of the zone, nor caches do.

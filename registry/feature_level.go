@@ -47,6 +47,8 @@ const (
 	// LevelWorkableSettings refuses an accreditation for a TLD in another currency than the
 	// registrar's account, and a name server with the name of its own TLD.
 	LevelWorkableSettings uint32 = 6
+	// LevelRemovalChecksHosts refuses to remove a TLD under which an imported host has addresses.
+	LevelRemovalChecksHosts uint32 = 6
 	// LevelOfflineActor lets whoever has a node's data directory restore or recover the cluster
 	// without a role or a second person.
 	LevelOfflineActor uint32 = 6
