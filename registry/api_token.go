@@ -47,7 +47,7 @@ func (t *APIToken) ID() string { return APITokenID(t.SHA256) }
 // APITokenID returns the id of the token with this hash.
 func APITokenID(sum []byte) string { return hex.EncodeToString(sum[:apiTokenIDBytes]) }
 
-// APITokenTransaction, followed by a token's id, is the client transaction id of the commands that
+// APITokenTransaction and a token's id make up the client transaction id of the commands that
 // are sent with the token.
 const APITokenTransaction = "api-"
 
