@@ -144,7 +144,7 @@ func (s *Service) webhookSet(ctx context.Context, req *clusterpb.SetWebhookReque
 	})
 }
 
-// OutboxStatus says whether webhooks and mail are sent, and by which nodes.
+// OutboxStatus reports whether webhooks and mail are sent, and by which nodes.
 func (s *Service) OutboxStatus(ctx context.Context, _ *clusterpb.OutboxStatusRequest) (*clusterpb.OutboxStatusResponse, error) {
 	out := &clusterpb.OutboxStatusResponse{}
 	return out, s.ReadNewest(ctx, func(tx *store.ReadTx) error {

@@ -77,7 +77,7 @@ func listTLDs(c *call, in *paging) (*Page[TLD], error) {
 	return pageOf(all, *in, func(tld TLD) string { return tld.Name })
 }
 
-// Availability says whether a name can be registered now.
+// Availability reports whether a name can be registered now.
 type Availability struct {
 	Name      string `json:"name"`
 	Available bool   `json:"available"`

@@ -143,7 +143,7 @@ func (r *applier) advanceNotice(n *registry.Notice, c *fsmpb.MailStep, link []by
 // anew after a hold, during which nobody could send it.
 func (r *applier) hasTriedEnough(since time.Time) bool {
 	o := r.tx.Outbox()
-	return !o.IsHeld() && r.tx.LeaderNow().Sub(later(since, o.ResumedAt)) >= registry.NoticePatience
+	return !o.IsHeld() && r.tx.LeaderNow().Sub(later(since, o.ResumedAt)) >= registry.NoticeLifetime
 }
 
 // RecipientExists reports whether the registry knows the contact, the registrar or the person.

@@ -134,8 +134,8 @@ const (
 
 // Times of notices.
 const (
-	// NoticePatience is how long a notice is tried, as RFC 5321 section 4.5.4.1 suggests.
-	NoticePatience = 5 * 24 * time.Hour
+	// NoticeLifetime is how long a notice is tried, as RFC 5321 section 4.5.4.1 suggests.
+	NoticeLifetime = 5 * 24 * time.Hour
 	// NoticeMemory is how long a notice is kept after it has ended.
 	NoticeMemory = 45 * 24 * time.Hour
 	// LinkLife is how long the link in a mail can be used.

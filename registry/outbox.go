@@ -18,7 +18,7 @@ func (l Lease) Bars(node string, now time.Time) bool { return l.Node != node && 
 // Lease returns the lease without the deposit that it is for.
 func (l *EscrowLease) Lease() Lease { return Lease{Node: l.Node, Attempt: l.Attempt, Until: l.Until} }
 
-// Outbox says whether webhooks and mail may be sent.
+// Outbox reports whether webhooks and mail may be sent.
 type Outbox struct {
 	// HeldAt is since when nothing is sent, by the leaders' time; zero while sending goes on.
 	HeldAt time.Time

@@ -1457,7 +1457,7 @@ type AdminClient interface {
 	Webhooks(ctx context.Context, in *WebhooksRequest, opts ...grpc.CallOption) (*WebhooksResponse, error)
 	// SetWebhook creates or changes a webhook.
 	SetWebhook(ctx context.Context, in *SetWebhookRequest, opts ...grpc.CallOption) (*SetWebhookResponse, error)
-	// OutboxStatus says whether webhooks and mail are sent, and by which nodes.
+	// OutboxStatus reports whether webhooks and mail are sent, and by which nodes.
 	OutboxStatus(ctx context.Context, in *OutboxStatusRequest, opts ...grpc.CallOption) (*OutboxStatusResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error)
@@ -2527,7 +2527,7 @@ type AdminServer interface {
 	Webhooks(context.Context, *WebhooksRequest) (*WebhooksResponse, error)
 	// SetWebhook creates or changes a webhook.
 	SetWebhook(context.Context, *SetWebhookRequest) (*SetWebhookResponse, error)
-	// OutboxStatus says whether webhooks and mail are sent, and by which nodes.
+	// OutboxStatus reports whether webhooks and mail are sent, and by which nodes.
 	OutboxStatus(context.Context, *OutboxStatusRequest) (*OutboxStatusResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error)

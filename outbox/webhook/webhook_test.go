@@ -34,7 +34,7 @@ import (
 	"cadastre/test/logtest"
 )
 
-const patience = 30 * time.Second
+const awaitTimeout = 30 * time.Second
 
 // world is a registry and a receiver on loopback, which has a path for each webhook.
 type world struct {
@@ -151,7 +151,7 @@ func (w *world) create(registrar string, labels ...string) {
 // expect waits until a webhook has had exactly these requests.
 func (w *world) expect(name, labels string) {
 	w.t.Helper()
-	await.NoError(w.t, patience, "requests of "+name, func() error {
+	await.NoError(w.t, awaitTimeout, "requests of "+name, func() error {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		if got := strings.ReplaceAll(strings.Join(w.got[name], " "), ".example", ""); got != labels {
@@ -164,7 +164,7 @@ func (w *world) expect(name, labels string) {
 // saved waits until the state has so many attempts of a webhook of the staff.
 func (w *world) saved(name string, attempts uint64) (hook *registry.Webhook, log []registry.WebhookAttempt) {
 	w.t.Helper()
-	await.True(w.t, patience, "the saved progress of "+name, func() bool {
+	await.True(w.t, awaitTimeout, "the saved progress of "+name, func() bool {
 		w.View(func(tx *store.ReadTx) {
 			hook, _ = tx.Webhook("", name)
 			log = tx.WebhookLog(hook)
@@ -176,7 +176,7 @@ func (w *world) saved(name string, attempts uint64) (hook *registry.Webhook, log
 
 func (w *world) awaitSender(node string) {
 	w.t.Helper()
-	await.True(w.t, patience, "the sender "+node, func() (is bool) {
+	await.True(w.t, awaitTimeout, "the sender "+node, func() (is bool) {
 		w.View(func(tx *store.ReadTx) { is = tx.OutboxLease(registry.WebhooksJob).Node == node })
 		return is
 	})

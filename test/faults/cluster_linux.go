@@ -35,7 +35,7 @@ type Config struct {
 	Layout
 	// Loss is the fraction of packets that the layout's links lose.
 	Loss float64
-	// MoreTLDs are there beside "example". Signed says whether the zones are signed.
+	// MoreTLDs are there beside "example". If Signed is set, the zones are signed.
 	MoreTLDs []string
 	Signed   bool
 	// ReplicasWait leaves it to the caller to Join the replicas.
