@@ -120,6 +120,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_CountMisfits_FullMethodName,
 	clusterpb.Admin_HostUsers_FullMethodName,
 	clusterpb.Admin_GetRegistrar_FullMethodName,
+	clusterpb.Admin_HouseOrder_FullMethodName,
 	clusterpb.Admin_ListRegistrars_FullMethodName,
 	clusterpb.Admin_ClockGet_FullMethodName,
 	clusterpb.Admin_WaitSettled_FullMethodName,
@@ -291,7 +292,7 @@ func mayPropose(command *fsmpb.Command) error {
 		if command.GetOutboxLease() != nil || command.GetWebhookProgress() != nil {
 			return nil
 		}
-		if command.GetMailStep() != nil || command.GetMailConfirm() != nil {
+		if command.GetMailStep() != nil || command.GetMailConfirm() != nil || command.GetRegistrarTestPass() != nil {
 			return nil
 		}
 		if command.GetDsFollow() != nil || command.GetDsRollback() != nil || command.GetServersFollow() != nil { // from a prober

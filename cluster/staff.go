@@ -74,7 +74,8 @@ func admitStaff(person *registry.Person, name, method string, needs registry.Per
 var methodsOfOneTLD = []string{
 	clusterpb.Admin_Execute_FullMethodName, // judged where it is applied
 	clusterpb.Admin_ClockGet_FullMethodName,
-	clusterpb.Admin_Events_FullMethodName, // shows those of the caller's
+	clusterpb.Admin_HouseOrder_FullMethodName, // judged by the EPP server and where it is applied
+	clusterpb.Admin_Events_FullMethodName,     // shows those of the caller's
 	clusterpb.Admin_ConsoleTicket_FullMethodName,
 	clusterpb.Admin_APITokens_FullMethodName,    // shows the caller's
 	clusterpb.Admin_MailSettings_FullMethodName, // only the caller's
@@ -120,7 +121,7 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	}
 	var subject string
 	switch r := request.(type) {
-	case *clusterpb.ExecuteRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
+	case *clusterpb.ExecuteRequest, *clusterpb.HouseOrderRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
 		*clusterpb.APITokensRequest, *clusterpb.EventsRequest, *clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
 		return nil
 	case *clusterpb.MailSettingsRequest:

@@ -31,7 +31,7 @@ func newActionNames() actionNames {
 		"leader_transfer": "Leadership handed over", "node_certificate": "Node's certificate renewed",
 		"api_token_create": "API token created", "api_token_revoke": "API token revoked", "api_tokens_resume": "API tokens resumed",
 		"login_end": "Login ended", "passkey_add": "Passkey added", "passkey_remove": "Passkey removed", "object_import": "Imported",
-		"registrar_password": "Password changed", "registrar_move": "Moved with its registrar's names", "feature_level_raise": "Feature level raised",
+		"registrar_password": "Password changed", "registrar_test_pass": "Step of the technical test passed", "registrar_move": "Moved with its registrar's names", "feature_level_raise": "Feature level raised",
 		"allocation_token_create": "Allocation token created", "allocation_token_revoke": "Allocation token revoked", "reserved_load": "Names reserved", "reserved_remove": "Reserved names released",
 		"premium_load": "Premium prices set", "premium_remove": "Premium prices removed", "launch_application_create": "Applied for", "launch_application_update": "Application changed",
 		"launch_application_delete": "Application withdrawn", "launch_application_decide": "Application decided", "approval_decide": "Proposal decided", "call_propose": "Proposal made",

@@ -153,6 +153,10 @@ func (w *viewer) doerOf(tx *store.ReadTx, c *store.Cause) string {
 		return "Registry"
 	case !w.seesRegistrar(id):
 		return "Another registrar"
+	case registry.ParseAgent(c.Person).Staff != "":
+		return registry.ParseAgent(c.Person).Staff + " (staff), for " + sponsorName(tx, id)
+	case registry.ParseAgent(c.Person).Contact != "":
+		return "Contact " + string(registry.ParseAgent(c.Person).Contact) + ", for " + sponsorName(tx, id)
 	case c.Person != "":
 		return c.Person + ", " + sponsorName(tx, id)
 	default:

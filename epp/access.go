@@ -50,6 +50,10 @@ func (s *session) denial(registrar *registry.Registrar) string {
 		return "there is no such registrar"
 	case registrar.State == registry.RegistrarDisabled:
 		return "the registrar is disabled"
+	case registrar.State == registry.RegistrarTesting:
+		return "the registrar is not activated yet and may use only its test registry"
+	case s.person != nil && (s.person.Staff != "" || s.person.Contact != "") && !registrar.House:
+		return "only the house registrar takes orders from staff and registrants"
 	case s.person != nil: // certificates and networks are those of its software
 		return ""
 	case s.certRegistrar != string(registrar.ID):

@@ -1,6 +1,7 @@
 package epp
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -14,7 +15,10 @@ import (
 type Person struct {
 	Registrar registry.RegistrarID
 	Name      string
-	Reason    string
+	// Staff or Contact, in the place of Name, is an agent of the house registrar.
+	Staff   string
+	Contact registry.ContactID
+	Reason  string
 	// Request makes a command that is sent again happen once; nil: each is a new one.
 	Request *fsmpb.RequestID
 	// Seen, if set, is the version of the object on which the person builds.
@@ -27,7 +31,7 @@ type Person struct {
 }
 
 func (p *Person) sign(command *fsmpb.Command) {
-	command.Actor.Person = p.Name
+	command.Actor.Person, command.Actor.Staff, command.Actor.Contact = p.Name, p.Staff, string(p.Contact)
 	if command.GetAuthInfoFailure() == nil { // every wrong guess counts, also under the same request
 		command.Reason, command.RequestId, command.Seen = strings.ToValidUTF8(p.Reason, "\uFFFD"), p.Request, p.Seen
 	}
@@ -58,7 +62,7 @@ func (s *Server) Message(tx *store.ReadTx, m *registry.PollMessage) (text string
 
 func (s *Server) sessionOf(p *Person) *session {
 	return &session{
-		server: s, log: s.log.With("person", p.Name), person: p, registrar: p.Registrar,
+		server: s, log: s.log.With("person", cmp.Or(p.Name, p.Staff)), person: p, registrar: p.Registrar,
 		services: services{objects: objectURIs, extensions: extensionURIs()},
 	}
 }

@@ -50,7 +50,7 @@ func (c *content) registrar(r *registry.Registrar) {
 	}
 	status := "ok"
 	switch r.State {
-	case registry.RegistrarSuspended:
+	case registry.RegistrarSuspended, registry.RegistrarTesting:
 		status = "readonly"
 	case registry.RegistrarDisabled:
 		status = "terminated"

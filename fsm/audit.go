@@ -21,7 +21,7 @@ func recordClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) 
 		return
 	default:
 		isOffline := command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OFFLINE
-		if !isOperator && !isOffline && command.GetActor().GetPerson() == "" {
+		if !isOperator && !isOffline && personOrAgent(command.GetActor()) == "" {
 			return
 		}
 	}

@@ -16,6 +16,7 @@ func listAttempts() []attempt {
 		{"mail_step", "a notice", rightSystem, `{"step": "QUEUE", "notices": [{"recipient": "staff:known", "kind": "approval", "key": "1"}]}`},
 		{"mail_confirm", "an unknown link", rightSystem, `{"id": "c-linked", "secret": "unknown"}`},
 		{"mail_decide", "all notices", rightOperator, `{}`},
+		{"registrar_test_pass", "a missing registrar", rightSystem, `{"id": "reg-none", "operation": "login"}`},
 		{"mail_set", "another member of staff", rightOperator, `{"recipient": "staff:known", "address": "known@nic.example"}`},
 		{"escrow_step", "a deposit", rightSystem, `{"tld": "kept", "to": "file:///in/", "day_ms": 949363200000, "node": "n1", "kind": "CLAIM"}`},
 		{"disclosure_grant", "a requester", rightOperator, `{"id": "G2", "requester": "police", "certificate_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAE=", "purpose": "case 1", "expires_at_ms": 951782400000}`},

@@ -255,6 +255,7 @@ func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 		"zone_keys_adopt":  true, // in TestKeysAreAdopted
 		"mail_confirm":     true, // in the tests of outbox/mail, with the link of a mail
 	}
+	succeeded["registrar_test_pass"] = true // in TestTestingRegistrar
 	for i := range attempts {
 		for _, cell := range cells[i] {
 			succeeded[attempts[i].verb] = succeeded[attempts[i].verb] || cell < "2000"

@@ -47,6 +47,11 @@ func (r *applier) admit(command *fsmpb.Command, from senders) error {
 			return err
 		}
 	}
+	if !agentOf(r.actor).IsZero() {
+		if err := r.requireHouseAgent(command); err != nil {
+			return err
+		}
+	}
 	return r.requireActiveRegistrar(from)
 }
 
@@ -59,6 +64,10 @@ func (r *applier) requireActiveRegistrar(from senders) error {
 	switch {
 	case registrar.State == registry.RegistrarActive, registrar.State == registry.RegistrarSuspended && from&fromSuspended != 0:
 		return nil
+	case registrar.State == registry.RegistrarTesting && from&fromRegistrar == 0: // its people set up their access
+		return nil
+	case registrar.State == registry.RegistrarTesting:
+		return refuse(registry.CodeAuthorization, "clID", string(r.registrarID()), "the registrar is not activated yet and may use only its test registry")
 	case registrar.State == registry.RegistrarSuspended:
 		return refuse(registry.CodeAuthorization, "clID", string(r.registrarID()), "the registrar is suspended and may only read")
 	default:

@@ -153,7 +153,7 @@ func (r *applier) closeAccount(books *store.Books, settings *registry.BillingSet
 	net, unbilled := a.ChargesMinor-a.RecoveredMinor, a.EarlierChargesMinor
 	registrar, found := r.tx.Registrar(a.Registrar)
 	switch {
-	case settings.NoInvoices || !found:
+	case settings.NoInvoices || !found || registrar.House:
 		unbilled += net
 	case net == 0 && (a.Recovered != 0 || !a.HasCharges):
 		a.Invoice = a.Recovered

@@ -138,6 +138,9 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"maintenance_update": row(4, fromOperator, (*checker).maintenanceUpdate, (*applier).maintenanceUpdate),
 	"maintenance_cancel": row(4, fromOperator, (*checker).maintenanceCancel, (*applier).maintenanceCancel),
 
+	// Onboarding.
+	"registrar_test_pass": row(6, fromCluster, (*checker).registrarTestPass, (*applier).registrarTestPass),
+
 	// Bookkeeping.
 	"billing_book":     row(6, fromOperator|forFinance, (*checker).billingBook, (*applier).billingBook),
 	"billing_settings": row(6, fromOperator|forFinance, (*checker).billingSettings, (*applier).billingSettings),

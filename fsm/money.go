@@ -52,7 +52,7 @@ func (r *applier) requireCredit(tld *registry.TLD, registrar *registry.Registrar
 	if !found {
 		return refuse(registry.CodeBilling, "currency", registrar.Currency, "the registrar's account is not in %s, the currency of .%s", tld.Policy.Currency, tld.Name)
 	}
-	if amountMinor == 0 && r.has(registry.LevelFreeOfCharge) {
+	if registrar.House || amountMinor == 0 && r.has(registry.LevelFreeOfCharge) {
 		return nil // also of an account that renewals have overdrawn
 	}
 	balance := r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), account.Currency)

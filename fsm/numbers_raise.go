@@ -24,6 +24,7 @@ func (r *applier) numbersRaise(c *fsmpb.NumbersRaise) (*fsmpb.Result, error) {
 	r.holdInvoices()
 	r.noteRestore(c.GetFloor())
 	r.suspendAPITokens(true) // the lost part may have revoked some
+	r.endInvitations()
 	return ok(), nil
 }
 

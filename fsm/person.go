@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"cadastre/fsm/fsmpb"
@@ -40,6 +41,9 @@ func (r *applier) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	}
 	r.followIdentity(person)
 	r.tx.PutPerson(person)
+	if c.GetInvitation() != nil {
+		r.invite(person, c.GetInvitation())
+	}
 	r.endTokensBeyondRoles()
 	return ok(), nil
 }
@@ -76,7 +80,7 @@ func (r *applier) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 	}
 	person.TLDs = changeTLDs(nil, tlds, nil)
 	if r.tx.FeatureLevel() >= registry.LevelPersonRules {
-		return person, requireEffect(person)
+		return person, cmp.Or(requireEffect(person), r.requireNoAgentName(person))
 	}
 	return person, nil
 }
@@ -160,6 +164,7 @@ func (k *checker) personSet(c *fsmpb.PersonSet) {
 		k.name("tld", tld)
 	}
 	k.require(len(c.GetCertificateSha256()) == 0 || len(c.GetCertificateSha256()) == sha256Octets, "certificate", "", "a SHA-256 has 32 octets")
+	k.invitation(c)
 	k.text("openid", c.GetOpenidIssuer())
 	k.text("openid", c.GetOpenidSubject())
 	k.require((c.GetOpenidIssuer() == "") == (c.GetOpenidSubject() == ""), "openid", c.GetOpenidIssuer(), "an OpenID identity needs an issuer and a subject")

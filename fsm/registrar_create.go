@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -41,10 +42,16 @@ func (r *applier) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 	}
 	registrar := &registry.Registrar{
 		ID: id, ROID: roid, Name: c.GetName(), Email: c.GetEmail(), URL: c.GetUrl(), IANAID: c.GetIanaId(),
-		State: registry.RegistrarActive, PasswordHash: c.GetPasswordHash(), CertificateSHA256: c.GetCertificateSha256(),
+		State: registry.RegistrarActive, PasswordHash: c.GetPasswordHash(), CertificateSHA256: withOwnFingerprints(c.GetCertificateSha256(), c.GetOwnCertificates()),
 		TLDs: tlds, Currency: c.GetCurrency(), CreditLimit: c.GetCreditLimitMinor(), LowBalanceMinor: c.GetLowBalanceMinor(),
 		Sources: changeSources(nil, c.GetSources(), nil), ThinTLDs: changeTLDs(nil, thin, nil), QueryRate: c.GetQueryRate(), TransformRate: c.GetTransformRate(),
-		CreatedAt: r.now, UpdatedAt: r.now,
+		House: c.GetHouse(), CreatedAt: r.now, UpdatedAt: r.now,
+	}
+	if c.GetTesting() {
+		registrar.State = registry.RegistrarTesting
+	}
+	if err := cmp.Or(r.requireOnlyHouse(registrar), r.describeOwnCertificates(registrar, c.GetOwnCertificates())); err != nil {
+		return nil, err
 	}
 	changePublic(&registrar.Public, c.GetPublic())
 	r.watchBalance(id, registrar.Currency)

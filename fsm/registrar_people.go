@@ -74,7 +74,7 @@ func maySetOwn(p *registry.Person, c *fsmpb.RegistrarUpdate) bool {
 	c.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
 		switch field.Name() {
 		case "id":
-		case "add_certificate_sha256", "remove_certificate_sha256", "add_sources", "remove_sources", "no_automation":
+		case "add_certificate_sha256", "add_own_certificates", "remove_certificate_sha256", "add_sources", "remove_sources", "no_automation":
 			may = keepsNames(p)
 		case "low_balance_minor", "account_currency":
 			may = p.Has(registry.BillingRole) || p.Has(registry.ManagerRole)
@@ -104,6 +104,9 @@ func requirePersonCapacity(people []*registry.Person, registrar registry.Registr
 // first one's wish is kept for a day.
 func (r *applier) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsmpb.Result, error) {
 	if err := r.requireSponsor(&old.Provenance, "name", c.GetName()); err != nil {
+		return nil, err
+	}
+	if err := r.requireActiveRegistrar(fromRegistrar); err != nil {
 		return nil, err
 	}
 	if c.GetSeconds() == 0 {

@@ -41,8 +41,12 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	if c.GetDisable() {
 		next.State = registry.RegistrarDisabled
 	}
-	next.AwaitsActivation = old.AwaitsActivation && c.State == nil && !c.GetDisable()
-	if err := r.pinCertificates(&next, c.GetAddCertificateSha256(), c.GetRemoveCertificateSha256()); err != nil {
+	next.AwaitsActivation = old.AwaitsActivation && (c.State == nil || next.State == registry.RegistrarTesting) && !c.GetDisable()
+	if err := r.pinCertificates(&next, withOwnFingerprints(c.GetAddCertificateSha256(), c.GetAddOwnCertificates()), c.GetRemoveCertificateSha256()); err != nil {
+		return nil, err
+	}
+	setIf(&next.House, c.House)
+	if err := cmp.Or(r.requireOnlyHouse(&next), r.describeOwnCertificates(&next, c.GetAddOwnCertificates())); err != nil {
 		return nil, err
 	}
 	added, err := r.requireTLDs(c.GetAddTlds())

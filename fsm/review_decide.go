@@ -36,6 +36,9 @@ func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 	if slices.Contains(d.Pending.ApprovedBy, r.actor.GetId()) {
 		return false, refuse(registry.CodeStatusProhibits, "proposal", "", "you have already approved this: a second person must approve it too")
 	}
+	if err := r.requireOtherReviewer(proposedCommand(p)); err != nil {
+		return false, err
+	}
 	if err := r.requireOwnToken(); err != nil && tld.Policy.Approval.People > 1 {
 		return false, err
 	}
@@ -94,6 +97,11 @@ func (r *applier) requireStillEntitled(d *registry.Domain, request *fsmpb.Comman
 	if actor := request.GetActor(); actor.GetPerson() != "" {
 		if person, found := r.tx.Person(registry.RegistrarID(actor.GetId()), actor.GetPerson()); !found || !keepsNames(person) {
 			return refuse(registry.CodeAuthorization, "person", actor.GetPerson(), "the person who asked for it may not change names any more")
+		}
+	}
+	if actor := request.GetActor(); !agentOf(actor).IsZero() {
+		if err := r.requireAgent(actor, request); err != nil {
+			return err
 		}
 	}
 	switch {

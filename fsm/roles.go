@@ -93,7 +93,7 @@ func joinTLDs(tlds []registry.DomainName) string {
 func rolesFor(command *fsmpb.Command, from senders) []registry.PersonRole {
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_RegistrarCreate:
-		if c.RegistrarCreate.GetOpeningDepositMinor() != 0 || c.RegistrarCreate.GetCreditLimitMinor() != 0 {
+		if c.RegistrarCreate.GetOpeningDepositMinor() != 0 || c.RegistrarCreate.GetCreditLimitMinor() != 0 || c.RegistrarCreate.GetHouse() {
 			return []registry.PersonRole{registry.PolicyRole, registry.FinanceRole}
 		}
 	case *fsmpb.Command_RegistrarUpdate:
@@ -127,6 +127,8 @@ func rolesForUpdate(c *fsmpb.RegistrarUpdate) []registry.PersonRole {
 		case "id":
 		case "deposit_minor", "credit_limit_minor", "low_balance_minor", "deposit_reference", "add_currencies", "account_currency", "billing":
 			money = true
+		case "house": // its credit has no limit
+			money, rest = true, true
 		default:
 			rest = true
 		}

@@ -164,6 +164,9 @@ func otherApprovalGroup(command *fsmpb.Command, rules *registry.ApprovalRules) r
 	if group := billingGroup(command, rules); group != 0 {
 		return group
 	}
+	if command.GetRegistrarCreate().GetHouse() || command.GetRegistrarUpdate().GetHouse() { // its credit has no limit
+		return registry.ApproveMoney
+	}
 	rows := 0
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_DomainServerTransfer, *fsmpb.Command_DomainServerDelete, *fsmpb.Command_DomainServerSet,

@@ -54,6 +54,10 @@ func (r *applier) takeProof(c *fsmpb.SessionOpen, person *registry.Person, login
 	case registry.LoginByTicket:
 		ticket := logins.Session(c.GetProof(), r.tx.LeaderNow())
 		return ticket != nil && ticket.IsTicket && dropSession(logins, c.GetProof())
+	case registry.LoginByInvitation:
+		isInvited := IsInvitedBy(&r.tx.ReadTx, logins, c.GetProof(), r.tx.LeaderNow())
+		logins.Invitation = nil
+		return isInvited
 	case registry.LoginByPasskey:
 		key := logins.Passkey(c.GetProof())
 		// A counter that does not rise tells of a copied key (WebAuthn section 6.1.1); keys that are meant to be copied have none.
@@ -115,7 +119,7 @@ func (r *applier) followIdentity(next *registry.Person) {
 	logins := r.tx.LoginsOf(next.Registrar, next.Name)
 	old, found := r.tx.Person(next.Registrar, next.Name)
 	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) || old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
-		logins.Sessions, logins.Passkeys, logins.APITokens = nil, nil, nil
+		logins.Sessions, logins.Passkeys, logins.APITokens, logins.Invitation = nil, nil, nil, nil
 		r.endTokensCreatedBy(next.Registrar, next.Name)
 	}
 	keepsOpenID := found && old.OpenID == next.OpenID
@@ -143,7 +147,8 @@ func (k *checker) loginOwner(registrar, name string) {
 }
 
 func (k *checker) loginMethod(method uint32) {
-	k.require(method >= uint32(registry.LoginByCertificate) && method <= uint32(registry.LoginByPasskey), "way", "", "there is no such way to log in")
+	isInvitation := method == uint32(registry.LoginByInvitation) && k.level >= registry.LevelOnboarding
+	k.require(isInvitation || method >= uint32(registry.LoginByCertificate) && method <= uint32(registry.LoginByPasskey), "way", "", "there is no such way to log in")
 }
 
 func (k *checker) sessionOpen(c *fsmpb.SessionOpen) {

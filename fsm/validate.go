@@ -111,6 +111,7 @@ func (row commandRow) validate(command *fsmpb.Command, level uint32) error {
 	k.require(len(command.GetReason()) <= 1024, "reason", "", "a reason has at most 1024 octets")
 	id := command.GetRequestId()
 	k.require(max(len(id.GetOriginNode()), len(id.GetViaNode())) <= 64, "request_id", "", "a node id has at most 64 characters")
+	k.agent(command.GetActor())
 	k.delegationWarning(command.GetDelegationWarning())
 	if row.check != nil {
 		row.check(k, row.body)
@@ -208,6 +209,7 @@ func (k *checker) registrarCreate(c *fsmpb.RegistrarCreate) {
 	k.require(c.GetCreditLimitMinor() >= 0, "credit_limit", "", "a credit limit is not negative")
 	k.require(c.GetLowBalanceMinor() >= 0, "low_balance", "", "a threshold of a low balance is not negative")
 	k.registrarPublic(c.GetPublic())
+	k.ownCertificates(c.GetOwnCertificates(), len(c.GetCertificateSha256()))
 	k.registrarAccess(c.GetSources(), nil, c.GetThinTlds(), c.GetQueryRate(), c.GetTransformRate())
 }
 
@@ -227,7 +229,9 @@ func (k *checker) registrarUpdate(c *fsmpb.RegistrarUpdate) {
 	k.registrarAccess(c.GetAddSources(), c.GetRemoveSources(), slices.Concat(c.GetAddThinTlds(), c.GetRemoveThinTlds()), c.GetQueryRate(), c.GetTransformRate())
 	k.registrarAccounts(c)
 	state := registry.RegistrarState(c.GetState())
-	k.require(c.State == nil || state == registry.RegistrarActive || state == registry.RegistrarSuspended, "state", fmt.Sprint(c.GetState()), "a registrar is active or suspended")
+	k.ownCertificates(c.GetAddOwnCertificates(), 0)
+	isTesting := state == registry.RegistrarTesting && k.level >= registry.LevelOnboarding
+	k.require(c.State == nil || isTesting || state == registry.RegistrarActive || state == registry.RegistrarSuspended, "state", fmt.Sprint(c.GetState()), "a registrar is active or suspended")
 	k.require(c.State == nil || !c.GetDisable(), "state", fmt.Sprint(c.GetState()), "a registrar that is disabled is in no other state")
 }
 

@@ -13,6 +13,10 @@ import (
 type Directory struct {
 	// ByName and ByHandle have every registrar, sorted by its place in the results of a search.
 	ByName, ByHandle []DirectoryEntry
+	// House is the house registrar, nil if there is none.
+	House *Registrar
+	// OwnCertificates has the registrars by the fingerprints of their own certificates.
+	OwnCertificates map[string]RegistrarID
 
 	handles  map[RegistrarID]string
 	byHandle map[string]*Registrar
@@ -31,11 +35,17 @@ type DirectoryEntry struct {
 func NewDirectory(all []*Registrar) *Directory {
 	d := &Directory{
 		handles: map[RegistrarID]string{}, byHandle: map[string]*Registrar{}, byID: map[RegistrarID]*Registrar{}, byName: map[string]*Registrar{},
-		ofNumber: map[uint32][]RegistrarID{},
+		ofNumber: map[uint32][]RegistrarID{}, OwnCertificates: map[string]RegistrarID{},
 	}
 	roids := map[string]RegistrarID{}
 	for _, r := range all {
 		d.byID[r.ID], roids[string(r.ROID)] = r, r.ID
+		if r.House {
+			d.House = r
+		}
+		for _, c := range r.OwnCertificates {
+			d.OwnCertificates[string(c.SHA256)] = r.ID
+		}
 		if r.IANAID != 0 {
 			d.ofNumber[r.IANAID] = append(d.ofNumber[r.IANAID], r.ID)
 		}

@@ -29,6 +29,7 @@ const (
 	LoginByTicket      LoginWay = 2 // which the holder of a certificate has asked for
 	LoginByOpenID      LoginWay = 3
 	LoginByPasskey     LoginWay = 4
+	LoginByInvitation  LoginWay = 5
 )
 
 // LoginHandle stands for a person in tokens and passkeys.
@@ -44,6 +45,8 @@ type Logins struct {
 	Sessions  []Session
 	Passkeys  []Passkey
 	APITokens []APIToken
+	// Invitation is nil once it is accepted.
+	Invitation *Invitation
 	// IsRevoked keeps out, at OpenID too, an operator all of whose certificates were revoked, until
 	// the OpenID identity is removed or replaced.
 	IsRevoked bool

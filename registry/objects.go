@@ -335,6 +335,8 @@ const (
 	RegistrarSuspended RegistrarState = 2
 	// RegistrarDisabled may not even log in; its objects stay.
 	RegistrarDisabled RegistrarState = 3
+	// RegistrarTesting is being onboarded. Its people use the console, and its software only its test registry.
+	RegistrarTesting RegistrarState = 4
 )
 
 // String returns the state as the command line shows it.
@@ -344,6 +346,8 @@ func (s RegistrarState) String() string {
 		return "suspended"
 	case RegistrarDisabled:
 		return "disabled"
+	case RegistrarTesting:
+		return "testing"
 	default:
 		return "active"
 	}
@@ -370,6 +374,13 @@ type Registrar struct {
 	PinsCertificates bool
 	// BarredCertificates are those that staff have taken away, the latest last. Only staff can pin them again.
 	BarredCertificates [][]byte
+	// OwnCertificates describes those of its certificates that the cluster's CA did not issue.
+	OwnCertificates []PinnedCertificate
+	// House marks the registry's own registrar. Staff and registrants give its orders, its credit has
+	// no limit, and it gets no invoices.
+	House bool
+	// PassedTests lists what has succeeded in its test registry while it was in the state testing.
+	PassedTests []PassedTest
 	// Sources are the networks from which it may log in; empty means from anywhere.
 	Sources []netip.Prefix
 	// QueryRate and TransformRate bound its commands a second on one node; 0 stands for what

@@ -37,7 +37,7 @@ func (tx *ReadTx) EachLogins(fn func(*registry.Logins)) {
 // PutLogins writes a person's sessions and passkeys.
 func (tx *Tx) PutLogins(l *registry.Logins) {
 	k := tableLogins.key().tail(string(registry.LoginHandle(l.Registrar, l.Name)))
-	if len(l.Sessions) > 0 || len(l.Passkeys) > 0 || len(l.APITokens) > 0 || l.IsRevoked {
+	if len(l.Sessions) > 0 || len(l.Passkeys) > 0 || len(l.APITokens) > 0 || l.IsRevoked || l.Invitation != nil {
 		tx.set(k, writeRow(l, loginsFields))
 	} else if tx.has(k) {
 		tx.del(k)
@@ -48,7 +48,7 @@ func (tx *Tx) PutLogins(l *registry.Logins) {
 func (tx *ReadTx) ConsolePerson(registrar registry.RegistrarID, name string) (*registry.Person, bool) {
 	if registrar != "" {
 		employer, found := tx.Registrar(registrar)
-		if !found || employer.State != registry.RegistrarActive && employer.State != registry.RegistrarSuspended {
+		if !found || employer.State == registry.RegistrarDisabled {
 			return nil, false
 		}
 		return tx.Person(registrar, name)
@@ -103,6 +103,14 @@ func loginsFields(f *fields, l *registry.Logins) {
 	messages(f, 4, &l.Passkeys, passkeyFields)
 	f.flag(5, &l.IsRevoked)
 	messages(f, 760, &l.APITokens, apiTokenFields)
+	optional(f, 950, &l.Invitation, invitationFields)
+}
+
+func invitationFields(f *fields, i *registry.Invitation) {
+	text(f, 1, &i.Email)
+	text(f, 2, &i.NoticeKey)
+	f.bytes(3, &i.LinkSHA256)
+	f.time(4, &i.ExpiresAt)
 }
 
 func apiTokenFields(f *fields, t *registry.APIToken) {

@@ -72,6 +72,20 @@ func registrarFields(f *fields, r *registry.Registrar) {
 	f.flag(146, &r.AwaitsActivation)
 	f.byteLists(147, &r.BarredCertificates)
 	message(f, 170, &r.Public, !r.Public.IsZero(), registrarPublicFields)
+	f.flag(950, &r.House)
+	messages(f, 951, &r.OwnCertificates, pinnedCertificateFields)
+	messages(f, 952, &r.PassedTests, passedTestFields)
+}
+
+func pinnedCertificateFields(f *fields, c *registry.PinnedCertificate) {
+	f.bytes(1, &c.SHA256)
+	text(f, 2, &c.Subject)
+	f.time(3, &c.ExpiresAt)
+}
+
+func passedTestFields(f *fields, p *registry.PassedTest) {
+	text(f, 1, &p.Operation)
+	f.time(2, &p.At)
 }
 
 func (f *fields) networks(num protowire.Number, v *[]netip.Prefix) {

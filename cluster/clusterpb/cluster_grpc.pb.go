@@ -1316,6 +1316,7 @@ const (
 	Admin_CountMisfits_FullMethodName       = "/cadastre.cluster.v1.Admin/CountMisfits"
 	Admin_HostUsers_FullMethodName          = "/cadastre.cluster.v1.Admin/HostUsers"
 	Admin_GetRegistrar_FullMethodName       = "/cadastre.cluster.v1.Admin/GetRegistrar"
+	Admin_HouseOrder_FullMethodName         = "/cadastre.cluster.v1.Admin/HouseOrder"
 	Admin_ListRegistrars_FullMethodName     = "/cadastre.cluster.v1.Admin/ListRegistrars"
 	Admin_CreateToken_FullMethodName        = "/cadastre.cluster.v1.Admin/CreateToken"
 	Admin_TransferLeader_FullMethodName     = "/cadastre.cluster.v1.Admin/TransferLeader"
@@ -1413,6 +1414,8 @@ type AdminClient interface {
 	// HostUsers lists the domains that are delegated to a host, a page with each call.
 	HostUsers(ctx context.Context, in *HostUsersRequest, opts ...grpc.CallOption) (*HostUsersResponse, error)
 	GetRegistrar(ctx context.Context, in *GetRegistrarRequest, opts ...grpc.CallOption) (*Registrar, error)
+	// HouseOrder answers an EPP command that the caller gives for the house registrar.
+	HouseOrder(ctx context.Context, in *HouseOrderRequest, opts ...grpc.CallOption) (*HouseOrderResponse, error)
 	ListRegistrars(ctx context.Context, in *ListRegistrarsRequest, opts ...grpc.CallOption) (*ListRegistrarsResponse, error)
 	// CreateToken makes a one-time token with which a node can join.
 	CreateToken(ctx context.Context, in *CreateTokenRequest, opts ...grpc.CallOption) (*CreateTokenResponse, error)
@@ -1653,6 +1656,16 @@ func (c *adminClient) GetRegistrar(ctx context.Context, in *GetRegistrarRequest,
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(Registrar)
 	err := c.cc.Invoke(ctx, Admin_GetRegistrar_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) HouseOrder(ctx context.Context, in *HouseOrderRequest, opts ...grpc.CallOption) (*HouseOrderResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(HouseOrderResponse)
+	err := c.cc.Invoke(ctx, Admin_HouseOrder_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2483,6 +2496,8 @@ type AdminServer interface {
 	// HostUsers lists the domains that are delegated to a host, a page with each call.
 	HostUsers(context.Context, *HostUsersRequest) (*HostUsersResponse, error)
 	GetRegistrar(context.Context, *GetRegistrarRequest) (*Registrar, error)
+	// HouseOrder answers an EPP command that the caller gives for the house registrar.
+	HouseOrder(context.Context, *HouseOrderRequest) (*HouseOrderResponse, error)
 	ListRegistrars(context.Context, *ListRegistrarsRequest) (*ListRegistrarsResponse, error)
 	// CreateToken makes a one-time token with which a node can join.
 	CreateToken(context.Context, *CreateTokenRequest) (*CreateTokenResponse, error)
@@ -2658,6 +2673,9 @@ func (UnimplementedAdminServer) HostUsers(context.Context, *HostUsersRequest) (*
 }
 func (UnimplementedAdminServer) GetRegistrar(context.Context, *GetRegistrarRequest) (*Registrar, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetRegistrar not implemented")
+}
+func (UnimplementedAdminServer) HouseOrder(context.Context, *HouseOrderRequest) (*HouseOrderResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method HouseOrder not implemented")
 }
 func (UnimplementedAdminServer) ListRegistrars(context.Context, *ListRegistrarsRequest) (*ListRegistrarsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListRegistrars not implemented")
@@ -3063,6 +3081,24 @@ func _Admin_GetRegistrar_Handler(srv interface{}, ctx context.Context, dec func(
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).GetRegistrar(ctx, req.(*GetRegistrarRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_HouseOrder_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(HouseOrderRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).HouseOrder(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_HouseOrder_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).HouseOrder(ctx, req.(*HouseOrderRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -4271,6 +4307,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "GetRegistrar",
 			Handler:    _Admin_GetRegistrar_Handler,
+		},
+		{
+			MethodName: "HouseOrder",
+			Handler:    _Admin_HouseOrder_Handler,
 		},
 		{
 			MethodName: "ListRegistrars",

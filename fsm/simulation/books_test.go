@@ -187,6 +187,7 @@ func (b *books) judge(e *event) {
 	b.delegations(e)
 	b.failing(e)
 	b.mail(e)
+	b.onboarding(e)
 	b.money(e)
 	b.secrets(e)
 	for _, t := range e.touched {

@@ -34,7 +34,7 @@ type generator struct {
 
 // generators has a row for every command of the log.
 func generators() []generator {
-	return slices.Concat(probeGenerators(), followGenerators(), domainGenerators(), objectGenerators(), staffGenerators(), peopleGenerators(), policyGenerators(), eligibilityGenerators(), verificationGenerators(), mailGenerators(), webhookGenerators(), clusterGenerators(), erasureGenerators(), billingGenerators(), bankGenerators(), zoneGenerators())
+	return slices.Concat(probeGenerators(), followGenerators(), domainGenerators(), objectGenerators(), staffGenerators(), peopleGenerators(), policyGenerators(), eligibilityGenerators(), verificationGenerators(), mailGenerators(), onboardingGenerators(), webhookGenerators(), clusterGenerators(), erasureGenerators(), billingGenerators(), bankGenerators(), zoneGenerators())
 }
 
 func byRegistrar() sender { return sender{kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR} }
@@ -272,6 +272,9 @@ func (g *dice) actorFor(row *generator) *fsmpb.Actor {
 		return operator(g.staffWith(from.role))
 	case fsmpb.ActorKind_ACTOR_KIND_OFFLINE:
 		return &fsmpb.Actor{Kind: from.kind, Id: "offline"}
+	}
+	if agent := g.houseAgent(); agent != nil {
+		return agent
 	}
 	if g.features["people"] && g.oneIn(12) {
 		return g.personOf(g.by)

@@ -100,7 +100,7 @@ func (b *books) money(e *event) {
 		r.restoreFee, r.restoreRenewal = fee.GetAmountMinor()-taken, b.due(e.is, d, "renew", e.by, 1, e.is.now)
 	}
 	if taken > 0 && e.verb != "domain_restore_report" { // what that costs was asked for before
-		b.require(e, e.result.GetAccount().GetBalanceMinor() >= -e.is.registrar(e.by).CreditLimit, prices, "%s spent what it does not have", e.by)
+		b.require(e, e.is.registrar(e.by).House || e.result.GetAccount().GetBalanceMinor() >= -e.is.registrar(e.by).CreditLimit, prices, "%s spent what it does not have", e.by)
 	}
 }
 

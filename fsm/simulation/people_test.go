@@ -75,7 +75,8 @@ func (b *books) rightsOfRegistrar(e *event, from sender) {
 	}
 	state := e.was.registrar(e.by).State
 	isForSuspended := slices.Contains([]string{"poll_ack", "auth_info_failure", "login_end", "passkey_add", "api_token_revoke", "person_remove"}, e.does)
-	b.require(e, state == registry.RegistrarActive || state == registry.RegistrarSuspended && isForSuspended, rights, "%s is %v", e.by, state)
+	isSettingUp := state == registry.RegistrarTesting && from.kind != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && e.does != "domain_unlock"
+	b.require(e, state == registry.RegistrarActive || state == registry.RegistrarSuspended && isForSuspended || isSettingUp, rights, "%s is %v", e.by, state)
 	name := e.executed.GetActor().GetPerson()
 	person := e.was.person(e.by, name)
 	switch {

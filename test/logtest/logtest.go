@@ -53,7 +53,7 @@ func New(t testing.TB) *Registry {
 }
 
 // Command reads "ACTOR VERB JSON". The actor is staff, system, offline, a registrar, or
-// REGISTRAR/PERSON.
+// REGISTRAR/PERSON, where PERSON may be an agent such as staff:ann.
 func (r *Registry) Command(line string) *fsmpb.Command {
 	r.t.Helper()
 	words, c := strings.SplitN(line, " ", 3), &fsmpb.Command{}
@@ -68,6 +68,9 @@ func (r *Registry) Command(line string) *fsmpb.Command {
 	}
 	id, person, _ := strings.Cut(words[0], "/")
 	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: id, Person: person}
+	if agent := registry.ParseAgent(person); !agent.IsZero() {
+		c.Actor.Person, c.Actor.Staff, c.Actor.Contact = "", agent.Staff, string(agent.Contact)
+	}
 	switch id {
 	case "staff":
 		c.Actor.Kind, c.Reason = fsmpb.ActorKind_ACTOR_KIND_OPERATOR, "a test"

@@ -1,0 +1,92 @@
+package fsm
+
+import (
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// contactRank is how much a contact may do with a name of the house registrar. Each rank includes
+// those below it.
+type contactRank uint8
+
+const (
+	rankNone contactRank = iota
+	rankTechnical
+	rankAdministrative
+	rankRegistrant
+	// rankStaff is above that of any contact.
+	rankStaff
+)
+
+func rankOf(d *registry.Domain, id registry.ContactID) (rank contactRank) {
+	if d.Registrant != "" && d.Registrant.Key() == id.Key() {
+		return rankRegistrant
+	}
+	for _, c := range d.Contacts {
+		switch {
+		case c.ID.Key() != id.Key():
+		case c.Role == "admin":
+			rank = rankAdministrative
+		case c.Role == "tech":
+			rank = max(rank, rankTechnical)
+		}
+	}
+	return rank
+}
+
+// rankForUpdate returns the lowest rank that may make all changes of the update.
+func rankForUpdate(c *fsmpb.DomainUpdate) contactRank {
+	rank := rankTechnical
+	c.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
+		switch field.Name() {
+		case "name", "add_name_servers", "remove_name_servers", "add_host_attributes", "remove_host_attributes",
+			"remove_all_ds", "remove_ds", "remove_keys", "add_ds", "add_keys":
+		case "add_contacts", "remove_contacts":
+			rank = max(rank, rankAdministrative)
+		case "registrant", "auth_info":
+			rank = max(rank, rankRegistrant)
+		default:
+			rank = rankStaff
+		}
+		return true
+	})
+	return rank
+}
+
+// requireContactMay refuses an order for the house registrar that is beyond the contact's roles.
+func (r *applier) requireContactMay(house *registry.Registrar, id registry.ContactID, command *fsmpb.Command) error {
+	if !r.tx.HasContact(id) || !r.contactMay(house, id, command) {
+		return refuse(registry.CodeAuthorization, "contact", string(id), "the roles of this contact do not allow this")
+	}
+	return nil
+}
+
+func (r *applier) contactMay(house *registry.Registrar, id registry.ContactID, command *fsmpb.Command) bool {
+	has := func(rank contactRank, name registry.DomainName) bool {
+		d, found := r.tx.Domain(name)
+		return found && d.Sponsor == house.ID && rankOf(d, id) >= rank
+	}
+	subject := registry.DomainName(commandSubject(command))
+	switch c := command.GetBody().(type) {
+	case *fsmpb.Command_DomainUpdate:
+		return has(rankForUpdate(c.DomainUpdate), subject)
+	case *fsmpb.Command_DomainDelete:
+		return has(rankRegistrant, subject)
+	case *fsmpb.Command_HostCreate:
+		above, isInside := nameAbove(&r.tx.ReadTx, subject)
+		return !isInside || has(rankTechnical, above)
+	case *fsmpb.Command_HostUpdate, *fsmpb.Command_HostDelete:
+		update := command.GetHostUpdate()
+		above, isInside := nameAbove(&r.tx.ReadTx, subject)
+		return isInside && has(rankTechnical, above) && update.GetNewName() == "" && len(update.GetAddStatuses())+len(update.GetRemoveStatuses()) == 0
+	case *fsmpb.Command_ContactCreate:
+		return len(c.ContactCreate.GetChecks()) == 0
+	case *fsmpb.Command_ContactUpdate:
+		update := c.ContactUpdate
+		return registry.ContactID(update.GetId()).Key() == id.Key() && len(update.GetAddStatuses())+len(update.GetRemoveStatuses())+len(update.GetChecks()) == 0
+	default:
+		return false
+	}
+}

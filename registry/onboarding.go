@@ -1,0 +1,89 @@
+package registry
+
+import (
+	"bytes"
+	"slices"
+	"time"
+)
+
+// LevelOnboarding has the state testing, certificates of other issuers, and invitations.
+const LevelOnboarding uint32 = 6
+
+// PinnedCertificate describes a certificate that the cluster's CA did not issue. Its fingerprint is
+// also in Registrar.CertificateSHA256. Only the EPP ports accept it.
+type PinnedCertificate struct {
+	SHA256    []byte
+	Subject   string
+	ExpiresAt time.Time
+}
+
+// OwnCertificate returns the registrar's own certificate with the fingerprint, nil if it has none.
+func (r *Registrar) OwnCertificate(fingerprint []byte) *PinnedCertificate {
+	if at := slices.IndexFunc(r.OwnCertificates, func(c PinnedCertificate) bool { return bytes.Equal(c.SHA256, fingerprint) }); at >= 0 {
+		return &r.OwnCertificates[at]
+	}
+	return nil
+}
+
+// TestOperation is an EPP operation of a registrar's technical test. Stored.
+type TestOperation string
+
+// The operations.
+const (
+	TestLogin          TestOperation = "login"
+	TestContactCreate  TestOperation = "contact:create"
+	TestContactUpdate  TestOperation = "contact:update"
+	TestHostCreate     TestOperation = "host:create"
+	TestDomainCheck    TestOperation = "domain:check"
+	TestDomainCreate   TestOperation = "domain:create"
+	TestDomainInfo     TestOperation = "domain:info"
+	TestDomainUpdate   TestOperation = "domain:update"
+	TestDomainRenew    TestOperation = "domain:renew"
+	TestDomainTransfer TestOperation = "domain:transfer"
+	TestPollAck        TestOperation = "poll:ack"
+	TestDomainDelete   TestOperation = "domain:delete"
+)
+
+// TestOperations returns all operations, in an order in which they can be done.
+func TestOperations() []TestOperation {
+	return []TestOperation{
+		TestLogin, TestContactCreate, TestContactUpdate, TestHostCreate, TestDomainCheck, TestDomainCreate,
+		TestDomainInfo, TestDomainUpdate, TestDomainRenew, TestDomainTransfer, TestPollAck, TestDomainDelete,
+	}
+}
+
+// PassedTest records when an operation first succeeded in a registrar's test registry.
+type PassedTest struct {
+	Operation TestOperation
+	At        time.Time
+}
+
+// PassedAt returns when the registrar passed the operation, and whether it has.
+func (r *Registrar) PassedAt(operation TestOperation) (time.Time, bool) {
+	for _, p := range r.PassedTests {
+		if p.Operation == operation {
+			return p.At, true
+		}
+	}
+	return time.Time{}, false
+}
+
+// InvitationLifetime is how long an invitation can be accepted: a working week and its weekend.
+const InvitationLifetime = 7 * 24 * time.Hour
+
+// NoticeInvitation is the kind of the notice that brings an invitation's link.
+const NoticeInvitation = "invitation"
+
+// Invitation lets one of a registrar's people log in to the console once, to add a passkey. Its
+// link is either mailed or given to whoever invited.
+type Invitation struct {
+	// Email is where the link is mailed, and NoticeKey the key of that notice, which has the link's hash.
+	Email, NoticeKey string
+	// LinkSHA256 is the hash of a link that is not mailed.
+	LinkSHA256 []byte
+	// ExpiresAt is by the leader's clock.
+	ExpiresAt time.Time
+}
+
+// IsOpen reports whether there is an invitation that can still be accepted.
+func (i *Invitation) IsOpen(now time.Time) bool { return i != nil && now.Before(i.ExpiresAt) }
