@@ -108,6 +108,9 @@ const (
 	LevelBilling uint32 = 6
 	// LevelRenewalRate counts the names that are deleted, by the month in which their term ends.
 	LevelRenewalRate uint32 = 6
+	// LevelLargeZones keeps a zone's journal by time and bytes, keeps a long list of names that wait
+	// for publication on disk, and lets a renewal carry only the new signatures.
+	LevelLargeZones uint32 = 6
 	// LevelLongPlaces names a copied contact by a hash where its place in the log is too long for an
 	// id, as it can be after a restore.
 	LevelLongPlaces uint32 = 6

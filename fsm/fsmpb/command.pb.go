@@ -16940,7 +16940,10 @@ type OwnerChange struct {
 	// The owner leaves a chain of NSEC records.
 	Unchain bool `protobuf:"varint,202,opt,name=unchain,proto3" json:"unchain,omitempty"`
 	// When the first of its signatures is to be renewed, Unix milliseconds; 0: never.
-	ResignAtMs    int64 `protobuf:"varint,203,opt,name=resign_at_ms,json=resignAtMs,proto3" json:"resign_at_ms,omitempty"`
+	ResignAtMs int64 `protobuf:"varint,203,opt,name=resign_at_ms,json=resignAtMs,proto3" json:"resign_at_ms,omitempty"`
+	// In place of rrs, where only signatures change: the expiration, inception, key tag and signature
+	// of each published RRSIG record, in their order. An NSEC3 record then needs no owner.
+	Signatures    []byte `protobuf:"bytes,1050,opt,name=signatures,proto3" json:"signatures,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -17015,6 +17018,13 @@ func (x *OwnerChange) GetResignAtMs() int64 {
 		return x.ResignAtMs
 	}
 	return 0
+}
+
+func (x *OwnerChange) GetSignatures() []byte {
+	if x != nil {
+		return x.Signatures
+	}
+	return nil
 }
 
 // OrgLink says that an organisation acts in a role for an object (RFC 8544).
@@ -21439,7 +21449,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\acleaned\x18\x06 \x03(\tR\acleaned\x12\x1c\n" +
 	"\tsigned_as\x18\xc8\x01 \x01(\tR\bsignedAs\x12&\n" +
 	"\vdelegations\x18\xc9\x01 \x01(\x04H\x00R\vdelegations\x88\x01\x01B\x0e\n" +
-	"\f_delegations\"\xa8\x01\n" +
+	"\f_delegations\"\xc9\x01\n" +
 	"\vOwnerChange\x12\x14\n" +
 	"\x05owner\x18\x01 \x01(\tR\x05owner\x12\x10\n" +
 	"\x03rrs\x18\x02 \x01(\fR\x03rrs\x12\x1c\n" +
@@ -21447,7 +21457,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x05nsec3\x18\xc9\x01 \x01(\bR\x05nsec3\x12\x19\n" +
 	"\aunchain\x18\xca\x01 \x01(\bR\aunchain\x12!\n" +
 	"\fresign_at_ms\x18\xcb\x01 \x01(\x03R\n" +
-	"resignAtMs\"-\n" +
+	"resignAtMs\x12\x1f\n" +
+	"\n" +
+	"signatures\x18\x9a\b \x01(\fR\n" +
+	"signatures\"-\n" +
 	"\aOrgLink\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\tR\x04role\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\"I\n" +
