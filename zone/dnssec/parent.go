@@ -31,6 +31,14 @@ func PointedTo(tld *registry.TLD, keys []registry.ZoneKey, rrs []dns.RR) (ids []
 	return ids
 }
 
+// DSSet returns the DS records that point to the keys.
+func DSSet(tld *registry.TLD, keys []registry.ZoneKey) (rrs []dns.RR) {
+	for i := range keys {
+		rrs = append(rrs, DelegationSigner(tld, &keys[i]))
+	}
+	return rrs
+}
+
 // isDigestOf reports whether a DS record of whatever digest is of the key.
 func isDigestOf(ds *dns.DS, key *dns.DNSKEY) bool {
 	want := key.ToDS(ds.DigestType)

@@ -26,13 +26,13 @@ func (w *world) shines() {
 		registered[string(h.Name)+"."] = len(h.Addresses) > 0
 	}
 	asPublished := func(z *zone, host string) bool {
-		return len(z.set(host, dns.TypeA))+len(z.set(host, dns.TypeAAAA)) > 0
+		return len(z.Set(host, dns.TypeA))+len(z.Set(host, dns.TypeAAAA)) > 0
 	}
 	asRegistered := func(z *zone, host string) bool { return registered[host] || asPublished(z, host) }
 	for _, z := range w.zones {
-		for owner := range z.owners {
-			if z.isCut(owner) && !w.answers(z, owner, asPublished, 0) && w.answers(z, owner, asRegistered, 0) {
-				w.fail("%s is dark: no address of its name servers is to be had, but they are registered: %v", owner, z.set(owner, dns.TypeNS))
+		for owner := range z.Owners {
+			if z.IsCut(owner) && !w.answers(z, owner, asPublished, 0) && w.answers(z, owner, asRegistered, 0) {
+				w.fail("%s is dark: no address of its name servers is to be had, but they are registered: %v", owner, z.Set(owner, dns.TypeNS))
 			}
 		}
 	}
@@ -43,15 +43,15 @@ func (w *world) answers(z *zone, cut string, has addressed, depth int) bool {
 	if depth == maxDepth {
 		return false
 	}
-	return slices.ContainsFunc(z.set(cut, dns.TypeNS), func(rr dns.RR) bool {
+	return slices.ContainsFunc(z.Set(cut, dns.TypeNS), func(rr dns.RR) bool {
 		host := rr.(*dns.NS).Ns
 		at := slices.IndexFunc(w.zones, func(o *zone) bool { return dns.IsSubDomain(o.apex(), host) })
 		if at < 0 {
 			return true // some other registry's business
 		}
 		home := w.zones[at]
-		above := home.cutAbove(host)
-		if home.isCut(host) {
+		above := home.CutAbove(host)
+		if home.IsCut(host) {
 			above = host
 		}
 		switch {

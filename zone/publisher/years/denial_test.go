@@ -52,9 +52,9 @@ func (a *answer) signed() string {
 			sig, ok := rr.(*dns.RRSIG)
 			return ok && lower(sig.Hdr.Name) == owner && sig.TypeCovered == rrtype
 		}
-		records := a.z.owners[owner]
+		records := a.z.Owners[owner]
 		if rrtype == dns.TypeNSEC3 {
-			records = a.z.hashed[owner]
+			records = a.z.Hashed[owner]
 		}
 		want, signatures := 0, 0
 		for _, r := range records {
@@ -117,7 +117,7 @@ func (a *answer) lacks(types []uint16, rrtype uint16, name string) string {
 		return "the proof lists the type at " + name
 	case rrtype == dns.TypeDS && has(dns.TypeSOA) && name != a.z.apex():
 		return "the proof is that of the child at " + name
-	case rrtype == dns.TypeDS && !has(dns.TypeNS) && a.z.isCut(name):
+	case rrtype == dns.TypeDS && !has(dns.TypeNS) && a.z.IsCut(name):
 		return "the proof knows no delegation at " + name
 	case rrtype != dns.TypeDS && has(dns.TypeNS) && !has(dns.TypeSOA):
 		return "the proof is that of a delegation at " + name

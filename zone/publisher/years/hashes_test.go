@@ -11,13 +11,16 @@ import (
 	"github.com/miekg/dns"
 )
 
+// maxHashes bounds the hashes that are remembered.
+const maxHashes = 200_000
+
 // hash returns the hash of a name without salt and further iterations, as owner names have it (RFC
 // 5155 section 5).
 func (w *world) hash(name string) string {
 	if known, found := w.hashes[name]; found {
 		return known
 	}
-	if len(w.hashes) > maxVerified {
+	if len(w.hashes) > maxHashes {
 		clear(w.hashes)
 	}
 	wire := make([]byte, 256)
@@ -78,11 +81,11 @@ func coversName(n *dns.NSEC, name string) bool {
 // spares sees that the proofs deny no name that the zone has: resolvers may use them for other
 // questions too (RFC 8198).
 func (a *answer) spares() string {
-	for _, owner := range slices.Sorted(maps.Keys(a.z.owners)) {
-		if a.z.cutAbove(owner) != "" {
+	for _, owner := range slices.Sorted(maps.Keys(a.z.Owners)) {
+		if a.z.CutAbove(owner) != "" {
 			continue
 		}
-		insecure := a.z.isCut(owner) && len(a.z.set(owner, dns.TypeDS)) == 0
+		insecure := a.z.IsCut(owner) && len(a.z.Set(owner, dns.TypeDS)) == 0
 		if n := a.covering(owner); n != nil && !(insecure && n.Flags&1 == 1) {
 			return fmt.Sprintf("the proof %s denies %s", n, owner)
 		}

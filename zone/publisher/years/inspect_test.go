@@ -1,9 +1,12 @@
 package years_test
 
 import (
+	"time"
+
 	"github.com/miekg/dns"
 
 	"cadastre/store"
+	"cadastre/zone/caches"
 )
 
 // inspect looks at the zone when its leader has nothing left to do.
@@ -31,13 +34,13 @@ func (z *zone) delegates() {
 			want[string(d.Name)+"."] = len(d.NameServers)
 		}
 	}
-	for owner := range z.owners {
-		if z.isCut(owner) && want[owner] == 0 {
+	for owner := range z.Owners {
+		if z.IsCut(owner) && want[owner] == 0 {
 			z.w.fail("%s is delegated, but should not be", owner)
 		}
 	}
 	for name, servers := range want {
-		if got := len(z.set(name, dns.TypeNS)); got != servers {
+		if got := len(z.Set(name, dns.TypeNS)); got != servers {
 			z.w.fail("%s has %d name servers in the zone, want %d", name, got, servers)
 		}
 	}
@@ -47,14 +50,14 @@ func (z *zone) delegates() {
 // the SOA record says (RFC 9077).
 func (z *zone) endures() {
 	now := z.w.at
-	soa := z.set(z.apex(), dns.TypeSOA)[0].(*dns.SOA)
-	for _, owners := range []map[string][]record{z.owners, z.hashed} {
+	soa := z.Set(z.apex(), dns.TypeSOA)[0].(*dns.SOA)
+	for _, owners := range []map[string][]caches.Record{z.Owners, z.Hashed} {
 		for _, records := range owners {
 			for _, r := range records {
 				switch rr := r.RR.(type) {
 				case *dns.RRSIG:
-					if left := int64(int32(rr.Expiration - uint32(now.Unix()))); left < int64(rr.OrigTtl)+int64(z.propagation().Seconds()) {
-						z.w.fail("a signature ends in %d seconds, while caches have it: %s", left, rr)
+					if last := caches.LastSafe(rr, now, z.propagation()); last.Before(now.Truncate(time.Second)) {
+						z.w.fail("since %s caches may have a signature beyond its end: %s", last, rr)
 					}
 				case *dns.NSEC, *dns.NSEC3:
 					if rr.Header().Ttl > min(soa.Minttl, soa.Hdr.Ttl) {

@@ -11,6 +11,7 @@ import (
 	"cadastre/dnsedge"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone/caches"
 )
 
 // source shows the published zones to a server.
@@ -35,8 +36,8 @@ func (s *source) Load(_ context.Context, tld string, fn func(dnsedge.Owner) erro
 			return err == nil
 		})
 		tx.EachNSEC3(name, func(rrs []byte) bool {
-			if err == nil {
-				owner := s.w.zone(tld).parse(rrs)[0].Header().Name
+			var owner string
+			if owner, _, err = dns.UnpackDomainName(rrs, 0); err == nil {
 				err = fn(dnsedge.Owner{Name: lower(owner[:len(owner)-1]), RRs: rrs, NSEC3: true})
 			}
 			return err == nil
@@ -85,9 +86,9 @@ func (w *world) serveWith(transfers *dnsedge.TransferConfig, fn func(server *dns
 // hasEnded reports whether the zone shows a signature that has ended.
 func (z *zone) hasEnded() bool {
 	now := uint32(z.w.at.Unix())
-	for _, owners := range []map[string][]record{z.owners, z.hashed} {
+	for _, owners := range []map[string][]caches.Record{z.Owners, z.Hashed} {
 		for _, records := range owners {
-			if slices.ContainsFunc(records, func(r record) bool {
+			if slices.ContainsFunc(records, func(r caches.Record) bool {
 				sig, ok := r.RR.(*dns.RRSIG)
 				return ok && int32(sig.Expiration-now) <= 0
 			}) {

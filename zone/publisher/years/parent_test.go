@@ -19,6 +19,8 @@ const hour, day = time.Hour, 24 * time.Hour
 type parent struct {
 	z  *zone
 	ds []dns.RR
+	// changedAt is since when it has that set.
+	changedAt time.Time
 	// follows is set if it takes the DS set from the zone's CDS records; if not, an operator sends
 	// it.
 	follows bool
@@ -38,23 +40,19 @@ func (p *parent) tags() (tags []uint16) {
 
 // put has all of its servers give out another DS set from now on.
 func (p *parent) put(rrs []dns.RR) {
-	c := p.z.caches
-	next := &version{name: p.z.apex() + " DS"}
 	for _, rr := range rrs {
 		rr.Header().Ttl = 86400
 		if s := p.z.policy.Signing.DSTTLSeconds; s > 0 {
 			rr.Header().Ttl = s
 		}
-		next.wire += rr.String()
-		next.rrs = append(next.rrs, rr)
+	}
+	if !sameDS(rrs, p.ds) {
+		p.changedAt = p.z.w.at
 	}
 	p.ds = rrs
 	p.z.w.in(10*time.Minute, func() {}) // the keeper asks that often
 	p.z.w.note("%s: the parent points to %v", p.z.name, p.tags())
-	var added *version
-	if c.ds, added = replace(c.ds, next, p.z.w.at, p.z.propagation()); added != nil {
-		c.check([]*version{added}, c.keys, c.all())
-	}
+	p.z.caches.PutDS(rrs, p.z.w.at, p.z.propagation())
 }
 
 // dnskey makes the record of a key from its parts.
@@ -78,7 +76,7 @@ func (p *parent) pointsTo(k *registry.ZoneKey) bool {
 // say, or what "cadastre key ds" prints.
 func (p *parent) wanted() (rrs []dns.RR) {
 	if p.follows {
-		for _, rr := range p.z.set(p.z.apex(), dns.TypeCDS) {
+		for _, rr := range p.z.Set(p.z.apex(), dns.TypeCDS) {
 			ds := rr.(*dns.CDS).DS
 			ds.Hdr.Rrtype = dns.TypeDS
 			rrs = append(rrs, &ds)
@@ -148,8 +146,7 @@ func (p *parent) tell() {
 	if p.z.policy.Signing.ParentServer != "" {
 		return
 	}
-	last := p.z.caches.ds[len(p.z.caches.ds)-1]
-	if p.z.w.at.Sub(last.from) < p.z.propagation() {
+	if p.z.w.at.Sub(p.changedAt) < p.z.propagation() {
 		return
 	}
 	for _, k := range p.z.keys() {

@@ -22,10 +22,10 @@ const (
 
 // exists reports whether the zone has a name, with records or above one that has some.
 func (z *zone) exists(name string) bool {
-	if len(z.owners[name]) > 0 {
+	if len(z.Owners[name]) > 0 {
 		return true
 	}
-	for owner := range z.owners {
+	for owner := range z.Owners {
 		if dns.IsSubDomain(name, owner) {
 			return true
 		}
@@ -35,14 +35,14 @@ func (z *zone) exists(name string) bool {
 
 // expected says what a question leads to, and for a referral where.
 func (z *zone) expected(name string, rrtype uint16) (outcome, string) {
-	if cut := z.cutAbove(name); cut != "" {
+	if cut := z.CutAbove(name); cut != "" {
 		return referral, cut
 	}
-	if z.isCut(name) && rrtype != dns.TypeDS {
+	if z.IsCut(name) && rrtype != dns.TypeDS {
 		return referral, name
 	}
 	switch {
-	case len(z.set(name, rrtype)) > 0:
+	case len(z.Set(name, rrtype)) > 0:
 		return positive, ""
 	case z.exists(name):
 		return noData, ""
@@ -53,7 +53,7 @@ func (z *zone) expected(name string, rrtype uint16) (outcome, string) {
 
 // ask puts random questions to a server and validates the answers.
 func (z *zone) ask(count int) {
-	names := slices.Sorted(maps.Keys(z.owners))
+	names := slices.Sorted(maps.Keys(z.Owners))
 	types := []uint16{dns.TypeA, dns.TypeDS, dns.TypeNS, dns.TypeMX, dns.TypeAAAA}
 	for range count {
 		name := pick(z.w, names)
@@ -63,7 +63,7 @@ func (z *zone) ask(count int) {
 		case 1:
 			name = "none." + name
 		case 2:
-			if above := z.above(name); len(above) > 0 {
+			if above := z.Above(name); len(above) > 0 {
 				name = pick(z.w, above)
 			}
 		}
@@ -74,9 +74,9 @@ func (z *zone) ask(count int) {
 // askAll puts every question to a server that may have an answer of its own.
 func (z *zone) askAll() {
 	names := make(map[string]bool)
-	for owner := range z.owners {
+	for owner := range z.Owners {
 		names[owner], names["none."+owner] = true, true
-		for _, above := range z.above(owner) {
+		for _, above := range z.Above(owner) {
 			names[above], names["none."+above] = true, true
 		}
 	}

@@ -31,8 +31,8 @@ func (w *world) resolve() {
 				continue
 			}
 			questions := map[string]uint16{z.apex(): dns.TypeSOA, "none." + z.apex(): dns.TypeA, "nic." + z.apex(): dns.TypeTXT, "a.nic." + z.apex(): dns.TypeA}
-			for owner := range z.owners {
-				if z.isCut(owner) {
+			for owner := range z.Owners {
+				if z.IsCut(owner) {
 					questions[owner] = dns.TypeDS
 				}
 			}

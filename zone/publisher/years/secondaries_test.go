@@ -16,6 +16,7 @@ import (
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/nameserver"
+	"cadastre/zone/caches"
 )
 
 const nsdConfig = `server:
@@ -216,7 +217,7 @@ func transfer(t *testing.T, apex, server string) (rrs []dns.RR) {
 
 // everything returns all published records.
 func (z *zone) everything() (rrs []dns.RR) {
-	for _, owners := range []map[string][]record{z.owners, z.hashed} {
+	for _, owners := range []map[string][]caches.Record{z.Owners, z.Hashed} {
 		for _, records := range owners {
 			for _, r := range records {
 				rrs = append(rrs, r.RR)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/zone/caches"
 	"github.com/miekg/dns"
 )
 
@@ -20,7 +21,7 @@ const toolTimeout = 30 * time.Second
 func (z *zone) file() string {
 	var text strings.Builder
 	var rest []string
-	for _, owners := range []map[string][]record{z.owners, z.hashed} {
+	for _, owners := range []map[string][]caches.Record{z.Owners, z.Hashed} {
 		for _, records := range owners {
 			for _, r := range records {
 				if r.Header().Rrtype == dns.TypeSOA {

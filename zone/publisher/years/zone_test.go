@@ -3,7 +3,6 @@ package years_test
 import (
 	"fmt"
 	"net/netip"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,30 +13,24 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone/caches"
 )
-
-// record is a published record with its bytes, which tell it from others.
-type record struct {
-	dns.RR
-	wire string
-}
 
 // zone is a TLD: its policy, what is published of it, and who has what of that.
 type zone struct {
+	*caches.Zone
 	w      *world
 	name   registry.DomainName
 	policy *registry.TLDPolicy
 	parent *parent
-	caches *caches
+	caches *resolvers
 	served *dnsedge.Zone
 	// leaving is set if the zone is on its way out of signing.
 	leaving bool
-	// owners are the published records by owner name, hashed those of the NSEC3 chain.
-	owners, hashed map[string][]record
 }
 
 func newZone(w *world, name registry.DomainName) *zone {
-	z := &zone{w: w, name: name, owners: make(map[string][]record), hashed: make(map[string][]record)}
+	z := &zone{w: w, name: name, Zone: caches.NewZone(string(name) + ".")}
 	z.policy = &registry.TLDPolicy{
 		ROIDSuffix: "EX", Currency: "EUR", MinPeriodYears: 1, MaxPeriodYears: 10, MaxNameServers: 13, AutoRenew: true, AllowPrivateAddresses: true,
 		AddGraceDays: 5, RedemptionDays: 30, PendingDeleteDays: 5, MaxRemovedPercent: 100,
@@ -49,7 +42,7 @@ func newZone(w *world, name registry.DomainName) *zone {
 		ApexTTLSeconds: 3600, DelegationTTLSeconds: 3600, SacrificialDomain: "kept." + name,
 	}
 	z.parent = newParent(z)
-	z.caches = newCaches(z)
+	z.caches = newResolvers(z)
 	z.policy.Signing = z.anySigning()
 	if err := z.put(); err != nil {
 		w.fail("the TLD %s: %v", name, err)
@@ -80,32 +73,17 @@ func (z *zone) keys() (keys []registry.ZoneKey) {
 }
 
 // isSigned reports whether the published zone shows keys.
-func (z *zone) isSigned() bool { return len(z.set(z.apex(), dns.TypeDNSKEY)) > 0 }
+func (z *zone) isSigned() bool { return len(z.Set(z.apex(), dns.TypeDNSKEY)) > 0 }
 
 func (z *zone) apex() string { return string(z.name) + "." }
-
-// set returns the published records of a type at an owner.
-func (z *zone) set(owner string, rrtype uint16) (rrs []dns.RR) {
-	for _, r := range z.owners[owner] {
-		if r.Header().Rrtype == rrtype {
-			rrs = append(rrs, r.RR)
-		}
-	}
-	return rrs
-}
 
 // published takes up a publication.
 func (z *zone) published(p *fsmpb.ZonePublish) {
 	changes := make([]dnsedge.Owner, 0, len(p.GetChanges()))
 	for _, c := range p.GetChanges() {
 		changes = append(changes, dnsedge.Owner{Name: c.GetOwner(), RRs: c.GetRrs(), NSEC3: c.GetNsec3()})
-		into := z.owners
-		if c.GetNsec3() {
-			into = z.hashed
-		}
-		into[c.GetOwner()+"."] = z.parse(c.GetRrs())
-		if len(c.GetRrs()) == 0 {
-			delete(into, c.GetOwner()+".")
+		if err := z.Put(c.GetOwner()+".", c.GetNsec3(), c.GetRrs()); err != nil {
+			z.w.fail("%v", err)
 		}
 	}
 	var err error
@@ -127,47 +105,8 @@ func (z *zone) published(p *fsmpb.ZonePublish) {
 	if z.w.recovers {
 		z.w.warns()
 	}
-	z.caches.look(z.w.at)
+	z.caches.Look(z.w.at, z.propagation()-time.Second) // the zone is looked at up to a second after it was published
 	z.ask(4)
-}
-
-func (z *zone) parse(rrs []byte) (out []record) {
-	for offset := 0; offset < len(rrs); {
-		rr, next, err := dns.UnpackRR(rrs, offset)
-		if err != nil {
-			z.w.fail("a published record of %s: %v", z.name, err)
-		}
-		out = append(out, record{RR: rr, wire: string(rrs[offset:next])})
-		offset = next
-	}
-	return out
-}
-
-// isCut reports whether a delegation is published at a name.
-func (z *zone) isCut(owner string) bool {
-	return owner != z.apex() && len(z.set(owner, dns.TypeNS)) > 0
-}
-
-// cutAbove returns the delegation above a name, "" if there is none.
-func (z *zone) cutAbove(owner string) string {
-	for _, name := range z.above(owner) {
-		if z.isCut(name) {
-			return name
-		}
-	}
-	return ""
-}
-
-// above lists the names between an owner and the apex, the highest first.
-func (z *zone) above(owner string) (names []string) {
-	for {
-		_, owner, _ = strings.Cut(owner, ".")
-		if len(owner) <= len(z.apex()) {
-			slices.Reverse(names)
-			return names
-		}
-		names = append(names, owner)
-	}
 }
 
 // describe tells the keys and parents of all zones.
