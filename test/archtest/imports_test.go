@@ -101,11 +101,17 @@ func rules() []rule {
 		},
 		{"admin/diagnose", with(machine, "zone", "registry/policy/document", "cluster/clusterpb", "query/disclose"), "a name has the same explanation on the command line and in the console"},
 		{"admin/jsondoc", with(machine, "cluster/clusterpb", "admin/diagnose", "query/events", "query/history"), "programs get the same shapes from the command line and from the API"},
+		{"admin/calendar", []string{"registry"}, "the console shows a rehearsal's report without bringing the rehearsal along"},
+		{
+			"admin/rehearsal",
+			with(machine, "raftnode", "zone", "zone/dnssec", "zone/publisher", "query/check", "registry/policy/document", "admin/calendar"),
+			"a rehearsal has nothing that sends, and nothing that reaches private keys",
+		},
 		{"admin/bankfile", with(machine, "registry/policy/document"), "a bank statement means the same wherever it is handed in"},
 		{"admin/labellist", with(state, "registry/policy/document", "fsm/fsmpb"), "a file of labels means the same wherever it is handed in"},
 		{"admin", with(operators, "cluster", "escrow/courier", "outbox/webhook"), "the operators' API reaches Raft through cluster and knows no other service"},
 		{"api", with(operators, "admin/jsondoc", "epp/eppxml", "epp/orders"), "of the cluster and of other services the API knows only the messages"},
-		{"console", with(operators, "epp/orders", "epp/eppxml"), "of the cluster and of other services the console knows only the messages"},
+		{"console", with(operators, "epp/orders", "epp/eppxml", "admin/calendar"), "of the cluster and of other services the console knows only the messages"},
 	}
 }
 

@@ -1,0 +1,69 @@
+package calendar
+
+import (
+	"cmp"
+	"fmt"
+
+	"cadastre/registry"
+)
+
+// Difference is what changes make of a rehearsal.
+type Difference struct {
+	Figures []Figure `json:"figures"`
+	// NewFindings and NewEvents are only in the run with the changes, the others only in that without.
+	NewFindings  []Finding `json:"new_findings"`
+	GoneFindings []Finding `json:"gone_findings"`
+	NewEvents    []Event   `json:"new_events"`
+	GoneEvents   []Event   `json:"gone_events"`
+}
+
+// Figure is a total that differs.
+type Figure struct {
+	Object  string `json:"object"`
+	What    string `json:"what"`
+	Without string `json:"without"`
+	With    string `json:"with"`
+}
+
+// Compare adds the run without the changes to the report, with the difference.
+func (r *Report) Compare(without *Report) {
+	d := &Difference{
+		Figures:     []Figure{},
+		NewFindings: missingFrom(without.Findings, r.Findings), GoneFindings: missingFrom(r.Findings, without.Findings),
+		NewEvents: missingFrom(without.Events, r.Events), GoneEvents: missingFrom(r.Events, without.Events),
+	}
+	add := func(object, what string, before, after any) {
+		if before != after {
+			d.Figures = append(d.Figures, Figure{Object: object, What: what, Without: fmt.Sprint(before), With: fmt.Sprint(after)})
+		}
+	}
+	for _, z := range r.Zones {
+		old := cmp.Or(without.Zone(z.TLD), &Zone{})
+		add(z.TLD, "names at the end", old.NamesAtEnd(), z.NamesAtEnd())
+		add(z.TLD, "names that expire", sum(old.Expired), sum(z.Expired))
+		add(z.TLD, "names that are renewed", sum(old.Renewed), sum(z.Renewed))
+		add(z.TLD, "names that leave the zone", sum(old.LeftZone), sum(z.LeftZone))
+		add(z.TLD, "names that are purged", sum(old.Purged), sum(z.Purged))
+	}
+	for _, a := range r.Accounts {
+		old := cmp.Or(without.Account(a.Registrar, a.Currency), &Account{})
+		add(a.Registrar, "balance at the end, "+a.Currency, registry.FormatMinorUnits(old.EndMinor()), registry.FormatMinorUnits(a.EndMinor()))
+		add(a.Registrar, "out of credit, "+a.Currency, cmp.Or(old.OutOfCredit, "never"), cmp.Or(a.OutOfCredit, "never"))
+	}
+	r.Without, r.Difference = without, d
+}
+
+// missingFrom returns the items of list that are not in other.
+func missingFrom[T comparable](other, list []T) []T {
+	known := make(map[T]bool, len(other))
+	for _, item := range other {
+		known[item] = true
+	}
+	missing := []T{}
+	for _, item := range list {
+		if !known[item] {
+			missing = append(missing, item)
+		}
+	}
+	return missing
+}

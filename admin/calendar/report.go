@@ -1,0 +1,165 @@
+// Package calendar is the report of a rehearsal: what will happen on which day, and what needs
+// attention. It is the same as JSON, as text and as a page, and has no personal data.
+//
+// Start with report.go.
+package calendar
+
+import "time"
+
+// Report is the outcome of one rehearsal. All dates are days in UTC, such as "2027-03-01".
+type Report struct {
+	// Source says what was copied, and Index where that stood in the log.
+	Source string `json:"source"`
+	Index  uint64 `json:"applied_index"`
+	// From and Until are in registry time.
+	From  time.Time `json:"from"`
+	Until time.Time `json:"until"`
+	Days  int       `json:"days"`
+	// Changes are what was tried.
+	Changes     []string  `json:"changes"`
+	Assumptions []string  `json:"assumptions"`
+	Findings    []Finding `json:"findings"`
+	Events      []Event   `json:"events"`
+	// Dates are the days that the series of zones, accounts and the log have a value for.
+	Dates    []string   `json:"dates"`
+	Zones    []*Zone    `json:"zones"`
+	Accounts []*Account `json:"accounts"`
+	// LogBytes is what is written to the log on each day.
+	LogBytes []int64 `json:"log_bytes"`
+	Sizes    []Size  `json:"sizes"`
+	// Without is the rehearsal without the changes, and Difference what they make; both nil without any.
+	Without    *Report     `json:"without,omitempty"`
+	Difference *Difference `json:"difference,omitempty"`
+	Upgrade    *Upgrade    `json:"upgrade,omitempty"`
+}
+
+// Kind is the subject of an event or a finding. Scripts may rely on the values.
+type Kind string
+
+// The kinds.
+const (
+	KindNames       Kind = "names"
+	KindPurge       Kind = "purge"
+	KindCredit      Kind = "credit"
+	KindPrice       Kind = "price"
+	KindLaunch      Kind = "launch"
+	KindKey         Kind = "key"
+	KindParent      Kind = "parent"
+	KindValidation  Kind = "validation"
+	KindSignatures  Kind = "signatures"
+	KindHold        Kind = "hold"
+	KindPublication Kind = "publication"
+	KindCertificate Kind = "certificate"
+	KindToken       Kind = "token"
+	KindCase        Kind = "case"
+	KindMaintenance Kind = "maintenance"
+	KindDisk        Kind = "disk"
+	KindCheck       Kind = "check"
+	KindChange      Kind = "change"
+	KindUpgrade     Kind = "upgrade"
+)
+
+// Event is something that happens on a day.
+type Event struct {
+	Date   string `json:"date"`
+	Kind   Kind   `json:"kind"`
+	Object string `json:"object"`
+	Text   string `json:"text"`
+}
+
+// Finding is an event that needs attention, with what to do about it.
+type Finding struct {
+	Event
+	Fix string `json:"fix"`
+}
+
+// Zone has the names of a TLD. Each series has a value for each of the report's dates.
+type Zone struct {
+	TLD          string `json:"tld"`
+	NamesAtStart int64  `json:"names_at_start"`
+	// Names are those at the end of each day.
+	Names []int64 `json:"names"`
+	// Expired counts the names that reach their expiry date, and Renewed those of them that the
+	// registry renews.
+	Expired  []int64 `json:"expired"`
+	Renewed  []int64 `json:"renewed"`
+	LeftZone []int64 `json:"left_zone"`
+	Purged   []int64 `json:"purged"`
+	// CountedSignatures is how many routine renewals of signatures were counted instead of computed.
+	CountedSignatures int64 `json:"counted_signatures"`
+}
+
+// Account is the money of a registrar in one currency, in minor units.
+type Account struct {
+	Registrar        string `json:"registrar"`
+	Currency         string `json:"currency"`
+	StartMinor       int64  `json:"start_minor"`
+	CreditLimitMinor int64  `json:"credit_limit_minor"`
+	// BalanceMinor has the balance at the end of each of the report's dates.
+	BalanceMinor []int64 `json:"balance_minor"`
+	// OutOfCredit is the first day on which the balance is below the credit limit, "" if there is none.
+	OutOfCredit string `json:"out_of_credit,omitempty"`
+}
+
+// Size is the size of the data on a day, before compression.
+type Size struct {
+	Date  string `json:"date"`
+	Bytes int64  `json:"bytes"`
+}
+
+// Upgrade is the outcome of replaying a node's log with another program.
+type Upgrade struct {
+	// Entries were replayed, up to LastIndex. Comparisons is how often the state hash was the same as
+	// that of the running release.
+	Entries     int    `json:"entries"`
+	Commands    int    `json:"commands"`
+	LastIndex   uint64 `json:"last_index"`
+	Comparisons int    `json:"comparisons"`
+	IsSame      bool   `json:"same"`
+	LevelBefore uint32 `json:"level_before"`
+	LevelAfter  uint32 `json:"level_after"`
+}
+
+// Date returns the day of a time, as reports have it.
+func Date(at time.Time) string { return at.UTC().Format(time.DateOnly) }
+
+// last returns the last value of a series, or the given one if it is empty.
+func last(series []int64, otherwise int64) int64 {
+	if len(series) == 0 {
+		return otherwise
+	}
+	return series[len(series)-1]
+}
+
+func sum(series []int64) (total int64) {
+	for _, n := range series {
+		total += n
+	}
+	return total
+}
+
+// NamesAtEnd returns the number of names after the last day.
+func (z *Zone) NamesAtEnd() int64 { return last(z.Names, z.NamesAtStart) }
+
+// EndMinor returns the balance after the last day.
+func (a *Account) EndMinor() int64 { return last(a.BalanceMinor, a.StartMinor) }
+
+// Zone returns the zone of a TLD, nil if there is none.
+func (r *Report) Zone(tld string) *Zone {
+	for _, z := range r.Zones {
+		if z.TLD == tld {
+			return z
+		}
+	}
+	return nil
+}
+
+// Account returns a registrar's account in a currency, nil if there is none.
+func (r *Report) Account(registrar, currency string) *Account {
+	for _, a := range r.Accounts {
+		if a.Registrar == registrar && a.Currency == currency {
+			return a
+		}
+	}
+	return nil
+}

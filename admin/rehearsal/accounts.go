@@ -1,0 +1,56 @@
+package rehearsal
+
+import (
+	"fmt"
+	"slices"
+
+	"cadastre/admin/calendar"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func (r *run) beginAccounts() {
+	r.view(func(tx *store.ReadTx) {
+		for _, registrar := range tx.Registrars() {
+			for _, a := range registrar.Accounts() {
+				r.report.Accounts = append(r.report.Accounts, &calendar.Account{
+					Registrar: string(registrar.ID), Currency: a.Currency, StartMinor: tx.BalanceMinor(store.RegistrarAccount(registrar.ID), a.Currency),
+				})
+			}
+		}
+	})
+}
+
+func (r *run) endDayOfAccounts() {
+	r.view(func(tx *store.ReadTx) {
+		for _, a := range r.report.Accounts {
+			id := registry.RegistrarID(a.Registrar)
+			if registrar, found := tx.Registrar(id); found {
+				account, _ := registrar.Account(a.Currency)
+				a.CreditLimitMinor = account.CreditLimitMinor
+			}
+			balance := tx.BalanceMinor(store.RegistrarAccount(id), a.Currency)
+			a.BalanceMinor = append(a.BalanceMinor, balance)
+			if balance+a.CreditLimitMinor < 0 && a.OutOfCredit == "" {
+				a.OutOfCredit = calendar.Date(r.now)
+			}
+		}
+	})
+}
+
+// endAccounts reports those that run out of credit. Automatic renewals are charged all the same,
+// but the registrar's own commands are refused from then on.
+func (r *run) endAccounts() {
+	for _, a := range r.report.Accounts {
+		if a.OutOfCredit == "" || r.err != nil {
+			continue
+		}
+		balance := a.BalanceMinor[slices.Index(r.report.Dates, a.OutOfCredit)]
+		text := fmt.Sprintf("the registrar is out of credit, with a balance of %s %s: it can register, renew and restore nothing", registry.FormatMinorUnits(balance), a.Currency)
+		fix := "have it pay before that day, or raise its credit limit"
+		if missing := -slices.Min(a.BalanceMinor) - a.CreditLimitMinor; missing > 0 {
+			fix += fmt.Sprintf("; %s %s more would last until %s", registry.FormatMinorUnits(missing), a.Currency, calendar.Date(r.report.Until))
+		}
+		r.find(a.Currency, a.OutOfCredit, calendar.KindCredit, a.Registrar, text, fix)
+	}
+}

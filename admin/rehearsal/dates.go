@@ -1,0 +1,127 @@
+package rehearsal
+
+import (
+	"cmp"
+	"crypto/x509"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"cadastre/admin/calendar"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Certificate is one whose end the state does not know.
+type Certificate struct {
+	Object    string
+	ExpiresAt time.Time
+	// NoticeDays is how soon after the start its end must be to need attention. A later end is routine,
+	// and only in the calendar.
+	NoticeDays int
+	Fix        string
+}
+
+// isAhead reports whether a time is within the days that are rehearsed.
+func (r *run) isAhead(at time.Time) bool { return at.After(r.report.From) && !at.After(r.report.Until) }
+
+// listEnds puts what ends by itself into the calendar.
+func (r *run) listEnds() {
+	r.view(func(tx *store.ReadTx) {
+		r.listCertificates(tx)
+		r.listTokens(tx)
+		tx.EachCaseFile(func(file *store.CaseFile) bool {
+			if file.ClosedAt.IsZero() && r.isAhead(file.ReviewAt) {
+				r.event(file.ReviewAt, calendar.KindCase, "case "+file.ID, "its review is due")
+			}
+			return true
+		})
+		for _, m := range tx.Maintenances() {
+			if !m.Cancelled && r.isAhead(m.StartsAt) {
+				r.event(m.StartsAt, calendar.KindMaintenance, "maintenance "+m.ID, "it begins at %s UTC", m.StartsAt.UTC().Format("15:04"))
+			}
+		}
+	})
+}
+
+func (r *run) listCertificates(tx *store.ReadTx) {
+	certificates := slices.Clone(r.job.Certificates)
+	_, authorities := tx.Trust()
+	for _, der := range authorities {
+		if ca, err := x509.ParseCertificate(der); err == nil { // the state machine admits no other
+			certificates = append(certificates, Certificate{
+				Object: "CA " + ca.Subject.CommonName, ExpiresAt: ca.NotAfter, NoticeDays: MaxDays, Fix: "replace the CA before that day: cadastre ca rotate",
+			})
+		}
+	}
+	for _, c := range certificates {
+		at := c.ExpiresAt.Add(-r.lead) // certificates end by the machines' clocks
+		switch {
+		case !at.After(r.report.From):
+			r.find("", calendar.Date(r.report.From), calendar.KindCertificate, c.Object, "the certificate has expired", c.Fix)
+		case !r.isAhead(at):
+		case at.Before(r.report.From.AddDate(0, 0, c.NoticeDays)):
+			r.find("", calendar.Date(at), calendar.KindCertificate, c.Object, "the certificate expires", c.Fix)
+		default:
+			r.event(at, calendar.KindCertificate, c.Object, "the certificate expires")
+		}
+	}
+}
+
+func (r *run) listTokens(tx *store.ReadTx) {
+	tx.EachLogins(func(l *registry.Logins) {
+		for _, token := range l.APITokens {
+			if at := token.ExpiresAt.Add(-r.lead); r.isAhead(at) {
+				r.event(at, calendar.KindToken, cmp.Or(string(l.Registrar), "staff"), "the API token %q expires", token.Label)
+			}
+		}
+	})
+	for _, grant := range tx.DisclosureGrants() {
+		if grant.RevokedAt.IsZero() && r.isAhead(grant.ExpiresAt) {
+			r.event(grant.ExpiresAt, calendar.KindToken, "grant "+grant.ID, "the grant of access to registration data ends")
+		}
+	}
+	ending := map[[2]string]int64{} // by date and TLD
+	tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
+		if t.RevokedAt.IsZero() && (t.Unlimited || t.Uses == 0) && r.isAhead(t.ValidUntil) {
+			ending[[2]string{calendar.Date(t.ValidUntil), string(cmp.Or(t.TLD, t.Name.Parent()))}]++
+		}
+		return r.goesOn()
+	})
+	for _, key := range slices.SortedFunc(maps.Keys(ending), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+		r.report.Events = append(r.report.Events, calendar.Event{
+			Date: key[0], Kind: calendar.KindToken, Object: key[1], Text: "end of " + counted(ending[key], "allocation token"),
+		})
+	}
+}
+
+// listPolicyDates puts the dates since start into the calendar, of the policies as they are now.
+func (r *run) listPolicyDates(start time.Time) {
+	r.view(func(tx *store.ReadTx) {
+		for _, tld := range tx.TLDs() {
+			add := func(at time.Time, kind calendar.Kind, format string, args ...any) {
+				if at.After(start) && !at.After(r.now) {
+					r.event(at, kind, string(tld.Name), format, args...)
+				}
+			}
+			p := &tld.Policy
+			for _, c := range p.PriceChanges {
+				class := ""
+				if c.Class != "" {
+					class = fmt.Sprintf(" of the class %s", c.Class)
+				}
+				add(c.From, calendar.KindPrice, "new prices%s: %s %s to register, %s to renew", class,
+					registry.FormatMinorUnits(c.CreatePriceMinor), p.Currency, registry.FormatMinorUnits(c.RenewPriceMinor))
+			}
+			for _, promotion := range p.Promotions {
+				add(promotion.From, calendar.KindPrice, "the promotion %s begins", promotion.Name)
+				add(promotion.Until, calendar.KindPrice, "the promotion %s ends", promotion.Name)
+			}
+			for _, phase := range p.LaunchPhases {
+				add(phase.StartsAt, calendar.KindLaunch, "the phase %s begins", phase.Phase)
+				add(phase.EndsAt, calendar.KindLaunch, "the phase %s ends", phase.Phase)
+			}
+		}
+	})
+}

@@ -1,0 +1,192 @@
+package rehearsal
+
+import (
+	"crypto"
+	"crypto/rand"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/admin/calendar"
+	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/standin"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+	"cadastre/zone/dnssec"
+)
+
+// keyIDBytes is the length of a key's id.
+const keyIDBytes = 16
+
+// vault has the private keys of the stand-ins by id, in memory only.
+type vault map[string]crypto.Signer
+
+// Enabled reports that it makes keys.
+func (vault) Enabled() bool { return true }
+
+// Generate makes a key.
+func (v vault) Generate(tld registry.DomainName, role registry.KeyRole, algorithm uint8) (*registry.ZoneKey, error) {
+	k, signer, err := dnssec.NewZoneKey(tld, role, algorithm)
+	if err != nil {
+		return nil, err
+	}
+	id := make([]byte, keyIDBytes)
+	_, _ = rand.Read(id) // it never fails
+	k.ID = hex.EncodeToString(id)
+	v[k.ID] = signer
+	return k, nil
+}
+
+// Delete forgets a key.
+func (v vault) Delete(k *registry.ZoneKey) error {
+	delete(v, k.ID)
+	return nil
+}
+
+// Signer returns the private key.
+func (v vault) Signer(k *registry.ZoneKey) (crypto.Signer, error) {
+	if signer := v[k.ID]; signer != nil {
+		return signer, nil
+	}
+	return nil, errors.New("it has no stand-in")
+}
+
+// knownKey is a key as the report names it.
+type knownKey struct {
+	// label is the real key tag, or "new 1" and so on for a key that does not exist yet.
+	label string
+	role  registry.KeyRole
+	tag   uint16 // of the stand-in
+	state registry.KeyState
+}
+
+func (k *knownKey) String() string { return strings.ToUpper(k.role.String()) + " " + k.label }
+
+// replaceKeys gives each key a stand-in of its role and algorithm, which keeps its state and times.
+func (r *run) replaceKeys() {
+	var standIns []registry.ZoneKey
+	r.view(func(tx *store.ReadTx) {
+		for _, z := range r.zones {
+			keys := tx.ZoneKeys(z.name)
+			taken := map[uint16]bool{}
+			for _, k := range slices.Concat(keys, tx.ForeignKeys(z.name)) {
+				taken[k.Tag] = true
+			}
+			for _, k := range keys {
+				known := &knownKey{label: fmt.Sprint(k.Tag), role: k.Role, state: k.State}
+				for k.State != registry.KeyRemoved && taken[k.Tag] {
+					made, signer, err := dnssec.NewZoneKey(z.name, k.Role, k.Algorithm)
+					if err != nil {
+						r.fail(fmt.Errorf("make a stand-in for key %s of %s: %w", known.label, z.name, err))
+						return
+					}
+					k.PublicKey, k.Tag, r.vault[k.ID] = made.PublicKey, made.Tag, signer
+				}
+				known.tag, taken[k.Tag], z.keys[k.ID] = k.Tag, true, known
+				standIns = append(standIns, k)
+			}
+		}
+	})
+	if r.err == nil {
+		r.fail(standin.Prepare(r.store, standIns))
+	}
+}
+
+// listKeySteps puts the keys that are new, or in another state, into the calendar.
+func (r *run) listKeySteps(tx *store.ReadTx, z *zoneWatch) {
+	steps := map[registry.KeyState]string{
+		registry.KeySigning: "begins to sign the zone", registry.KeyPublished: "is published", registry.KeyReady: "is ready for the parent",
+		registry.KeyActive: "becomes active", registry.KeyRetiring: "retires", registry.KeyWithdrawn: "leaves the DNSKEY set", registry.KeyRemoved: "is removed",
+	}
+	for _, k := range tx.ZoneKeys(z.name) {
+		known := z.keys[k.ID]
+		if known == nil {
+			number := 1
+			for _, other := range z.keys {
+				if other.role == k.Role && strings.HasPrefix(other.label, "new") {
+					number++
+				}
+			}
+			known = &knownKey{label: fmt.Sprint("new ", number), role: k.Role, tag: k.Tag, state: registry.KeyStandby}
+			z.keys[k.ID] = known
+			r.event(r.now, calendar.KindKey, string(z.name), "%s is made, with algorithm %d", known, k.Algorithm)
+		}
+		if known.state != k.State {
+			known.state = k.State
+			r.event(r.now, calendar.KindKey, string(z.name), "%s %s", known, steps[k.State])
+		}
+	}
+}
+
+// withRealTags replaces the tags of stand-ins in a message of the keeper or the publisher.
+func (r *run) withRealTags(tld registry.DomainName, text string) string {
+	return regexp.MustCompile(`(key|`+regexp.QuoteMeta(string(tld))+`) \d+\b`).ReplaceAllStringFunc(text, func(match string) string {
+		word, tag, _ := strings.Cut(match, " ")
+		for _, k := range r.zone(tld).keys {
+			if fmt.Sprint(k.tag) == tag {
+				return word + " " + k.label
+			}
+		}
+		return match
+	})
+}
+
+// keyTimes returns when a key of the zone, or its parent, may next take a step.
+func (r *run) keyTimes(tx *store.ReadTx, z *zoneWatch) []time.Time {
+	tld, found := tx.TLD(z.name)
+	if !found || tld.Policy.Signing.Denial == registry.DenialNone {
+		return nil
+	}
+	input, err := dnssec.ReadRolloverInput(tx, tld)
+	r.fail(err)
+	times := z.parent.times(r.job.ParentDelay, policy.Propagation(tld))
+	for _, wait := range dnssec.PlanKeys(&input).Waits {
+		times = append(times, wait.Until)
+	}
+	for _, k := range input.Keys {
+		if days := tld.Policy.Signing.ZSKLifetimeDays; days > 0 && k.Role == registry.KeyZSK && k.State == registry.KeyActive {
+			times = append(times, policy.AddDays(k.StateAt, days))
+		}
+	}
+	return times
+}
+
+// roll begins a rollover, as "cadastre key roll" does.
+func (r *run) roll(c *Change) (err error) {
+	var input dnssec.RolloverInput
+	r.view(func(tx *store.ReadTx) {
+		if tld, found := tx.TLD(c.TLD); found {
+			input, err = dnssec.ReadRolloverInput(tx, tld)
+		}
+	})
+	if err != nil || input.TLD == nil {
+		return errors.Join(err, errNoTLD)
+	}
+	successions, err := dnssec.BeginRollover(&input, c.Role, c.Algorithm, c.IsEmergency)
+	if err != nil {
+		return err
+	}
+	for _, next := range successions {
+		for err = registry.CodeKeyTagTaken; errors.Is(err, registry.CodeKeyTagTaken); {
+			k := next.Takes
+			if k == nil {
+				if k, err = r.vault.Generate(c.TLD, next.Old.Role, next.Algorithm); err != nil {
+					return err
+				}
+			}
+			_, err = r.apply(&fsmpb.Command{Body: &fsmpb.Command_ZoneKeyAdd{ZoneKeyAdd: &fsmpb.ZoneKeyAdd{
+				Tld: string(c.TLD), Id: k.ID, Role: uint32(k.Role), Algorithm: uint32(k.Algorithm), PublicKey: k.PublicKey,
+				Rolling: true, Replaces: next.Old.ID, Emergency: c.IsEmergency,
+			}}})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

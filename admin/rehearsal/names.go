@@ -1,0 +1,189 @@
+package rehearsal
+
+import (
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"time"
+
+	"cadastre/admin/calendar"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+const (
+	// fineStep is the step of the clock while so many names are due that the publication guard,
+	// which counts by the hour, could hold the zone.
+	fineStep = 5 * time.Minute
+	// waveShare: a day is in the calendar if one in so many of a TLD's names is affected.
+	waveShare = 100
+	// purgeShare: it needs attention if one in so many names is purged by a change, or within
+	// purgeDays. The latter holds for TLDs of at least minNamesForPurge names.
+	purgeShare, purgeDays, minNamesForPurge = 10, 7, 100
+)
+
+// dueName is a name as it is before a step in which something is due for it.
+type dueName struct {
+	name                    registry.DomainName
+	expiresAt               time.Time
+	sponsor                 registry.RegistrarID
+	isDelegated, willExpire bool
+}
+
+func (r *run) beginNames() {
+	if r.job.Names != nil {
+		r.names = csv.NewWriter(r.job.Names)
+		r.fail(r.names.Write([]string{"date", "event", "name", "registrar"}))
+	}
+	r.view(func(tx *store.ReadTx) {
+		for _, tld := range tx.TLDs() {
+			r.addZone(tld.Name)
+		}
+		counts := map[registry.DomainName]int64{}
+		tx.EachDomainFrom("", "", func(name registry.DomainName) bool {
+			counts[name.Parent()]++
+			return r.goesOn()
+		})
+		for _, z := range r.zones {
+			z.figures.NamesAtStart = counts[z.name]
+		}
+	})
+}
+
+// stopForGuard returns the end of a step from start that is short enough for the publication guard to
+// count as it would if every name were published at its own time.
+func (r *run) stopForGuard(tx *store.ReadTx, start, end time.Time) time.Time {
+	for _, stop := range []time.Time{end, earliest(end, start.Add(policy.PublicationWindow))} {
+		room := map[registry.DomainName]uint64{}
+		for _, tld := range tx.TLDs() {
+			room[tld.Name] = policy.MaxRemoved(tld, tx.ZoneGuard(tld.Name).Delegations) / 2
+		}
+		fits := true
+		tx.EachDueDomain(r.now, "", func(at time.Time, name registry.DomainName) bool {
+			if at.After(stop.Add(policy.PublicationWindow)) { // the guard's next window begins at the stop
+				return false
+			}
+			fits = room[name.Parent()] > 0
+			room[name.Parent()]--
+			return fits
+		})
+		if fits {
+			return stop
+		}
+	}
+	return earliest(end, start.Add(fineStep))
+}
+
+// readDue returns the names for which something is due until then.
+func (r *run) readDue(until time.Time) (due []dueName) {
+	from := r.now
+	if until.Equal(r.report.From) {
+		from = time.UnixMilli(0) // the copy may have been behind
+	}
+	r.view(func(tx *store.ReadTx) {
+		tx.EachDueDomain(from, "", func(at time.Time, name registry.DomainName) bool {
+			if at.After(until) {
+				return false
+			}
+			if d, found := tx.Domain(name); found {
+				due = append(due, dueName{
+					name: name, expiresAt: d.ExpiresAt, sponsor: d.Sponsor, isDelegated: d.IsDelegated(),
+					willExpire: d.Phase == registry.PhaseNone && d.ExpiresAt.After(from) && !d.ExpiresAt.After(until) && d.ExpiryGraceEndsAt.IsZero(),
+				})
+			}
+			return r.goesOn()
+		})
+	})
+	return due
+}
+
+// countNames counts what has become of the names in a step.
+func (r *run) countNames(due []dueName) {
+	r.view(func(tx *store.ReadTx) {
+		for _, was := range due {
+			z := r.zone(was.name.Parent())
+			d, exists := tx.Domain(was.name)
+			count := func(happens bool, event string, series []int64) {
+				if !happens {
+					return
+				}
+				series[len(series)-1]++
+				z.examples[event] = cmp.Or(z.examples[event], was.name)
+				if r.names != nil {
+					r.fail(r.names.Write([]string{calendar.Date(r.now), event, string(was.name), string(was.sponsor)}))
+				}
+			}
+			isRenewed := was.willExpire && exists && d.ExpiresAt.After(was.expiresAt)
+			if was.willExpire && !isRenewed {
+				z.examples["lapses"] = cmp.Or(z.examples["lapses"], was.name)
+			}
+			count(was.willExpire, "expires", z.figures.Expired)
+			count(isRenewed, "renewed", z.figures.Renewed)
+			count(was.isDelegated && (!exists || !d.IsDelegated()), "leaves-zone", z.figures.LeftZone)
+			count(!exists, "purged", z.figures.Purged)
+		}
+	})
+}
+
+func (z *zoneWatch) beginDay() {
+	f := z.figures
+	f.Names = append(f.Names, f.NamesAtEnd())
+	f.Expired, f.Renewed, f.LeftZone, f.Purged = append(f.Expired, 0), append(f.Renewed, 0), append(f.LeftZone, 0), append(f.Purged, 0)
+	clear(z.examples)
+}
+
+// endDayOfNames puts the day into the calendar if a noticeable part of the names is affected.
+func (r *run) endDayOfNames(z *zoneWatch) {
+	f := z.figures
+	today := len(f.Names) - 1
+	f.Names[today] -= f.Purged[today]
+	for _, wave := range []struct {
+		event, text string
+		count       int64
+	}{
+		{"lapses", "expiry", f.Expired[today] - f.Renewed[today]},
+		{"renewed", "automatic renewal", f.Renewed[today]},
+		{"leaves-zone", "removal from the zone", f.LeftZone[today]},
+		{"purged", "purge", f.Purged[today]},
+	} {
+		switch {
+		case wave.count == 0 || wave.count*waveShare < f.NamesAtStart:
+		case wave.count == 1:
+			r.event(r.now, calendar.KindNames, f.TLD, "%s of %s", wave.text, z.examples[wave.event])
+		default:
+			r.event(r.now, calendar.KindNames, f.TLD, "%s of %d names, such as %s", wave.text, wave.count, z.examples[wave.event])
+		}
+	}
+	var purged int64
+	for _, n := range f.Purged[max(0, today+1-purgeDays):] {
+		purged += n
+	}
+	if f.NamesAtStart >= minNamesForPurge && purged*purgeShare >= f.NamesAtStart {
+		r.find("", calendar.Date(r.now), calendar.KindPurge, f.TLD, fmt.Sprintf("%d of the %d names are purged within %d days, up to this one", purged, f.NamesAtStart, purgeDays),
+			"have their registrars renew them, or check auto_renew and the grace periods of the policy; cadastre rehearse --names FILE lists them")
+	}
+}
+
+func (r *run) endNames() {
+	if r.names != nil {
+		r.names.Flush()
+		r.fail(r.names.Error())
+	}
+}
+
+// comparePurges finds the day by which the changes have purged a tenth of a TLD's names that would
+// still be there without them.
+func (r *run) comparePurges(without *calendar.Report) {
+	for _, z := range r.report.Zones {
+		other := without.Zone(z.TLD)
+		for i := 0; other != nil && i < len(z.Names); i++ {
+			if lost := other.Names[i] - z.Names[i]; lost > 0 && lost*purgeShare >= z.NamesAtStart {
+				r.find("change", r.report.Dates[i], calendar.KindPurge, z.TLD,
+					fmt.Sprintf("by this day the changes have purged %d of the %d names, which would be there without them", lost, z.NamesAtStart),
+					"keep auto_renew and the grace periods as they are, or have the registrars renew these names first; cadastre rehearse --names FILE lists them")
+				break
+			}
+		}
+	}
+}

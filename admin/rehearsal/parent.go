@@ -1,0 +1,186 @@
+package rehearsal
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/admin/calendar"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+	"cadastre/zone"
+	"cadastre/zone/dnssec"
+)
+
+// parentAskedAfter is how soon the keeper asks a parent again for which a key waits.
+const parentAskedAfter = 10 * time.Minute
+
+// parent stands in for the zone above a TLD, and for who runs it.
+type parent struct {
+	// pointsTo are the ids of the keys that it has DS records of, since changedAt.
+	pointsTo  []string
+	changedAt time.Time
+	// wanted are those that it should point to instead, since wantedAt; nil if there is nothing to do.
+	wanted    []string
+	wantedAt  time.Time
+	isStopped bool
+}
+
+// times returns when it acts, and when that is noticed.
+func (p *parent) times(delay, propagation time.Duration) []time.Time {
+	return []time.Time{p.wantedAt.Add(delay), p.changedAt.Add(parentAskedAfter), p.changedAt.Add(propagation)}
+}
+
+// entryKeys returns those of a zone's keys that the parent may point to and that fit, by the first
+// state that has any: a key that is ready takes the place of the active one.
+func entryKeys(keys []registry.ZoneKey, fits func(*registry.ZoneKey) bool) (found []registry.ZoneKey) {
+	for _, state := range []registry.KeyState{registry.KeyReady, registry.KeyActive} {
+		for _, k := range keys {
+			if k.Role.IsEntryPoint() && k.State == state && fits(&k) {
+				found = append(found, k)
+			}
+		}
+		if len(found) > 0 {
+			break
+		}
+	}
+	return found
+}
+
+func keyIDs(keys []registry.ZoneKey) (ids []string) {
+	for i := range keys {
+		ids = append(ids, keys[i].ID)
+	}
+	return ids
+}
+
+func (z *zoneWatch) describeKeys(ids []string) string {
+	var names []string
+	for _, id := range ids {
+		names = append(names, z.keys[id].String())
+	}
+	return strings.Join(names, " and ")
+}
+
+// beginParent has the parent point to the keys that the state says it does.
+func (r *run) beginParent(tx *store.ReadTx, z *zoneWatch, tld *registry.TLD) {
+	if _, isServedHere := tx.TLDOf(z.name); isServedHere || !tx.ZoneGuard(z.name).DSGoneAt.IsZero() {
+		return
+	}
+	r.pointTo(z, tld, entryKeys(tx.ZoneKeys(z.name), func(k *registry.ZoneKey) bool { return !k.DSSeenAt.IsZero() && k.DSMissingAt.IsZero() }))
+	z.parent.changedAt = time.Time{}
+}
+
+// pointTo has the parent publish the DS records of the keys, and no others.
+func (r *run) pointTo(z *zoneWatch, tld *registry.TLD, keys []registry.ZoneKey) {
+	z.parent.pointsTo, z.parent.changedAt, z.parent.wanted = keyIDs(keys), r.now, nil
+	z.model.PutDS(dnssec.DSSet(tld, keys), r.now, policy.Propagation(tld))
+}
+
+// tendParent lets the parent act if its time has come, and reports whether it did.
+func (r *run) tendParent(tx *store.ReadTx, z *zoneWatch, tld *registry.TLD) (acted bool) {
+	p := &z.parent
+	if above, isServedHere := tx.TLDOf(z.name); isServedHere {
+		packed, _ := tx.Published(above.Name, z.name)
+		rrs, err := zone.Unpack(packed)
+		r.fail(err)
+		z.model.PutDS(rrs, r.now, policy.Propagation(above))
+		return false
+	}
+	if !tx.ZoneGuard(z.name).DSGoneAt.IsZero() || tld.Policy.Signing.Denial == registry.DenialNone {
+		p.wanted = nil
+		return false
+	}
+	wanted := entryKeys(tx.ZoneKeys(z.name), func(k *registry.ZoneKey) bool {
+		return k.State == registry.KeyReady || k.Replaces != "" || k.IsAnnounced() || !k.DSSeenAt.IsZero() || tx.FeatureLevel() < registry.LevelKeyAnnouncement
+	})
+	ids := keyIDs(wanted)
+	if len(ids) == 0 || slices.Equal(ids, p.pointsTo) {
+		p.wanted = nil
+		return false
+	}
+	if !slices.Equal(ids, p.wanted) {
+		p.wanted, p.wantedAt = ids, r.now
+		r.event(r.now, calendar.KindParent, string(z.name), "the parent must act: give it the DS record of %s (cadastre key ds %s)", z.describeKeys(ids), z.name)
+	}
+	if p.isStopped || r.now.Before(p.wantedAt.Add(r.job.ParentDelay)) {
+		return false
+	}
+	r.event(r.now, calendar.KindParent, string(z.name), "the parent points to %s", z.describeKeys(ids))
+	r.pointTo(z, tld, wanted)
+	return true
+}
+
+// confirmations returns what an operator sends once all servers of a parent that the keeper does not
+// ask point to a key.
+func (r *run) confirmations(tx *store.ReadTx, z *zoneWatch, tld *registry.TLD) (commands []*fsmpb.Command) {
+	if tld.Policy.Signing.ParentServer != "" || r.now.Before(z.parent.changedAt.Add(policy.Propagation(tld))) {
+		return nil
+	}
+	isUnconfirmed := func(k *registry.ZoneKey) bool {
+		return slices.Contains(z.parent.pointsTo, k.ID) && (k.DSSeenAt.IsZero() || !k.DSMissingAt.IsZero())
+	}
+	for _, id := range keyIDs(entryKeys(tx.ZoneKeys(z.name), isUnconfirmed)) {
+		commands = append(commands, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: string(z.name), Id: id}}})
+	}
+	return commands
+}
+
+// askParent answers the keeper's question for the DS set, in place of the parent's server.
+func (r *run) askParent(_ context.Context, _ string, tld *registry.TLD, _ []registry.ZoneKey) ([]string, error) {
+	return r.zone(tld.Name).parent.pointsTo, nil
+}
+
+// steerParent does what a script says of a parent.
+func (r *run) steerParent(c *Change) (err error) {
+	z := r.zone(c.TLD)
+	if z == nil {
+		return errNoTLD
+	}
+	r.view(func(tx *store.ReadTx) {
+		tld, _ := tx.TLD(c.TLD)
+		if above, isServedHere := tx.TLDOf(c.TLD); isServedHere {
+			if c.Action != actionDSGone {
+				err = fmt.Errorf("its parent %s is served here, and follows the keys by itself", above.Name)
+			}
+			return
+		}
+		switch c.Action {
+		case actionParentStop, actionParentResume:
+			z.parent.isStopped = c.Action == actionParentStop
+		case actionDSGone:
+			r.pointTo(z, tld, nil)
+		case actionParentDrop:
+			if len(z.parent.pointsTo) > 0 {
+				date := calendar.Date(r.now)
+				r.find(date, date, calendar.KindParent, string(z.name),
+					fmt.Sprintf("the parent drops the DS record of %s and has no other: resolvers treat the zone and all names in it as unsigned", z.describeKeys(z.parent.pointsTo)),
+					fmt.Sprintf("have the parent keep a DS record until it publishes the next one; cadastre key ds %s shows which", z.name))
+			}
+			r.pointTo(z, tld, nil)
+		case actionParentSwitch:
+			coming := slices.DeleteFunc(tx.ZoneKeys(z.name), func(k registry.ZoneKey) bool { return !k.Role.IsEntryPoint() || !k.IsSuccessor() })
+			if len(coming) == 0 {
+				err = fmt.Errorf("no key is on its way to which the parent could point: put \"key roll %s\" before it", z.name)
+				return
+			}
+			r.pointTo(z, tld, coming)
+		}
+	})
+	return err
+}
+
+// endZones reports the keys that wait for a parent which never acts.
+func (r *run) endZones() {
+	for _, z := range r.zones {
+		if p := &z.parent; p.isStopped && p.wanted != nil {
+			r.find("waits", calendar.Date(p.wantedAt), calendar.KindParent, string(z.name),
+				fmt.Sprintf("from this day on %s waits for a parent that never acts", z.describeKeys(p.wanted)),
+				fmt.Sprintf("have the parent publish the DS record (cadastre key ds %s), or give the key up with cadastre key retire", z.name))
+		}
+	}
+}

@@ -1,0 +1,311 @@
+package rehearsal
+
+import (
+	"bytes"
+	"context"
+	"encoding/csv"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/admin/calendar"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/standin"
+	"cadastre/query/check"
+	"cadastre/raftnode"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/zone/publisher"
+)
+
+const (
+	// maxRounds bounds the turns of ticks and publications at one instant. A task over all names
+	// takes a turn for some thousands of them.
+	maxRounds = 100_000
+	// maxCheckProblems bounds the problems of "cadastre check" that become findings.
+	maxCheckProblems = 50
+)
+
+// run is one pass over the days. Its first error stays in err, and makes all further steps do nothing.
+type run struct {
+	ctx    context.Context
+	job    *Job
+	store  *store.Store
+	log    *raftnode.Rehearsal
+	report *calendar.Report
+	err    error
+
+	// now is registry time. The leaders' time is ahead of it by lead, which only a manual clock
+	// makes other than zero.
+	now  time.Time
+	lead time.Duration
+	// daysBefore and daysAfter are those of the other run.
+	daysBefore, daysAfter int
+
+	vault             vault
+	publisher         *publisher.Publisher
+	keeper            *publisher.Keeper
+	alarms, keyAlarms publisher.Alarms
+	zones             []*zoneWatch
+	changes           []Change // those still to come, the first first
+	names             *csv.Writer
+	// logBytes is what was written to the log today.
+	logBytes int64
+	// found has the keys of the findings.
+	found map[string]bool
+}
+
+func newRun(ctx context.Context, job *Job, scratch *store.Store) *run {
+	r := &run{ctx: ctx, job: job, store: scratch, log: raftnode.NewRehearsal(scratch), vault: vault{}, found: map[string]bool{}}
+	r.report = &calendar.Report{
+		Source: job.Source, Days: job.Days, Changes: []string{}, Assumptions: []string{}, Findings: []calendar.Finding{}, Events: []calendar.Event{},
+		Dates: []string{}, Zones: []*calendar.Zone{}, Accounts: []*calendar.Account{}, LogBytes: []int64{}, Sizes: []calendar.Size{},
+	}
+	logger := slog.New(slog.DiscardHandler)
+	r.publisher = publisher.New(r, scratch, publisher.NewKeyring(r.vault), logger)
+	r.publisher.ReportTo(&r.alarms)
+	r.keeper = publisher.NewKeeper(publisher.KeeperConfig{Proposer: r, Viewer: scratch, Custody: r.vault, ParentTags: r.askParent, Logger: logger, Alarms: &r.keyAlarms})
+	r.readClock()
+	return r
+}
+
+func (r *run) readClock() {
+	r.view(func(tx *store.ReadTx) {
+		r.now = tx.ClockGoal()
+		r.lead = tx.LeaderNow().Sub(r.now)
+		r.report.Index, _ = tx.Applied()
+	})
+	r.report.From, r.report.Until = r.now, r.now.AddDate(0, 0, r.job.Days)
+}
+
+// live runs through all days.
+func (r *run) live() {
+	r.schedule()
+	r.progress("checking the state", 0)
+	r.check()
+	r.progress("signing with stand-in keys", 0)
+	r.beginNames()
+	r.beginAccounts()
+	r.beginZones()
+	r.listEnds()
+	r.measure()
+	for done := 0; r.err == nil && done <= r.job.Days; done++ {
+		r.progress("rehearsing", done)
+		r.liveDay(done)
+	}
+	r.progress("checking the last day", r.job.Days)
+	r.check()
+	r.endNames()
+	r.endAccounts()
+	r.endZones()
+	r.checkDisks()
+	r.report.Assumptions = r.assumptions()
+}
+
+// liveDay goes on to the last millisecond of a day, so that all that a step does has one date.
+func (r *run) liveDay(number int) {
+	midnight := r.report.From.Truncate(day).AddDate(0, 0, number)
+	end := earliest(midnight.Add(day-time.Millisecond), r.report.Until)
+	start := r.now
+	r.report.Dates = append(r.report.Dates, calendar.Date(midnight))
+	for _, z := range r.zones {
+		z.beginDay()
+	}
+	if number == 0 {
+		r.step(r.now)
+	}
+	for r.err == nil && r.now.Before(end) {
+		r.step(r.nextStop(midnight, end))
+	}
+	r.listPolicyDates(start)
+	for _, z := range r.zones {
+		r.endDayOfNames(z)
+		r.countResigning(z, r.now.Sub(start))
+	}
+	r.endDayOfAccounts()
+	r.report.LogBytes, r.logBytes = append(r.report.LogBytes, r.logBytes), 0
+	if number == r.job.Days || number > 0 && number%max(minDaysBetweenSizes, r.job.Days/sizesOfRun) == 0 {
+		r.measure()
+	}
+}
+
+// nextStop returns the time of the next step, within the day.
+func (r *run) nextStop(midnight, end time.Time) time.Time {
+	r.view(func(tx *store.ReadTx) {
+		for _, z := range r.zones {
+			for _, at := range r.keyTimes(tx, z) {
+				if at.After(r.now) {
+					end = earliest(end, at)
+				}
+			}
+		}
+		if len(r.changes) > 0 {
+			end = earliest(end, r.changes[0].At)
+		}
+		end = r.stopForGuard(tx, latest(r.now, midnight), end)
+	})
+	return end
+}
+
+// step moves the clock, and does all that can be done then.
+func (r *run) step(to time.Time) {
+	due := r.readDue(to)
+	r.now = to
+	for _, z := range r.zones {
+		r.checkSignatures(z)
+	}
+	r.must(&fsmpb.Command{Body: &fsmpb.Command_ClockSet{ClockSet: &fsmpb.ClockSet{TimeMs: to.UnixMilli()}}})
+	r.settle()
+	r.countNames(due)
+	for r.err == nil && len(r.changes) > 0 && !r.changes[0].At.After(r.now) {
+		r.try(&r.changes[0])
+		r.changes = r.changes[1:]
+		r.settle()
+	}
+}
+
+// settle lets ticks, the keeper, the publisher and the parents take turns until none has anything to do.
+func (r *run) settle() {
+	for range maxRounds {
+		r.tick()
+		// What stops these two shows in their alarms.
+		moved, _ := r.keeper.Step(r.ctx)
+		before := r.logBytes
+		_ = r.publisher.Settle(r.ctx)
+		for _, z := range r.zones {
+			moved = r.tend(z) || moved
+		}
+		if r.fail(r.ctx.Err()); r.err != nil {
+			return
+		}
+		if !moved && r.logBytes == before {
+			r.readAlarms()
+			return
+		}
+	}
+	r.fail(fmt.Errorf("the work of %s does not end", r.now.Format(time.RFC3339)))
+}
+
+// tick lets the state machine do all that is due. Work that changes nothing waits for something
+// else, such as a publication.
+func (r *run) tick() {
+	var last []byte
+	for waits := true; r.goesOn(); {
+		tick := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}
+		result := r.must(tick)
+		var hash []byte
+		r.view(func(tx *store.ReadTx) { hash, waits = tx.StateHash(), result.GetMoreDue() || tx.DueNow() })
+		if !waits || bytes.Equal(hash, last) {
+			break
+		}
+		last = hash
+	}
+}
+
+// apply applies a command, as an operator's unless it names its actor, and returns its refusal.
+func (r *run) apply(c *fsmpb.Command) (*fsmpb.Result, error) {
+	if r.err != nil {
+		return nil, r.err
+	}
+	if c.Actor == nil {
+		c.Actor, c.Reason = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: standin.Operator}, "a rehearsal"
+	}
+	result, err := r.log.Apply(c, r.now.Add(r.lead))
+	if err != nil {
+		r.fail(fmt.Errorf("a node would stop on %s: %w", calendar.Date(r.now), err))
+		return nil, r.err
+	}
+	r.logBytes += int64(proto.Size(c))
+	return result, fsm.ResultError(result)
+}
+
+// must applies a command that nothing should refuse.
+func (r *run) must(c *fsmpb.Command) *fsmpb.Result {
+	result, err := r.apply(c)
+	if err != nil {
+		r.fail(fmt.Errorf("%s on %s: %w", fsm.Verb(c), calendar.Date(r.now), err))
+	}
+	return result
+}
+
+func (r *run) view(fn func(tx *store.ReadTx)) {
+	if r.err == nil {
+		r.fail(r.store.View(func(tx *store.ReadTx) error {
+			fn(tx)
+			return nil
+		}))
+	}
+}
+
+func (r *run) fail(err error) {
+	if r.err == nil {
+		r.err = err
+	}
+}
+
+// goesOn is for long walks over the state.
+func (r *run) goesOn() bool {
+	r.fail(r.ctx.Err())
+	return r.err == nil
+}
+
+func (r *run) progress(step string, days int) {
+	if r.job.Progress != nil && r.err == nil {
+		r.job.Progress(Progress{Step: step, Done: r.daysBefore + days, Total: r.daysBefore + r.job.Days + r.daysAfter})
+	}
+}
+
+func (r *run) event(at time.Time, kind calendar.Kind, object, format string, args ...any) {
+	r.report.Events = append(r.report.Events, calendar.Event{Date: calendar.Date(at), Kind: kind, Object: object, Text: fmt.Sprintf(format, args...)})
+}
+
+// find adds a finding, unless there is one of that kind and object with the same key.
+func (r *run) find(key, date string, kind calendar.Kind, object, text, fix string) {
+	if key = fmt.Sprint(kind, "\x00", object, "\x00", key); !r.found[key] {
+		r.found[key] = true
+		r.report.Findings = append(r.report.Findings, calendar.Finding{Event: calendar.Event{Date: date, Kind: kind, Object: object, Text: text}, Fix: fix})
+	}
+}
+
+// check runs "cadastre check", without the state hash: that follows from the writes, and reads all history.
+func (r *run) check() {
+	problems := 0
+	date := calendar.Date(r.now)
+	r.view(func(tx *store.ReadTx) {
+		r.fail(check.Run(r.ctx, tx, check.Options{Skip: []check.Part{check.PartHash}}, func(p check.Problem) {
+			if problems++; problems <= maxCheckProblems {
+				r.find(string(p.Kind), date, calendar.KindCheck, p.Object, fmt.Sprintf("%s (%s)", p.Message, p.Kind), p.Fix)
+			}
+		}))
+	})
+	if problems > maxCheckProblems {
+		r.find(fmt.Sprint(problems), date, calendar.KindCheck, "state", fmt.Sprintf("the check finds %d more problems", problems-maxCheckProblems), "run cadastre check, which lists all")
+	}
+}
+
+// zone returns the watch of a TLD, nil if there is none.
+func (r *run) zone(tld registry.DomainName) *zoneWatch {
+	for _, z := range r.zones {
+		if z.name == tld {
+			return z
+		}
+	}
+	return nil
+}
+
+func earliest(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func latest(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

@@ -1,0 +1,162 @@
+package rehearsal
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/admin/calendar"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/standin"
+	"cadastre/raftnode"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxSuspects bounds the entries since the last equal state hash that are remembered. A node knows
+// its hash for no more.
+const maxSuspects = 8192
+
+// Upgrade is the log of a node that runs another release.
+type Upgrade struct {
+	Log *raftnode.LogReader
+	// Until is an entry that the node has applied, and Hash its state hash then.
+	Until uint64
+	Hash  []byte
+	// HashAt asks the node for its state hash at an entry. It returns nil if the node no longer knows it.
+	HashAt func(ctx context.Context, index uint64) ([]byte, error)
+	// Before is fsm.Machine.Before.
+	Before func(*fsmpb.Command)
+}
+
+// suspect is an entry that was applied since the state hashes were last the same.
+type suspect struct {
+	index uint64
+	at    time.Time
+	verbs []string
+}
+
+// upgrade replays the log, raises the feature level, lets the work end that this begins, and checks.
+func (r *run) upgrade() {
+	r.report.Upgrade = &calendar.Upgrade{LastIndex: r.report.Index}
+	outcome := r.report.Upgrade
+	r.progress("replaying the log", 0)
+	r.replay(outcome)
+	r.readClock()
+	raise := &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}
+	r.view(func(tx *store.ReadTx) {
+		outcome.LevelBefore, outcome.LevelAfter = tx.FeatureLevel(), tx.FeatureLevel()
+		for _, node := range tx.Nodes() {
+			raise.NodeIds = append(raise.NodeIds, node.ID)
+		}
+	})
+	if !outcome.IsSame {
+		return
+	}
+	r.progress("raising the feature level", 0)
+	if outcome.LevelBefore < raise.GetLevel() {
+		r.must(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE, Id: standin.Operator}, Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: raise}})
+		outcome.LevelAfter = raise.GetLevel()
+	}
+	r.tick()
+	r.progress("checking the state", 0)
+	r.check()
+}
+
+func (r *run) replay(outcome *calendar.Upgrade) {
+	u := r.job.Upgrade
+	machine := fsm.New(r.store)
+	machine.Before = u.Before
+	var suspects []suspect
+	for index := r.report.Index + 1; index <= u.Until && r.goesOn(); index++ {
+		entry, isApplied, err := u.Log.Entry(index)
+		if r.fail(err); !isApplied {
+			continue
+		}
+		s := describeEntry(&entry)
+		suspects = append(suspects[max(0, len(suspects)+1-maxSuspects):], s)
+		effects, halt := applyEntry(machine, entry)
+		switch {
+		case halt != nil && halt.Diverged:
+			r.findDifference(suspects[:len(suspects)-1])
+			return
+		case halt != nil:
+			r.find("", calendar.Date(s.at), calendar.KindUpgrade, fmt.Sprint("entry ", index), "this program cannot apply it: "+halt.Reason, fixUpgrade)
+			return
+		case effects.HashComparedIndex > r.report.Index: // a tick carried the hash of the release that led
+			outcome.Comparisons++
+			suspects = slices.DeleteFunc(suspects, func(s suspect) bool { return s.index <= effects.HashComparedIndex })
+		}
+		outcome.Entries, outcome.Commands, outcome.LastIndex = outcome.Entries+1, outcome.Commands+len(s.verbs), index
+	}
+	r.view(func(tx *store.ReadTx) { outcome.IsSame = bytes.Equal(tx.StateHash(), u.Hash) })
+	if outcome.IsSame {
+		outcome.Comparisons++
+		return
+	}
+	r.findDifference(suspects)
+}
+
+func describeEntry(entry *fsm.Entry) suspect {
+	var envelope fsmpb.Envelope
+	_ = proto.Unmarshal(entry.Data, &envelope) // applying it reports what is wrong
+	s := suspect{index: entry.Index, at: time.UnixMilli(envelope.GetLeaderTimeMs())}
+	for _, c := range envelope.GetCommands() {
+		s.verbs = append(s.verbs, fsm.Verb(c))
+	}
+	return s
+}
+
+func applyEntry(machine *fsm.Machine, entry fsm.Entry) (effects fsm.Effects, halt *fsm.Halt) {
+	defer func() {
+		switch reason := recover().(type) {
+		case nil:
+		case *fsm.Halt:
+			halt = reason
+		default:
+			halt = &fsm.Halt{Reason: fmt.Sprint(reason)}
+		}
+	}()
+	_, effects = machine.Apply([]fsm.Entry{entry})
+	return effects, nil
+}
+
+const fixUpgrade = "do not upgrade to this program: a node that runs it would stop. Keep a backup, and report this as a bug"
+
+// findDifference narrows the suspects down to the first after which the states differ, as far as the
+// node still knows its hashes.
+func (r *run) findDifference(suspects []suspect) {
+	for i := 0; i < len(suspects) && r.err == nil; i++ {
+		theirs, err := r.job.Upgrade.HashAt(r.ctx, suspects[i].index)
+		var ours []byte
+		r.fail(err)
+		r.view(func(tx *store.ReadTx) { ours, _ = tx.StateHashAt(suspects[i].index) })
+		switch {
+		case theirs == nil || ours == nil:
+		case bytes.Equal(ours, theirs):
+			suspects, i = suspects[i+1:], -1
+		default:
+			suspects = suspects[:i+1]
+		}
+	}
+	object, date := "state", calendar.Date(r.now)
+	var verbs []string
+	for i, s := range suspects {
+		verbs = append(verbs, s.verbs...)
+		if object = fmt.Sprint("entry ", s.index); i > 0 {
+			object = fmt.Sprintf("entries %d to %d", suspects[0].index, s.index)
+		}
+		if len(s.verbs) > 0 {
+			date = calendar.Date(s.at)
+		}
+	}
+	slices.Sort(verbs)
+	r.find("", date, calendar.KindUpgrade, object,
+		fmt.Sprintf("this program comes to another state than the running release (commands: %s)", strings.Join(slices.Compact(verbs), ", ")), fixUpgrade)
+}

@@ -1,0 +1,253 @@
+package rehearsal
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/admin/calendar"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+	"cadastre/zone/caches"
+)
+
+// sampleOwners is how many signed names of a zone, and how many records of its NSEC3 chain, are
+// re-signed as usual and shown to the model of caches. As many again are taken if each has a longer
+// TTL than those before it.
+const sampleOwners = 6
+
+// zoneWatch follows one TLD.
+type zoneWatch struct {
+	name    registry.DomainName
+	figures *calendar.Zone
+	// examples has a name for each thing that happened to names today.
+	examples map[string]registry.DomainName
+
+	sample     *caches.Zone
+	longestTTL uint32 // of the signatures in the sample
+	// model is nil until the stand-in keys have signed the zone.
+	model  *caches.Model
+	parent parent
+	// keys has how people know each key, by its id.
+	keys map[string]*knownKey
+	// surveyed are the tags of the DNSKEY set when the whole zone was last looked at. It had so many
+	// signatures then, at owners of so many bytes.
+	surveyed                []uint16
+	signatures, signedBytes int64
+	resigned                float64
+	// unsafeAt is when a signature by the real keys is first too near its end; zero: none is.
+	unsafeAt time.Time
+}
+
+func (r *run) addZone(tld registry.DomainName) *zoneWatch {
+	z := &zoneWatch{
+		name: tld, figures: &calendar.Zone{TLD: string(tld)}, examples: map[string]registry.DomainName{},
+		sample: caches.NewZone(string(tld) + "."), keys: map[string]*knownKey{},
+	}
+	for range r.report.Dates {
+		z.beginDay()
+	}
+	r.zones, r.report.Zones = append(r.zones, z), append(r.report.Zones, z.figures)
+	return z
+}
+
+// beginZones has the stand-in keys sign all zones, and then starts the models of caches.
+func (r *run) beginZones() {
+	r.view(func(tx *store.ReadTx) {
+		for _, z := range r.zones {
+			r.checkRealSignatures(tx, z)
+			apex, _ := tx.Published(z.name, z.name)
+			r.fail(z.sample.Put(z.sample.Apex, false, apex))
+		}
+	})
+	r.replaceKeys()
+	if r.err == nil {
+		_ = r.publisher.Settle(r.ctx) // what stops it shows in its alarms
+	}
+	r.logBytes = 0
+	for _, z := range r.zones {
+		r.startModel(z)
+	}
+}
+
+func (r *run) startModel(z *zoneWatch) {
+	z.model = caches.New(z.sample, r.now, func(f caches.Fault) { r.findFault(z, f) })
+	r.view(func(tx *store.ReadTx) {
+		if tld, found := tx.TLD(z.name); found {
+			z.model.Look(r.now, policy.Propagation(tld))
+			r.beginParent(tx, z, tld)
+		}
+	})
+}
+
+// Propose applies a command of the publisher or the keeper.
+func (r *run) Propose(_ context.Context, c *fsmpb.Command) (*fsmpb.Result, error) {
+	p := c.GetZonePublish()
+	z := r.zone(registry.DomainName(p.GetTld()))
+	var sampled []*fsmpb.OwnerChange
+	if z != nil {
+		sampled = z.pick(p)
+	}
+	result, err := r.apply(c)
+	if r.err != nil {
+		return nil, r.err
+	}
+	if err == nil && len(sampled) > 0 {
+		r.published(z, sampled)
+	}
+	return result, nil // which has the refusal
+}
+
+// pick returns the changes of a publication that belong to the sample. The others are taken out of
+// the routine re-signing.
+func (z *zoneWatch) pick(p *fsmpb.ZonePublish) (sampled []*fsmpb.OwnerChange) {
+	added := map[bool]int{}
+	for _, c := range p.GetChanges() {
+		owners := z.sample.Owners
+		if c.GetNsec3() {
+			owners = z.sample.Hashed
+		}
+		if owners[c.GetOwner()+"."] != nil || c.GetOwner() == string(z.name) {
+			sampled = append(sampled, c)
+			continue
+		}
+		ttl, isSigned := uint32(0), false
+		caches.EachSignature(c.GetRrs(), func(_ uint16, signedTTL uint32) { ttl, isSigned = max(ttl, signedTTL), true })
+		count := len(owners) + added[c.GetNsec3()]
+		if isSigned && (count < sampleOwners || ttl > z.longestTTL && count < 2*sampleOwners) {
+			sampled, z.longestTTL = append(sampled, c), max(z.longestTTL, ttl)
+			added[c.GetNsec3()]++
+			continue
+		}
+		c.ResignAtMs = 0
+	}
+	return sampled
+}
+
+func (r *run) published(z *zoneWatch, sampled []*fsmpb.OwnerChange) {
+	for _, c := range sampled {
+		r.fail(z.sample.Put(c.GetOwner()+".", c.GetNsec3(), c.GetRrs()))
+	}
+	r.view(func(tx *store.ReadTx) {
+		if tld, found := tx.TLD(z.name); found && z.model != nil {
+			z.model.Look(r.now, policy.Propagation(tld))
+		}
+	})
+}
+
+// tend does for a zone what staff and its parent would do now, and reports whether that was anything.
+func (r *run) tend(z *zoneWatch) (moved bool) {
+	var commands []*fsmpb.Command
+	r.view(func(tx *store.ReadTx) {
+		tld, found := tx.TLD(z.name)
+		if !found {
+			return
+		}
+		if guard := tx.ZoneGuard(z.name); !guard.HeldAt.IsZero() {
+			date := calendar.Date(r.now)
+			r.find(date, date, calendar.KindHold, string(z.name), "the zone is held and no change is published: "+guard.Limit,
+				fmt.Sprintf("have the names renewed, raise the limits under [publication] before that day, or be there to run cadastre zone release %s", z.name))
+			commands = append(commands, &fsmpb.Command{Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: string(z.name)}}})
+		}
+		r.listKeySteps(tx, z)
+		if !slices.Equal(z.sample.KeyTags(), z.surveyed) {
+			r.survey(tx, z)
+		}
+		moved = r.tendParent(tx, z, tld)
+		commands = append(commands, r.confirmations(tx, z, tld)...)
+	})
+	for _, c := range commands {
+		r.must(c)
+	}
+	return moved || len(commands) > 0
+}
+
+// survey counts the signatures of the whole zone, and finds owners that no published key has signed.
+func (r *run) survey(tx *store.ReadTx, z *zoneWatch) {
+	z.surveyed, z.signatures, z.signedBytes = z.sample.KeyTags(), 0, 0
+	var orphans int64
+	count := func(rrs []byte) bool {
+		before, hasKey := z.signatures, false
+		caches.EachSignature(rrs, func(tag uint16, _ uint32) {
+			z.signatures++
+			hasKey = hasKey || slices.Contains(z.surveyed, tag)
+		})
+		if z.signatures > before {
+			if z.signedBytes += int64(len(rrs)); !hasKey {
+				orphans++
+			}
+		}
+		return r.goesOn()
+	}
+	tx.EachPublished(z.name, func(o store.OwnerRecords) bool { return count(o.RRs) })
+	tx.EachNSEC3(z.name, count)
+	if orphans > 0 && len(z.surveyed) > 0 {
+		r.find("orphans", calendar.Date(r.now), calendar.KindValidation, string(z.name),
+			fmt.Sprintf("validation fails: %s of the zone have signatures only of keys that are not published", counted(orphans, "name")), fixValidation)
+	}
+}
+
+const fixValidation = `let the rollover take its time, and have the parent point to a key only once it is ready; see docs/operators/dnssec.md`
+
+func (r *run) findFault(z *zoneWatch, f caches.Fault) {
+	text := "validation fails: resolvers may have records of the zone and a DNSKEY set without the key that signed them"
+	if f.IsEntry {
+		text = "validation fails: resolvers may have a DS record of the parent that leads to no key of the DNSKEY set that they have"
+	}
+	date := calendar.Date(r.now)
+	r.find(date+text, date, calendar.KindValidation, string(z.name), text, fixValidation)
+}
+
+// checkRealSignatures looks at the oldest signatures of the real keys, because those of the
+// stand-ins are all new.
+func (r *run) checkRealSignatures(tx *store.ReadTx, z *zoneWatch) {
+	tld, _ := tx.TLD(z.name)
+	owners, _ := tx.ResignDue(z.name, r.report.Until.AddDate(1, 0, 0), 2*sampleOwners)
+	oldest := caches.NewZone(z.sample.Apex)
+	for _, owner := range append(owners, z.name) {
+		rrs, _ := tx.Published(z.name, owner)
+		r.fail(oldest.Put(string(owner)+".", false, rrs))
+	}
+	z.unsafeAt = oldest.FirstUnsafe(r.now, policy.Propagation(tld), policy.SignatureRefresh(tld))
+}
+
+// checkSignatures finds signatures that were too near their end by now.
+func (r *run) checkSignatures(z *zoneWatch) {
+	r.view(func(tx *store.ReadTx) {
+		tld, found := tx.TLD(z.name)
+		if !found {
+			return
+		}
+		at := z.sample.FirstUnsafe(r.now, policy.Propagation(tld), policy.SignatureRefresh(tld))
+		if at.IsZero() {
+			z.unsafeAt = time.Time{} // the policy has become one under which none is
+			return
+		}
+		if !z.unsafeAt.IsZero() {
+			at = earliest(at, z.unsafeAt)
+		}
+		if !at.After(r.now) {
+			r.find("", calendar.Date(r.now), calendar.KindSignatures, string(z.name),
+				fmt.Sprintf("signatures end while resolvers still have them: they are renewed %s before their end, which is less than their TTL and the propagation delay",
+					formatSpan(policy.SignatureRefresh(tld))),
+				"raise signing.refresh_days and signing.validity_days, or lower the TTLs")
+		}
+	})
+}
+
+// readAlarms turns what the publisher and the keeper would tell operators into findings.
+func (r *run) readAlarms() {
+	date := calendar.Date(r.now)
+	for _, a := range r.alarms.List() {
+		r.find("", date, calendar.KindPublication, string(a.TLD), "the zone cannot be published: "+r.withRealTags(a.TLD, strings.ReplaceAll(a.Reason, "\n", "; ")),
+			fmt.Sprintf("look at cadastre zone status and cadastre key list %s", a.TLD))
+	}
+	for _, a := range r.keyAlarms.List() {
+		text := r.withRealTags(a.TLD, a.Reason)
+		r.find(text, date, calendar.KindKey, string(a.TLD), text, fmt.Sprintf("look at cadastre key list %s", a.TLD))
+	}
+}

@@ -1,0 +1,38 @@
+// Package standin turns a copy of a state into one that a rehearsal can run forward. It writes
+// what no command may write, so it must never see the state of a node.
+//
+// Start with standin.go.
+package standin
+
+import (
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Operator is the person who may do everything in a prepared copy, without a second one.
+const Operator = "cadastre-rehearse"
+
+// Prepare gives the copy a manual clock and its Operator, and replaces the zones' keys that have
+// the ids of the given ones. The publisher then signs those zones anew.
+func Prepare(scratch *store.Store, keys []registry.ZoneKey) error {
+	return scratch.Update(func(tx *store.Tx) error {
+		index, term := tx.Applied()
+		tx.BeginEntry(index+1, term)
+		tx.SetClockMode(registry.ClockManual)
+		tx.PutPerson(&registry.Person{Name: Operator, Roles: registry.StaffRoles()})
+		if rules := tx.ApprovalRules(); len(rules.Groups) > 0 {
+			rules.Groups = nil
+			tx.PutApprovalRules(&rules)
+		}
+		for i := range keys {
+			k := &keys[i]
+			tx.PutZoneKey(k)
+			tx.MarkDirty(k.TLD, k.TLD)
+			if parent, found := tx.TLDOf(k.TLD); found {
+				tx.MarkDirty(parent.Name, k.TLD) // its DS record
+			}
+		}
+		tx.EndEntry()
+		return nil
+	})
+}
