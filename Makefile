@@ -240,6 +240,10 @@ RDDS_SECONDS ?= 10
 bench-rdds: ## Measure RDAP and WHOIS on one core, beside nginx with a file of the same size (Debian: nginx-light).
 	CADASTRE_BENCH_RDDS=$(RDDS_DOMAINS) CADASTRE_BENCH_SECONDS=$(RDDS_SECONDS) $(GO) test ./rdap -run '^TestBenchRDDS$$' -count 1 -v -timeout 60m
 
+.PHONY: bench-rehearse
+bench-rehearse: ## Measure a rehearsal of 400 days of 100 000 names, 60 % of them signed.
+	$(BENCH) rehearse $(ARGS)
+
 .PHONY: bench-publish
 bench-publish: build ## Measure create acknowledged -> referral served by all nodes, over 500 creates.
 	$(BENCH) publish -bin $(BIN) $(ARGS)

@@ -7,6 +7,7 @@
 package bulk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,6 +45,10 @@ type Config struct {
 	// At is when the domains are registered; default now. Registry time never goes back, so
 	// that an earlier time has no effect on a state that is past it.
 	At time.Time
+	// Over spreads the registrations over this time from At on.
+	Over time.Duration
+	// SignedPercent of the domains have a DS record; 0 means 5.
+	SignedPercent int
 	// Progress is called now and then with the domains made so far; nil is allowed.
 	Progress func(domains int)
 }
@@ -153,6 +158,7 @@ func (f *filler) fill(ctx context.Context, filled *Filled) error {
 	defer cancel()
 	commands := make(chan []*fsmpb.Command, queuedBatches)
 	maker := newMaker(f.cfg.Seed, f.tld, f.registrar)
+	maker.signedPercent = cmp.Or(f.cfg.SignedPercent, maker.signedPercent)
 	go func() {
 		defer close(commands)
 		maker.run(ctx, f.cfg.Domains, commands)
@@ -169,6 +175,7 @@ func (f *filler) fill(ctx context.Context, filled *Filled) error {
 		}
 		domains := countDomains(batch)
 		made, unpublished = made+domains, unpublished+domains
+		f.now = f.now.Add(f.cfg.Over / time.Duration(f.cfg.Domains) * time.Duration(domains))
 		if unpublished >= dirtyBeforePublication || made == f.cfg.Domains {
 			publications, err := f.publish()
 			if err != nil {

@@ -28,11 +28,12 @@ type maker struct {
 	tld             *registry.TLD
 	registrar       registry.RegistrarID
 	hosts, contacts int
+	signedPercent   int
 	batch           []*fsmpb.Command
 }
 
 func newMaker(seed uint64, tld *registry.TLD, registrar registry.RegistrarID) *maker {
-	return &maker{random: rand.New(rand.NewPCG(seed, seed)), tld: tld, registrar: registrar}
+	return &maker{random: rand.New(rand.NewPCG(seed, seed)), tld: tld, registrar: registrar, signedPercent: signedPercent}
 }
 
 // run sends the commands in batches until there are as many domains or ctx is done.
@@ -96,7 +97,7 @@ func (m *maker) domain(i int) *fsmpb.Command {
 		},
 		NameServers: m.nameServers(),
 	}
-	if m.random.IntN(100) < signedPercent && !m.tld.Policy.KeyDataInterface {
+	if m.random.IntN(100) < m.signedPercent && !m.tld.Policy.KeyDataInterface {
 		c.Ds = []*fsmpb.DelegationSigner{{
 			KeyTag: uint32(m.random.IntN(1 << 16)), Algorithm: 13, DigestType: 2, Digest: m.octets(digestOctets),
 		}}
