@@ -44,6 +44,8 @@ type plan struct {
 	// Template, if any, is executed with Data below the rows.
 	Template string
 	Data     any
+	// Rehearse is a policy document that can be tried on a copy first.
+	Rehearse string
 	// Lines do the same on the command line; see commandLine.
 	Lines []string
 	// Reason is offered as the reason, which everybody must give unless NoReason is set. A

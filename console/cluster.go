@@ -78,7 +78,7 @@ func showCluster(req *request) error {
 		page.NodeActions = []link{{Text: "Move leadership", URL: "/cluster/leader?preview=1"}}
 	}
 	page.NodeActions = req.allowed(append(page.NodeActions, link{Text: "Add a node", URL: "/cluster/admit?preview=1"}))
-	page.DutyActions = req.allowed([]link{{Text: "Announce maintenance", URL: "/maintenance/new"}, {Text: "Check the data", URL: "/cluster/check"}})
+	page.DutyActions = req.allowed([]link{{Text: "Announce maintenance", URL: "/maintenance/new"}, {Text: "Check the data", URL: "/cluster/check"}, {Text: "Rehearse", URL: rehearsalPath}})
 	var waiting []task
 	err = req.view(func(tx *store.ReadTx) error {
 		page.Zones, page.Duties = c.zoneTable(tx), jobTable(req, tx, c)

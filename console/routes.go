@@ -53,6 +53,7 @@ func routes() []route {
 		verificationRoutes(), dataRequestRoutes(),
 		erasureRoutes(),
 		mailRoutes(),
+		rehearsalRoutes(),
 		webhookRoutes(),
 		billingRoutes(), bankRoutes(),
 		peopleRoutes(), apiTokenRoutes(),

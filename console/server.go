@@ -67,6 +67,9 @@ type Config struct {
 	// TestURL is the console of the node that has the test registries, if this one has none.
 	TestURL string
 
+	// Rehearsals are those of this node.
+	Rehearsals Rehearsals
+
 	NodeID string
 	// BaseURL is the console's public URL, with a trailing slash.
 	BaseURL string

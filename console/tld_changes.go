@@ -108,6 +108,9 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	for _, warning := range policy.Warnings(next) {
 		p.Warnings = append(p.Warnings, "Warning: "+warning+".")
 	}
+	if err := req.offerRehearsal(p, next); err != nil {
+		return nil, err
+	}
 	if old != nil && listing.HasNewRules(&old.Policy, &next.Policy) {
 		p.Warnings = append(p.Warnings, req.describeMisfits(put)...)
 	}

@@ -35,6 +35,7 @@ type Config struct {
 	Disk      DiskConfig      `toml:"disk" reload:"yes" doc:"These settings protect the file system of the data directory."`
 	Seed      SeedConfig      `toml:"seed" reload:"yes" doc:"A node that joins or has fallen far behind copies the database from other nodes."`
 	Backup    BackupConfig    `toml:"backup,omitempty" doc:"A node can save a backup of the registry once a day."`
+	Rehearsal RehearsalConfig `toml:"rehearsal,omitempty" doc:"A node can run a copy of the registry forward, to find trouble before its day."`
 	Escrow    EscrowConfig    `toml:"escrow,omitempty" doc:"A node needs these secrets to send escrow deposits and ICANN reports. A node without them sends none."`
 	Webhooks  WebhooksConfig  `toml:"webhooks,omitempty" doc:"One node at a time delivers events to the webhooks of staff and registrars."`
 	Keys      KeysConfig      `toml:"keys" doc:"These settings protect the private DNSSEC keys. Only voters hold such keys."`

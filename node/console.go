@@ -41,7 +41,7 @@ func (n *node) openConsole() error {
 	}
 	_, certificatePort, _ := net.SplitHostPort(c.CertListen) // "" without one
 	n.console, err = console.New(console.Config{
-		EPPService: consoleEPPService{n}, Tests: tests, TestURL: c.TestURL, PayIn: c.PayIn,
+		EPPService: consoleEPPService{n}, Tests: tests, TestURL: c.TestURL, PayIn: c.PayIn, Rehearsals: &n.rehearsals,
 		NodeID: n.cfg.NodeID, BaseURL: c.baseURL(), CertificatePort: certificatePort, OpenID: providers, State: n.store, Cluster: consoleCluster{n},
 		Logger: n.logger.With("service", "console"), Panics: n.panics,
 	})

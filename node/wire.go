@@ -107,6 +107,8 @@ type node struct {
 	certificates []*certificateFiles
 	// backups is nil unless the node saves some by itself.
 	backups *backups
+	// rehearsals run on copies of the state.
+	rehearsals rehearsals
 	// mailer is nil unless the node sends mail.
 	mailer *mail.Mailer
 	// recorder has the figures and events of the last hour.

@@ -31,6 +31,8 @@ type Watch struct {
 	findings []*clusterpb.NodeFinding
 	// coming are the findings whose rule is met, but not yet for long enough.
 	coming []*clusterpb.NodeFinding
+	// rehearsed are what the weekly rehearsal has found.
+	rehearsed []*clusterpb.NodeFinding
 	// mailed are the keys of the findings that this node has mailed; mails is set if it does that.
 	mailed []string
 	mails  bool
@@ -92,11 +94,18 @@ func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) 
 	}
 }
 
-// Findings returns those of the last sample, which the caller must not change.
+// SetRehearsed replaces the findings of the weekly rehearsal.
+func (w *Watch) SetRehearsed(findings []*clusterpb.NodeFinding) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.rehearsed = findings
+}
+
+// Findings returns those of the last sample and rehearsal, which the caller must not change.
 func (w *Watch) Findings() []*clusterpb.NodeFinding {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.findings
+	return slices.Concat(w.findings, w.rehearsed)
 }
 
 // Coming returns the findings whose rule the last sample met, but that have not lasted long enough.

@@ -13,7 +13,7 @@ type commandGroup struct{ title, commands string }
 var commandGroups = []commandGroup{
 	{"Try Cadastre", "dev demo"},
 	{"Set up and run a node", "setup server backup restore node"},
-	{"Operate the cluster", "status doctor check cluster ca operator gossip clock"},
+	{"Operate the cluster", "status doctor check rehearse cluster ca operator gossip clock"},
 	{"TLDs, prices and launches", "tld premium reserved launch token"},
 	{"Registrars", "registrar billing maintenance"},
 	{"Domains, hosts and contacts", "domain host contact org history show note freeze retention disclosure"},

@@ -1,0 +1,277 @@
+package clustercmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/admin/calendar"
+	"cadastre/admin/rehearsal"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/evenwrite"
+	"cadastre/internal/textfile"
+	"cadastre/registry/policy/document"
+)
+
+// defaultFollow is how long an upgrade's rehearsal waits for entries after a fresh checkpoint.
+const defaultFollow = time.Minute
+
+const rehearseHelp = `Copies the state of a node, or unpacks a backup, and runs the copy forward in this process. It prints
+a calendar: names that expire, leave the zone and are purged, registrars that run out of credit, prices,
+launch phases, key rollovers, certificates and tokens that end, holds of the zone, and the growth of the
+data. It validates the zone against a model of resolvers' caches, and checks the state.
+
+The copy sends nothing and signs with stand-in keys. It holds personal data, so copying a node needs
+the keeper role. It is removed at the end, also after Ctrl-C. Registrars do nothing in a rehearsal.
+
+--policy and --script try changes, and the report shows the difference from a run without them. A
+script has a time and a command on each line:
+
+  2027-03-01  tld apply -f example.toml
+  +30d        key roll example --algorithm 15
+  +30d        parent stop example
+  +90d        registrar set acme --deposit 5000.00
+
+--upgrade is for a new program on a node's machine, before it is installed. It replays that node's log
+on a backup, compares state hashes with the running release, raises the feature level on the copy
+and checks it. It goes on to the calendar only if --days is given.
+
+The exit status is 0 if nothing needs attention, 3 if something does, and 1 if the rehearsal failed.`
+
+// rehearseFlags are the flags of "rehearse".
+type rehearseFlags struct {
+	conn                   cli.ConnFlags
+	days                   int
+	backup, temp           string
+	parentDelay            string
+	policies, certificates []string
+	script, page, names    string
+	isUpgrade, isWorker    bool
+	config                 string
+	follow                 time.Duration
+}
+
+// NewRehearseCommand returns the command "rehearse".
+func NewRehearseCommand(a *cli.App) *cobra.Command {
+	var f rehearseFlags
+	cmd := &cobra.Command{
+		Use:   "rehearse",
+		Short: "See the next 400 days on a copy of the registry",
+		Long:  rehearseHelp,
+		Example: "  cadastre rehearse --html next-year.html\n  cadastre rehearse --backup monday.backup --days 90 --policy example.toml\n" +
+			"  cadastre rehearse --upgrade --config /etc/cadastre/node.toml",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if f.isWorker {
+				return rehearsal.Work(cmd.Context(), a.Stdin, a.Stdout)
+			}
+			if err := f.check(cmd.Flags().Changed); err != nil {
+				return err
+			}
+			report, err := f.rehearse(cmd.Context(), a)
+			if err != nil && cmd.Context().Err() != nil {
+				return errors.New("the rehearsal was interrupted, and its copy is removed")
+			}
+			if err != nil {
+				return err
+			}
+			return f.print(a, report)
+		},
+	}
+	f.conn.AddFlags(cmd)
+	flags := cmd.Flags()
+	flags.IntVar(&f.days, "days", rehearsal.DefaultDays, "how many days to rehearse")
+	flags.StringVar(&f.backup, "backup", "", "rehearse on this backup instead of a node's state")
+	flags.StringVar(&f.temp, "temp-dir", "", "where to keep the copy (default: beside the backup, or the system's temporary directory)")
+	flags.StringVar(&f.parentDelay, "parent-delay", "7d", "how long a parent zone takes to change its DS records")
+	flags.StringArrayVar(&f.policies, "policy", nil, "try this policy file from the first day on (repeatable)")
+	flags.StringVar(&f.script, "script", "", "try the commands of this file, each at its time")
+	flags.StringArrayVar(&f.certificates, "certificate", nil, "also look at the end of the certificate in this PEM file (repeatable)")
+	flags.StringVar(&f.page, "html", "", "also write the report to this file, as a page with plots")
+	flags.StringVar(&f.names, "names", "", "write every name that expires, is renewed, leaves the zone or is purged to this CSV file")
+	flags.BoolVar(&f.isUpgrade, "upgrade", false, "replay a node's log with this program, then raise the feature level on the copy")
+	flags.StringVar(&f.config, "config", "", "with --upgrade: the configuration of the node on this machine")
+	flags.DurationVar(&f.follow, "follow", defaultFollow, "with --upgrade and no backup that the log reaches back to: how long to wait for new entries")
+	flags.BoolVar(&f.isWorker, "worker", false, "run the rehearsal of a node")
+	_ = flags.MarkHidden("worker") // it exists
+	return cmd
+}
+
+func (f *rehearseFlags) check(isGiven func(flag string) bool) error {
+	reason := ""
+	switch {
+	case f.days < 1 || f.days > rehearsal.MaxDays:
+		reason = fmt.Sprintf("--days %d is not from 1 to %d", f.days, rehearsal.MaxDays)
+	case !f.isUpgrade && (isGiven("config") || isGiven("follow")):
+		reason = "--config and --follow are only for --upgrade"
+	case !f.isUpgrade && f.backup != "" && f.conn != cli.ConnFlags{}:
+		reason = "--backup reads a file and asks no node: leave out the connection flags"
+	case !f.isUpgrade:
+	case f.config == "" && f.conn.Dev == "":
+		reason = "--upgrade reads the log of the node on this machine: give its --config FILE"
+	case f.follow < 0:
+		reason = fmt.Sprintf("--follow %s is below 0", f.follow)
+	case isGiven("days"):
+	case len(f.policies)+len(f.certificates) > 0 || f.script != "" || f.names != "" || isGiven("parent-delay"):
+		reason = "with --upgrade, the flags of the calendar need --days"
+	default:
+		f.days = 0
+	}
+	if reason != "" {
+		return &cli.UsageError{Reason: reason}
+	}
+	return nil
+}
+
+// job reads all files that the flags name, so that a mistake shows before the state is copied.
+func (f *rehearseFlags) job() (*rehearsal.Job, error) {
+	addDelay, err := cli.ParseSpan(f.parentDelay)
+	if err != nil {
+		return nil, err
+	}
+	now := time.Now().UTC()
+	job := &rehearsal.Job{Days: f.days, ParentDelay: addDelay(now).Sub(now)}
+	for _, file := range f.policies {
+		text, err := readText(file)
+		if err != nil {
+			return nil, err
+		}
+		change, err := rehearsal.PolicyChange(file, text)
+		if err != nil {
+			return nil, err
+		}
+		job.Changes = append(job.Changes, change)
+	}
+	if f.script != "" {
+		text, err := readText(f.script)
+		if err != nil {
+			return nil, err
+		}
+		changes, err := rehearsal.ParseScript(f.script, text, func(file string) (string, error) {
+			if !filepath.IsAbs(file) {
+				file = filepath.Join(filepath.Dir(f.script), file)
+			}
+			return readText(file)
+		})
+		if err != nil {
+			return nil, err
+		}
+		job.Changes = append(job.Changes, changes...)
+	}
+	if _, err := os.Stat(filepath.Dir(f.page)); err != nil {
+		return nil, fmt.Errorf("--html: %w", err)
+	}
+	job.Certificates, err = readCertificates(f.certificates)
+	return job, err
+}
+
+func readText(file string) (string, error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = f.Close() }() // only read
+	text, err := io.ReadAll(textfile.Limit(f, document.MaxBytes))
+	if err != nil {
+		return "", fmt.Errorf("read %s: %w", file, err)
+	}
+	return string(text), nil
+}
+
+func (f *rehearseFlags) rehearse(ctx context.Context, a *cli.App) (_ *calendar.Report, err error) {
+	job, err := f.job()
+	if err != nil {
+		return nil, err
+	}
+	if f.backup != "" {
+		f.temp = cmp.Or(f.temp, filepath.Dir(f.backup))
+	}
+	dir, err := os.MkdirTemp(f.temp, "cadastre-rehearse-")
+	if err != nil {
+		return nil, fmt.Errorf("create a temporary directory (see --temp-dir): %w", err)
+	}
+	defer func() { err = errors.Join(err, evenwrite.RemoveAll(dir)) }()
+	var names strings.Builder
+	if f.names != "" {
+		if _, err := os.Stat(filepath.Dir(f.names)); err != nil {
+			return nil, fmt.Errorf("--names: %w", err)
+		}
+		job.Names = &names
+	}
+	bar, step := a.NewProgressBar(), ""
+	defer bar.End()
+	job.Dir, job.Progress = filepath.Join(dir, "copy"), func(p rehearsal.Progress) {
+		if p.Step != step {
+			step = p.Step
+			bar.Println(step)
+		}
+		if p.Done > 0 {
+			bar.Update("days", int64(p.Done), int64(p.Total), fmt.Sprint(p.Total))
+		}
+	}
+	bar.Println("copying the state")
+	done, err := f.copyState(ctx, a, job)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	report, err := rehearsal.Run(ctx, job)
+	if err == nil && f.names != "" {
+		err = cli.WriteAtomic(f.names, names.String(), 0o600)
+	}
+	return report, err
+}
+
+func (f *rehearseFlags) print(a *cli.App, report *calendar.Report) error {
+	if err := a.PrintResult(report, reportText(report)); err != nil {
+		return err
+	}
+	if f.page != "" {
+		page, err := report.Page()
+		if err != nil {
+			return err
+		}
+		if err := cli.WriteAtomic(f.page, page, 0o600); err != nil {
+			return err
+		}
+	}
+	if len(report.Findings) > 0 {
+		return &cli.ExitStatusError{Status: cli.ExitAttention}
+	}
+	return nil
+}
+
+// reportText puts the findings last, where a terminal shows them.
+func reportText(r *calendar.Report) string {
+	var b strings.Builder
+	line := func(text string) { b.WriteString(cli.Printable(text) + "\n") }
+	for _, sentence := range r.Summary() {
+		line(sentence)
+	}
+	if len(r.Assumptions) > 0 {
+		b.WriteString("\nAssumptions\n")
+	}
+	for _, sentence := range r.Assumptions {
+		line("- " + sentence)
+	}
+	for _, t := range append(r.Tables(), r.DifferenceTables()...) {
+		for i := range t.Head {
+			t.Head[i] = strings.ToUpper(t.Head[i])
+		}
+		fmt.Fprintf(&b, "\n%s\n%s", t.Title, cli.FormatTable(append([][]string{t.Head}, t.Rows...)))
+	}
+	fmt.Fprintf(&b, "\n%s\n", r.Headline())
+	for _, f := range r.Findings {
+		line(fmt.Sprintf("%s  %s: %s.", f.Date, f.Object, f.Text))
+		line(fmt.Sprintf("            What to do: %s.", f.Fix))
+	}
+	return b.String()
+}

@@ -1,0 +1,253 @@
+package clustercmd
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"cadastre/admin/rehearsal"
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/cluster/seed"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/internal/devcluster"
+	"cadastre/internal/pause"
+	"cadastre/node"
+	"cadastre/raftnode"
+)
+
+// certificateNoticeDays is how soon a certificate that is renewed by hand must end to need attention.
+// Those of nodes last 397 days, so each of them ends in a rehearsal of the usual length.
+const certificateNoticeDays = 90
+
+// copyState puts the copy into the job's directory. done releases what an upgrade's rehearsal uses.
+func (f *rehearseFlags) copyState(ctx context.Context, a *cli.App, job *rehearsal.Job) (done func(), err error) {
+	if f.backup != "" && !f.isUpgrade {
+		return func() {}, unpackBackup(f.backup, job)
+	}
+	client, err := f.conn.Dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !f.isUpgrade {
+		defer client.Close()
+		return func() {}, CopyNode(ctx, client, job)
+	}
+	if err := f.prepareUpgrade(ctx, a, client, job); err != nil {
+		client.Close()
+		return nil, err
+	}
+	return func() {
+		client.Close()
+		_ = job.Upgrade.Log.Close() // only read
+	}, nil
+}
+
+func unpackBackup(file string, job *rehearsal.Job) error {
+	job.Source = "the backup " + file
+	_, err := seed.UnpackBackup(file, job.Dir)
+	return err
+}
+
+// CopyNode puts the state of the client's node into the job's directory, and tells the job the
+// certificates and disks of all nodes.
+func CopyNode(ctx context.Context, client *cli.Client, job *rehearsal.Job) error {
+	members, err := askMembers(ctx, client, false)
+	if err != nil {
+		return err
+	}
+	job.Source = "a copy of node " + members.GetAnsweredBy()
+	describeMembers(members, job)
+	stream, err := client.Backup(ctx, &clusterpb.BackupRequest{})
+	if err != nil {
+		return cli.UserError(err)
+	}
+	if err := os.Mkdir(job.Dir, 0o700); err != nil {
+		return err
+	}
+	var refusal error // which the reader would report as a damaged stream
+	chunks := cluster.NewChunkReader(func() (*clusterpb.CheckpointChunk, error) {
+		chunk, err := stream.Recv()
+		if err != nil && !errors.Is(err, io.EOF) {
+			refusal = cli.UserError(err)
+		}
+		return chunk, err
+	})
+	err = raftnode.UnpackCheckpoint(chunks, filepath.Join(job.Dir, seed.StateFolder))
+	return cmp.Or(refusal, err)
+}
+
+func askMembers(ctx context.Context, client *cli.Client, isLocal bool) (*clusterpb.MembersResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
+	members, err := client.Members(ctx, &clusterpb.MembersRequest{Local: isLocal})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	return members, nil
+}
+
+func describeMembers(members *clusterpb.MembersResponse, job *rehearsal.Job) {
+	clients := map[string]int64{} // a renewed certificate may have been shown to one node only
+	for _, m := range members.GetMembers() {
+		if m.GetDiskFreeBytes() > 0 {
+			job.Disks = append(job.Disks, rehearsal.Disk{Node: m.GetId(), FreeBytes: int64(m.GetDiskFreeBytes())})
+		}
+		for _, c := range m.GetCertificates() {
+			certificate := rehearsal.Certificate{
+				Object: "node " + m.GetId(), ExpiresAt: time.UnixMilli(c.GetExpiresAtMs()), NoticeDays: certificateNoticeDays,
+				Fix: "issue a new one before that day: cadastre ca node " + m.GetId(),
+			}
+			if c.GetService() != "node" {
+				certificate.Object, certificate.NoticeDays = c.GetService()+" of node "+m.GetId(), health.CertificateSoonDays
+				certificate.Fix = "renew the files that the node's configuration names before that day"
+			}
+			job.Certificates = append(job.Certificates, certificate)
+		}
+		for _, c := range m.GetHealth().GetClients() {
+			name := c.GetKind() + " " + c.GetName()
+			clients[name] = max(clients[name], c.GetExpiresAtMs())
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(clients)) {
+		job.Certificates = append(job.Certificates, rehearsal.Certificate{
+			Object: name, ExpiresAt: time.UnixMilli(clients[name]), NoticeDays: health.CertificateSoonDays, Fix: "issue a new one before that day: cadastre ca " + name,
+		})
+	}
+}
+
+func readCertificates(files []string) (certificates []rehearsal.Certificate, err error) {
+	for _, file := range files {
+		text, err := readText(file)
+		if err != nil {
+			return nil, err
+		}
+		block, _ := pem.Decode([]byte(text))
+		if block == nil || block.Type != "CERTIFICATE" {
+			return nil, fmt.Errorf("%s does not begin with a certificate in PEM", file)
+		}
+		cert, err := x509.ParseCertificate(block.Bytes)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+		certificates = append(certificates, rehearsal.Certificate{Object: file, ExpiresAt: cert.NotAfter, NoticeDays: certificateNoticeDays, Fix: "renew it before that day"})
+	}
+	return certificates, nil
+}
+
+// prepareUpgrade gives the job an earlier state of the node on this machine, and the log since then.
+func (f *rehearseFlags) prepareUpgrade(ctx context.Context, a *cli.App, client *cli.Client, job *rehearsal.Job) error {
+	members, err := askMembers(ctx, client, true)
+	if err != nil {
+		return err
+	}
+	cfg, err := f.nodeConfig(members.GetAnsweredBy())
+	if err != nil {
+		return err
+	}
+	backup, err := f.chooseBackup(cfg, members.GetClusterId())
+	if err != nil {
+		return err
+	}
+	if backup != "" {
+		err = unpackBackup(backup, job)
+	} else if err = CopyNode(ctx, client, job); err == nil {
+		a.Printf("The log reaches back to no backup of the node, so only what happens in the next %s is replayed. See --backup and --follow.\n", f.follow)
+		err = pause.For(ctx, f.follow)
+	}
+	if err != nil {
+		return err
+	}
+	hashAt := func(ctx context.Context, index uint64) (*clusterpb.StateHashResponse, error) {
+		ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+		defer cancel()
+		answer, err := client.StateHash(ctx, &clusterpb.StateHashRequest{Index: index})
+		if err != nil {
+			return nil, cli.UserError(err)
+		}
+		return answer, nil
+	}
+	applied, err := hashAt(ctx, 0) // before the log is opened, so that it has the entry
+	if err != nil {
+		return err
+	}
+	log, err := raftnode.OpenLogReader(cfg.LogDir())
+	if err != nil {
+		return err
+	}
+	job.Upgrade = &rehearsal.Upgrade{Log: log, Until: applied.GetIndex(), Hash: applied.GetHash(), Before: a.BeforeCommand}
+	job.Upgrade.HashAt = func(ctx context.Context, index uint64) ([]byte, error) {
+		answer, err := hashAt(ctx, index)
+		if answer.GetIndex() != index {
+			return nil, err
+		}
+		return answer.GetHash(), nil
+	}
+	return nil
+}
+
+// nodeConfig reads the configuration of the node that answers, which must be the one on this machine.
+func (f *rehearseFlags) nodeConfig(answeredBy string) (*node.Config, error) {
+	file := f.config
+	if file == "" {
+		info, err := devcluster.ReadInfo(f.conn.Dev)
+		if err != nil {
+			return nil, err
+		}
+		for _, n := range info.Nodes {
+			if n.ID == answeredBy {
+				file = n.Config
+			}
+		}
+	}
+	cfg, err := node.LoadConfig(file)
+	if err == nil && cfg.NodeID != answeredBy {
+		err = fmt.Errorf("%s is of node %s, but node %s answers: connect to %s with --addr", file, cfg.NodeID, answeredBy, cfg.NodeID)
+	}
+	return cfg, err
+}
+
+// chooseBackup returns the backup to replay on: that of the flag, or else the oldest of the node's
+// daily ones that its log reaches back to, or "".
+func (f *rehearseFlags) chooseBackup(cfg *node.Config, clusterID string) (file string, err error) {
+	log, err := raftnode.OpenLogReader(cfg.LogDir())
+	if err != nil {
+		return "", fmt.Errorf("%w; run this on the node's machine, as the node's user", err)
+	}
+	defer func() { err = errors.Join(err, log.Close()) }()
+	fits := func(file string) error {
+		info, err := seed.ReadBackupInfo(file)
+		switch {
+		case err != nil:
+			return err
+		case info.ClusterID != clusterID:
+			return fmt.Errorf("%s is of cluster %s, but the node is of %s", file, info.ClusterID, clusterID)
+		case info.AppliedIndex+1 < log.First || info.AppliedIndex > log.Last:
+			return fmt.Errorf("%s is at index %d, but the node's log has the entries %d to %d: give a newer backup, or none", file, info.AppliedIndex, log.First, log.Last)
+		}
+		return nil
+	}
+	if f.backup != "" {
+		return f.backup, fits(f.backup)
+	}
+	if cfg.Backup.Folder == "" {
+		return "", nil
+	}
+	entries, err := os.ReadDir(cfg.Backup.Folder) // by name, and so by time
+	for _, entry := range entries {
+		if file := filepath.Join(cfg.Backup.Folder, entry.Name()); filepath.Ext(file) == ".backup" && fits(file) == nil {
+			return file, nil
+		}
+	}
+	return "", err
+}

@@ -1,0 +1,83 @@
+package console
+
+import (
+	"fmt"
+	"html/template"
+	"time"
+
+	rehearsed "cadastre/admin/calendar"
+	"cadastre/registry"
+	"cadastre/registry/policy/document"
+)
+
+const rehearsalPath = "/rehearsal"
+
+// Rehearsals runs copies of the node's state forward, one at a time.
+type Rehearsals interface {
+	// Start begins one for a person. It tries the policy document, unless that is empty.
+	Start(by, policy string) error
+	Stop(by string)
+	Latest() Rehearsal
+}
+
+// Rehearsal is one that runs or has ended. It is zero if the node has run none since it started.
+type Rehearsal struct {
+	// By is who started it, "" for the weekly one.
+	By        string
+	StartedAt time.Time
+	IsRunning bool
+	Step      string
+	Percent   int
+	// One that has ended has a Report or a Problem.
+	Report  *rehearsed.Report
+	Problem string
+}
+
+// rehearsalRoutes are for those who may make backups: a rehearsal copies all data.
+func rehearsalRoutes() []route {
+	return []route{{Path: rehearsalPath, Access: access{Staff: registry.KeeperRole}, Page: showRehearsal, Post: steerRehearsal}}
+}
+
+func showRehearsal(req *request) (err error) {
+	page := struct {
+		Rehearsal
+		Calendar template.HTML
+	}{Rehearsal: req.server.cfg.Rehearsals.Latest()}
+	h := head{Title: "Rehearsal", Tab: "Rehearsal", Crumbs: clusterCrumbs(), Live: page.IsRunning}
+	switch {
+	case page.IsRunning:
+		h.Title = fmt.Sprintf("Rehearsal: %s, %d %%", page.Step, page.Percent)
+	case page.Report != nil:
+		h.Title = "Rehearsal: " + page.Report.Headline()
+		if page.Calendar, err = page.Report.Fragment(); err != nil {
+			return err
+		}
+	}
+	h.Subtitle = "A copy of the registry runs forward on node " + req.server.cfg.NodeID + ". It sends nothing, and nothing real changes."
+	return req.render("rehearsal.html", h, page)
+}
+
+func steerRehearsal(req *request) error {
+	if req.value("stop") != "" {
+		req.server.cfg.Rehearsals.Stop(req.Name)
+		return req.redirect(rehearsalPath)
+	}
+	text := req.value("toml")
+	if text != "" {
+		if _, err := readPolicyDocument([]byte(text)); err != nil {
+			return err
+		}
+	}
+	if err := req.server.cfg.Rehearsals.Start(req.Name, text); err != nil {
+		return err
+	}
+	return req.redirect(rehearsalPath)
+}
+
+// offerRehearsal lets those who may rehearse try the policy of a preview first.
+func (req *request) offerRehearsal(p *plan, next *registry.TLD) (err error) {
+	if req.may(rehearsalPath) {
+		p.Rehearse, err = document.TOML(next)
+	}
+	return err
+}

@@ -1,0 +1,231 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"cadastre/admin/calendar"
+	"cadastre/admin/rehearsal"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/cluster/seed"
+	"cadastre/console"
+	"cadastre/internal/durable"
+	"cadastre/internal/evenwrite"
+	"cadastre/internal/pause"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// The weekly rehearsal covers the statusDays that "cadastre status" shows until the next one.
+	weekDays, statusDays = 7, 30
+	// maxRehearsedFindings bounds those in the status.
+	maxRehearsedFindings = 20
+	// rehearsalPoll is how often the node looks whether a rehearsal is due, and at its disk during one.
+	rehearsalPoll = time.Second
+	// maxRehearsalTime ends one that gets no processor time: its copy keeps old files on the disk.
+	maxRehearsalTime = 12 * time.Hour
+
+	rehearsalCopyDir = "rehearsal-copy"
+	weeklyFile       = "rehearsal.json"
+)
+
+// RehearsalConfig is about the rehearsals that a node runs by itself.
+type RehearsalConfig struct {
+	Weekly bool `toml:"weekly" doc:"If true, the node rehearses once a week, and \"cadastre status\" shows what needs attention in the next 30 days. While there is such a finding, it rehearses daily. One node is enough."`
+}
+
+// LogDir returns the directory of the node's Raft log.
+func (c *Config) LogDir() string { return c.raftDir() }
+
+// rehearsals are those that a node runs, one at a time and in another process. The zero value is ready.
+type rehearsals struct {
+	mu sync.Mutex
+	// latest runs, or ran last.
+	latest console.Rehearsal
+	// ordered is the job that the console has asked for, until it begins.
+	ordered *rehearsal.Job
+	stop    context.CancelCauseFunc
+}
+
+// weekly is what a node keeps of its last weekly rehearsal.
+type weekly struct {
+	At       time.Time          `json:"at"` // registry time
+	Findings []calendar.Finding `json:"findings"`
+	Problem  string             `json:"problem,omitempty"`
+}
+
+// runRehearsals runs those of the console and the weekly ones until ctx ends.
+func (n *node) runRehearsals(ctx context.Context) error {
+	if err := evenwrite.RemoveAll(filepath.Join(n.cfg.DataDir, rehearsalCopyDir)); err != nil {
+		n.logger.Warn("the copy of an interrupted rehearsal could not be removed", "error", err)
+	}
+	var last weekly
+	if data, err := os.ReadFile(filepath.Join(n.cfg.DataDir, weeklyFile)); err == nil {
+		_ = json.Unmarshal(data, &last) // without it, one is due
+	}
+	for pause.For(ctx, rehearsalPoll) == nil {
+		if job := n.rehearsals.takeOrder(); job != nil {
+			_, _ = n.rehearse(ctx, job) // the console shows the outcome
+		}
+		if n.cfg.Rehearsal.Weekly {
+			n.rehearseWeekly(ctx, &last)
+		}
+	}
+	return nil
+}
+
+// rehearseWeekly runs a rehearsal if one is due, and puts the findings of the last into the status.
+func (n *node) rehearseWeekly(ctx context.Context, last *weekly) {
+	var now time.Time
+	_ = n.store.View(func(tx *store.ReadTx) error { // it fails while the state is replaced
+		now = tx.Now()
+		return nil
+	})
+	if now.IsZero() {
+		return
+	}
+	findings, days := last.findings(now), weekDays
+	if n.watch.SetRehearsed(findings); len(findings) > 0 {
+		days = 1
+	}
+	leader, _ := n.raft.Leader()
+	isFresh := !now.Before(last.At) && now.Before(last.At.AddDate(0, 0, days))
+	if isFresh || leader == "" || !n.rehearsals.begin("", nil) {
+		return
+	}
+	report, err := n.rehearse(ctx, &rehearsal.Job{Days: weekDays + statusDays})
+	if ctx.Err() != nil {
+		return
+	}
+	if *last = (weekly{At: now}); err != nil {
+		last.Problem = err.Error()
+	} else {
+		last.Findings = report.Findings
+	}
+	data, err := json.Marshal(last)
+	if err == nil {
+		err = durable.WriteFile(filepath.Join(n.cfg.DataDir, weeklyFile), data, 0o600)
+	}
+	if err != nil {
+		n.logger.Warn("the findings of the weekly rehearsal could not be saved", "error", err)
+	}
+}
+
+// findings returns those for the next statusDays.
+func (w *weekly) findings(now time.Time) (findings []*clusterpb.NodeFinding) {
+	if w.Problem != "" {
+		return []*clusterpb.NodeFinding{{Urgency: health.Soon, Text: "its weekly rehearsal failed: " + w.Problem, Command: "cadastre rehearse"}}
+	}
+	for _, f := range w.Findings {
+		if f.Date <= calendar.Date(now.AddDate(0, 0, statusDays)) && len(findings) < maxRehearsedFindings {
+			findings = append(findings, &clusterpb.NodeFinding{
+				Urgency: health.Soon, About: f.Object, Command: f.Fix,
+				Text: fmt.Sprintf("on %s, by the rehearsal of %s: %s", f.Date, calendar.Date(w.At), f.Text),
+			})
+		}
+	}
+	return findings
+}
+
+// rehearse runs the job on a checkpoint of the node's state, and records how it goes.
+func (n *node) rehearse(ctx context.Context, job *rehearsal.Job) (report *calendar.Report, err error) {
+	r := &n.rehearsals
+	ctx, cancel := context.WithTimeoutCause(ctx, maxRehearsalTime, fmt.Errorf("it did not end within %s", maxRehearsalTime))
+	defer cancel()
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	r.update(func() { r.stop = stop })
+	job.Dir, job.Source, job.ParentDelay = filepath.Join(n.cfg.DataDir, rehearsalCopyDir), "a copy of node "+n.cfg.NodeID, rehearsal.DefaultParentDelay
+	job.Disks = []rehearsal.Disk{{Node: n.cfg.NodeID, FreeBytes: int64(n.raft.Disk().FreeBytes)}}
+	job.Progress = func(p rehearsal.Progress) {
+		r.update(func() { r.latest.Step, r.latest.Percent = p.Step, 100*p.Done/p.Total })
+	}
+	go func() {
+		for !n.raft.Disk().IsShort && pause.For(ctx, rehearsalPoll) == nil {
+			continue
+		}
+		stop(errors.New("the node's disk is short of space"))
+	}()
+	program, err := os.Executable()
+	if err = errors.Join(err, makeDataDir(job.Dir)); err == nil {
+		err = n.store.Checkpoint(filepath.Join(job.Dir, seed.StateFolder))
+	}
+	if err == nil {
+		report, err = rehearsal.RunInProcess(ctx, job, program, "rehearse", "--worker")
+	}
+	err = errors.Join(err, evenwrite.RemoveAll(job.Dir))
+	r.update(func() {
+		r.latest.IsRunning, r.stop = false, nil
+		if err != nil {
+			r.latest.Problem = err.Error()
+			n.logger.Warn("a rehearsal did not finish", "by", r.latest.By, "error", err)
+			return
+		}
+		r.latest.Report = report
+		n.logger.Info("rehearsal finished", "by", r.latest.By, "days", job.Days, "findings", len(report.Findings))
+	})
+	return report, err
+}
+
+func (r *rehearsals) update(change func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change()
+}
+
+// begin takes the turn, and reports whether it was free.
+func (r *rehearsals) begin(by string, order *rehearsal.Job) (isFree bool) {
+	r.update(func() {
+		if isFree = !r.latest.IsRunning; isFree {
+			r.latest, r.ordered = console.Rehearsal{IsRunning: true, By: by, StartedAt: time.Now(), Step: "copying the state"}, order
+		}
+	})
+	return isFree
+}
+
+func (r *rehearsals) takeOrder() (job *rehearsal.Job) {
+	r.update(func() { job, r.ordered = r.ordered, nil })
+	return job
+}
+
+// Start orders a rehearsal of the usual length, with the policy document unless that is empty.
+func (r *rehearsals) Start(by, policy string) error {
+	job := &rehearsal.Job{Days: rehearsal.DefaultDays}
+	if policy != "" {
+		change, err := rehearsal.PolicyChange("the policy", policy)
+		if err != nil {
+			return err
+		}
+		change.Text = "the previewed policy of " + string(change.TLD)
+		job.Changes = append(job.Changes, change)
+	}
+	if !r.begin(by, job) {
+		return &registry.Error{Code: registry.CodeConflict, Reason: "this node is running another rehearsal: wait for it, or stop it on the page Rehearsal"}
+	}
+	return nil
+}
+
+// Stop ends the rehearsal that runs.
+func (r *rehearsals) Stop(by string) {
+	r.update(func() {
+		if stopped := fmt.Errorf("%s stopped it", by); r.ordered != nil {
+			r.ordered, r.latest.IsRunning, r.latest.Problem = nil, false, stopped.Error()
+		} else if r.stop != nil {
+			r.stop(stopped)
+		}
+	})
+}
+
+// Latest returns the rehearsal that runs, or ran last.
+func (r *rehearsals) Latest() (latest console.Rehearsal) {
+	r.update(func() { latest = r.latest })
+	return latest
+}
