@@ -249,6 +249,10 @@ bench-publish: build ## Measure create acknowledged -> referral served by all no
 	$(BENCH) publish -bin $(BIN) $(ARGS)
 	$(BENCH) publish -bin $(BIN) -rate 200 -n 6000 $(ARGS)
 
+.PHONY: bench-race
+bench-race: build ## Ten registrars race for 1000 names that become free at one instant, beside one that does its usual work.
+	$(BENCH) race -bin $(BIN) $(ARGS)
+
 .PHONY: bench-retention
 bench-retention: build ## Latency of creates while retention walks over a million contacts, against that at rest.
 	$(BENCH) retention -bin $(BIN) $(ARGS)

@@ -57,6 +57,7 @@ type createAllocationTokenInput struct {
 	DiscountPercent uint32               `json:"discount_percent,omitempty" max:"100"`
 	UnlocksReserved bool                 `json:"unlocks_reserved,omitempty"`
 	Premium         bool                 `json:"premium,omitempty" doc:"With tld: apply the price or discount to premium names too."`
+	Auction         bool                 `json:"auction,omitempty" doc:"With name: the token is for the winner of a name that is held for an auction, and revokes an earlier such token. The name stays held until valid_until, which defaults to the end of the hold."`
 	Reason          string               `json:"reason,omitempty"`
 }
 
@@ -73,7 +74,7 @@ func createAllocationToken(c *call, in *createAllocationTokenInput) (*NewAllocat
 	outcome, err := c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: &fsmpb.AllocationTokenCreate{
 		TokenSha256: sum[:], Name: string(in.Name), Tld: string(in.TLD), Registrar: string(in.Registrar), Unlimited: in.Unlimited,
 		ValidFromMs: in.ValidFrom.unixMilli(), ValidUntilMs: in.ValidUntil.unixMilli(), PriceMinor: (*int64)(in.Price),
-		DiscountPercent: in.DiscountPercent, UnlocksReserved: in.UnlocksReserved, IncludesPremium: in.Premium,
+		DiscountPercent: in.DiscountPercent, UnlocksReserved: in.UnlocksReserved, IncludesPremium: in.Premium, Auction: in.Auction,
 	}}})
 	if err != nil {
 		return nil, err

@@ -115,6 +115,7 @@ func checkDomain(c *call, in *checkDomainInput) (*Availability, error) {
 		if out.Prices = pricesOf(tld, prices, out.Years); obstacle != nil || closed != nil {
 			out.Reason = problemOf(cmp.Or(obstacle, closed)).Detail
 		}
+		out.Prices.Create = registry.FormatMinorUnits(prices.CreateMinor(out.Years) + policy.DropFeeMinor(tx, tld, in.Name))
 		return nil
 	})
 	if err == nil && !c.isStaff() {

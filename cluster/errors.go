@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -59,6 +60,9 @@ func outcomeToProto(result *fsmpb.Result, err error) (outcome *clusterpb.Propose
 		return &clusterpb.ProposeOutcome{Outcome: &clusterpb.ProposeOutcome_NotLeader{
 			NotLeader: &clusterpb.NotLeader{LeaderId: nl.LeaderID, LeaderAddress: nl.LeaderAddress}}}, true
 	}
+	if early, ok := errors.AsType[*earlyError](err); ok {
+		return &clusterpb.ProposeOutcome{Outcome: &clusterpb.ProposeOutcome_TurnInUs{TurnInUs: uint32(early.turnIn.Microseconds())}}, true
+	}
 	re, isOurs := errors.AsType[*registry.Error](err)
 	if !isOurs {
 		re = &registry.Error{Code: registry.CodeOutcomeUnknown, Reason: "internal error; the node's log has the details"}
@@ -74,6 +78,8 @@ func outcomeFromProto(o *clusterpb.ProposeOutcome) outcomeOf {
 		return outcomeOf{result: o.Result}
 	case *clusterpb.ProposeOutcome_NotLeader:
 		return outcomeOf{err: &registry.NotLeaderError{LeaderID: o.NotLeader.GetLeaderId(), LeaderAddress: o.NotLeader.GetLeaderAddress()}}
+	case *clusterpb.ProposeOutcome_TurnInUs:
+		return outcomeOf{err: &earlyError{turnIn: time.Duration(o.TurnInUs) * time.Microsecond}}
 	case *clusterpb.ProposeOutcome_Error:
 		d := o.Error
 		return outcomeOf{err: &registry.Error{Code: registry.Code(d.GetCode()), Field: d.GetField(), Value: d.GetValue(), Reason: d.GetReason()}}

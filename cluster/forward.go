@@ -10,6 +10,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
+	"cadastre/internal/ratequeue"
 	"cadastre/internal/rounds"
 	"cadastre/registry"
 	"cadastre/store"
@@ -63,6 +64,8 @@ type Forwarder struct {
 	queue     leaderQueue
 	fresh     knownFresh
 	panics    *panics.Guard
+	// createRates counts the creates of each registrar while this node leads.
+	createRates ratequeue.Queues[string]
 }
 
 // NewForwarder returns a Forwarder that is not running yet.
@@ -111,12 +114,31 @@ func (f *Forwarder) Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb
 		return nil, err
 	}
 	return retry(ctx, f, proposeAttemptTimeout, func(ctx context.Context, leaderID string, _ *era) (*fsmpb.Result, error) {
-		if leaderID == f.nodeID {
-			return f.raft.Propose(ctx, command)
+		sentAt := time.Now()
+		result, err := f.proposeTo(ctx, leaderID, command)
+		early, isEarly := errors.AsType[*earlyError](err)
+		if !isEarly {
+			return result, err
 		}
+		counted, err := awaitTurn(ctx, command, sentAt, early)
+		if err != nil {
+			return nil, err
+		}
+		command = counted // also for further attempts
+		return f.proposeTo(ctx, leaderID, command)
+	})
+}
+
+// proposeTo makes one attempt.
+func (f *Forwarder) proposeTo(ctx context.Context, leaderID string, command *fsmpb.Command) (*fsmpb.Result, error) {
+	if leaderID != f.nodeID {
 		// The queue calls send, which gives up when the leader changes.
 		return f.queue.carry(ctx, leaderID, command)
-	})
+	}
+	if err := f.countCreate(command); err != nil {
+		return nil, err
+	}
+	return f.raft.Propose(ctx, command)
 }
 
 // send makes one call with commands for the leader, unless another one is known by now.

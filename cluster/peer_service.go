@@ -58,6 +58,9 @@ func (s *peerService) submitForwarded(command *fsmpb.Command) (wait func(ctx con
 	} else {
 		err = mayPropose(command)
 	}
+	if err == nil && command.GetCreatesPerSecond() > 0 && s.raft.IsLeader() {
+		err = s.forwarder.countCreate(command)
+	}
 	if err != nil {
 		return func(context.Context) (*fsmpb.Result, error) { return nil, err }
 	}

@@ -50,6 +50,8 @@ func ledgerKindNames(kind store.LedgerKind) (one, all string) {
 		return "Reversal", "Reversals"
 	case store.LedgerTax:
 		return "Tax", "Tax"
+	case store.LedgerDropFee:
+		return "Drop fee", "Drop fees"
 	default:
 		return kind.String(), kind.String()
 	}

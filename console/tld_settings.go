@@ -117,6 +117,7 @@ func policyParts(tld *registry.TLD) []policyPart {
 		{"Prices", "currency", "price", "premium_", "promotions"},
 		{"Life of a name", "_days", "_years", "auto_renew", "purge_", "expiry_"},
 		{"Names, hosts and contacts"},
+		{"Names that become free", "drop_", "auction_"},
 		{"Rules for labels", "_label_length", "refuse_digits_only", "reserved_labels"},
 		{"Who may hold a name", "registrant", "required_", "local_contact", "require_ds"},
 		{"Transfer codes", "auth_info"},

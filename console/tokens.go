@@ -112,7 +112,8 @@ func makeToken(req *request) (*change, error) {
 		{Name: "discount", Label: "Or per cent off"},
 		{Name: "from", Label: "Valid from", Hint: "Such as 2027-03-16; if left empty, at once"},
 		{Name: "until", Label: "Valid until", Hint: "It ends when this day begins; empty for never"},
-		{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"unlocks-reserved", "It opens reserved names"}, {"premium", "For a TLD: its price or discount applies to premium names too"}, {"unlimited", "It can be used any number of times"}}},
+		{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"unlocks-reserved", "It opens reserved names"}, {"premium", "For a TLD: its price or discount applies to premium names too"}, {"unlimited", "It can be used any number of times"},
+			{"auction", "It is for the winner of a name that is held for an auction"}}},
 	}, Plan: func() (*plan, error) {
 		t, err := req.parseToken()
 		if err != nil {
@@ -170,6 +171,10 @@ func (req *request) planToken(t *registry.AllocationToken) *plan {
 	if create.IncludesPremium = slices.Contains(req.values("also"), "premium"); create.IncludesPremium {
 		line = append(line, "--premium")
 	}
+	lasts := "it is revoked"
+	if create.Auction = slices.Contains(req.values("also"), "auction"); create.Auction {
+		line, lasts = append(line, "--auction"), "the name becomes free"
+	}
 	if t.Unlimited {
 		line = append(line, "--unlimited")
 	}
@@ -178,7 +183,7 @@ func (req *request) planToken(t *registry.AllocationToken) *plan {
 	}
 	return &plan{Button: "Create the allocation token", Lines: []string{req.reasoned(line...)}, Rows: []difference{
 		{Subject: "For", After: what}, {Subject: "Registrar", After: cmp.Or(string(t.Registrar), "Any")}, {Subject: "Gives", After: tokenGives(t)},
-		{Subject: "Valid", After: "From " + cmp.Or(formatMinute(t.ValidFrom), "now") + " until " + cmp.Or(formatMinute(t.ValidUntil), "it is revoked")},
+		{Subject: "Valid", After: "From " + cmp.Or(formatMinute(t.ValidFrom), "now") + " until " + cmp.Or(formatMinute(t.ValidUntil), lasts)},
 	}, Do: func() (*outcome, error) {
 		secret := rand.Text()
 		sum := sha256.Sum256([]byte(secret))

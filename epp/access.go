@@ -15,7 +15,8 @@ type standing struct {
 	Registrar *registry.Registrar // nil if there is none
 	Queue     registry.PollQueue
 	// TLDs are all TLDs, by name.
-	TLDs []*registry.TLD
+	TLDs         []*registry.TLD
+	FeatureLevel uint32
 }
 
 // tldOf returns the TLD that the name lies below.
@@ -35,7 +36,7 @@ func (s *standing) tldOf(name registry.DomainName) (*registry.TLD, bool) {
 func (s *Server) readStanding(id registry.RegistrarID) (*standing, error) {
 	var now standing
 	err := s.cfg.Viewer.View(func(tx *store.ReadTx) error {
-		now.Queue, now.TLDs = tx.PollQueue(id), tx.TLDs()
+		now.Queue, now.TLDs, now.FeatureLevel = tx.PollQueue(id), tx.TLDs(), tx.FeatureLevel()
 		now.Registrar, _ = tx.Registrar(id)
 		return nil
 	})

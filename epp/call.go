@@ -40,6 +40,8 @@ type call struct {
 	weakAuthInfo string
 	// changes says that the command is meant to change something: only then does it matter whether it was done.
 	changes bool
+	// createsPerSecond is the rate at which the leader is to take the registrar's creates, 0 for any.
+	createsPerSecond uint32
 	// svTRID is set once the command has its place in the log.
 	svTRID string
 }

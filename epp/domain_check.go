@@ -1,6 +1,7 @@
 package epp
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -75,6 +76,8 @@ func (c *call) domainUnavailable(tx *store.ReadTx, given string) string {
 	switch {
 	case (obstacle == policy.Available || obstacle > policy.UnavailableRegistered) && !c.isOpen(tx, tld):
 		return reasonNotOpen
+	case obstacle == policy.UnavailableRegistered || obstacle == policy.UnavailableAuction:
+		return cmp.Or(dropReason(tx, tld, name), obstacleReason(obstacle))
 	case obstacle != policy.Available:
 		return obstacleReason(obstacle)
 	default:
@@ -98,15 +101,23 @@ func (c *call) registrarObstacle(tx *store.ReadTx, tld *registry.TLD, name regis
 	if prices := policy.PricesOfNew(tx, tld, name, tx.Now()); prices.IsPremium() {
 		return reasonPremium
 	}
+	if c.dropFeeMinor(tx, tld, name) > 0 {
+		return reasonDropFee
+	}
 	return ""
 }
 
 // obstacle says what keeps the registrar from the name, with the token and in the phase that the command presents.
 func (c *call) obstacle(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) policy.UnavailableReason {
 	token, _ := c.checkedToken(tx, tld, name)
-	_, err := policy.CheckName(tx, &policy.NameRequest{
-		TLD: tld, Name: name, Registrar: c.registrar, OnlyAsks: true, OpensReserved: token != nil && token.UnlocksReserved, IsApplication: c.applies(tx, tld),
-	})
+	request := &policy.NameRequest{
+		TLD: tld, Name: name, Registrar: c.registrar, OnlyAsks: true, OpensReserved: token != nil && token.UnlocksReserved, Token: token, IsApplication: c.applies(tx, tld),
+	}
+	_, err := policy.CheckName(tx, request)
+	if policy.ReasonOf(err) == policy.UnavailableRegistered && isDropped(tx, tld, name) {
+		request.IsAfterDrop = true
+		_, err = policy.CheckName(tx, request)
+	}
 	return policy.ReasonOf(err)
 }
 
@@ -135,6 +146,8 @@ func obstacleReason(obstacle policy.UnavailableReason) string {
 		return reasonVariant
 	case policy.UnavailableApplication:
 		return reasonAppliedFor
+	case policy.UnavailableAuction:
+		return reasonAuction
 	default:
 		return reasonNotAvailable
 	}

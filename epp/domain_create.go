@@ -58,7 +58,7 @@ func (c *call) domainCreateCommand(q *eppxml.DomainCreate) (*fsmpb.DomainCreate,
 
 // createDomain has the name registered.
 func (c *call) createDomain(ctx context.Context, command *fsmpb.DomainCreate) (*commandResult, error) {
-	result, err := c.carryOut(ctx, &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: command}})
+	result, err := c.carryOut(ctx, &fsmpb.Command{CreatesPerSecond: c.createsPerSecond, Body: &fsmpb.Command_DomainCreate{DomainCreate: command}})
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func (c *call) createDomain(ctx context.Context, command *fsmpb.DomainCreate) (*
 		Name: command.GetName(), CrDate: fromMillis(result.GetCreatedAtMs()), ExDate: fromMillis(result.GetExpiresAtMs()),
 	}))
 	a.extensions = append(a.extensions, shownIDN(command.GetName(), result.GetIdnTable())...)
-	return c.withFees(a, "creData", chargedUntil(feeRegistration, result, c.policyOf(command.GetName()).AddGraceDays), result), nil
+	return c.withCreateFees(a, command.GetName(), result), nil
 }
 
 // periodYears returns a period in years, 0 if none was given.

@@ -126,7 +126,7 @@ func (c *call) policyOf(name string) *registry.TLDPolicy {
 
 // withFees adds to the answer of a transform how the account stands, for a client that logged in for fees (RFC 8748 sections
 // 3.5 and 5.2), and what the command cost. A client that agreed to a fee hears of it even if it was none.
-func (c *call) withFees(a *commandResult, element string, fee eppxml.Fee, result *fsmpb.Result) *commandResult {
+func (c *call) withFees(a *commandResult, element string, fee eppxml.Fee, result *fsmpb.Result, further ...eppxml.Fee) *commandResult {
 	account, minor := result.GetAccount(), result.GetChargedMinor()
 	if !c.services.hasExtension(eppxml.NSFee) || account == nil {
 		return a
@@ -141,7 +141,7 @@ func (c *call) withFees(a *commandResult, element string, fee eppxml.Fee, result
 	case minor < 0:
 		fees.Credits = []eppxml.Fee{fee}
 	case minor > 0 || c.extensions.fee != nil:
-		fees.Fees = []eppxml.Fee{fee}
+		fees.Fees = append([]eppxml.Fee{fee}, further...)
 	}
 	a.extensions = append(a.extensions, extensionData{uri: eppxml.NSFee, xml: eppxml.AppendFeeResult(make([]byte, 0, usualDataBytes), element, fees)})
 	return a

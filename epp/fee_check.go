@@ -122,13 +122,15 @@ type feeSubject struct {
 	offered, kept policy.Prices
 	// token is the allocation token that the command presents and that applies, nil for none.
 	token *registry.AllocationToken
+	// dropFee is what a create costs on top of its price.
+	dropFee int64
 	// renewsOnRestore says that a restore would renew the domain too.
 	renewsOnRestore bool
 }
 
 func (c *call) quoteFees(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName, commands []eppxml.FeeCommand, o *eppxml.FeeObject) {
 	s := &feeSubject{tld: tld, tx: tx, sale: policy.Sale{Name: name, Registrar: c.registrar, At: tx.Now()}, offered: policy.PricesOfNew(tx, tld, name, tx.Now())}
-	s.kept = s.offered
+	s.kept, s.dropFee = s.offered, c.dropFeeMinor(tx, tld, name)
 	s.token, _ = c.checkedToken(tx, tld, name)
 	if domain, found := tx.Domain(name); found {
 		s.kept, s.sale.Domain = policy.PricesOf(tx, tld, domain, tx.Now()), domain
@@ -149,7 +151,7 @@ func (c *call) quoteFees(tx *store.ReadTx, tld *registry.TLD, name registry.Doma
 func (s *feeSubject) quote(command *eppxml.FeeCommand) eppxml.FeeQuote {
 	q := eppxml.FeeQuote{FeeCommand: *command, Standard: !s.kept.IsPremium()}
 	if command.Name == eppxml.FeeCreate {
-		q.Standard = !s.offered.IsPremium()
+		q.Standard = !s.offered.IsPremium() && s.dropFee == 0
 	}
 	years, err := periodYears(command.Period)
 	switch {
@@ -176,7 +178,7 @@ func (s *feeSubject) fillQuote(q *eppxml.FeeQuote, years uint32) (err error) {
 			return err
 		}
 		if q.Name == eppxml.FeeCreate {
-			q.Fees = []eppxml.Fee{s.fee(feeRegistration, registry.OperationCreate, years, p.AddGraceDays)}
+			q.Fees = append([]eppxml.Fee{s.fee(feeRegistration, registry.OperationCreate, years, p.AddGraceDays)}, dropFees(p, s.dropFee)...)
 		} else {
 			q.Fees = []eppxml.Fee{s.fee(feeRenewal, registry.OperationRenew, years, p.RenewGraceDays)}
 		}

@@ -3,10 +3,7 @@ package epp
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
-
-	"golang.org/x/time/rate"
 
 	"cadastre/epp/eppxml"
 	"cadastre/internal/pause"
@@ -19,11 +16,6 @@ const (
 	// registrar does not take it from the others, and several times what the busiest need.
 	defaultQueryRate     = 1000
 	defaultTransformRate = 200
-	// burstSeconds is for how long a registrar that was quiet may go at twice the rate.
-	burstSeconds = 2
-	// maxRateDelay is how long a command over the rate waits before it is refused instead:
-	// clients that are a little too fast are slowed down and need not know.
-	maxRateDelay = 2 * time.Second
 )
 
 // rateKind tells the two allowances of a registrar apart: transforms go through the log of
@@ -66,48 +58,11 @@ func rateKindOf(body eppxml.Body) rateKind {
 	return rateQueries
 }
 
-// rates holds a token bucket for each registrar and kind. Only registrars that logged in
-// have one, so that there are at most as many as registrars in the registry.
-type rates struct {
-	mu      sync.Mutex
-	buckets map[rateKey]*rate.Limiter // guarded by mu
-	latest  time.Time                 // guarded by mu
-}
-
+// rateKey names a token bucket. Only registrars that logged in have one, so that there are at most
+// twice as many as registrars in the registry.
 type rateKey struct {
 	registrar registry.RegistrarID
 	kind      rateKind
-}
-
-func newRates() *rates { return &rates{buckets: map[rateKey]*rate.Limiter{}} }
-
-// take spends a token and returns how long the command must wait for it, or false if that
-// would be longer than maxRateDelay: then nothing is spent.
-func (r *rates) take(now time.Time, key rateKey, perSecond uint32) (time.Duration, bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	// Sessions read the clock before they get the lock, and a limiter that is set back in time
-	// would credit the same interval twice.
-	if now.Before(r.latest) {
-		now = r.latest
-	}
-	r.latest = now
-	limit, burst := rate.Limit(perSecond), int(perSecond)*burstSeconds
-	bucket := r.buckets[key]
-	if bucket == nil {
-		bucket = rate.NewLimiter(limit, burst)
-		r.buckets[key] = bucket
-	} else if bucket.Limit() != limit { // an operator has changed the registrar's rate
-		bucket.SetLimitAt(now, limit)
-		bucket.SetBurstAt(now, burst)
-	}
-	reservation := bucket.ReserveN(now, 1)
-	wait := reservation.DelayFrom(now)
-	if wait > maxRateDelay {
-		reservation.CancelAt(now)
-		return 0, false
-	}
-	return wait, true
 }
 
 // rateOf returns how many commands of the kind the registrar may send a second from this
@@ -135,7 +90,10 @@ func (s *session) slowDown(ctx context.Context, c *call, body eppxml.Body) (*com
 	if perSecond == 0 {
 		return nil, nil
 	}
-	wait, admitted := s.server.rates.take(time.Now(), rateKey{s.registrar, kind}, perSecond)
+	if c.standing != nil && c.standing.FeatureLevel >= registry.LevelDrops {
+		c.createsPerSecond = perSecond
+	}
+	wait, admitted := s.server.rates.Take(time.Now(), rateKey{s.registrar, kind}, perSecond)
 	if !admitted {
 		s.server.rateRefused.Add(1)
 		a := c.refused(codeCommandFailed, c.key(), fmt.Sprintf("more than %d %s commands a second, the registrar's limit on this server; nothing was done, send it again later", perSecond, kind))

@@ -11,32 +11,33 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/ratequeue"
 )
 
 // TestRates: bursts go through, then commands are spread, then they are refused.
 func TestRates(t *testing.T) {
-	r, now := newRates(), startOfTime()
+	r, now := &ratequeue.Queues[rateKey]{}, startOfTime()
 	queries := rateKey{registrarA, rateQueries}
 	for i := range 20 {
-		if wait, admitted := r.take(now, queries, 10); wait != 0 || !admitted {
+		if wait, admitted := r.Take(now, queries, 10); wait != 0 || !admitted {
 			t.Fatalf("command %d of a burst waits %v, %v", i, wait, admitted)
 		}
 	}
 	for i := range 20 {
-		wait, admitted := r.take(now, queries, 10)
+		wait, admitted := r.Take(now, queries, 10)
 		if want := time.Duration(i+1) * 100 * time.Millisecond; !admitted || wait.Round(time.Millisecond) != want {
 			t.Fatalf("command %d over the rate waits %v, %v, want %v", i, wait, admitted, want)
 		}
 	}
-	if _, admitted := r.take(now, queries, 10); admitted {
+	if _, admitted := r.Take(now, queries, 10); admitted {
 		t.Error("the queue of waiting commands has no end")
 	}
 	for _, other := range []rateKey{{registrarA, rateTransforms}, {registrarB, rateQueries}} {
-		if wait, admitted := r.take(now, other, 10); wait != 0 || !admitted {
+		if wait, admitted := r.Take(now, other, 10); wait != 0 || !admitted {
 			t.Errorf("%v pays for %v", other, queries)
 		}
 	}
-	if wait, admitted := r.take(now.Add(time.Hour), queries, 10); wait != 0 || !admitted {
+	if wait, admitted := r.Take(now.Add(time.Hour), queries, 10); wait != 0 || !admitted {
 		t.Errorf("after an hour a command waits %v, %v", wait, admitted)
 	}
 }
@@ -44,13 +45,13 @@ func TestRates(t *testing.T) {
 // TestRatesHold: whatever comes when, no more than the burst and the rate get through.
 func TestRatesHold(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		r, now := newRates(), startOfTime()
+		r, now := &ratequeue.Queues[rateKey]{}, startOfTime()
 		rate := rapid.Uint32Range(1, 50).Draw(t, "rate")
 		var served []time.Time
 		for range rapid.IntRange(1, 300).Draw(t, "commands") {
 			now = now.Add(time.Duration(rapid.IntRange(0, 200).Draw(t, "ms")) * time.Millisecond)
-			wait, admitted := r.take(now, rateKey{registrarA, rateQueries}, rate)
-			if wait > maxRateDelay || wait < 0 {
+			wait, admitted := r.Take(now, rateKey{registrarA, rateQueries}, rate)
+			if wait > ratequeue.MaxWait || wait < 0 {
 				t.Fatalf("a command waits %v", wait)
 			}
 			if admitted {
@@ -59,7 +60,7 @@ func TestRatesHold(t *testing.T) {
 		}
 		for i := range served {
 			for j := i; j < len(served); j++ {
-				most := float64(rate)*(served[j].Sub(served[i]).Seconds()+burstSeconds) + 1.01
+				most := float64(rate)*(served[j].Sub(served[i]).Seconds()+ratequeue.BurstSeconds) + 1.01
 				if float64(j-i+1) > most {
 					t.Fatalf("%d commands in %v at %d a second", j-i+1, served[j].Sub(served[i]), rate)
 				}
@@ -95,7 +96,7 @@ func TestARegistrarThatIsTooFast(t *testing.T) {
 	}
 	h.changeRegistrar(t, &fsmpb.RegistrarUpdate{QueryRate: &one})
 	for later := time.Now().Add(time.Hour); ; { // fill the queue, at a time that the test does not reach
-		if _, admitted := h.server.rates.take(later, rateKey{registrarA, rateQueries}, one); !admitted {
+		if _, admitted := h.server.rates.Take(later, rateKey{registrarA, rateQueries}, one); !admitted {
 			break
 		}
 	}
@@ -127,13 +128,13 @@ func TestCommandsOverTheRateWait(t *testing.T) {
 		s.registrar, s.record = registrarA, standing.Registrar
 		c := &call{server: h.server, registrar: registrarA}
 		began := time.Now()
-		for range burstSeconds + 2 {
+		for range ratequeue.BurstSeconds + 2 {
 			if a, err := s.slowDown(t.Context(), c, &eppxml.DomainCheck{}); a != nil || err != nil {
 				t.Fatalf("refused: %v, %v", a, err)
 			}
 		}
 		if took := time.Since(began); took != 2*time.Second {
-			t.Errorf("two commands over a burst of %d at one a second took %v", burstSeconds, took)
+			t.Errorf("two commands over a burst of %d at one a second took %v", ratequeue.BurstSeconds, took)
 		}
 	})
 }

@@ -224,6 +224,11 @@ func (c *call) failure(err error) *commandResult {
 	switch {
 	case found && known.Code == registry.CodeInternal:
 		return &commandResult{code: codeCommandFailed, cause: err, svTRID: c.svTRID}
+	case found && known.Field == registry.FieldCreateRate:
+		c.server.rateRefused.Add(1)
+		a := c.refused(codeCommandFailed, c.key(), known.Reason)
+		a.overRate = true
+		return a
 	case !c.changes && isUnanswered(err):
 		a := c.refused(codeFailedClosing, c.key(), "the server has no answer now; nothing was changed, send the command again")
 		a.cause = err

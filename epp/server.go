@@ -17,6 +17,7 @@ import (
 	"cadastre/internal/panics"
 	"cadastre/internal/pause"
 	"cadastre/internal/prefixlimit"
+	"cadastre/internal/ratequeue"
 	"cadastre/query/meter"
 	"cadastre/store"
 )
@@ -78,7 +79,7 @@ type Server struct {
 	trids     *trids
 	slots     *slots
 	throttle  *throttle
-	rates     *rates
+	rates     ratequeue.Queues[rateKey]
 	passwords *passwordChecks
 	// decoyHash is checked for registrars that do not exist, so that they take as long.
 	decoyHash string
@@ -135,7 +136,6 @@ func NewWithoutPort(cfg Config) (*Server, error) {
 		trids:     newTRIDs(cfg.NodeID, cfg.BootEpoch),
 		slots:     newSlots(cfg.Limits),
 		throttle:  newThrottle(),
-		rates:     newRates(),
 		passwords: passwords,
 		decoyHash: argon2id.Hash(string(salt), salt),
 		panics:    panics.New(cfg.Logger),

@@ -30,12 +30,18 @@ func (r *applier) refundAddGrace(d *registry.Domain) int64 {
 	}
 	r.tx.PutAddGraceMonth(d.Sponsor, d.TLD, r.now, month)
 	var sum int64
+	var rows []uint64
 	for _, g := range runningGraces(d.Graces, r.now) {
+		if rows = append(rows, g.ChargeRow); g.DropFeeRow != 0 {
+			rows = append(rows, g.DropFeeRow)
+		}
+	}
+	for _, row := range rows {
 		if !deletion.IsRefunded {
-			deletion.Rows = append(deletion.Rows, g.ChargeRow)
+			deletion.Rows = append(deletion.Rows, row)
 			continue
 		}
-		refund := r.reverse(g.ChargeRow, store.LedgerRefund)
+		refund := r.reverse(row, store.LedgerRefund)
 		sum += refund.AmountMinor
 		deletion.Rows = append(deletion.Rows, refund.Number)
 	}

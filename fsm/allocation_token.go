@@ -73,8 +73,15 @@ func (r *applier) allocationTokenCreate(c *fsmpb.AllocationTokenCreate) (*fsmpb.
 	if !token.ValidUntil.IsZero() && !token.ValidUntil.After(r.now) {
 		return nil, refuse(registry.CodeParameterRange, "valid_until", token.ValidUntil.Format(time.RFC3339), "the token would have expired already; it is %s", r.now.Format(time.RFC3339))
 	}
+	result := ok()
+	if c.GetAuction() {
+		if err := r.awardName(token); err != nil {
+			return nil, err
+		}
+		result.ExpiresAtMs = token.ValidUntil.UnixMilli()
+	}
 	r.tx.PutAllocationToken(token)
-	return ok(), nil
+	return result, nil
 }
 
 func (k *checker) allocationTokenCreate(c *fsmpb.AllocationTokenCreate) {
@@ -94,6 +101,7 @@ func (k *checker) allocationTokenCreate(c *fsmpb.AllocationTokenCreate) {
 	k.require(c.GetDiscountPercent() <= policy.MaxDiscountPercent, "discount", fmt.Sprint(c.GetDiscountPercent()), "a discount is at most 100 per cent")
 	k.require(!c.GetIncludesPremium() || c.GetTld() != "" && (c.PriceMinor != nil || c.GetDiscountPercent() > 0), "premium", "",
 		"only the price or the discount of a token for a whole TLD can be extended to premium names")
+	k.require(!c.GetAuction() || c.GetName() != "" && !c.GetUnlimited(), "auction", "", "a winner's token is for one name and one use")
 	k.require(c.PriceMinor == nil || c.GetDiscountPercent() == 0, "discount", "", "a token has a price or a discount, not both")
 }
 

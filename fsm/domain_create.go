@@ -18,6 +18,7 @@ func (r *applier) domainCreate(c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
 	if err := r.requireRegistrationPhase(o, c); err != nil {
 		return nil, err
 	}
+	o.dropFee = policy.DropFeeMinor(r.tx, o.tld, o.domain.Name)
 	if err := r.completeOffer(o, c); err != nil {
 		return nil, err
 	}
@@ -27,6 +28,7 @@ func (r *applier) domainCreate(c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
 	tld, domain := o.tld, o.domain
 	row := r.charge(tld, o.registrar.ID, store.LedgerCreate, domain, o.years, o.price)
 	domain.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
+	r.chargeDropFee(tld, domain, o.dropFee)
 	r.countAdd(domain)
 	r.spendToken(o.token, domain.Name)
 	r.setDelegation(nil, domain)
@@ -36,7 +38,8 @@ func (r *applier) domainCreate(c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
 	r.adoptHosts(domain)
 	result := r.createdResult(domain.ROID)
 	result.ExpiresAtMs, result.IdnTable = domain.ExpiresAt.UnixMilli(), domain.IDN.Table
-	r.settled(result, tld, o.price, o.years)
+	result.DropFeeMinor = o.dropFee
+	r.settled(result, tld, o.price+o.dropFee, o.years)
 	return result, nil
 }
 
@@ -48,6 +51,8 @@ type offer struct {
 	token     *registry.AllocationToken // nil for none
 	years     uint32
 	price     int64
+	// dropFee is due on top of the price.
+	dropFee int64
 }
 
 // offer says whether the acting registrar can have the name, and what it would get; the
@@ -69,9 +74,9 @@ func (r *applier) offerOf(c *fsmpb.DomainCreate, isApplication bool) (*offer, er
 	if o.token, err = r.presentedToken(c.GetAllocationTokenSha256(), tld, name); err != nil {
 		return nil, err
 	}
-	named, err := policy.CheckName(r.tx, &policy.NameRequest{
+	named, err := r.checkName(&policy.NameRequest{
 		TLD: tld, Name: name, Registrar: registrar.ID, PeriodYears: c.GetPeriodYears(), IDNTable: c.GetIdnTable(), UName: c.GetIdnUname(),
-		OpensReserved: o.token != nil && o.token.UnlocksReserved, IsApplication: isApplication, IsImport: r.party == byImport,
+		OpensReserved: o.token != nil && o.token.UnlocksReserved, Token: o.token, IsApplication: isApplication, IsImport: r.party == byImport,
 	})
 	if err != nil {
 		return nil, err
@@ -95,7 +100,10 @@ func (r *applier) completeOffer(o *offer, c *fsmpb.DomainCreate) error {
 	quote := policy.Price(r.tx, o.tld, policy.Sale{Operation: registry.OperationCreate, Name: o.domain.Name, Registrar: o.registrar.ID, Years: o.years, Token: o.token, At: r.now})
 	prices := quote.List
 	o.price = quote.Minor
-	if err := r.requirePayment(o.tld, o.registrar, &prices, c.GetFee(), o.price); err != nil {
+	if err := requireDropFeeAgreed(o, c); err != nil {
+		return err
+	}
+	if err := r.requirePayment(o.tld, o.registrar, &prices, c.GetFee(), o.price+o.dropFee); err != nil {
 		return err
 	}
 	o.domain.Provenance, o.domain.PriceClass = r.created(r.objectROID("D", o.tld.Policy.ROIDSuffix)), prices.Class

@@ -30,34 +30,9 @@ func earlier(a, b time.Time) time.Time {
 	return b
 }
 
-// frozenTimes returns when the TLD was frozen since the given time, in order and without overlaps.
-// A freeze that lasts counts until now.
+// frozenTimes returns when the TLD was frozen since the given time, until now.
 func (r *applier) frozenTimes(tld registry.DomainName, since time.Time) []store.Freeze {
-	var times []store.Freeze
-	for _, f := range r.tx.Freezes() {
-		if f.Until.IsZero() {
-			f.Until = r.now
-		}
-		f.From = later(f.From, since)
-		switch last := len(times) - 1; {
-		case f.TLD != "" && f.TLD != tld, !f.Until.After(f.From):
-		case last >= 0 && !f.From.After(times[last].Until):
-			times[last].Until = later(times[last].Until, f.Until)
-		default:
-			times = append(times, f)
-		}
-	}
-	return times
-}
-
-// postponed returns the end of a period that did not run during the freezes.
-func postponed(end time.Time, freezes []store.Freeze) time.Time {
-	for _, f := range freezes {
-		if end.After(f.From) {
-			end = end.Add(f.Until.Sub(f.From))
-		}
-	}
-	return end
+	return r.tx.FrozenTimes(tld, since, r.now)
 }
 
 // withStoppedTime gives the periods of a domain the time back for which a freeze or a lock has
@@ -117,7 +92,7 @@ func (r *applier) postponePeriods(d *registry.Domain, stops []store.Freeze) bool
 // postpone moves the end of a period, and reports whether that ran during one of the stops.
 func postpone(end *time.Time, stops []store.Freeze) bool {
 	before := *end
-	*end = postponed(before, stops)
+	*end = store.Postpone(before, stops)
 	return !end.Equal(before)
 }
 
@@ -263,7 +238,7 @@ func (r *applier) postponesContact(c *registry.Contact, due store.Due) bool {
 		return true
 	}
 	transfer, freezes := *c.Transfer, r.frozenTimes("", c.Transfer.RequestedAt)
-	transfer.ActAt = postponed(policy.AddDays(transfer.RequestedAt, policy.DefaultTransferPendingDays), freezes)
+	transfer.ActAt = store.Postpone(policy.AddDays(transfer.RequestedAt, policy.DefaultTransferPendingDays), freezes)
 	if len(freezes) == 0 || !transfer.ActAt.After(due.At) {
 		return false
 	}

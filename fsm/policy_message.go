@@ -23,6 +23,7 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 	out.ContactsAtTransfer = registry.ContactsAtTransfer(min(p.GetContactsAtTransfer(), math.MaxUint8))
 	out.Approval = staffApprovalFromProto(p.GetApproval())
 	out.Promotions = promotionsFromProto(p.GetPromotions())
+	out.DropFees = dropFeesFromProto(p.GetDropFees())
 	out.Records = ownRecordsFromProto(p.GetRecords())
 	out.Parking = registry.ParkingPolicy{Addresses: addressesFromProto(p.GetParking().GetAddresses()), TTLSeconds: p.GetParking().GetTtlSeconds()}
 	out.Automation = automationFromProto(p.GetAutomation())
@@ -57,6 +58,7 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 	copyMatchingFields(out, p)
 	out.Approval = staffApprovalToProto(&p.Approval)
 	out.Promotions = promotionsToProto(p.Promotions)
+	out.DropFees = dropFeesToProto(p.DropFees)
 	out.Records = ownRecordsToProto(p.Records)
 	if p.Parking.IsOn() || p.Parking.TTLSeconds != 0 {
 		out.Parking = &fsmpb.ParkingPolicy{Addresses: AddressesToProto(p.Parking.Addresses), TtlSeconds: p.Parking.TTLSeconds}

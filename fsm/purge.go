@@ -29,6 +29,9 @@ func (r *applier) purgeSoon(name registry.DomainName) {
 	if !found {
 		return
 	}
+	if r.has(registry.LevelDrops) {
+		r.tx.OrderPurge(domain)
+	}
 	next := *domain
 	next.Phase, next.PhaseEndsAt, next.PausedAt = registry.PhasePendingDelete, r.now, time.Time{}
 	r.putDomain(domain, &next)
@@ -46,7 +49,7 @@ func (r *applier) endPendingDelete(tld *registry.TLD, d *registry.Domain, at tim
 	}
 	if r.releaseHosts(tld, d) { // else the domain stays due for the rest
 		r.notifyPurge(d, actionOfDeletion(deletion), at)
-		r.purgeDomain(d)
+		r.releaseName(tld, d, at)
 	}
 }
 

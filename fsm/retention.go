@@ -26,5 +26,5 @@ func (r *applier) forget() (more bool) {
 			r.tx.DeleteAllocationToken(t)
 		}
 	})
-	return applications || tokens
+	return r.forgetReleases() || applications || tokens
 }

@@ -65,14 +65,15 @@ func (r *applier) createPending(o *offer, c *fsmpb.DomainCreate) (*fsmpb.Result,
 	if err != nil {
 		return nil, err
 	}
-	pending.Years, pending.ReservedRow = o.years, r.reserve(o.tld, o.domain, o.years, o.price)
+	pending.Years, pending.DropFeeMinor, pending.ReservedRow = o.years, o.dropFee, r.reserve(o.tld, o.domain, o.years, o.price+o.dropFee)
 	o.domain.Pending = pending
 	o.domain.Statuses = o.domain.Statuses.With(registry.StatusPendingCreate)
 	r.spendToken(o.token, o.domain.Name)
 	r.putDomain(nil, o.domain)
 	result := r.createdResult(o.domain.ROID)
 	result.Code, result.ExpiresAtMs, result.IdnTable = uint32(registry.CodeOKPending), o.domain.ExpiresAt.UnixMilli(), o.domain.IDN.Table
-	r.settled(result, o.tld, o.price, o.years)
+	result.DropFeeMinor = o.dropFee
+	r.settled(result, o.tld, o.price+o.dropFee, o.years)
 	return result, nil
 }
 

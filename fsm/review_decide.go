@@ -128,9 +128,10 @@ func (r *applier) grantCreate(tld *registry.TLD, d *registry.Domain) {
 	next.CreatedAt, next.ExpiresAt = r.now, policy.AddYears(r.now, d.Pending.Years)
 	row := r.postSale(d, r.now, store.LedgerRow{
 		Kind: store.LedgerCreate, From: store.RegistrarAccount(d.Sponsor), To: store.AccountRevenue,
-		AmountMinor: reserved.AmountMinor, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Pending.Years, At: r.now,
+		AmountMinor: reserved.AmountMinor - d.Pending.DropFeeMinor, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Pending.Years, At: r.now,
 	})
 	next.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
+	r.chargeDropFee(tld, &next, d.Pending.DropFeeMinor)
 	r.countAdd(&next)
 	r.setDelegation(d, &next)
 	r.adoptHosts(&next)

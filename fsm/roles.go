@@ -153,6 +153,10 @@ func tldOf(tx *store.ReadTx, command *fsmpb.Command) (registry.DomainName, bool)
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_TldPut:
 		return registry.DomainName(c.TldPut.GetName()), true
+	case *fsmpb.Command_AllocationTokenCreate:
+		if create := c.AllocationTokenCreate; create.GetAuction() {
+			return registry.DomainName(create.GetName()).Parent(), true
+		}
 	case *fsmpb.Command_LaunchApplicationDecide:
 		if a, found := tx.Application(c.LaunchApplicationDecide.GetApplicationId()); found {
 			return a.Domain.TLD, true

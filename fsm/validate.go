@@ -262,6 +262,7 @@ func (k *checker) tldPut(c *fsmpb.TLDPut) {
 	k.launchPhases(p.GetLaunchPhases())
 	k.priceChanges(p.GetPriceChanges())
 	k.promotions(p.GetPromotions())
+	k.count("drop_fees", len(p.GetDropFees()), policy.MaxDropFees)
 }
 
 // maxChainKeyOctets bounds a place in a denial chain: one octet, and a name or a hash.

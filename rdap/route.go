@@ -61,6 +61,8 @@ func (s *Server) route(path []string) query {
 		return query{refusal: fail(http.StatusNotImplemented, "this registry has no data about addresses and autonomous systems")}
 	case "reports":
 		return s.routeReport(path)
+	case "drops":
+		return s.routeDrops(path)
 	case "farv1_session":
 		return s.routeSession(path)
 	case "", "lookup", "terms", "style.css", sansFont, monoFont:

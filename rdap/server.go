@@ -107,6 +107,7 @@ type Server struct {
 	panics     *panics.Guard
 	// reports has the one place for a report that is being made.
 	reports chan struct{}
+	drops   dropLists
 }
 
 // New returns a server; Listen and Run start it.

@@ -111,6 +111,9 @@ const (
 	// LevelLargeZones keeps a zone's journal by time and bytes, keeps a long list of names that wait
 	// for publication on disk, and lets a renewal carry only the new signatures.
 	LevelLargeZones uint32 = 6
+	// LevelDrops lets a create purge a name whose time has come, indexes deleted domains, has auctions
+	// and drop fees, and counts a registrar's creates over all nodes.
+	LevelDrops uint32 = 6
 	// LevelLongPlaces names a copied contact by a hash where its place in the log is too long for an
 	// id, as it can be after a restore.
 	LevelLongPlaces uint32 = 6

@@ -109,6 +109,8 @@ type Grace struct {
 	EndsAt time.Time
 	// ChargeRow is the ledger row that a refund would undo, 0 if nothing was charged.
 	ChargeRow uint64
+	// DropFeeRow is a second row that a refund would undo: the drop fee of a create, if it is refundable.
+	DropFeeRow uint64
 	// RevertsTo is when the registration ended before, where the years of the charge do not say
 	// it: of a transfer that the longest term cut short, or from 29 February on. Zero otherwise.
 	RevertsTo time.Time

@@ -72,6 +72,8 @@ type PendingAction struct {
 	// aside.
 	Years       uint32
 	ReservedRow uint64
+	// DropFeeMinor is the part of that price which is a drop fee.
+	DropFeeMinor int64
 	// Update is, of an update, the command.
 	Update []byte
 	// Links is a digest of the registrant and the name servers that the command names, as they were

@@ -79,6 +79,11 @@ type TLDPolicy struct {
 	// setting out.
 	NoSacrificialDomain bool `toml:"-"`
 
+	DropList      bool      `toml:"drop_list" label:"Publish a drop list" doc:"If true, everybody can see when deleted names become free: at /drops/TLD.csv and /drops/TLD.json on the RDAP port, and in the answer to an EPP check."`
+	AuctionDays   uint32    `toml:"auction_days" max:"90" off:"No auctions" label:"Hold purged names for an auction" doc:"After its purge, a name is held for this many days, in which an outside auction or waiting list can ask for a token for the winner. With 0, names are free at once."`
+	RefundDropFee bool      `toml:"refund_drop_fee" label:"Refund the drop fee" doc:"If true, a deletion in the add grace period also refunds the drop fee. A registrar can then hold a name for nothing while its price falls."`
+	DropFees      []DropFee `toml:"drop_fees" label:"Drop fees" doc:"Each entry is a step of the falling fee for registering a name that has just become free. List the earliest first."`
+
 	PremiumNames []PremiumName `toml:"premium_names" label:"Premium names in the policy" doc:"Each entry gives one label its own prices. Load long lists with \"cadastre premium\" instead."`
 	PriceChanges []PriceChange `toml:"price_changes" label:"Price changes" doc:"Each entry replaces all prices from a given time on. List the earliest first."`
 	Promotions   []Promotion   `toml:"promotions" label:"Promotions" doc:"Each entry lowers some prices for a period, without a token. If several apply, the lowest price holds."`

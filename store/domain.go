@@ -125,6 +125,7 @@ func domainFields(f *fields, d *registry.Domain) {
 		f.time(2, &g.EndsAt)
 		number(f, 3, &g.ChargeRow)
 		f.time(210, &g.RevertsTo)
+		number(f, 1100, &g.DropFeeRow)
 	})
 	number(f, 19, &d.Phase)
 	f.time(20, &d.PhaseEndsAt)
@@ -186,6 +187,7 @@ func pendingFields(f *fields, p *registry.PendingAction) {
 	f.flag(11, &p.IsDue)
 	texts(f, 12, &p.ApprovedBy)
 	f.bytes(13, &p.Links)
+	f.signed(1100, &p.DropFeeMinor)
 }
 
 func decodeDomain(value []byte) *registry.Domain {

@@ -62,6 +62,44 @@ func (tx *ReadTx) Freezes() []Freeze {
 	return readValue("freezes", value, freezesFields)
 }
 
+// FrozenTimes returns when the TLD was frozen since the given time, in order and without overlaps.
+// A freeze that lasts counts until now.
+func (tx *ReadTx) FrozenTimes(tld registry.DomainName, since, now time.Time) []Freeze {
+	var times []Freeze
+	for _, f := range tx.Freezes() {
+		if f.Until.IsZero() {
+			f.Until = now
+		}
+		if since.After(f.From) {
+			f.From = since
+		}
+		switch last := len(times) - 1; {
+		case f.TLD != "" && f.TLD != tld, !f.Until.After(f.From):
+		case last < 0 || f.From.After(times[last].Until):
+			times = append(times, f)
+		case f.Until.After(times[last].Until):
+			times[last].Until = f.Until
+		}
+	}
+	return times
+}
+
+// Postpone returns the end of a period that did not run during the freezes.
+func Postpone(end time.Time, freezes []Freeze) time.Time {
+	for _, f := range freezes {
+		if end.After(f.From) {
+			end = end.Add(f.Until.Sub(f.From))
+		}
+	}
+	return end
+}
+
+// Postponed is Postpone for the TLD's freezes since a time. It also reports whether there were any.
+func (tx *ReadTx) Postponed(tld registry.DomainName, since, end time.Time) (time.Time, bool) {
+	freezes := tx.FrozenTimes(tld, since, tx.Now())
+	return Postpone(end, freezes), len(freezes) > 0
+}
+
 // PutFreezes replaces the list.
 func (tx *Tx) PutFreezes(freezes []Freeze) {
 	tx.set(tableMeta.key().tail(metaFreezes), writeRow(&freezes, freezesFields))

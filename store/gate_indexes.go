@@ -123,7 +123,7 @@ func gateIndexKeys(d *registry.Domain) []key {
 	if d == nil {
 		return nil
 	}
-	var keys []key
+	keys := deletedDomainKeys(d) // the same walk fills that index
 	for i := range d.HostAttributes {
 		server := d.HostAttributes[i].Name
 		for _, above := range namesAbove(server) {

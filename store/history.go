@@ -28,6 +28,8 @@ type Cause struct {
 	SecretCase string
 	// Report is what the registrar said to explain a restore, nil for all else.
 	Report *registry.RestoreReport
+	// AuctionUntil is, of a purge, until when the name is held for an auction; zero if it is not.
+	AuctionUntil time.Time
 }
 
 // SetCause says who and what is behind the writes that follow.
@@ -142,6 +144,7 @@ func versionFields(f *fields, v *Version) {
 	text(f, 350, &v.Person)
 	text(f, 471, &v.SecretCase)
 	f.flag(620, &v.IsErased)
+	f.time(1100, &v.AuctionUntil)
 }
 
 // restoreReportFields are those of the report that a version of a domain came with.

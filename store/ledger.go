@@ -53,6 +53,8 @@ const (
 	LedgerReversal LedgerKind = 13
 	// LedgerTax is the tax of an invoice, or that which a credit note gives back.
 	LedgerTax LedgerKind = 14
+	// LedgerDropFee is what a name that has just become free costs on top of its create.
+	LedgerDropFee LedgerKind = 15
 )
 
 // String returns the kind as statements show it.
@@ -86,6 +88,8 @@ func (k LedgerKind) String() string {
 		return "reversal"
 	case LedgerTax:
 		return "tax"
+	case LedgerDropFee:
+		return "drop-fee"
 	default:
 		return fmt.Sprintf("kind %d", uint8(k))
 	}

@@ -13,7 +13,7 @@ const dayLayout = "20060102"
 // HasWalk says whether the daily walk of the kind is still to begin or to go on at now. A
 // table without rows needs none.
 func (tx *ReadTx) HasWalk(kind TaskKind, now time.Time) bool {
-	table := map[TaskKind]table{TaskOldApplications: tableApplication, TaskOldTokens: tableAllocationToken}[kind]
+	table := map[TaskKind]table{TaskOldApplications: tableApplication, TaskOldTokens: tableAllocationToken, TaskOldReleases: tableReleasedName}[kind]
 	filled := false
 	tx.scan(table.key(), nil, func(_, _ []byte) bool {
 		filled = true

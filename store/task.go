@@ -90,7 +90,7 @@ func (tx *ReadTx) HasWork() bool {
 	if _, found := tx.FirstRegistrarMove(); found {
 		return true
 	}
-	return tx.HasWalk(TaskOldApplications, tx.Now()) || tx.HasWalk(TaskOldTokens, tx.Now())
+	return tx.HasWalk(TaskOldApplications, tx.Now()) || tx.HasWalk(TaskOldTokens, tx.Now()) || tx.HasWalk(TaskOldReleases, tx.Now())
 }
 
 // PutTask begins a task or notes how far it has come.

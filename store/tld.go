@@ -107,6 +107,7 @@ func policyFields(f *fields, p *registry.TLDPolicy) {
 	policyEligibilityFields(f, p)
 	policyVerificationFields(f, p)
 	policyMailFields(f, p)
+	policyDropFields(f, p)
 	message(f, 200, &p.Signing, p.Signing != registry.SigningPolicy{}, signingFields)
 	message(f, 240, &p.RDDS, !p.RDDS.IsZero(), rddsFields)
 	messages(f, 300, &p.Escrow, escrowRecipientFields)

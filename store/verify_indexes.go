@@ -22,10 +22,11 @@ type IndexMismatch struct {
 
 // Objects that have indexes, but no kind of their own.
 const (
-	kindDataRequest registry.ObjectKind = 240
-	kindNotice      registry.ObjectKind = 248
-	kindProposal    registry.ObjectKind = 254
-	kindToken       registry.ObjectKind = 255
+	kindDataRequest  registry.ObjectKind = 240
+	kindReleasedName registry.ObjectKind = 220
+	kindNotice       registry.ObjectKind = 248
+	kindProposal     registry.ObjectKind = 254
+	kindToken        registry.ObjectKind = 255
 )
 
 func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
@@ -35,6 +36,8 @@ func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
 		m.Kind, m.Key = 0, fmt.Sprint("proposal ", decodeUint("open proposal", []byte(m.Key)))
 	case kindNotice:
 		m.Kind, m.Key = 0, "a notice for "+m.Key
+	case kindReleasedName:
+		m.Kind, m.Key = 0, "the released name "+string(afterSeparator([]byte(m.Key)))
 	case kindDataRequest:
 		m.Kind, m.Key = 0, "the request for data "+m.Key
 	case kindToken: // its key is the hash of a secret
@@ -79,11 +82,16 @@ func indexes() []index {
 		{tableLockedUse, "locked domains by host and contact", last(registry.KindDomain)},
 		{tableExternalHost, "external hosts by the names above them", last(registry.KindHost)},
 		{tableAttributeAbove, "domains by the name above a host attribute", last(registry.KindDomain)},
+		{tableDeletedDomain, "deleted domains by TLD", last(registry.KindDomain)},
 		{tableDue, IndexOfDueDomains, afterTime(registry.KindDomain)},
 		{tableDueContact, "due contacts", afterTime(registry.KindContact)},
 		{tableDueMaint, "due maintenance", afterTime(registry.KindMaintenance)},
 		{tableSponsored, "domains by registrar", func(rest []byte) (registry.ObjectKind, string) {
 			return registry.KindDomain, string(skipBytes(afterSeparator(rest), placeBytes))
+		}},
+		{tableReleasedVariant, "variants of released names", func(rest []byte) (registry.ObjectKind, string) {
+			name := registry.DomainName(afterSeparator(afterSeparator(rest)))
+			return kindReleasedName, string(releasedNameKey(name)[1:])
 		}},
 		{tableRedirectServer, "name servers of redirects", last(registry.KindCase)},
 		{tableOpenProposal, "open proposals", func(rest []byte) (registry.ObjectKind, string) { return kindProposal, string(skipBytes(rest, 1)) }},
@@ -161,6 +169,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 			return []key{dueMaintenanceKey(m.NextDueAt(), m.ID)}
 		}},
 		{tableDataRequest, kindDataRequest, func(_, value []byte) []key { return dataRequestKeys(decodeDataRequest(value)) }},
+		{tableReleasedName, kindReleasedName, func(_, value []byte) []key { return []key{releasedVariantKey(decodeReleasedName(value))} }},
 		{tableNotice, kindNotice, func(rest, value []byte) []key { return noticeQueueKeys(decodeNotice(rest, value)) }},
 		{tableCase, registry.KindCase, func(id, value []byte) []key { return redirectServerKeys(decodeCase(string(id), value)) }},
 		{tableProposal, kindProposal, func(number, value []byte) []key {
@@ -216,7 +225,7 @@ func (tx *ReadTx) isComplete(t table) bool {
 	switch t {
 	case tableSponsored:
 		return tx.HasNamesByRegistrar()
-	case tableLockedUse, tableAttributeAbove:
+	case tableLockedUse, tableAttributeAbove, tableDeletedDomain:
 		return tx.hasGateIndexes()
 	case tableExternalHost:
 		return tx.FeatureLevel() >= registry.LevelRepair && !tx.IsRepairing()

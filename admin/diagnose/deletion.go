@@ -7,8 +7,8 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/disclose"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -23,7 +23,7 @@ func deletionOf(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) *
 		if d.Phase != registry.PhaseRedemption && d.Phase != registry.PhasePendingDelete {
 			return nil
 		}
-		if at := disclose.FreeAt(tld, d); !at.IsZero() {
+		if at := policy.PurgeTime(tld, d); !at.IsZero() {
 			out.FreeAtMs = at.UnixMilli()
 		}
 		if out.Restorable = d.Phase == registry.PhaseRedemption; out.Restorable && d.PausedAt.IsZero() {

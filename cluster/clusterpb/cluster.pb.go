@@ -962,6 +962,7 @@ type ProposeOutcome struct {
 	//	*ProposeOutcome_Result
 	//	*ProposeOutcome_Error
 	//	*ProposeOutcome_NotLeader
+	//	*ProposeOutcome_TurnInUs
 	Outcome       isProposeOutcome_Outcome `protobuf_oneof:"outcome"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1031,6 +1032,15 @@ func (x *ProposeOutcome) GetNotLeader() *NotLeader {
 	return nil
 }
 
+func (x *ProposeOutcome) GetTurnInUs() uint32 {
+	if x != nil {
+		if x, ok := x.Outcome.(*ProposeOutcome_TurnInUs); ok {
+			return x.TurnInUs
+		}
+	}
+	return 0
+}
+
 type isProposeOutcome_Outcome interface {
 	isProposeOutcome_Outcome()
 }
@@ -1047,11 +1057,19 @@ type ProposeOutcome_NotLeader struct {
 	NotLeader *NotLeader `protobuf:"bytes,3,opt,name=not_leader,json=notLeader,proto3,oneof"`
 }
 
+type ProposeOutcome_TurnInUs struct {
+	// The command came too early for its creates_per_second. It has been counted, and is to be sent
+	// again without that field after so many microseconds.
+	TurnInUs uint32 `protobuf:"varint,1100,opt,name=turn_in_us,json=turnInUs,proto3,oneof"`
+}
+
 func (*ProposeOutcome_Result) isProposeOutcome_Outcome() {}
 
 func (*ProposeOutcome_Error) isProposeOutcome_Outcome() {}
 
 func (*ProposeOutcome_NotLeader) isProposeOutcome_Outcome() {}
+
+func (*ProposeOutcome_TurnInUs) isProposeOutcome_Outcome() {}
 
 type ReadIndexRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -18485,12 +18503,14 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0eProposeRequest\x124\n" +
 	"\bcommands\x18\x01 \x03(\v2\x18.cadastre.fsm.v1.CommandR\bcommands\"R\n" +
 	"\x0fProposeResponse\x12?\n" +
-	"\boutcomes\x18\x01 \x03(\v2#.cadastre.cluster.v1.ProposeOutcomeR\boutcomes\"\xc9\x01\n" +
+	"\boutcomes\x18\x01 \x03(\v2#.cadastre.cluster.v1.ProposeOutcomeR\boutcomes\"\xea\x01\n" +
 	"\x0eProposeOutcome\x121\n" +
 	"\x06result\x18\x01 \x01(\v2\x17.cadastre.fsm.v1.ResultH\x00R\x06result\x128\n" +
 	"\x05error\x18\x02 \x01(\v2 .cadastre.cluster.v1.ErrorDetailH\x00R\x05error\x12?\n" +
 	"\n" +
-	"not_leader\x18\x03 \x01(\v2\x1e.cadastre.cluster.v1.NotLeaderH\x00R\tnotLeaderB\t\n" +
+	"not_leader\x18\x03 \x01(\v2\x1e.cadastre.cluster.v1.NotLeaderH\x00R\tnotLeader\x12\x1f\n" +
+	"\n" +
+	"turn_in_us\x18\xcc\b \x01(\rH\x00R\bturnInUsB\t\n" +
 	"\aoutcome\"4\n" +
 	"\x10ReadIndexRequest\x12 \n" +
 	"\vcaller_term\x18\xd0\x05 \x01(\x04R\n" +
@@ -20702,6 +20722,7 @@ func file_cluster_clusterpb_cluster_proto_init() {
 		(*ProposeOutcome_Result)(nil),
 		(*ProposeOutcome_Error)(nil),
 		(*ProposeOutcome_NotLeader)(nil),
+		(*ProposeOutcome_TurnInUs)(nil),
 	}
 	file_cluster_clusterpb_cluster_proto_msgTypes[32].OneofWrappers = []any{}
 	file_cluster_clusterpb_cluster_proto_msgTypes[92].OneofWrappers = []any{}

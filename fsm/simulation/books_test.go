@@ -77,6 +77,7 @@ type books struct {
 	toldOfFailing map[registry.ROID]time.Time
 	// openNotices is how many notices waited after the command before.
 	openNotices uint64
+	dropped     dropBooks
 
 	// When, by the entries of the log, objects last changed, proposals were made, operators
 	// revoked.
@@ -127,6 +128,7 @@ func newBooks() *books {
 		changes: map[registry.RegistrarID][]counted{}, secret: map[string]bool{}, senders: map[string]sender{},
 		changedAt: map[object]uint64{}, proposedAt: map[uint64]uint64{}, revokedAt: map[string]uint64{},
 		proposedFor: map[uint64]*state{}, toldOfFailing: map[registry.ROID]time.Time{},
+		dropped: newDropBooks(),
 	}
 	for _, row := range generators() {
 		b.senders[row.verb] = row.from
@@ -188,6 +190,7 @@ func (b *books) judge(e *event) {
 	b.failing(e)
 	b.mail(e)
 	b.onboarding(e)
+	b.drops(e)
 	b.money(e)
 	b.secrets(e)
 	for _, t := range e.touched {

@@ -217,6 +217,7 @@ func changePeriods(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 	p.AddGraceDays, p.RenewGraceDays, p.AutoRenewGraceDays, p.TransferGraceDays = g.days(0, 3, 5), g.days(0, 5), g.days(0, 45), g.days(0, 5)
 	p.RedemptionDays, p.PendingDeleteDays, p.TransferPendingDays, p.RestoreReportDays = g.days(0, 5, 15, 30), g.days(0, 5), g.days(0, 1, 11), g.days(0, 3, 20)
 	p.PurgeTimeSeconds, p.KeepApplicationDays, p.KeepTokenDays, p.AuthInfoDays = pick[uint32](g, 0, 50400), g.days(0, 5), g.days(0, 5), g.days(0, 5, 90)
+	changeDrops(g, p)
 }
 
 func changeLimits(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {

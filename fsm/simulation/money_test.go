@@ -148,7 +148,7 @@ func (b *books) paid(e *event, row *store.LedgerRow) {
 	var released []int64 // what had been set aside is what is paid, or set aside by a successor
 	for _, other := range e.rows {
 		if other.Kind == store.LedgerRelease && other.Object == row.Object {
-			released = append(released, other.AmountMinor)
+			released = append(released, other.AmountMinor-dropFeesIn(e.rows))
 		}
 	}
 	d := e.is.domain(name)
@@ -166,7 +166,7 @@ func (b *books) paid(e *event, row *store.LedgerRow) {
 	case kind == store.LedgerReserve && e.does == "domain_transfer_request":
 		owes(e.by, b.due(e.is, d, "transfer", payer, row.Years, e.is.now))
 	case kind == store.LedgerReserve:
-		owes(e.by, b.priceOfCreate(e, name, payer, years))
+		owes(e.by, b.priceOfCreate(e, name, payer, years)+b.dropFee(e, name))
 	case d == nil:
 		b.require(e, false, prices, "%s paid for %s, which is not registered", payer, name)
 	case kind == store.LedgerTransfer && b.names[d.ROID].request.isImported: // it was paid for elsewhere

@@ -87,6 +87,11 @@ func (w *world) view(fn func(tx *store.ReadTx)) {
 	must(0, w.store.View(func(tx *store.ReadTx) error { fn(tx); return nil }))
 }
 
+func (w *world) hasLevel(level uint32) (has bool) {
+	w.view(func(tx *store.ReadTx) { has = tx.FeatureLevel() >= level })
+	return has
+}
+
 // prepare does what comes before the command of the step.
 func (w *world) prepare(s *step) {
 	w.index, w.books.step = max(w.index, uint64(s.number)*entriesOfStep), s.number
@@ -105,6 +110,9 @@ func (w *world) play(s *step) *fsmpb.Result {
 		return nil
 	}
 	c := s.command
+	if d := w.is.domain(registry.DomainName(createOf(c).GetName())); d != nil && !isLiving(d) && w.hasLevel(registry.LevelDrops) {
+		w.settle() // or the create would purge the name, and the books take each command for one deed
+	}
 	if s.proposed != 0 {
 		c = withProposal(c, uint64(slices.Index(w.proposed, s.proposed)+1))
 	}

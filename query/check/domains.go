@@ -53,8 +53,8 @@ func (o *objectCheck) term(object string, d *registry.Domain) {
 		o.repairable(StaleExpiry, object, "it is paid for until %s, but counts as expired and will be deleted", d.ExpiresAt.Format(time.DateOnly))
 	}
 	for _, g := range d.Graces {
-		if g.ChargeRow > o.tx.LedgerLength() {
-			o.problem(MissingReference, object, "a grace period would refund the ledger row %d, which does not exist", g.ChargeRow)
+		if row := max(g.ChargeRow, g.DropFeeRow); row > o.tx.LedgerLength() {
+			o.problem(MissingReference, object, "a grace period would refund the ledger row %d, which does not exist", row)
 		}
 	}
 }

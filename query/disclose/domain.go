@@ -100,17 +100,11 @@ func DomainOf(tx *store.ReadTx, name registry.DomainName, to Audience) (*Domain,
 // FreeAt returns when others can have the name of a deleted domain if nobody restores it, zero if it is not deleted or a lock
 // keeps it.
 func FreeAt(tld *registry.TLD, d *registry.Domain) time.Time {
-	if !d.PausedAt.IsZero() {
-		return time.Time{}
+	at := policy.PurgeTime(tld, d)
+	if at.IsZero() {
+		return at
 	}
-	switch d.Phase {
-	case registry.PhaseRedemption:
-		return policy.PurgeAt(tld, policy.AddDays(d.PhaseEndsAt, tld.Policy.PendingDeleteDays))
-	case registry.PhasePendingDelete:
-		return d.PhaseEndsAt
-	default:
-		return time.Time{}
-	}
+	return policy.AddDays(at, tld.Policy.AuctionDays)
 }
 
 // HasContact says whether the answer about the domain tells the audience that the contact has the role, or any if that is "".

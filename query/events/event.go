@@ -41,6 +41,7 @@ type EventData struct {
 	By         string   `json:"by,omitempty" enum:"registrar,staff,registry" doc:"Who caused it."`
 	FormerName string   `json:"former_name,omitempty" doc:"The name that a renamed host had."`
 	ExpiresAt  string   `json:"expires_at,omitempty"`
+	FreeAt     string   `json:"free_at,omitempty" doc:"When a name that is held for an auction becomes free, unless a winner gets a token."`
 	Statuses   []string `json:"statuses,omitempty" doc:"The statuses that are set on a domain; derived ones such as ok and inactive are not listed."`
 	Changed    []string `json:"changed,omitempty" doc:"What differs from the domain's previous version."`
 	Purged     bool     `json:"purged,omitempty" doc:"The domain is gone, and not just in its redemption period."`
@@ -61,7 +62,7 @@ func Types() []string {
 		contact.created contact.updated contact.deleted contact.erased
 		contact.transfer_requested contact.transfer_rejected contact.transfer_cancelled contact.transferred contact.imported
 		org.created org.updated org.deleted org.transferred org.imported
-		application.created application.updated application.deleted
+		application.created application.updated application.deleted auction.opened
 		registrar.created registrar.updated registrar.imported payment.booked invoice.issued
 		tld.created tld.updated tld.deleted tld.imported maintenance.created maintenance.updated
 		case.opened case.updated case.closed approval.requested approval.decided`)

@@ -60,13 +60,14 @@ func Read(tx *store.ReadTx, q Query) (*Page, error) {
 			return false
 		}
 		page.Read += len(changes) + len(invoices)
-		money := append(paymentsOf(tx, index, changes), issuedOf(invoices)...)
-		for n := range len(changes) + len(money) {
+		putPurgesFirst(changes)
+		others := slices.Concat(paymentsOf(tx, index, changes), issuedOf(invoices), auctionsOf(changes))
+		for n := range len(changes) + len(others) {
 			place := registry.EventPlace{Index: index, Count: uint32(n + 1)}
 			if place.Compare(q.After) <= 0 {
 				continue
 			}
-			if n >= len(changes) && !add(place, money[n-len(changes)]) || n < len(changes) && !add(place, factOf(tx, &changes[n])) {
+			if n >= len(changes) && !add(place, others[n-len(changes)]) || n < len(changes) && !add(place, factOf(tx, &changes[n])) {
 				return false
 			}
 		}

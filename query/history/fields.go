@@ -124,6 +124,9 @@ func (f *Facts) graces(graces []registry.Grace) {
 		if g.ChargeRow != 0 {
 			text += fmt.Sprintf(", ledger row %d", g.ChargeRow)
 		}
+		if g.DropFeeRow != 0 {
+			text += fmt.Sprintf(", drop fee in row %d", g.DropFeeRow)
+		}
 		if !g.RevertsTo.IsZero() {
 			text += ", term before: " + g.RevertsTo.UTC().Format(time.RFC3339)
 		}

@@ -151,6 +151,7 @@ func describe(p *store.Product) string {
 	}
 	text := map[store.LedgerKind]string{
 		store.LedgerCreate: "Registration", store.LedgerRenew: "Renewal", store.LedgerAutoRen: "Automatic renewal", store.LedgerTransfer: "Transfer", store.LedgerRestore: "Restore",
+		store.LedgerDropFee: "Drop fee",
 	}[p.Operation]
 	if p.Years == 1 {
 		text += ", 1 year"

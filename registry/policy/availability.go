@@ -10,6 +10,8 @@ import (
 // Names is the state that decides whether a name is free; *store.ReadTx implements it.
 type Names interface {
 	Lists
+	Releases
+	Clock
 	Domain(name registry.DomainName) (*registry.Domain, bool)
 	TLD(name registry.DomainName) (*registry.TLD, bool)
 	TLDs() []*registry.TLD
@@ -37,6 +39,10 @@ type NameRequest struct {
 	OnlyAsks        bool
 	// OpensReserved is set if a token, or an operator, opens reserved labels to it.
 	OpensReserved bool
+	// Token is an allocation token that CheckToken has accepted, or nil.
+	Token *registry.AllocationToken
+	// IsAfterDrop asks as if the name's registration had been purged and any auction were over.
+	IsAfterDrop bool
 	// IsApplication is set if the name is applied for, or such an application is allocated: others
 	// may have applied too.
 	IsApplication bool
@@ -64,6 +70,7 @@ const (
 	UnavailablePeriod
 	UnavailableVariant
 	UnavailableApplication
+	UnavailableAuction
 )
 
 // unavailable is a refusal that carries its UnavailableReason.
@@ -100,7 +107,7 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	if err := checkOwnName(names, req); err != nil {
 		return hinder(UnavailableReserved, err)
 	}
-	if _, found := names.Domain(req.Name); found {
+	if _, found := names.Domain(req.Name); found && !req.IsAfterDrop {
 		return hinder(UnavailableRegistered, &registry.Error{Code: registry.CodeObjectExists, Field: "name", Value: string(req.Name), Reason: "the name is registered"})
 	}
 	if names.IsInCase(req.Name) {
@@ -133,6 +140,9 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	if !req.IsApplication && names.IsAppliedFor(tld.Name, VariantKey(req.Name, named)) {
 		return hinder(UnavailableApplication, &registry.Error{Code: registry.CodeStatusProhibits, Field: "name", Value: string(req.Name),
 			Reason: "somebody applied for the name, or a variant of it, in an earlier phase of the launch, and the registry has not decided yet (RFC 8334 section 2.4)"})
+	}
+	if err := checkNotHeld(names, req, named); err != nil {
+		return registry.IDN{}, err
 	}
 	return named, nil
 }

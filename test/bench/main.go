@@ -18,6 +18,7 @@ import (
 	"cadastre/test/bench/join"
 	"cadastre/test/bench/list"
 	"cadastre/test/bench/publish"
+	"cadastre/test/bench/race"
 	"cadastre/test/bench/rehearse"
 	"cadastre/test/bench/retention"
 	"cadastre/test/bench/sign"
@@ -44,6 +45,7 @@ var subcommands = []subcommand{
 	{"planet", runPlanet, "commands, publication and failover of distant nodes, beside etcd; needs root"},
 	{"publish", publish.Run, "time from a create until all nodes serve it"},
 	{"rehearse", rehearse.Run, "400 days of a large signed registry in a rehearsal"},
+	{"race", race.Run, "ten registrars race for names that become free at one instant"},
 	{"retention", retention.Run, "latency of creates while retention walks over a million contacts"},
 	{"sign", sign.Run, "the first signing of a large zone, then single publications"},
 	{"soak", runSoak, "random faults under load; needs root"},

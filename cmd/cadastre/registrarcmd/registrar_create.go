@@ -70,7 +70,7 @@ file, or it is asked for.`,
 	f.StringSliceVar(&spec.thinTLDs, "thin-tld", nil, "TLD with data_model 'per-registrar' in which this registrar's domains have no contacts (repeatable)")
 	f.StringSliceVar(&spec.sources, "source", nil, "network that it may log in from, such as 192.0.2.0/24 (repeatable; default: any)")
 	f.Uint32Var(&spec.queryRate, "query-rate", 0, "queries a second on one node; 0 selects the default of 1000")
-	f.Uint32Var(&spec.transformRate, "transform-rate", 0, "changes a second on one node; 0 selects the default of 200")
+	f.Uint32Var(&spec.transformRate, "transform-rate", 0, "changes a second on one node, and creates of domains over all nodes; 0 selects the default of 200")
 	f.StringVar(&spec.Currency, "currency", "EUR", "currency of its account")
 	f.StringVar(&spec.Credit, "credit-limit", "0.00", "how far the account may go below zero")
 	f.StringVar(&spec.lowBalance, "low-balance", "0.00", "tell the registrar when the balance falls below this; 0: never")

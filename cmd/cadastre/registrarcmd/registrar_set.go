@@ -80,7 +80,7 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringSliceVar(&change.addSources, "source", nil, "network that it may log in from, such as 192.0.2.0/24; with none left, from anywhere (repeatable)")
 	f.StringSliceVar(&change.removeSources, "remove-source", nil, "network to take away; without its last one, the registrar may log in from anywhere (repeatable)")
 	f.Uint32Var(&change.queryRate, "query-rate", 0, "queries a second on one node; 0 selects the default of 1000")
-	f.Uint32Var(&change.transformRate, "transform-rate", 0, "changes a second on one node; 0 selects the default of 200")
+	f.Uint32Var(&change.transformRate, "transform-rate", 0, "changes a second on one node, and creates of domains over all nodes; 0 selects the default of 200")
 	f.BoolVar(&change.noAutomation, "no-automation", false, "its names do not follow their CDS, CDNSKEY and CSYNC records; --no-automation=false takes this back")
 	f.Uint32Var(&change.changeLimit, "change-limit", 0, "hourly limit on outgoing transfers and changes of delegation, registrant or transfer code; further ones wait for manual review; 0: no limit")
 	f.StringVar(&change.credit, "credit-limit", "", "how far the account may go below zero")

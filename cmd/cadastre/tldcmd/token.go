@@ -94,6 +94,7 @@ always does; "cadastre token list" shows it for each token.`,
 	f.Uint32Var(&command.DiscountPercent, "discount", 0, "per cent off the price")
 	f.BoolVar(&command.UnlocksReserved, "unlocks-reserved", false, "allow the registration of reserved labels")
 	f.BoolVar(&command.IncludesPremium, "premium", false, "with --tld: apply the price or discount to premium names too")
+	f.BoolVar(&command.Auction, "auction", false, "with --name: for the winner of a name that is held for an auction; it stays held until --until")
 	f.StringVar(&reason, "reason", "", "why")
 	return cmd
 }

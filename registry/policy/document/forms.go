@@ -37,6 +37,7 @@ func formsUnder(tld registry.DomainName) map[reflect.Type]form {
 	})
 	add(forms, PriceChanges, parsePriceChanges)
 	add(forms, Promotions, parsePromotions)
+	add(forms, dropFees, parseDropFees)
 	add(forms, launchPhases, parseLaunchPhases)
 	add(forms, newTTLBounds, parseTTLBounds)
 	add(forms, apexServers, parseApexServers)

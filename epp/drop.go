@@ -1,0 +1,67 @@
+package epp
+
+import (
+	"cadastre/epp/eppxml"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+const (
+	reasonAuction = "Held for an auction"
+	reasonDropFee = "Drop fee; needs fee extension"
+	// reasonFreeAt is a layout of package time. With milliseconds it has all 32 characters.
+	reasonFreeAt = "Free at 2006-01-02T15:04:05.999Z"
+
+	feeDrop = "Drop fee"
+)
+
+// dropReason says when a name that cannot be had becomes free, "" if its TLD does not tell or there
+// is no such time.
+func dropReason(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) string {
+	if !tld.Policy.DropList {
+		return ""
+	}
+	if drop, found := policy.DropOf(tx, tld, name); found {
+		return drop.FreeAt.UTC().Format(reasonFreeAt)
+	}
+	return ""
+}
+
+// isDropped reports whether a create would find the name free although it has not been purged yet.
+func isDropped(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bool {
+	d, found := tx.Domain(name)
+	if !found || tx.FeatureLevel() < registry.LevelDrops {
+		return false
+	}
+	at := policy.ScheduledPurge(tx, tld, d)
+	return !at.IsZero() && !policy.AddDays(at, tld.Policy.AuctionDays).After(tx.Now())
+}
+
+// dropFeeMinor returns what the command's create would cost on top of its price. Applications take
+// part in no race.
+func (c *call) dropFeeMinor(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) int64 {
+	if len(tld.Policy.DropFees) == 0 || c.applies(tx, tld) {
+		return 0
+	}
+	return policy.DropFeeMinor(tx, tld, name)
+}
+
+// dropFees returns the drop fee as a fee of its own, none for 0.
+func dropFees(p *registry.TLDPolicy, minor int64) []eppxml.Fee {
+	switch {
+	case minor == 0:
+		return nil
+	case p.RefundDropFee:
+		return []eppxml.Fee{refundableFee(feeDrop, minor, p.AddGraceDays)}
+	default:
+		return []eppxml.Fee{refundableFee(feeDrop, minor, 0)}
+	}
+}
+
+// withCreateFees is withFees for a create, which may have been charged a drop fee too.
+func (c *call) withCreateFees(a *commandResult, name string, result *fsmpb.Result) *commandResult {
+	p, dropFee := c.policyOf(name), result.GetDropFeeMinor()
+	return c.withFees(a, "creData", refundableFee(feeRegistration, result.GetChargedMinor()-dropFee, p.AddGraceDays), result, dropFees(p, dropFee)...)
+}

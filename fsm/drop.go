@@ -1,0 +1,149 @@
+package fsm
+
+import (
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// What happens to a name at the end of its deletion, from registry.LevelDrops on: it is free at its
+// announced time, unless it is held for an auction, and then has a falling price.
+
+// purgeStepsOfCreate bounds the steps of a purge that a create takes, and with them the delegations
+// that it changes. Ticks do the rest of a larger purge within a second.
+const purgeStepsOfCreate = 10
+
+// checkName is policy.CheckName for one who takes the name. If the time of its purge has come and no
+// tick has done that yet, it is done first.
+func (r *applier) checkName(request *policy.NameRequest) (registry.IDN, error) {
+	named, err := policy.CheckName(r.tx, request)
+	if policy.ReasonOf(err) != policy.UnavailableRegistered || !r.has(registry.LevelDrops) {
+		return named, err
+	}
+	d, _ := r.tx.Domain(request.Name)
+	at := policy.ScheduledPurge(r.tx, request.TLD, d)
+	if at.IsZero() || at.After(r.now) {
+		return named, err
+	}
+	if !r.purgeAsTick(request.TLD, d, at) {
+		return named, refuse(registry.CodeObjectExists, "name", string(d.Name), "many delegations use hosts below the name, and its purge has not finished: try again in a second")
+	}
+	return policy.CheckName(r.tx, request)
+}
+
+// purgeAsTick purges the domain on the registry's own authority, so that neither the rules for
+// registrars apply nor the history of the former holder names the next one. It reports whether the
+// domain is gone.
+func (r *applier) purgeAsTick(tld *registry.TLD, d *registry.Domain, at time.Time) bool {
+	const mostUsers = purgeStepsOfCreate * releaseStep
+	if len(r.usersBelow(d, mostUsers+1)) > mostUsers {
+		return false
+	}
+	actor := &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}
+	cause := store.Cause{ActorKind: uint32(actor.GetKind()), Actor: actor.GetId()}
+	causeVerb(&cause, &fsmpb.Command{Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}, r.level)
+	defer r.actAs(&cause)()
+	tick := &applier{commands: r.commands, tx: r.tx, now: r.now, level: r.level, effects: r.effects, actor: actor, party: byRegistry}
+	for range purgeStepsOfCreate {
+		if tick.endPendingDelete(tld, d, at); !r.tx.HasDomain(d.Name) {
+			return true
+		}
+	}
+	return false
+}
+
+// releaseName purges a domain whose deletion ended at a time, and begins what its TLD has for names
+// that become free. A name that was purged early, or that nobody could register, has no auction.
+func (r *applier) releaseName(tld *registry.TLD, d *registry.Domain, at time.Time) {
+	p := &tld.Policy
+	if r.tx.IsPurgeOrdered(d) {
+		r.tx.ForgetPurgeOrder(d)
+	} else if p.AuctionDays > 0 || len(p.DropFees) > 0 {
+		released := &registry.ReleasedName{Name: d.Name, VariantKey: policy.VariantKey(d.Name, d.IDN), PurgedAt: at, FreeAt: at, AsOf: at}
+		if until := policy.AddDays(at, p.AuctionDays); p.AuctionDays > 0 && policy.IsOpenAfterDrop(r.tx, tld, d.Name, until) {
+			released.FreeAt = until
+			cause := r.tx.Cause()
+			cause.AuctionUntil = until
+			defer r.actAs(&cause)()
+		}
+		r.tx.PutReleasedName(released)
+	}
+	r.purgeDomain(d)
+}
+
+// awardName makes the token the only one that opens a name which is held for an auction. The name
+// stays held for as long as the token is valid, and never becomes free earlier than was announced.
+func (r *applier) awardName(token *registry.AllocationToken) error {
+	name := token.Name
+	tld, _ := r.tx.TLDOf(name) // the caller has seen that there is one
+	held, until := policy.HeldName(r.tx, name)
+	switch {
+	case r.tx.HasDomain(name):
+		return refuse(registry.CodeObjectExists, "name", string(name), "the name is registered: ask for a token after the event auction.opened, and before the winner has registered it")
+	case held == nil:
+		return refuse(registry.CodeStatusProhibits, "name", string(name), "the name is not held for an auction, or no longer")
+	case !policy.IsOpenAfterDrop(r.tx, tld, name, r.now):
+		return refuse(registry.CodeStatusProhibits, "name", string(name), "the registry has withdrawn the name, so that the winner could not register it")
+	case token.ValidUntil.After(policy.AddDays(r.now, policy.MaxAuctionDays)):
+		return refuse(registry.CodeParameterRange, "valid_until", token.ValidUntil.Format(time.RFC3339), "a winner's token is valid for at most %d days", policy.MaxAuctionDays)
+	case token.ValidUntil.IsZero():
+		token.ValidUntil = until
+	}
+	if !token.ValidFrom.Before(token.ValidUntil) {
+		return refuse(registry.CodeParameterRange, "valid_from", token.ValidFrom.Format(time.RFC3339), "the name is free by then: give valid_until as well")
+	}
+	if former, found := r.tx.AllocationToken(held.WinnerSHA256); found && former.RevokedAt.IsZero() && !former.IsSpent() {
+		revoked := *former
+		revoked.RevokedAt = r.now
+		r.tx.PutAllocationToken(&revoked)
+	}
+	held.FreeAt, held.AsOf, held.WinnerSHA256 = later(until, token.ValidUntil), r.now, token.SHA256
+	r.tx.PutReleasedName(held)
+	return nil
+}
+
+// requireDropFeeAgreed refuses a create that would be charged a drop fee without naming any fee.
+func requireDropFeeAgreed(o *offer, c *fsmpb.DomainCreate) error {
+	if o.dropFee == 0 || c.GetFee() != nil {
+		return nil
+	}
+	return refuse(registry.CodeParameterMissing, "fee", "", "the name has just become free and has a drop fee; agree to %s %s with the fee extension (RFC 8748)",
+		registry.FormatMinorUnits(o.price+o.dropFee), o.tld.Policy.Currency)
+}
+
+// chargeDropFee charges the sponsor of a new domain, whose only grace period is that of its create.
+func (r *applier) chargeDropFee(tld *registry.TLD, d *registry.Domain, amountMinor int64) {
+	if amountMinor == 0 {
+		return
+	}
+	row := r.charge(tld, d.Sponsor, store.LedgerDropFee, d, 0, amountMinor)
+	if tld.Policy.RefundDropFee {
+		d.Graces[0].DropFeeRow = row
+	}
+}
+
+// forgetReleases goes on with the daily walk over released names, and reports whether there are more.
+func (r *applier) forgetReleases() (more bool) {
+	return r.has(registry.LevelDrops) && r.tx.WalkReleasedNames(r.now, tickRetentionLimit, func(n *registry.ReleasedName) {
+		if tld, found := r.tx.TLD(n.Name.Parent()); !found || policy.ForgetsRelease(r.tx, tld, n) {
+			r.tx.DeleteReleasedName(n)
+		}
+	})
+}
+
+func dropFeesFromProto(fees []*fsmpb.DropFee) (out []registry.DropFee) {
+	for _, fee := range fees {
+		out = append(out, registry.DropFee{Days: fee.GetDays(), AmountMinor: fee.GetAmountMinor()})
+	}
+	return out
+}
+
+func dropFeesToProto(fees []registry.DropFee) (out []*fsmpb.DropFee) {
+	for _, fee := range fees {
+		out = append(out, &fsmpb.DropFee{Days: fee.Days, AmountMinor: fee.AmountMinor})
+	}
+	return out
+}

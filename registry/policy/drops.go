@@ -1,0 +1,222 @@
+package policy
+
+import (
+	"bytes"
+	"fmt"
+	"time"
+
+	"cadastre/registry"
+)
+
+const (
+	// MaxDropFees bounds the steps of the falling price, which are part of every TLD record read.
+	MaxDropFees = 100
+	// maxDropFeeDays keeps the whole table within the time for which freezes are remembered.
+	maxDropFeeDays = 365
+	// maxDropFeeMinor keeps the sum with any price far within 63 bits.
+	maxDropFeeMinor = 1e14
+	// MaxAuctionDays bounds the time for which a name is held, and for which a winner's token is valid.
+	MaxAuctionDays = 90
+)
+
+// Releases is the state about names that were purged; *store.ReadTx implements it.
+type Releases interface {
+	ReleasedName(name registry.DomainName) (*registry.ReleasedName, bool)
+	EachReleasedVariant(tld registry.DomainName, common string, fn func(registry.DomainName) bool)
+	HadAuction(tld registry.DomainName) bool
+	IsPurgeOrdered(d *registry.Domain) bool
+}
+
+// Clock is registry time, which stands still for a frozen TLD; *store.ReadTx implements it.
+type Clock interface {
+	Now() time.Time
+	// Postponed returns the end of a period that did not run during the freezes since a time, and
+	// whether there were any.
+	Postponed(tld registry.DomainName, since, end time.Time) (time.Time, bool)
+}
+
+// PurgeTime returns when a deleted domain is purged if nobody restores it and no freeze intervenes,
+// zero if it is not deleted or a lock keeps it.
+func PurgeTime(tld *registry.TLD, d *registry.Domain) time.Time {
+	switch {
+	case !d.PausedAt.IsZero():
+		return time.Time{}
+	case d.Phase == registry.PhaseRedemption:
+		return PurgeAt(tld, AddDays(d.PhaseEndsAt, tld.Policy.PendingDeleteDays))
+	case d.Phase == registry.PhasePendingDelete:
+		return d.PhaseEndsAt
+	default:
+		return time.Time{}
+	}
+}
+
+// ScheduledPurge is PurgeTime with the freezes that ticks have not yet written into the domain, as
+// they will write them. A freeze that lasts counts until now. It is zero for an ordered purge, which
+// has no announced time.
+func ScheduledPurge(names Names, tld *registry.TLD, d *registry.Domain) time.Time {
+	if d.Phase == registry.PhaseNone || names.IsPurgeOrdered(d) {
+		return time.Time{}
+	}
+	end, wasFrozen := names.Postponed(d.TLD, later(d.PeriodsAsOf, d.CreatedAt), d.PhaseEndsAt)
+	switch {
+	case d.Phase == registry.PhaseRedemption && wasFrozen:
+		end = later(end, names.Now())
+	case d.Phase == registry.PhaseRedemption:
+		end = later(end, d.PeriodsAsOf)
+	case !end.Equal(d.PhaseEndsAt):
+		end = PurgeAt(tld, end)
+	}
+	postponed := *d
+	postponed.PhaseEndsAt = end
+	return PurgeTime(tld, &postponed)
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+// Drop says when a name becomes free.
+type Drop struct {
+	Name registry.DomainName
+	// FreeAt is the first instant at which a create without a token succeeds.
+	FreeAt time.Time
+	// AuctionAt is when the name is or was purged and held for an auction, zero if it has none.
+	AuctionAt time.Time
+	// IsRestorable reports whether its registrar can still restore it.
+	IsRestorable bool
+}
+
+// DropOf returns when a deleted or held name becomes free. There is no such time for a name that a
+// lock keeps, or that nobody could register then.
+func DropOf(names Names, tld *registry.TLD, name registry.DomainName) (Drop, bool) {
+	drop := Drop{Name: name}
+	if d, found := names.Domain(name); found {
+		purge := ScheduledPurge(names, tld, d)
+		if purge.IsZero() {
+			return Drop{}, false
+		}
+		drop.FreeAt = AddDays(purge, tld.Policy.AuctionDays)
+		drop.IsRestorable = d.Phase == registry.PhaseRedemption
+		if tld.Policy.AuctionDays > 0 {
+			drop.AuctionAt = purge
+		}
+	} else if held, until := HeldName(names, name); held != nil {
+		drop.FreeAt, drop.AuctionAt = until, held.PurgedAt
+	} else {
+		return Drop{}, false
+	}
+	return drop, IsOpenAfterDrop(names, tld, name, drop.FreeAt)
+}
+
+// IsOpenAfterDrop reports whether nothing but its present registration, or its auction, keeps
+// registrars from the name at a time.
+func IsOpenAfterDrop(names Names, tld *registry.TLD, name registry.DomainName, at time.Time) bool {
+	if _, err := OpenPhase(tld, at); err != nil {
+		return false
+	}
+	_, err := CheckName(names, &NameRequest{TLD: tld, Name: name, OnlyAsks: true, IsAfterDrop: true})
+	return err == nil
+}
+
+// HeldName returns the record of a name that is held for an auction, and until when; nil if it is
+// not held.
+func HeldName(names Names, name registry.DomainName) (*registry.ReleasedName, time.Time) {
+	released, found := names.ReleasedName(name)
+	if !found {
+		return nil, time.Time{}
+	}
+	if until := afterFree(names, released, 0); until.After(names.Now()) {
+		return released, until
+	}
+	return nil, time.Time{}
+}
+
+// afterFree returns when so many days without a freeze have passed since the name became free.
+func afterFree(clock Clock, n *registry.ReleasedName, days uint32) time.Time {
+	end, _ := clock.Postponed(n.Name.Parent(), n.AsOf, AddDays(n.FreeAt, days))
+	return end
+}
+
+// checkNotHeld refuses a name that is held for an auction, except to the winner. It refuses the
+// variants too, since their holder could keep the winner from the name.
+func checkNotHeld(names Names, req *NameRequest, named registry.IDN) (err error) {
+	if req.IsAfterDrop || !names.HadAuction(req.TLD.Name) {
+		return nil
+	}
+	refusal := func(reason string) error {
+		return &unavailable{reason: UnavailableAuction, err: &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(req.Name), Reason: reason}}
+	}
+	if held, until := HeldName(names, req.Name); held != nil {
+		if req.Token != nil && bytes.Equal(req.Token.SHA256, held.WinnerSHA256) {
+			return nil
+		}
+		return refusal(fmt.Sprintf("the name is held for an auction until %s; only the winner's allocation token opens it", until.UTC().Format(time.RFC3339Nano)))
+	}
+	if OffersIDNs(req.TLD) {
+		names.EachReleasedVariant(req.TLD.Name, VariantKey(req.Name, named), func(other registry.DomainName) bool {
+			if _, isWon := names.Domain(other); !isWon {
+				if held, _ := HeldName(names, other); held != nil {
+					err = refusal("a variant of the name is held for an auction")
+				}
+			}
+			return err == nil
+		})
+	}
+	return err
+}
+
+// DropFeeMinor returns what a create of the name costs now on top of its price. The winner of an
+// auction pays none. For a deleted domain it is what the first to register it will pay.
+func DropFeeMinor(names Names, tld *registry.TLD, name registry.DomainName) int64 {
+	fees := tld.Policy.DropFees
+	if len(fees) == 0 {
+		return 0
+	}
+	if d, found := names.Domain(name); found {
+		if d.Phase == registry.PhaseNone || names.IsPurgeOrdered(d) {
+			return 0
+		}
+		return fees[0].AmountMinor
+	}
+	released, found := names.ReleasedName(name)
+	if !found || names.Now().Before(afterFree(names, released, 0)) {
+		return 0
+	}
+	for _, fee := range fees {
+		if names.Now().Before(afterFree(names, released, fee.Days)) {
+			return fee.AmountMinor
+		}
+	}
+	return 0
+}
+
+// ForgetsRelease reports whether neither an auction nor a drop fee follows from the record any more.
+func ForgetsRelease(clock Clock, tld *registry.TLD, n *registry.ReleasedName) bool {
+	var days uint32
+	if fees := tld.Policy.DropFees; len(fees) > 0 {
+		days = fees[len(fees)-1].Days
+	}
+	return !clock.Now().Before(afterFree(clock, n, days))
+}
+
+// checkDropFees says what is wrong with the table, "" if nothing is.
+func checkDropFees(fees []registry.DropFee) string {
+	if len(fees) > MaxDropFees {
+		return fmt.Sprintf("the table has at most %d entries", MaxDropFees)
+	}
+	for i, fee := range fees {
+		switch {
+		case fee.Days < 1 || fee.Days > maxDropFeeDays:
+			return fmt.Sprintf("entry %d has %d days: give 1 to %d", i+1, fee.Days, maxDropFeeDays)
+		case fee.AmountMinor < 1 || fee.AmountMinor > maxDropFeeMinor:
+			return fmt.Sprintf("entry %d has the amount %s: give 0.01 to %s, since the fee ends by itself after the last entry",
+				i+1, registry.FormatMinorUnits(fee.AmountMinor), registry.FormatMinorUnits(maxDropFeeMinor))
+		case i > 0 && (fee.Days <= fees[i-1].Days || fee.AmountMinor >= fees[i-1].AmountMinor):
+			return fmt.Sprintf("entry %d needs more days and a lower amount than the one before it: the days count from when a name became free", i+1)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,134 @@
+package store
+
+import (
+	"time"
+
+	"cadastre/registry"
+)
+
+// The tables of names that are on their way to become free, from registry.LevelDrops on.
+const (
+	tableDeletedDomain   table = 0xdc // TLD, domain in any phase of its deletion
+	tableReleasedName    table = 0xdd // TLD, name → registry.ReleasedName
+	tableReleasedVariant table = 0xde // TLD, variant key, name that is in tableReleasedName
+)
+
+const (
+	// TaskOldReleases is the daily walk over tableReleasedName.
+	TaskOldReleases TaskKind = 220
+	// taskOrderedPurge notes the ROID of a domain that is purged without waiting for its periods.
+	taskOrderedPurge TaskKind = 221
+	// taskHadAuction notes a TLD in which a name was ever held. Creates in all others then need not
+	// look for their name.
+	taskHadAuction TaskKind = 222
+)
+
+func deletedDomainKeys(d *registry.Domain) []key {
+	if d.Phase == registry.PhaseNone {
+		return nil
+	}
+	return []key{tableDeletedDomain.key().str(string(d.TLD)).tail(string(d.Name))}
+}
+
+// HasDeletedDomainIndex reports whether EachDeletedDomain finds all, which it does soon after the
+// level was raised.
+func (tx *ReadTx) HasDeletedDomainIndex() bool { return tx.hasGateIndexes() }
+
+// EachDeletedDomain calls fn for the names of the TLD that are deleted and not yet purged, until it
+// returns false.
+func (tx *ReadTx) EachDeletedDomain(tld registry.DomainName, fn func(registry.DomainName) bool) {
+	tx.eachNameIn(tableDeletedDomain.key().str(string(tld)), "", fn)
+}
+
+// IsPurgeOrdered reports whether the domain is being purged without waiting for its periods.
+func (tx *ReadTx) IsPurgeOrdered(d *registry.Domain) bool {
+	_, found := tx.Task(taskOrderedPurge, string(d.ROID))
+	return found
+}
+
+// OrderPurge makes IsPurgeOrdered true for the domain.
+func (tx *Tx) OrderPurge(d *registry.Domain) { tx.PutTask(taskOrderedPurge, string(d.ROID), "") }
+
+// ForgetPurgeOrder undoes OrderPurge.
+func (tx *Tx) ForgetPurgeOrder(d *registry.Domain) { tx.EndTask(taskOrderedPurge, string(d.ROID)) }
+
+// HadAuction reports whether a name of the TLD was ever held for an auction.
+func (tx *ReadTx) HadAuction(tld registry.DomainName) bool {
+	_, found := tx.Task(taskHadAuction, string(tld))
+	return found
+}
+
+func releasedNameKey(name registry.DomainName) key {
+	return tableReleasedName.key().str(string(name.Parent())).tail(string(name))
+}
+
+func releasedVariantKey(n *registry.ReleasedName) key {
+	return tableReleasedVariant.key().str(string(n.Name.Parent())).str(n.VariantKey).tail(string(n.Name))
+}
+
+// ReleasedName returns the latest release of the name, if it is still on record.
+func (tx *ReadTx) ReleasedName(name registry.DomainName) (*registry.ReleasedName, bool) {
+	value, found := tx.get(releasedNameKey(name))
+	if !found {
+		return nil, false
+	}
+	return decodeReleasedName(value), true
+}
+
+// EachReleasedName calls fn for those of the TLD, by name, until it returns false.
+func (tx *ReadTx) EachReleasedName(tld registry.DomainName, fn func(*registry.ReleasedName) bool) {
+	tx.scan(tableReleasedName.key().str(string(tld)), nil, func(_, value []byte) bool { return fn(decodeReleasedName(value)) })
+}
+
+// EachReleasedVariant calls fn for the released names with the variant key, until it returns false.
+func (tx *ReadTx) EachReleasedVariant(tld registry.DomainName, common string, fn func(registry.DomainName) bool) {
+	tx.eachNameIn(tableReleasedVariant.key().str(string(tld)).str(common), "", fn)
+}
+
+// PutReleasedName writes the record, in place of any other of that name.
+func (tx *Tx) PutReleasedName(n *registry.ReleasedName) {
+	if old, found := tx.ReleasedName(n.Name); found {
+		tx.DeleteReleasedName(old)
+	}
+	tx.set(releasedNameKey(n.Name), writeRow(n, releasedNameFields))
+	tx.set(releasedVariantKey(n), nil)
+	if n.FreeAt.After(n.PurgedAt) {
+		tx.PutTask(taskHadAuction, string(n.Name.Parent()), "")
+	}
+}
+
+// DeleteReleasedName forgets the record.
+func (tx *Tx) DeleteReleasedName(n *registry.ReleasedName) {
+	tx.del(releasedNameKey(n.Name))
+	tx.del(releasedVariantKey(n))
+}
+
+// WalkReleasedNames is WalkApplications for released names.
+func (tx *Tx) WalkReleasedNames(now time.Time, limit int, fn func(*registry.ReleasedName)) (more bool) {
+	return tx.walk(TaskOldReleases, tableReleasedName, now, limit, func(_, value []byte) { fn(decodeReleasedName(value)) })
+}
+
+func decodeReleasedName(value []byte) *registry.ReleasedName {
+	n := &registry.ReleasedName{}
+	readRow("released name", value, n, releasedNameFields)
+	return n
+}
+
+func releasedNameFields(f *fields, n *registry.ReleasedName) {
+	text(f, 1, &n.Name)
+	text(f, 2, &n.VariantKey)
+	f.time(3, &n.PurgedAt)
+	f.time(4, &n.FreeAt)
+	f.time(5, &n.AsOf)
+	f.bytes(6, &n.WinnerSHA256)
+}
+
+func policyDropFields(f *fields, p *registry.TLDPolicy) {
+	f.flag(1100, &p.DropList)
+	number(f, 1101, &p.AuctionDays)
+	messages(f, 1102, &p.DropFees, func(f *fields, fee *registry.DropFee) {
+		number(f, 1, &fee.Days)
+		f.signed(2, &fee.AmountMinor)
+	})
+	f.flag(1103, &p.RefundDropFee)
+}
