@@ -64,6 +64,7 @@ func fillTables(tx *store.Tx) {
 		tx.PutAllocationToken(&registry.AllocationToken{SHA256: sum[:], Name: name})
 		tx.PostLedger(store.LedgerRow{Kind: store.LedgerCreate, From: store.RegistrarAccount("reg-a"), To: store.AccountRevenue, Currency: "EUR", Object: string(name), At: at})
 		tx.AddProposal(&registry.Proposal{Group: registry.ApproveNames, State: registry.ProposalWaits, Author: "bob", Reason: text[:250], At: at}, listedRows)
+		tx.PutPortalRequest(nil, &registry.PortalRequest{ID: id[len(id)-5:] + "AAAAA", State: registry.RequestWaiting, Name: name, DecidedBy: text[:250], CreatedAt: at})
 		tx.PutDataRequest(nil, &registry.DataRequest{ID: id, Purpose: text[:250], ReceivedAt: at})
 		tx.BeginErasure(&registry.Erasure{ROID: registry.ROID("C" + id), At: at}, text[:250])
 		tx.PutLogins(&registry.Logins{Name: id, APITokens: []registry.APIToken{{SHA256: sum[:], Label: text[:250], ExpiresAt: at}}})
@@ -98,6 +99,7 @@ func filledLists() map[protoreflect.Name]list {
 		"CaseNames":        {request: &clusterpb.CaseNamesRequest{Id: "id-00000"}, field: "names", rows: caseNamesPage, isPaged: true},
 		"CountDomains":     {request: &clusterpb.CountDomainsRequest{}, field: "counts", rows: 2 * listedRows}, // any status, and ok
 		"DataRequests":     {request: &clusterpb.DataRequestsRequest{}, field: "requests", rows: listedRows},
+		"PortalRequests":   {request: &clusterpb.PortalRequestsRequest{}, field: "requests", rows: listedRows},
 		"Erasures":         {request: &clusterpb.ErasuresRequest{}, field: "erasures", rows: listedRows},
 		"DisclosureGrants": {request: &clusterpb.DisclosureGrantsRequest{}, field: "grants", rows: listedRows},
 		"Disclosures":      {request: &clusterpb.DisclosuresRequest{}, field: "entries", rows: disclosuresPerPage},

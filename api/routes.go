@@ -19,7 +19,7 @@ func routes() []route {
 		domainOrderRoutes(), hostOrderRoutes(), contactOrderRoutes(), transferRoutes(),
 		caseRoutes(),
 		billingRoutes(), bankRoutes(), promotionRoutes(),
-		mailRoutes(),
+		mailRoutes(), portalRoutes(),
 		eventRoutes(), webhookRoutes(),
 	)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/x509"
 	"slices"
+	"strings"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -77,6 +78,7 @@ func methodAccess() map[string]access {
 		methods[method] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.KeeperRole}
 	}
 	methods[clusterpb.Admin_ExportContact_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.SupportRole}
+	methods[clusterpb.Admin_PortalRequestShow_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.SupportRole}
 	// The address of a webhook may hold a secret.
 	methods[clusterpb.Admin_Webhooks_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}, role: registry.KeeperRole}
 	methods[clusterpb.Admin_InParts_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}, wrapsCall: true}
@@ -143,6 +145,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_DisclosureGrants_FullMethodName,
 	clusterpb.Admin_Disclosures_FullMethodName,
 	clusterpb.Admin_DataRequests_FullMethodName,
+	clusterpb.Admin_PortalRequests_FullMethodName,
 	clusterpb.Admin_OutboxStatus_FullMethodName,
 	clusterpb.Admin_MailNotices_FullMethodName,
 	clusterpb.Admin_MailSettings_FullMethodName,
@@ -293,6 +296,9 @@ func mayPropose(command *fsmpb.Command) error {
 			return nil
 		}
 		if command.GetMailStep() != nil || command.GetMailConfirm() != nil || command.GetRegistrarTestPass() != nil {
+			return nil
+		}
+		if strings.HasPrefix(fsm.Verb(command), "portal_") { // Apply refuses the one that is for staff
 			return nil
 		}
 		if command.GetDsFollow() != nil || command.GetDsRollback() != nil || command.GetServersFollow() != nil { // from a prober

@@ -35,6 +35,7 @@ var listMethods = []string{
 	clusterpb.Admin_CaseNames_FullMethodName,
 	clusterpb.Admin_CountDomains_FullMethodName,
 	clusterpb.Admin_DataRequests_FullMethodName,
+	clusterpb.Admin_PortalRequests_FullMethodName,
 	clusterpb.Admin_DisclosureGrants_FullMethodName,
 	clusterpb.Admin_Disclosures_FullMethodName,
 	clusterpb.Admin_ErasurePlan_FullMethodName,

@@ -44,6 +44,7 @@ var staffMenu = []menuGroup{
 		{Text: "Approvals", URL: "/approvals", count: countProposals},
 		{Text: "Cases", URL: "/cases", count: countOpenCases},
 		{Text: "Verification", URL: "/verification"},
+		{Text: "Applications", URL: portalRequestsPath, count: countPortalRequests},
 		{Text: "Data requests", URL: "/data-requests", count: countDataRequests},
 		{Text: "Launch", URL: "/launch", count: countAppliedNames},
 	}},

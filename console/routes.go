@@ -50,7 +50,7 @@ func routes() []route {
 		clusterRoutes(), tldRoutes(), launchRoutes(), tokenRoutes(), maintenanceRoutes(), reportRoutes(),
 		frameRoutes(),
 		recordRoutes(), delegationRoutes(),
-		verificationRoutes(), dataRequestRoutes(),
+		verificationRoutes(), dataRequestRoutes(), portalRequestRoutes(),
 		erasureRoutes(),
 		mailRoutes(),
 		rehearsalRoutes(),

@@ -74,6 +74,9 @@ func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
 	if rules, applies := r.approvalRulesFor(command); applies {
 		return r.runOrHold(command, known, &rules)
 	}
+	if r.actor.GetContact() != "" {
+		return r.runForContact(command, known)
+	}
 	return r.run(known)
 }
 

@@ -15,6 +15,14 @@ func listAttempts() []attempt {
 		{"delegation_report", "a domain", rightSystem, `{"name": "user.example", "nodes": ["n1"]}`},
 		{"mail_step", "a notice", rightSystem, `{"step": "QUEUE", "notices": [{"recipient": "staff:known", "kind": "approval", "key": "1"}]}`},
 		{"mail_confirm", "an unknown link", rightSystem, `{"id": "c-linked", "secret": "unknown"}`},
+		{"portal_link", "a contact", rightSystem, `{"contact": "c-linked", "language": "en"}`},
+		{"portal_login", "an unknown link", rightSystem, `{"contact": "c-linked", "secret": "unknown", "session": "` + noSession + `"}`},
+		{"portal_logout", "an unknown session", rightSystem, `{"session": "` + noSession + `"}`},
+		{"portal_verify", "an unknown session", rightSystem, `{"contact": "c-linked", "session": "` + noSession + `"}`},
+		{"portal_request", "an unknown session", rightSystem, `{"id": "K7M2QX9ABC", "kind": "erasure", "language": "en", "contact": "c-linked", "session": "` + noSession + `"}`},
+		{"portal_confirm", "an unknown link", rightSystem, `{"id": "K7M2QX9ABC", "secret": "unknown"}`},
+		{"portal_withdraw", "an unknown request", rightSystem, `{"id": "K7M2QX9ABC", "session": "` + noSession + `"}`},
+		{"portal_decide", "an unknown request", rightOperator, `{"id": "K7M2QX9ABC", "decision": "APPROVE"}`},
 		{"mail_decide", "all notices", rightOperator, `{}`},
 		{"registrar_test_pass", "a missing registrar", rightSystem, `{"id": "reg-none", "operation": "login"}`},
 		{"mail_set", "another member of staff", rightOperator, `{"recipient": "staff:known", "address": "known@nic.example"}`},
@@ -34,3 +42,6 @@ func listAttempts() []attempt {
 }
 
 const maintenanceItem = `"item": {"systems": [{"name": "EPP", "impact": "full"}], "environment": "production", "start_ms": 951782400000, "end_ms": 951789600000}`
+
+// noSession is a registry.SessionKey in base64.
+const noSession = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"

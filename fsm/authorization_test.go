@@ -253,7 +253,10 @@ func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 		"numbers_raise":    true, // in TestNumbersJump
 		"webhook_progress": true, // in the tests of outbox/webhook
 		"zone_keys_adopt":  true, // in TestKeysAreAdopted
-		"mail_confirm":     true, // in the tests of outbox/mail, with the link of a mail
+		// These succeed in the tests of console/portal, with the links of mails.
+		"portal_link": true, "portal_login": true, "portal_verify": true, "portal_request": true, "portal_confirm": true, "portal_withdraw": true, "portal_decide": true,
+
+		"mail_confirm": true, // in the tests of outbox/mail, with the link of a mail
 	}
 	succeeded["registrar_test_pass"] = true // in TestTestingRegistrar
 	for i := range attempts {

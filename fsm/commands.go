@@ -230,6 +230,16 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"mail_decide":  row(6, fromOperator|forSupport, (*checker).mailDecide, (*applier).mailDecide),
 	"mail_set":     row(6, fromOperator|forAnyStaff|fromPerson, (*checker).mailSet, (*applier).mailSet),
 
+	// The site for registrants.
+	"portal_link":     row(6, fromCluster, (*checker).portalLink, (*applier).portalLink),
+	"portal_login":    row(6, fromCluster, (*checker).portalLogin, (*applier).portalLogin),
+	"portal_logout":   row(6, fromCluster, (*checker).portalLogout, (*applier).portalLogout),
+	"portal_verify":   row(6, fromCluster, (*checker).portalVerify, (*applier).portalVerify),
+	"portal_request":  row(6, fromCluster, (*checker).portalRequest, (*applier).portalRequest),
+	"portal_confirm":  row(6, fromCluster, (*checker).portalConfirm, (*applier).portalConfirm),
+	"portal_withdraw": row(6, fromCluster, (*checker).portalWithdraw, (*applier).portalWithdraw),
+	"portal_decide":   row(6, fromOperator|forSupport, (*checker).portalDecide, (*applier).portalDecide),
+
 	// Hosts.
 	"host_create":        row(4, fromRegistrar, (*checker).hostCreate, (*applier).hostCreate),
 	"host_update":        row(4, fromRegistrar, (*checker).hostUpdate, (*applier).hostUpdate),

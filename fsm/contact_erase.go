@@ -159,6 +159,7 @@ func (r *applier) contactErase(c *fsmpb.ContactErase) (*fsmpb.Result, error) {
 		if len(planned.fields) > 0 {
 			r.tx.BeginErasure(&registry.Erasure{ROID: planned.ROID, At: r.now, Fields: planned.fields}, r.actor.GetId())
 		}
+		r.eraseRequestsOf(planned.ROID)
 	}
 	result := ok()
 	result.Roid = string(plan[0].ROID)
@@ -201,6 +202,7 @@ func (r *applier) erasureRepeat(c *fsmpb.ErasureRepeat) (*fsmpb.Result, error) {
 				registry.Change{State: registry.ChangeAfter, Operation: registry.ChangeUpdate, Cause: registry.CauseErasedAgain})
 		}
 	}
+	r.eraseRequestsOf(e.ROID)
 	r.tx.BeginErasure(e, r.actor.GetId())
 	r.tx.NoteErased(time.Time{})
 	return ok(), nil

@@ -36,6 +36,9 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 	beginsGate := !r.has(registry.LevelGate) && c.GetLevel() >= registry.LevelGate
 	beginsRepair := !r.has(registry.LevelRepair) && c.GetLevel() >= registry.LevelRepair
 	beginsErasure := !r.has(registry.LevelErasure) && c.GetLevel() >= registry.LevelErasure
+	if !r.has(registry.LevelPortal) && c.GetLevel() >= registry.LevelPortal {
+		r.tx.BeginContactAddresses()
+	}
 	r.party = byRegistry
 	r.setLevel(c.GetLevel())
 	if beginsGate {

@@ -57,7 +57,8 @@ func rankForUpdate(c *fsmpb.DomainUpdate) contactRank {
 
 // requireContactMay refuses an order for the house registrar that is beyond the contact's roles.
 func (r *applier) requireContactMay(house *registry.Registrar, id registry.ContactID, command *fsmpb.Command) error {
-	if !r.tx.HasContact(id) || !r.contactMay(house, id, command) {
+	// Another registrar could give a contact of its own to anybody.
+	if c, found := r.tx.Contact(id); !found || c.Sponsor != house.ID || !r.contactMay(house, id, command) {
 		return refuse(registry.CodeAuthorization, "contact", string(id), "the roles of this contact do not allow this")
 	}
 	return nil

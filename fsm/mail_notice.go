@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
@@ -155,6 +154,8 @@ func RecipientExists(tx *store.ReadTx, to registry.Recipient) (found bool) {
 		_, found = tx.Registrar(registry.RegistrarID(id))
 	case registry.ToStaff:
 		_, found = tx.Person("", id)
+	case registry.ToRequest:
+		_, found = tx.PortalRequest(id)
 	}
 	return found
 }
@@ -237,9 +238,8 @@ func MayConfirmByLink(tx *store.ReadTx, c *registry.Contact) bool {
 // NoticeWithLink returns the notice whose mail had the link, nil if the link is unknown, used, too old
 // or for another address.
 func NoticeWithLink(tx *store.ReadTx, c *registry.Contact, secret string, now time.Time) (found *registry.Notice) {
-	hash := registry.LinkHash(secret, c.MailAddress())
 	tx.EachNoticeOf(registry.ContactRecipient(c.ID), func(n *registry.Notice) bool {
-		if now.Sub(n.At) < registry.LinkLife && slices.ContainsFunc(n.Links, func(link []byte) bool { return bytes.Equal(link, hash) }) {
+		if isAboutVerification(n) && now.Sub(n.At) < registry.LinkLife && hasLink(n, secret, c.MailAddress()) {
 			found = n
 		}
 		return found == nil
@@ -255,10 +255,15 @@ func (r *applier) mailConfirm(c *fsmpb.MailConfirm) (*fsmpb.Result, error) {
 		n = NoticeWithLink(&r.tx.ReadTx, old, c.GetSecret(), r.tx.LeaderNow())
 	}
 	if n == nil || !MayConfirmByLink(&r.tx.ReadTx, old) {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "link", "", "the link is unknown, used or too old")
+		return nil, errNoLink()
 	}
+	return r.confirmAddress(old, n.MessageID)
+}
+
+// confirmAddress records that a link in the named mail has reached the contact.
+func (r *applier) confirmAddress(old *registry.Contact, mail string) (*fsmpb.Result, error) {
 	next := *old
-	report := &fsmpb.CheckReport{Fields: []string{string(registry.CheckedEmail)}, Method: "reachability", Reference: linkReference + n.MessageID}
+	report := &fsmpb.CheckReport{Fields: []string{string(registry.CheckedEmail)}, Method: "reachability", Reference: linkReference + mail}
 	if err := r.recordReports(&next, []*fsmpb.CheckReport{report}); err != nil {
 		return nil, err
 	}
@@ -315,5 +320,5 @@ func (k *checker) mailDecide(c *fsmpb.MailDecide) {
 
 func (k *checker) mailConfirm(c *fsmpb.MailConfirm) {
 	k.contactID("id", c.GetId())
-	k.require(c.GetSecret() != "" && len(c.GetSecret()) <= maxNoticeKeyBytes, "link", "", "the link is not complete")
+	k.linkSecret(c.GetSecret())
 }

@@ -23,6 +23,8 @@ func TestEveryCommandThatCanWaitHasAVersion(t *testing.T) {
 		"maintenance_create", "maintenance_update", "maintenance_cancel", "escrow_send", "allocation_token_create", "allocation_token_revoke",
 		"data_request_add", "data_request_answer", "outbox_hold", "webhook_set", "webhook_remove", "webhook_test",
 		"mail_set", "mail_decide",
+		// Like any registration, this comes under manual review.
+		"portal_decide",
 	}
 	st, err := store.Open(t.TempDir())
 	if err != nil {

@@ -85,6 +85,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	more = r.carryOnChecks() || more
 	more = r.carryOnClosing() || more
 	more = r.sweepNotices() || more
+	more = r.carryOnPortal() || more
 	purged := r.tx.PurgeResults(r.tx.LeaderNow().Add(-resultWindow), tickPurgeLimit)
 	r.tx.PurgeJoinTokens(r.tx.LeaderNow().Add(-24*time.Hour), tickTokensLimit)
 	failures := r.tx.PurgeAuthFailures(r.tx.LeaderNow().Add(-policy.AuthFailureWindow), tickPurgeLimit)

@@ -136,6 +136,10 @@ func (c *Checked) checkServices(n *node) {
 		_, err := n.cfg.RDAP.openIDProviders()
 		c.fail(err)
 	}
+	if n.cfg.Portal.Listen != "" {
+		certificate("portal", n.cfg.Portal.TLSCert, n.cfg.Portal.TLSKey)
+		c.fail(n.cfg.Portal.look().Check())
+	}
 	if n.cfg.API.Listen != "" {
 		certificate("api", n.cfg.API.TLSCert, n.cfg.API.TLSKey)
 	}

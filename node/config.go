@@ -46,6 +46,7 @@ type Config struct {
 	WHOIS     WHOISConfig     `toml:"whois" doc:"The WHOIS service answers public queries on port 43."`
 	RDAP      RDAPConfig      `toml:"rdap" doc:"The RDAP service answers queries for registration data over HTTPS."`
 	Console   ConsoleConfig   `toml:"console,omitempty" doc:"The web console is for staff and registrars."`
+	Portal    PortalConfig    `toml:"portal,omitempty" doc:"The site for registrants is for them and for the public."`
 	API       APIConfig       `toml:"api,omitempty" doc:"Programs of staff and registrars call the HTTP API."`
 	Prober    ProberConfig    `toml:"prober,omitempty" doc:"A node with a prober asks the name servers of registered domains, as far as the policies of their TLDs say under [automation]."`
 	Mail      MailConfig      `toml:"mail,omitempty" doc:"A node can send mail to operators, staff, registrars and registrants."`
@@ -239,7 +240,7 @@ func (c *Config) validate() error {
 			return fmt.Errorf("key %q is required: %q is no address at which other nodes could reach this one", a.key, a.address)
 		}
 	}
-	if err := errors.Join(c.EPP.validate(), c.DNS.validate(), c.RDAP.validate(), c.Console.validate(), c.Console.validateTests(), c.API.validate(), c.WHOIS.RateLimit.validate("whois")); err != nil {
+	if err := errors.Join(c.EPP.validate(), c.DNS.validate(), c.RDAP.validate(), c.Console.validate(), c.Console.validateTests(), c.API.validate(), c.Portal.validate(c.Console.baseURL()), c.WHOIS.RateLimit.validate("whois")); err != nil {
 		return err
 	}
 	if _, err := c.Log.level(); err != nil {

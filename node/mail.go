@@ -32,7 +32,7 @@ func (n *node) openMail() error {
 	from, _, err := c.addresses()
 	n.mailer = &mail.Mailer{
 		NodeID: n.cfg.NodeID, Transport: c.transport(), From: from, Language: cmp.Or(c.Language, "en"), TemplateDir: c.TemplateDir,
-		Console: n.cfg.Console.baseURL(), Interval: c.interval(), Log: n.logger.With("part", "mail"),
+		Console: n.cfg.Console.baseURL(), Portal: n.cfg.Portal.BaseURL, Interval: c.interval(), Log: n.logger.With("part", "mail"),
 	}
 	if err != nil || n.desk != nil {
 		return err

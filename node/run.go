@@ -105,6 +105,9 @@ func (n *node) startEdges(edges *stage) {
 	if n.console != nil {
 		edges.start(n.afterCatchingUp("console", n.serveConsole))
 	}
+	if n.portal != nil {
+		edges.start(n.afterCatchingUp("portal", n.servePortal))
+	}
 	if n.api != nil {
 		edges.start(n.afterCatchingUp("api", n.serveAPI))
 	}

@@ -44,6 +44,7 @@ func (c *Config) listening() (list []listener) {
 			add("console.test_port", "tcp", net.JoinHostPort(host, strconv.Itoa(c.Console.TestPort+i)))
 		}
 	}
+	add("portal.listen", "tcp", c.Portal.Listen)
 	add("api.listen", "tcp", c.API.Listen)
 	add("metrics.listen", "tcp", c.Metrics.Listen)
 	for _, address := range c.DNS.Listen {

@@ -21,6 +21,7 @@ import (
 	"cadastre/cluster/health"
 	"cadastre/cluster/identity"
 	"cadastre/console"
+	"cadastre/console/portal"
 	"cadastre/dnsedge"
 	"cadastre/epp"
 	"cadastre/epp/sandbox"
@@ -89,6 +90,9 @@ type node struct {
 	console *console.Server
 	// consolePorts are open from the start on.
 	consolePorts []webserver.Port
+	// portal is nil if it is switched off.
+	portal     *portal.Server
+	portalPort webserver.Port
 	// api is nil if it is switched off.
 	api     *api.Server
 	apiPort webserver.Port
@@ -275,6 +279,9 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	if err := n.openPortal(); err != nil {
+		return err
+	}
 	if err := n.openAPI(); err != nil {
 		return err
 	}
@@ -317,7 +324,7 @@ func eppServerID(nodeID string) string {
 
 // closeListeners releases the parts of a node that will not run.
 func (n *node) closeListeners() {
-	for _, listener := range []net.Listener{n.grpc, n.metrics, n.apiPort.Listener} {
+	for _, listener := range []net.Listener{n.grpc, n.metrics, n.apiPort.Listener, n.portalPort.Listener} {
 		if listener != nil {
 			_ = listener.Close() // nothing was accepted
 		}

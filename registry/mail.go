@@ -9,8 +9,8 @@ import (
 // LevelMail keeps the notices that go out by mail, and the addresses of staff and registrars.
 const LevelMail uint32 = 6
 
-// Recipient names whom mail is for, without the address: "contact:ID", "registrar:ID" or
-// "staff:NAME". Stored.
+// Recipient names whom mail is for, without the address: "contact:ID", "registrar:ID",
+// "staff:NAME" or "request:ID". Stored.
 type Recipient string
 
 // The kinds of recipients.
@@ -39,7 +39,7 @@ func ParseRecipient(text string) (Recipient, error) {
 	case id == "" || len(text) > maxRecipientBytes || strings.ContainsFunc(id, IsDeceptive):
 	case kind == ToContact:
 		return ContactRecipient(ContactID(id)), nil
-	case kind == ToRegistrar, kind == ToStaff:
+	case kind == ToRegistrar, kind == ToStaff, kind == ToRequest:
 		return Recipient(text), nil
 	}
 	return "", &Error{Code: CodeParameterSyntax, Field: "recipient", Value: text, Reason: "write contact:ID, registrar:ID or staff:NAME"}

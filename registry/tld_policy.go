@@ -105,6 +105,10 @@ type TLDPolicy struct {
 	MailRegistrants []string `toml:"mail.registrants" table:"These settings say what the registry itself mails to registrants. A node needs [mail] in its configuration for that." range:"expiry, transfer, verification, link" label:"Mail registrants about" doc:"Registrants get mail on these occasions. With link, the mail about verification has a link that verifies the e-mail address. If the list is empty, they get no mail."`
 	MailLanguage    string   `toml:"mail.language" label:"Language of mail to registrants" doc:"Mail to registrants uses the templates of this language, such as de. If it is empty, the language of the sending node is used."`
 
+	PortalEnabled      bool   `toml:"portal.enabled" table:"These settings are about the site for registrants. A node needs [portal] in its configuration to serve it." label:"Site for registrants" doc:"If true, the contacts of this TLD's names can log in to the site, and manage the names of the house registrar there."`
+	PortalApplications bool   `toml:"portal.applications" label:"Take applications from the public" doc:"If true, anybody can look for a name on the site and apply for it. Staff approve the application, which registers the name with the house registrar."`
+	PortalPayment      string `toml:"portal.payment" label:"How applicants pay" doc:"Applicants get this line with the price and their reference. Name the bank account in it, and say whether tax is added."`
+
 	LaunchPhases []LaunchPhase `toml:"launch_phases" label:"Launch phases" doc:"Each entry is a phase of the TLD's launch (RFC 8334). Without any entry, registration is open."`
 	TTLBounds    []TTLBounds   `toml:"ttl_bounds" label:"TTLs that registrars may set" doc:"Each entry limits the TTLs that registrars may set for one record type (RFC 9803). Types without an entry allow 300 to 172800 seconds."`
 

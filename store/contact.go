@@ -48,6 +48,7 @@ func (tx *Tx) PutContact(old, c *registry.Contact) {
 	tx.moveIdentityCounts(old, c)
 	tx.moveIndexes(contactOrgKeys(old), contactOrgKeys(c))
 	tx.moveSearchRows(tx.contactSearchKeys(old), tx.contactSearchKeys(c))
+	tx.endPortalSessions(old, c)
 	tx.addHistory(registry.KindContact, c.ROID, string(c.ID), row)
 }
 
@@ -55,10 +56,11 @@ func (tx *Tx) PutContact(old, c *registry.Contact) {
 func (tx *Tx) DeleteContact(c *registry.Contact) {
 	tx.del(tableContact.key().tail(c.ID.Key()))
 	tx.del(tableUnusedNotice.key().tail(c.ID.Key()))
-	tx.forgetNoticesOf(c.ID)
+	tx.forgetNoticesOf(registry.ContactRecipient(c.ID))
 	tx.moveContactDue(c, nil)
 	tx.moveIndexes(contactOrgKeys(c), nil)
 	tx.moveSearchRows(tx.contactSearchKeys(c), nil)
+	tx.endPortalSessions(c, nil)
 	tx.addHistory(registry.KindContact, c.ROID, string(c.ID), nil)
 }
 

@@ -118,13 +118,13 @@ func (tx *ReadTx) NoticeSweepAt() time.Time { return tx.metaTime(metaNoticeSweep
 // SetNoticeSweepAt sets that time.
 func (tx *Tx) SetNoticeSweepAt(at time.Time) { tx.setMetaTime(metaNoticeSweep, at) }
 
-// forgetNoticesOf deletes the notices of a contact that is deleted.
-func (tx *Tx) forgetNoticesOf(id registry.ContactID) {
+// forgetNoticesOf deletes the notices of a contact or a request that is deleted.
+func (tx *Tx) forgetNoticesOf(to registry.Recipient) {
 	if tx.NoticeSweepAt().IsZero() {
 		return
 	}
 	var all []*registry.Notice
-	tx.EachNoticeOf(registry.ContactRecipient(id), func(n *registry.Notice) bool {
+	tx.EachNoticeOf(to, func(n *registry.Notice) bool {
 		all = append(all, n)
 		return true
 	})

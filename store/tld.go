@@ -108,6 +108,7 @@ func policyFields(f *fields, p *registry.TLDPolicy) {
 	policyVerificationFields(f, p)
 	policyMailFields(f, p)
 	policyDropFields(f, p)
+	policyPortalFields(f, p)
 	message(f, 200, &p.Signing, p.Signing != registry.SigningPolicy{}, signingFields)
 	message(f, 240, &p.RDDS, !p.RDDS.IsZero(), rddsFields)
 	messages(f, 300, &p.Escrow, escrowRecipientFields)

@@ -22,11 +22,13 @@ type IndexMismatch struct {
 
 // Objects that have indexes, but no kind of their own.
 const (
-	kindDataRequest  registry.ObjectKind = 240
-	kindReleasedName registry.ObjectKind = 220
-	kindNotice       registry.ObjectKind = 248
-	kindProposal     registry.ObjectKind = 254
-	kindToken        registry.ObjectKind = 255
+	kindDataRequest   registry.ObjectKind = 240
+	kindPortalRequest registry.ObjectKind = 246
+	kindPortalSession registry.ObjectKind = 247
+	kindNotice        registry.ObjectKind = 248
+	kindProposal      registry.ObjectKind = 254
+	kindToken         registry.ObjectKind = 255
+	kindReleasedName  registry.ObjectKind = 220
 )
 
 func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
@@ -40,6 +42,10 @@ func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
 		m.Kind, m.Key = 0, "the released name "+string(afterSeparator([]byte(m.Key)))
 	case kindDataRequest:
 		m.Kind, m.Key = 0, "the request for data "+m.Key
+	case kindPortalRequest:
+		m.Kind, m.Key = 0, "the request "+m.Key
+	case kindPortalSession:
+		m.Kind, m.Key = 0, "a session of a registrant"
 	case kindToken: // its key is the hash of a secret
 		m.Kind, m.Key = 0, "an allocation token"
 	}
@@ -77,6 +83,9 @@ func indexes() []index {
 		{tableVariant, "variants of names", last(registry.KindDomain)},
 		{tableSubordinate, IndexOfSubordinateHosts, last(registry.KindHost)},
 		{tableContactName, "contacts by name", last(registry.KindContact)},
+		{tableContactAddress, "contacts by e-mail address", objectOfContactAddressRow},
+		{tablePortalIndex, "requests from the site", func(rest []byte) (registry.ObjectKind, string) { return kindPortalRequest, requestIDOf(rest) }},
+		{tablePortalLogout, "sessions of registrants by time", afterTime(kindPortalSession)},
 		{tableOrgContact, "organisations by contact", last(registry.KindOrg)},
 		{tableApplicationName, "applications by name", last(registry.KindApplication)},
 		{tableLockedUse, "locked domains by host and contact", last(registry.KindDomain)},
@@ -170,6 +179,8 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		}},
 		{tableDataRequest, kindDataRequest, func(_, value []byte) []key { return dataRequestKeys(decodeDataRequest(value)) }},
 		{tableReleasedName, kindReleasedName, func(_, value []byte) []key { return []key{releasedVariantKey(decodeReleasedName(value))} }},
+		{tablePortalRequest, kindPortalRequest, func(_, value []byte) []key { return portalRequestKeys(decodePortalRequest(value)) }},
+		{tablePortalSession, kindPortalSession, func(rest, value []byte) []key { return []key{new(decodePortalSession(rest, value)).logoutKey()} }},
 		{tableNotice, kindNotice, func(rest, value []byte) []key { return noticeQueueKeys(decodeNotice(rest, value)) }},
 		{tableCase, registry.KindCase, func(id, value []byte) []key { return redirectServerKeys(decodeCase(string(id), value)) }},
 		{tableProposal, kindProposal, func(number, value []byte) []key {

@@ -151,7 +151,7 @@ func (x Event_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Event_Kind.Descriptor instead.
 func (Event_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225, 0}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229, 0}
 }
 
 // ErrorDetail is a registry.Error; the status message repeats its reason for people.
@@ -8201,6 +8201,298 @@ func (x *OutboxStatusResponse) GetSenders() []*fsmpb.OutboxLease {
 	return nil
 }
 
+type PortalRequestsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Also those that do not wait for staff.
+	All           bool `protobuf:"varint,1,opt,name=all,proto3" json:"all,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PortalRequestsRequest) Reset() {
+	*x = PortalRequestsRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PortalRequestsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PortalRequestsRequest) ProtoMessage() {}
+
+func (x *PortalRequestsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PortalRequestsRequest.ProtoReflect.Descriptor instead.
+func (*PortalRequestsRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{123}
+}
+
+func (x *PortalRequestsRequest) GetAll() bool {
+	if x != nil {
+		return x.All
+	}
+	return false
+}
+
+type PortalRequestsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Requests      []*PortalRequest       `protobuf:"bytes,1,rep,name=requests,proto3" json:"requests,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PortalRequestsResponse) Reset() {
+	*x = PortalRequestsResponse{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PortalRequestsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PortalRequestsResponse) ProtoMessage() {}
+
+func (x *PortalRequestsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PortalRequestsResponse.ProtoReflect.Descriptor instead.
+func (*PortalRequestsResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{124}
+}
+
+func (x *PortalRequestsResponse) GetRequests() []*PortalRequest {
+	if x != nil {
+		return x.Requests
+	}
+	return nil
+}
+
+type PortalRequestShowRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PortalRequestShowRequest) Reset() {
+	*x = PortalRequestShowRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PortalRequestShowRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PortalRequestShowRequest) ProtoMessage() {}
+
+func (x *PortalRequestShowRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PortalRequestShowRequest.ProtoReflect.Descriptor instead.
+func (*PortalRequestShowRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{125}
+}
+
+func (x *PortalRequestShowRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+// PortalRequest is a registry.PortalRequest.
+type PortalRequest struct {
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Id          string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Kind        string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	State       string                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
+	Name        string                 `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"`
+	Contact     string                 `protobuf:"bytes,5,opt,name=contact,proto3" json:"contact,omitempty"`
+	Years       uint32                 `protobuf:"varint,6,opt,name=years,proto3" json:"years,omitempty"`
+	PriceMinor  int64                  `protobuf:"varint,7,opt,name=price_minor,json=priceMinor,proto3" json:"price_minor,omitempty"`
+	Currency    string                 `protobuf:"bytes,8,opt,name=currency,proto3" json:"currency,omitempty"`
+	CreatedAtMs int64                  `protobuf:"varint,9,opt,name=created_at_ms,json=createdAtMs,proto3" json:"created_at_ms,omitempty"`
+	EndsAtMs    int64                  `protobuf:"varint,10,opt,name=ends_at_ms,json=endsAtMs,proto3" json:"ends_at_ms,omitempty"`
+	DecidedBy   string                 `protobuf:"bytes,11,opt,name=decided_by,json=decidedBy,proto3" json:"decided_by,omitempty"`
+	// The name of a waiting application has been registered meanwhile.
+	IsTaken bool `protobuf:"varint,12,opt,name=is_taken,json=isTaken,proto3" json:"is_taken,omitempty"`
+	// Only PortalRequestShow sets these.
+	Address       string              `protobuf:"bytes,13,opt,name=address,proto3" json:"address,omitempty"`
+	Holder        *fsmpb.PortalHolder `protobuf:"bytes,14,opt,name=holder,proto3" json:"holder,omitempty"`
+	Reason        string              `protobuf:"bytes,15,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PortalRequest) Reset() {
+	*x = PortalRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PortalRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PortalRequest) ProtoMessage() {}
+
+func (x *PortalRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PortalRequest.ProtoReflect.Descriptor instead.
+func (*PortalRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{126}
+}
+
+func (x *PortalRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *PortalRequest) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *PortalRequest) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *PortalRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *PortalRequest) GetContact() string {
+	if x != nil {
+		return x.Contact
+	}
+	return ""
+}
+
+func (x *PortalRequest) GetYears() uint32 {
+	if x != nil {
+		return x.Years
+	}
+	return 0
+}
+
+func (x *PortalRequest) GetPriceMinor() int64 {
+	if x != nil {
+		return x.PriceMinor
+	}
+	return 0
+}
+
+func (x *PortalRequest) GetCurrency() string {
+	if x != nil {
+		return x.Currency
+	}
+	return ""
+}
+
+func (x *PortalRequest) GetCreatedAtMs() int64 {
+	if x != nil {
+		return x.CreatedAtMs
+	}
+	return 0
+}
+
+func (x *PortalRequest) GetEndsAtMs() int64 {
+	if x != nil {
+		return x.EndsAtMs
+	}
+	return 0
+}
+
+func (x *PortalRequest) GetDecidedBy() string {
+	if x != nil {
+		return x.DecidedBy
+	}
+	return ""
+}
+
+func (x *PortalRequest) GetIsTaken() bool {
+	if x != nil {
+		return x.IsTaken
+	}
+	return false
+}
+
+func (x *PortalRequest) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *PortalRequest) GetHolder() *fsmpb.PortalHolder {
+	if x != nil {
+		return x.Holder
+	}
+	return nil
+}
+
+func (x *PortalRequest) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
 type DataRequestsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Also those that were answered.
@@ -8211,7 +8503,7 @@ type DataRequestsRequest struct {
 
 func (x *DataRequestsRequest) Reset() {
 	*x = DataRequestsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8223,7 +8515,7 @@ func (x *DataRequestsRequest) String() string {
 func (*DataRequestsRequest) ProtoMessage() {}
 
 func (x *DataRequestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8236,7 +8528,7 @@ func (x *DataRequestsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestsRequest.ProtoReflect.Descriptor instead.
 func (*DataRequestsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{123}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *DataRequestsRequest) GetAll() bool {
@@ -8255,7 +8547,7 @@ type DataRequestsResponse struct {
 
 func (x *DataRequestsResponse) Reset() {
 	*x = DataRequestsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8267,7 +8559,7 @@ func (x *DataRequestsResponse) String() string {
 func (*DataRequestsResponse) ProtoMessage() {}
 
 func (x *DataRequestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8280,7 +8572,7 @@ func (x *DataRequestsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestsResponse.ProtoReflect.Descriptor instead.
 func (*DataRequestsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{124}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *DataRequestsResponse) GetRequests() []*DataRequest {
@@ -8309,7 +8601,7 @@ type DataRequest struct {
 
 func (x *DataRequest) Reset() {
 	*x = DataRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8321,7 +8613,7 @@ func (x *DataRequest) String() string {
 func (*DataRequest) ProtoMessage() {}
 
 func (x *DataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8334,7 +8626,7 @@ func (x *DataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequest.ProtoReflect.Descriptor instead.
 func (*DataRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{125}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *DataRequest) GetId() string {
@@ -8418,7 +8710,7 @@ type ExportContactRequest struct {
 
 func (x *ExportContactRequest) Reset() {
 	*x = ExportContactRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8430,7 +8722,7 @@ func (x *ExportContactRequest) String() string {
 func (*ExportContactRequest) ProtoMessage() {}
 
 func (x *ExportContactRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8443,7 +8735,7 @@ func (x *ExportContactRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportContactRequest.ProtoReflect.Descriptor instead.
 func (*ExportContactRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{126}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *ExportContactRequest) GetId() string {
@@ -8472,7 +8764,7 @@ type ExportContactResponse struct {
 
 func (x *ExportContactResponse) Reset() {
 	*x = ExportContactResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8484,7 +8776,7 @@ func (x *ExportContactResponse) String() string {
 func (*ExportContactResponse) ProtoMessage() {}
 
 func (x *ExportContactResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8497,7 +8789,7 @@ func (x *ExportContactResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportContactResponse.ProtoReflect.Descriptor instead.
 func (*ExportContactResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{127}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *ExportContactResponse) GetDocument() []byte {
@@ -8523,7 +8815,7 @@ type GetRegistrarRequest struct {
 
 func (x *GetRegistrarRequest) Reset() {
 	*x = GetRegistrarRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8535,7 +8827,7 @@ func (x *GetRegistrarRequest) String() string {
 func (*GetRegistrarRequest) ProtoMessage() {}
 
 func (x *GetRegistrarRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8548,7 +8840,7 @@ func (x *GetRegistrarRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRegistrarRequest.ProtoReflect.Descriptor instead.
 func (*GetRegistrarRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{128}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *GetRegistrarRequest) GetId() string {
@@ -8566,7 +8858,7 @@ type ListRegistrarsRequest struct {
 
 func (x *ListRegistrarsRequest) Reset() {
 	*x = ListRegistrarsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8578,7 +8870,7 @@ func (x *ListRegistrarsRequest) String() string {
 func (*ListRegistrarsRequest) ProtoMessage() {}
 
 func (x *ListRegistrarsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8591,7 +8883,7 @@ func (x *ListRegistrarsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRegistrarsRequest.ProtoReflect.Descriptor instead.
 func (*ListRegistrarsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{129}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{133}
 }
 
 type ListRegistrarsResponse struct {
@@ -8603,7 +8895,7 @@ type ListRegistrarsResponse struct {
 
 func (x *ListRegistrarsResponse) Reset() {
 	*x = ListRegistrarsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8615,7 +8907,7 @@ func (x *ListRegistrarsResponse) String() string {
 func (*ListRegistrarsResponse) ProtoMessage() {}
 
 func (x *ListRegistrarsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8628,7 +8920,7 @@ func (x *ListRegistrarsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRegistrarsResponse.ProtoReflect.Descriptor instead.
 func (*ListRegistrarsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{130}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *ListRegistrarsResponse) GetRegistrars() []*Registrar {
@@ -8651,7 +8943,7 @@ type CreateTokenRequest struct {
 
 func (x *CreateTokenRequest) Reset() {
 	*x = CreateTokenRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8663,7 +8955,7 @@ func (x *CreateTokenRequest) String() string {
 func (*CreateTokenRequest) ProtoMessage() {}
 
 func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8676,7 +8968,7 @@ func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenRequest.ProtoReflect.Descriptor instead.
 func (*CreateTokenRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{131}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *CreateTokenRequest) GetRole() uint32 {
@@ -8711,7 +9003,7 @@ type CreateTokenResponse struct {
 
 func (x *CreateTokenResponse) Reset() {
 	*x = CreateTokenResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8723,7 +9015,7 @@ func (x *CreateTokenResponse) String() string {
 func (*CreateTokenResponse) ProtoMessage() {}
 
 func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8736,7 +9028,7 @@ func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenResponse.ProtoReflect.Descriptor instead.
 func (*CreateTokenResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{132}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *CreateTokenResponse) GetToken() string {
@@ -8765,7 +9057,7 @@ type TransferLeaderRequest struct {
 
 func (x *TransferLeaderRequest) Reset() {
 	*x = TransferLeaderRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8777,7 +9069,7 @@ func (x *TransferLeaderRequest) String() string {
 func (*TransferLeaderRequest) ProtoMessage() {}
 
 func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8790,7 +9082,7 @@ func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeaderRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{133}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *TransferLeaderRequest) GetToNodeId() string {
@@ -8815,7 +9107,7 @@ type TransferLeaderResponse struct {
 
 func (x *TransferLeaderResponse) Reset() {
 	*x = TransferLeaderResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8827,7 +9119,7 @@ func (x *TransferLeaderResponse) String() string {
 func (*TransferLeaderResponse) ProtoMessage() {}
 
 func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8840,7 +9132,7 @@ func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeaderResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{134}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{138}
 }
 
 type RemoveRequest struct {
@@ -8853,7 +9145,7 @@ type RemoveRequest struct {
 
 func (x *RemoveRequest) Reset() {
 	*x = RemoveRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8865,7 +9157,7 @@ func (x *RemoveRequest) String() string {
 func (*RemoveRequest) ProtoMessage() {}
 
 func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8878,7 +9170,7 @@ func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRequest.ProtoReflect.Descriptor instead.
 func (*RemoveRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{135}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *RemoveRequest) GetNodeId() string {
@@ -8905,7 +9197,7 @@ type RemoveResponse struct {
 
 func (x *RemoveResponse) Reset() {
 	*x = RemoveResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8917,7 +9209,7 @@ func (x *RemoveResponse) String() string {
 func (*RemoveResponse) ProtoMessage() {}
 
 func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8930,7 +9222,7 @@ func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveResponse.ProtoReflect.Descriptor instead.
 func (*RemoveResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{136}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *RemoveResponse) GetUnnotified() bool {
@@ -8948,7 +9240,7 @@ type ClockGetRequest struct {
 
 func (x *ClockGetRequest) Reset() {
 	*x = ClockGetRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8960,7 +9252,7 @@ func (x *ClockGetRequest) String() string {
 func (*ClockGetRequest) ProtoMessage() {}
 
 func (x *ClockGetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8973,7 +9265,7 @@ func (x *ClockGetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockGetRequest.ProtoReflect.Descriptor instead.
 func (*ClockGetRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{137}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{141}
 }
 
 type ClockGetResponse struct {
@@ -8988,7 +9280,7 @@ type ClockGetResponse struct {
 
 func (x *ClockGetResponse) Reset() {
 	*x = ClockGetResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9000,7 +9292,7 @@ func (x *ClockGetResponse) String() string {
 func (*ClockGetResponse) ProtoMessage() {}
 
 func (x *ClockGetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9013,7 +9305,7 @@ func (x *ClockGetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockGetResponse.ProtoReflect.Descriptor instead.
 func (*ClockGetResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{138}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *ClockGetResponse) GetMode() uint32 {
@@ -9040,7 +9332,7 @@ type WaitSettledRequest struct {
 
 func (x *WaitSettledRequest) Reset() {
 	*x = WaitSettledRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9052,7 +9344,7 @@ func (x *WaitSettledRequest) String() string {
 func (*WaitSettledRequest) ProtoMessage() {}
 
 func (x *WaitSettledRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9065,7 +9357,7 @@ func (x *WaitSettledRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitSettledRequest.ProtoReflect.Descriptor instead.
 func (*WaitSettledRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{139}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *WaitSettledRequest) GetIndex() uint64 {
@@ -9085,7 +9377,7 @@ type WaitSettledResponse struct {
 
 func (x *WaitSettledResponse) Reset() {
 	*x = WaitSettledResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9097,7 +9389,7 @@ func (x *WaitSettledResponse) String() string {
 func (*WaitSettledResponse) ProtoMessage() {}
 
 func (x *WaitSettledResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9110,7 +9402,7 @@ func (x *WaitSettledResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitSettledResponse.ProtoReflect.Descriptor instead.
 func (*WaitSettledResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{140}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *WaitSettledResponse) GetAppliedIndex() uint64 {
@@ -9137,7 +9429,7 @@ type StateHashRequest struct {
 
 func (x *StateHashRequest) Reset() {
 	*x = StateHashRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9149,7 +9441,7 @@ func (x *StateHashRequest) String() string {
 func (*StateHashRequest) ProtoMessage() {}
 
 func (x *StateHashRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9162,7 +9454,7 @@ func (x *StateHashRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateHashRequest.ProtoReflect.Descriptor instead.
 func (*StateHashRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{141}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *StateHashRequest) GetIndex() uint64 {
@@ -9183,7 +9475,7 @@ type StateHashResponse struct {
 
 func (x *StateHashResponse) Reset() {
 	*x = StateHashResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9195,7 +9487,7 @@ func (x *StateHashResponse) String() string {
 func (*StateHashResponse) ProtoMessage() {}
 
 func (x *StateHashResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9208,7 +9500,7 @@ func (x *StateHashResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateHashResponse.ProtoReflect.Descriptor instead.
 func (*StateHashResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{142}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *StateHashResponse) GetIndex() uint64 {
@@ -9233,7 +9525,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9245,7 +9537,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9258,7 +9550,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{143}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{147}
 }
 
 type ReportRequest struct {
@@ -9277,7 +9569,7 @@ type ReportRequest struct {
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9289,7 +9581,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9302,7 +9594,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{144}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *ReportRequest) GetKind() string {
@@ -9351,7 +9643,7 @@ type ReportChunk struct {
 
 func (x *ReportChunk) Reset() {
 	*x = ReportChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9363,7 +9655,7 @@ func (x *ReportChunk) String() string {
 func (*ReportChunk) ProtoMessage() {}
 
 func (x *ReportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9376,7 +9668,7 @@ func (x *ReportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportChunk.ProtoReflect.Descriptor instead.
 func (*ReportChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{145}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *ReportChunk) GetData() []byte {
@@ -9408,7 +9700,7 @@ type ReportSummary struct {
 
 func (x *ReportSummary) Reset() {
 	*x = ReportSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9420,7 +9712,7 @@ func (x *ReportSummary) String() string {
 func (*ReportSummary) ProtoMessage() {}
 
 func (x *ReportSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9433,7 +9725,7 @@ func (x *ReportSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSummary.ProtoReflect.Descriptor instead.
 func (*ReportSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{146}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *ReportSummary) GetFileName() string {
@@ -9474,7 +9766,7 @@ type ReportSendResponse struct {
 
 func (x *ReportSendResponse) Reset() {
 	*x = ReportSendResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9486,7 +9778,7 @@ func (x *ReportSendResponse) String() string {
 func (*ReportSendResponse) ProtoMessage() {}
 
 func (x *ReportSendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9499,7 +9791,7 @@ func (x *ReportSendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSendResponse.ProtoReflect.Descriptor instead.
 func (*ReportSendResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{147}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *ReportSendResponse) GetSummary() *ReportSummary {
@@ -9524,7 +9816,7 @@ type ActivityRequest struct {
 
 func (x *ActivityRequest) Reset() {
 	*x = ActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9536,7 +9828,7 @@ func (x *ActivityRequest) String() string {
 func (*ActivityRequest) ProtoMessage() {}
 
 func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9549,7 +9841,7 @@ func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityRequest.ProtoReflect.Descriptor instead.
 func (*ActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{148}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{152}
 }
 
 type ActivityResponse struct {
@@ -9564,7 +9856,7 @@ type ActivityResponse struct {
 
 func (x *ActivityResponse) Reset() {
 	*x = ActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9576,7 +9868,7 @@ func (x *ActivityResponse) String() string {
 func (*ActivityResponse) ProtoMessage() {}
 
 func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9589,7 +9881,7 @@ func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityResponse.ProtoReflect.Descriptor instead.
 func (*ActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{149}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *ActivityResponse) GetBatch() *fsmpb.ActivityBatch {
@@ -9614,7 +9906,7 @@ type GatherActivityRequest struct {
 
 func (x *GatherActivityRequest) Reset() {
 	*x = GatherActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9626,7 +9918,7 @@ func (x *GatherActivityRequest) String() string {
 func (*GatherActivityRequest) ProtoMessage() {}
 
 func (x *GatherActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9639,7 +9931,7 @@ func (x *GatherActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatherActivityRequest.ProtoReflect.Descriptor instead.
 func (*GatherActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{150}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{154}
 }
 
 type GatherActivityResponse struct {
@@ -9651,7 +9943,7 @@ type GatherActivityResponse struct {
 
 func (x *GatherActivityResponse) Reset() {
 	*x = GatherActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9663,7 +9955,7 @@ func (x *GatherActivityResponse) String() string {
 func (*GatherActivityResponse) ProtoMessage() {}
 
 func (x *GatherActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9676,7 +9968,7 @@ func (x *GatherActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatherActivityResponse.ProtoReflect.Descriptor instead.
 func (*GatherActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{151}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *GatherActivityResponse) GetSilentNodes() []string {
@@ -9701,7 +9993,7 @@ type BillingRequest struct {
 
 func (x *BillingRequest) Reset() {
 	*x = BillingRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9713,7 +10005,7 @@ func (x *BillingRequest) String() string {
 func (*BillingRequest) ProtoMessage() {}
 
 func (x *BillingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9726,7 +10018,7 @@ func (x *BillingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BillingRequest.ProtoReflect.Descriptor instead.
 func (*BillingRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{152}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *BillingRequest) GetWhat() string {
@@ -9781,7 +10073,7 @@ type LedgerRequest struct {
 
 func (x *LedgerRequest) Reset() {
 	*x = LedgerRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9793,7 +10085,7 @@ func (x *LedgerRequest) String() string {
 func (*LedgerRequest) ProtoMessage() {}
 
 func (x *LedgerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9806,7 +10098,7 @@ func (x *LedgerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerRequest.ProtoReflect.Descriptor instead.
 func (*LedgerRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{153}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *LedgerRequest) GetRegistrarId() string {
@@ -9868,7 +10160,7 @@ type LedgerChunk struct {
 
 func (x *LedgerChunk) Reset() {
 	*x = LedgerChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9880,7 +10172,7 @@ func (x *LedgerChunk) String() string {
 func (*LedgerChunk) ProtoMessage() {}
 
 func (x *LedgerChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9893,7 +10185,7 @@ func (x *LedgerChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerChunk.ProtoReflect.Descriptor instead.
 func (*LedgerChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{154}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *LedgerChunk) GetEntries() []*LedgerEntry {
@@ -9965,7 +10257,7 @@ type LedgerEntry struct {
 
 func (x *LedgerEntry) Reset() {
 	*x = LedgerEntry{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9977,7 +10269,7 @@ func (x *LedgerEntry) String() string {
 func (*LedgerEntry) ProtoMessage() {}
 
 func (x *LedgerEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9990,7 +10282,7 @@ func (x *LedgerEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerEntry.ProtoReflect.Descriptor instead.
 func (*LedgerEntry) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{155}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *LedgerEntry) GetNumber() uint64 {
@@ -10096,7 +10388,7 @@ type HistoryRequest struct {
 
 func (x *HistoryRequest) Reset() {
 	*x = HistoryRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10108,7 +10400,7 @@ func (x *HistoryRequest) String() string {
 func (*HistoryRequest) ProtoMessage() {}
 
 func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10121,7 +10413,7 @@ func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryRequest.ProtoReflect.Descriptor instead.
 func (*HistoryRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{156}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *HistoryRequest) GetName() string {
@@ -10149,7 +10441,7 @@ type HistoryChunk struct {
 
 func (x *HistoryChunk) Reset() {
 	*x = HistoryChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10161,7 +10453,7 @@ func (x *HistoryChunk) String() string {
 func (*HistoryChunk) ProtoMessage() {}
 
 func (x *HistoryChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10174,7 +10466,7 @@ func (x *HistoryChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryChunk.ProtoReflect.Descriptor instead.
 func (*HistoryChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{157}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *HistoryChunk) GetVersions() []*ObjectVersion {
@@ -10222,7 +10514,7 @@ type ObjectVersion struct {
 
 func (x *ObjectVersion) Reset() {
 	*x = ObjectVersion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10234,7 +10526,7 @@ func (x *ObjectVersion) String() string {
 func (*ObjectVersion) ProtoMessage() {}
 
 func (x *ObjectVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10247,7 +10539,7 @@ func (x *ObjectVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectVersion.ProtoReflect.Descriptor instead.
 func (*ObjectVersion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{158}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *ObjectVersion) GetKind() uint32 {
@@ -10371,7 +10663,7 @@ type RegistrarActivityRequest struct {
 
 func (x *RegistrarActivityRequest) Reset() {
 	*x = RegistrarActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10383,7 +10675,7 @@ func (x *RegistrarActivityRequest) String() string {
 func (*RegistrarActivityRequest) ProtoMessage() {}
 
 func (x *RegistrarActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10396,7 +10688,7 @@ func (x *RegistrarActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarActivityRequest.ProtoReflect.Descriptor instead.
 func (*RegistrarActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{159}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *RegistrarActivityRequest) GetRegistrarId() string {
@@ -10428,7 +10720,7 @@ type RegistrarActivityResponse struct {
 
 func (x *RegistrarActivityResponse) Reset() {
 	*x = RegistrarActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10440,7 +10732,7 @@ func (x *RegistrarActivityResponse) String() string {
 func (*RegistrarActivityResponse) ProtoMessage() {}
 
 func (x *RegistrarActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10453,7 +10745,7 @@ func (x *RegistrarActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarActivityResponse.ProtoReflect.Descriptor instead.
 func (*RegistrarActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{160}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *RegistrarActivityResponse) GetNodeId() string {
@@ -10537,7 +10829,7 @@ type RefusedCommand struct {
 
 func (x *RefusedCommand) Reset() {
 	*x = RefusedCommand{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10549,7 +10841,7 @@ func (x *RefusedCommand) String() string {
 func (*RefusedCommand) ProtoMessage() {}
 
 func (x *RefusedCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10562,7 +10854,7 @@ func (x *RefusedCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedCommand.ProtoReflect.Descriptor instead.
 func (*RefusedCommand) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{161}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *RefusedCommand) GetAtMs() int64 {
@@ -10631,7 +10923,7 @@ type RefusedCount struct {
 
 func (x *RefusedCount) Reset() {
 	*x = RefusedCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10643,7 +10935,7 @@ func (x *RefusedCount) String() string {
 func (*RefusedCount) ProtoMessage() {}
 
 func (x *RefusedCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10656,7 +10948,7 @@ func (x *RefusedCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedCount.ProtoReflect.Descriptor instead.
 func (*RefusedCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{162}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *RefusedCount) GetCode() uint32 {
@@ -10685,7 +10977,7 @@ type UsedCertificate struct {
 
 func (x *UsedCertificate) Reset() {
 	*x = UsedCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10697,7 +10989,7 @@ func (x *UsedCertificate) String() string {
 func (*UsedCertificate) ProtoMessage() {}
 
 func (x *UsedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10710,7 +11002,7 @@ func (x *UsedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsedCertificate.ProtoReflect.Descriptor instead.
 func (*UsedCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{163}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *UsedCertificate) GetSha256() []byte {
@@ -10744,7 +11036,7 @@ type ObjectFact struct {
 
 func (x *ObjectFact) Reset() {
 	*x = ObjectFact{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10756,7 +11048,7 @@ func (x *ObjectFact) String() string {
 func (*ObjectFact) ProtoMessage() {}
 
 func (x *ObjectFact) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10769,7 +11061,7 @@ func (x *ObjectFact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectFact.ProtoReflect.Descriptor instead.
 func (*ObjectFact) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{164}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *ObjectFact) GetName() string {
@@ -10796,7 +11088,7 @@ type AllocationTokensRequest struct {
 
 func (x *AllocationTokensRequest) Reset() {
 	*x = AllocationTokensRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10808,7 +11100,7 @@ func (x *AllocationTokensRequest) String() string {
 func (*AllocationTokensRequest) ProtoMessage() {}
 
 func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10821,7 +11113,7 @@ func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokensRequest.ProtoReflect.Descriptor instead.
 func (*AllocationTokensRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{165}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *AllocationTokensRequest) GetAfter() []byte {
@@ -10842,7 +11134,7 @@ type AllocationTokensChunk struct {
 
 func (x *AllocationTokensChunk) Reset() {
 	*x = AllocationTokensChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10854,7 +11146,7 @@ func (x *AllocationTokensChunk) String() string {
 func (*AllocationTokensChunk) ProtoMessage() {}
 
 func (x *AllocationTokensChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10867,7 +11159,7 @@ func (x *AllocationTokensChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokensChunk.ProtoReflect.Descriptor instead.
 func (*AllocationTokensChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{166}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *AllocationTokensChunk) GetTokens() []*AllocationToken {
@@ -10912,7 +11204,7 @@ type AllocationToken struct {
 
 func (x *AllocationToken) Reset() {
 	*x = AllocationToken{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10924,7 +11216,7 @@ func (x *AllocationToken) String() string {
 func (*AllocationToken) ProtoMessage() {}
 
 func (x *AllocationToken) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10937,7 +11229,7 @@ func (x *AllocationToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationToken.ProtoReflect.Descriptor instead.
 func (*AllocationToken) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{167}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *AllocationToken) GetTokenSha256() []byte {
@@ -11079,7 +11371,7 @@ type ApplicationsRequest struct {
 
 func (x *ApplicationsRequest) Reset() {
 	*x = ApplicationsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11091,7 +11383,7 @@ func (x *ApplicationsRequest) String() string {
 func (*ApplicationsRequest) ProtoMessage() {}
 
 func (x *ApplicationsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11104,7 +11396,7 @@ func (x *ApplicationsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsRequest.ProtoReflect.Descriptor instead.
 func (*ApplicationsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{168}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *ApplicationsRequest) GetTld() string {
@@ -11139,7 +11431,7 @@ type ApplicationsChunk struct {
 
 func (x *ApplicationsChunk) Reset() {
 	*x = ApplicationsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11151,7 +11443,7 @@ func (x *ApplicationsChunk) String() string {
 func (*ApplicationsChunk) ProtoMessage() {}
 
 func (x *ApplicationsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11164,7 +11456,7 @@ func (x *ApplicationsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsChunk.ProtoReflect.Descriptor instead.
 func (*ApplicationsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{169}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *ApplicationsChunk) GetApplications() []*Application {
@@ -11203,7 +11495,7 @@ type Application struct {
 
 func (x *Application) Reset() {
 	*x = Application{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11215,7 +11507,7 @@ func (x *Application) String() string {
 func (*Application) ProtoMessage() {}
 
 func (x *Application) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11228,7 +11520,7 @@ func (x *Application) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Application.ProtoReflect.Descriptor instead.
 func (*Application) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{170}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Application) GetId() string {
@@ -11330,7 +11622,7 @@ type FeaturesRequest struct {
 
 func (x *FeaturesRequest) Reset() {
 	*x = FeaturesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11342,7 +11634,7 @@ func (x *FeaturesRequest) String() string {
 func (*FeaturesRequest) ProtoMessage() {}
 
 func (x *FeaturesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11355,7 +11647,7 @@ func (x *FeaturesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeaturesRequest.ProtoReflect.Descriptor instead.
 func (*FeaturesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{171}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
 }
 
 // MemberFeatures is what a member's program supports, by its own word.
@@ -11375,7 +11667,7 @@ type MemberFeatures struct {
 
 func (x *MemberFeatures) Reset() {
 	*x = MemberFeatures{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11387,7 +11679,7 @@ func (x *MemberFeatures) String() string {
 func (*MemberFeatures) ProtoMessage() {}
 
 func (x *MemberFeatures) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11400,7 +11692,7 @@ func (x *MemberFeatures) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberFeatures.ProtoReflect.Descriptor instead.
 func (*MemberFeatures) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{172}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *MemberFeatures) GetNodeId() string {
@@ -11461,7 +11753,7 @@ type FeaturesResponse struct {
 
 func (x *FeaturesResponse) Reset() {
 	*x = FeaturesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11473,7 +11765,7 @@ func (x *FeaturesResponse) String() string {
 func (*FeaturesResponse) ProtoMessage() {}
 
 func (x *FeaturesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11486,7 +11778,7 @@ func (x *FeaturesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeaturesResponse.ProtoReflect.Descriptor instead.
 func (*FeaturesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *FeaturesResponse) GetLevel() uint32 {
@@ -11535,7 +11827,7 @@ type RaiseLevelRequest struct {
 
 func (x *RaiseLevelRequest) Reset() {
 	*x = RaiseLevelRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11547,7 +11839,7 @@ func (x *RaiseLevelRequest) String() string {
 func (*RaiseLevelRequest) ProtoMessage() {}
 
 func (x *RaiseLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11560,7 +11852,7 @@ func (x *RaiseLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseLevelRequest.ProtoReflect.Descriptor instead.
 func (*RaiseLevelRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *RaiseLevelRequest) GetLevel() uint32 {
@@ -11587,7 +11879,7 @@ type RaiseLevelResponse struct {
 
 func (x *RaiseLevelResponse) Reset() {
 	*x = RaiseLevelResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11599,7 +11891,7 @@ func (x *RaiseLevelResponse) String() string {
 func (*RaiseLevelResponse) ProtoMessage() {}
 
 func (x *RaiseLevelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11612,7 +11904,7 @@ func (x *RaiseLevelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseLevelResponse.ProtoReflect.Descriptor instead.
 func (*RaiseLevelResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *RaiseLevelResponse) GetFromLevel() uint32 {
@@ -11637,7 +11929,7 @@ type MaintenanceListRequest struct {
 
 func (x *MaintenanceListRequest) Reset() {
 	*x = MaintenanceListRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11649,7 +11941,7 @@ func (x *MaintenanceListRequest) String() string {
 func (*MaintenanceListRequest) ProtoMessage() {}
 
 func (x *MaintenanceListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11662,7 +11954,7 @@ func (x *MaintenanceListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceListRequest.ProtoReflect.Descriptor instead.
 func (*MaintenanceListRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
 }
 
 type MaintenanceListResponse struct {
@@ -11674,7 +11966,7 @@ type MaintenanceListResponse struct {
 
 func (x *MaintenanceListResponse) Reset() {
 	*x = MaintenanceListResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11686,7 +11978,7 @@ func (x *MaintenanceListResponse) String() string {
 func (*MaintenanceListResponse) ProtoMessage() {}
 
 func (x *MaintenanceListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11699,7 +11991,7 @@ func (x *MaintenanceListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceListResponse.ProtoReflect.Descriptor instead.
 func (*MaintenanceListResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *MaintenanceListResponse) GetMaintenances() []*MaintenanceRecord {
@@ -11718,7 +12010,7 @@ type MaintenanceShowRequest struct {
 
 func (x *MaintenanceShowRequest) Reset() {
 	*x = MaintenanceShowRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11730,7 +12022,7 @@ func (x *MaintenanceShowRequest) String() string {
 func (*MaintenanceShowRequest) ProtoMessage() {}
 
 func (x *MaintenanceShowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11743,7 +12035,7 @@ func (x *MaintenanceShowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceShowRequest.ProtoReflect.Descriptor instead.
 func (*MaintenanceShowRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *MaintenanceShowRequest) GetId() string {
@@ -11764,7 +12056,7 @@ type MaintenanceShowResponse struct {
 
 func (x *MaintenanceShowResponse) Reset() {
 	*x = MaintenanceShowResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11776,7 +12068,7 @@ func (x *MaintenanceShowResponse) String() string {
 func (*MaintenanceShowResponse) ProtoMessage() {}
 
 func (x *MaintenanceShowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11789,7 +12081,7 @@ func (x *MaintenanceShowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceShowResponse.ProtoReflect.Descriptor instead.
 func (*MaintenanceShowResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *MaintenanceShowResponse) GetMaintenance() *MaintenanceRecord {
@@ -11823,7 +12115,7 @@ type MaintenanceRecord struct {
 
 func (x *MaintenanceRecord) Reset() {
 	*x = MaintenanceRecord{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11835,7 +12127,7 @@ func (x *MaintenanceRecord) String() string {
 func (*MaintenanceRecord) ProtoMessage() {}
 
 func (x *MaintenanceRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11848,7 +12140,7 @@ func (x *MaintenanceRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceRecord.ProtoReflect.Descriptor instead.
 func (*MaintenanceRecord) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *MaintenanceRecord) GetId() string {
@@ -11915,7 +12207,7 @@ type MaintenanceVersion struct {
 
 func (x *MaintenanceVersion) Reset() {
 	*x = MaintenanceVersion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11927,7 +12219,7 @@ func (x *MaintenanceVersion) String() string {
 func (*MaintenanceVersion) ProtoMessage() {}
 
 func (x *MaintenanceVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11940,7 +12232,7 @@ func (x *MaintenanceVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceVersion.ProtoReflect.Descriptor instead.
 func (*MaintenanceVersion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *MaintenanceVersion) GetAtMs() int64 {
@@ -11992,7 +12284,7 @@ type ChangeRoleRequest struct {
 
 func (x *ChangeRoleRequest) Reset() {
 	*x = ChangeRoleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12004,7 +12296,7 @@ func (x *ChangeRoleRequest) String() string {
 func (*ChangeRoleRequest) ProtoMessage() {}
 
 func (x *ChangeRoleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12017,7 +12309,7 @@ func (x *ChangeRoleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoleRequest.ProtoReflect.Descriptor instead.
 func (*ChangeRoleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *ChangeRoleRequest) GetNodeId() string {
@@ -12062,7 +12354,7 @@ type ChangeRoleResponse struct {
 
 func (x *ChangeRoleResponse) Reset() {
 	*x = ChangeRoleResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12074,7 +12366,7 @@ func (x *ChangeRoleResponse) String() string {
 func (*ChangeRoleResponse) ProtoMessage() {}
 
 func (x *ChangeRoleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12087,7 +12379,7 @@ func (x *ChangeRoleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoleResponse.ProtoReflect.Descriptor instead.
 func (*ChangeRoleResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *ChangeRoleResponse) GetVotes() bool {
@@ -12123,7 +12415,7 @@ type SetRoleRequest struct {
 
 func (x *SetRoleRequest) Reset() {
 	*x = SetRoleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12135,7 +12427,7 @@ func (x *SetRoleRequest) String() string {
 func (*SetRoleRequest) ProtoMessage() {}
 
 func (x *SetRoleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12148,7 +12440,7 @@ func (x *SetRoleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRoleRequest.ProtoReflect.Descriptor instead.
 func (*SetRoleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *SetRoleRequest) GetNodeId() string {
@@ -12182,7 +12474,7 @@ type AnnounceRequest struct {
 
 func (x *AnnounceRequest) Reset() {
 	*x = AnnounceRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12194,7 +12486,7 @@ func (x *AnnounceRequest) String() string {
 func (*AnnounceRequest) ProtoMessage() {}
 
 func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12207,7 +12499,7 @@ func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceRequest.ProtoReflect.Descriptor instead.
 func (*AnnounceRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *AnnounceRequest) GetRaftAddress() string {
@@ -12232,7 +12524,7 @@ type AnnounceResponse struct {
 
 func (x *AnnounceResponse) Reset() {
 	*x = AnnounceResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12244,7 +12536,7 @@ func (x *AnnounceResponse) String() string {
 func (*AnnounceResponse) ProtoMessage() {}
 
 func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12257,7 +12549,7 @@ func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceResponse.ProtoReflect.Descriptor instead.
 func (*AnnounceResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
 }
 
 type RevokeOperatorRequest struct {
@@ -12272,7 +12564,7 @@ type RevokeOperatorRequest struct {
 
 func (x *RevokeOperatorRequest) Reset() {
 	*x = RevokeOperatorRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12284,7 +12576,7 @@ func (x *RevokeOperatorRequest) String() string {
 func (*RevokeOperatorRequest) ProtoMessage() {}
 
 func (x *RevokeOperatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12297,7 +12589,7 @@ func (x *RevokeOperatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeOperatorRequest.ProtoReflect.Descriptor instead.
 func (*RevokeOperatorRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *RevokeOperatorRequest) GetName() string {
@@ -12329,7 +12621,7 @@ type RevokeOperatorResponse struct {
 
 func (x *RevokeOperatorResponse) Reset() {
 	*x = RevokeOperatorResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12341,7 +12633,7 @@ func (x *RevokeOperatorResponse) String() string {
 func (*RevokeOperatorResponse) ProtoMessage() {}
 
 func (x *RevokeOperatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12354,7 +12646,7 @@ func (x *RevokeOperatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeOperatorResponse.ProtoReflect.Descriptor instead.
 func (*RevokeOperatorResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
 }
 
 type ListRevokedRequest struct {
@@ -12365,7 +12657,7 @@ type ListRevokedRequest struct {
 
 func (x *ListRevokedRequest) Reset() {
 	*x = ListRevokedRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12377,7 +12669,7 @@ func (x *ListRevokedRequest) String() string {
 func (*ListRevokedRequest) ProtoMessage() {}
 
 func (x *ListRevokedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12390,7 +12682,7 @@ func (x *ListRevokedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRevokedRequest.ProtoReflect.Descriptor instead.
 func (*ListRevokedRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
 }
 
 type APITokensRequest struct {
@@ -12401,7 +12693,7 @@ type APITokensRequest struct {
 
 func (x *APITokensRequest) Reset() {
 	*x = APITokensRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12413,7 +12705,7 @@ func (x *APITokensRequest) String() string {
 func (*APITokensRequest) ProtoMessage() {}
 
 func (x *APITokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12426,7 +12718,7 @@ func (x *APITokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokensRequest.ProtoReflect.Descriptor instead.
 func (*APITokensRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
 }
 
 type APITokensResponse struct {
@@ -12441,7 +12733,7 @@ type APITokensResponse struct {
 
 func (x *APITokensResponse) Reset() {
 	*x = APITokensResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12453,7 +12745,7 @@ func (x *APITokensResponse) String() string {
 func (*APITokensResponse) ProtoMessage() {}
 
 func (x *APITokensResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12466,7 +12758,7 @@ func (x *APITokensResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokensResponse.ProtoReflect.Descriptor instead.
 func (*APITokensResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *APITokensResponse) GetTokens() []*APIToken {
@@ -12509,7 +12801,7 @@ type APIToken struct {
 
 func (x *APIToken) Reset() {
 	*x = APIToken{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12521,7 +12813,7 @@ func (x *APIToken) String() string {
 func (*APIToken) ProtoMessage() {}
 
 func (x *APIToken) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12534,7 +12826,7 @@ func (x *APIToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APIToken.ProtoReflect.Descriptor instead.
 func (*APIToken) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *APIToken) GetId() string {
@@ -12615,7 +12907,7 @@ type ListPeopleRequest struct {
 
 func (x *ListPeopleRequest) Reset() {
 	*x = ListPeopleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12627,7 +12919,7 @@ func (x *ListPeopleRequest) String() string {
 func (*ListPeopleRequest) ProtoMessage() {}
 
 func (x *ListPeopleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12640,7 +12932,7 @@ func (x *ListPeopleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeopleRequest.ProtoReflect.Descriptor instead.
 func (*ListPeopleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
 }
 
 type ListCasesRequest struct {
@@ -12657,7 +12949,7 @@ type ListCasesRequest struct {
 
 func (x *ListCasesRequest) Reset() {
 	*x = ListCasesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12669,7 +12961,7 @@ func (x *ListCasesRequest) String() string {
 func (*ListCasesRequest) ProtoMessage() {}
 
 func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12682,7 +12974,7 @@ func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCasesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *ListCasesRequest) GetId() string {
@@ -12722,7 +13014,7 @@ type ListCasesResponse struct {
 
 func (x *ListCasesResponse) Reset() {
 	*x = ListCasesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12734,7 +13026,7 @@ func (x *ListCasesResponse) String() string {
 func (*ListCasesResponse) ProtoMessage() {}
 
 func (x *ListCasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12747,7 +13039,7 @@ func (x *ListCasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCasesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *ListCasesResponse) GetCases() []*CaseFile {
@@ -12778,7 +13070,7 @@ type CaseFile struct {
 
 func (x *CaseFile) Reset() {
 	*x = CaseFile{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12790,7 +13082,7 @@ func (x *CaseFile) String() string {
 func (*CaseFile) ProtoMessage() {}
 
 func (x *CaseFile) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12803,7 +13095,7 @@ func (x *CaseFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseFile.ProtoReflect.Descriptor instead.
 func (*CaseFile) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *CaseFile) GetId() string {
@@ -12908,7 +13200,7 @@ type CaseNamesRequest struct {
 
 func (x *CaseNamesRequest) Reset() {
 	*x = CaseNamesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12920,7 +13212,7 @@ func (x *CaseNamesRequest) String() string {
 func (*CaseNamesRequest) ProtoMessage() {}
 
 func (x *CaseNamesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12933,7 +13225,7 @@ func (x *CaseNamesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseNamesRequest.ProtoReflect.Descriptor instead.
 func (*CaseNamesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *CaseNamesRequest) GetId() string {
@@ -12960,7 +13252,7 @@ type CaseNamesResponse struct {
 
 func (x *CaseNamesResponse) Reset() {
 	*x = CaseNamesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12972,7 +13264,7 @@ func (x *CaseNamesResponse) String() string {
 func (*CaseNamesResponse) ProtoMessage() {}
 
 func (x *CaseNamesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12985,7 +13277,7 @@ func (x *CaseNamesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseNamesResponse.ProtoReflect.Descriptor instead.
 func (*CaseNamesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *CaseNamesResponse) GetNames() []*CaseName {
@@ -13015,7 +13307,7 @@ type CaseName struct {
 
 func (x *CaseName) Reset() {
 	*x = CaseName{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13027,7 +13319,7 @@ func (x *CaseName) String() string {
 func (*CaseName) ProtoMessage() {}
 
 func (x *CaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13040,7 +13332,7 @@ func (x *CaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseName.ProtoReflect.Descriptor instead.
 func (*CaseName) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *CaseName) GetName() string {
@@ -13089,7 +13381,7 @@ type ListProposalsRequest struct {
 
 func (x *ListProposalsRequest) Reset() {
 	*x = ListProposalsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13101,7 +13393,7 @@ func (x *ListProposalsRequest) String() string {
 func (*ListProposalsRequest) ProtoMessage() {}
 
 func (x *ListProposalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13114,7 +13406,7 @@ func (x *ListProposalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListProposalsRequest.ProtoReflect.Descriptor instead.
 func (*ListProposalsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *ListProposalsRequest) GetPaged() bool {
@@ -13164,7 +13456,7 @@ type ListProposalsResponse struct {
 
 func (x *ListProposalsResponse) Reset() {
 	*x = ListProposalsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13176,7 +13468,7 @@ func (x *ListProposalsResponse) String() string {
 func (*ListProposalsResponse) ProtoMessage() {}
 
 func (x *ListProposalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13189,7 +13481,7 @@ func (x *ListProposalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListProposalsResponse.ProtoReflect.Descriptor instead.
 func (*ListProposalsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *ListProposalsResponse) GetProposals() []*Proposal {
@@ -13237,7 +13529,7 @@ type Proposal struct {
 
 func (x *Proposal) Reset() {
 	*x = Proposal{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13249,7 +13541,7 @@ func (x *Proposal) String() string {
 func (*Proposal) ProtoMessage() {}
 
 func (x *Proposal) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13262,7 +13554,7 @@ func (x *Proposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proposal.ProtoReflect.Descriptor instead.
 func (*Proposal) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *Proposal) GetNumber() uint64 {
@@ -13355,7 +13647,7 @@ type DecideProposalRequest struct {
 
 func (x *DecideProposalRequest) Reset() {
 	*x = DecideProposalRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13367,7 +13659,7 @@ func (x *DecideProposalRequest) String() string {
 func (*DecideProposalRequest) ProtoMessage() {}
 
 func (x *DecideProposalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13380,7 +13672,7 @@ func (x *DecideProposalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecideProposalRequest.ProtoReflect.Descriptor instead.
 func (*DecideProposalRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *DecideProposalRequest) GetNumber() uint64 {
@@ -13422,7 +13714,7 @@ type DecideProposalResponse struct {
 
 func (x *DecideProposalResponse) Reset() {
 	*x = DecideProposalResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13434,7 +13726,7 @@ func (x *DecideProposalResponse) String() string {
 func (*DecideProposalResponse) ProtoMessage() {}
 
 func (x *DecideProposalResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13447,7 +13739,7 @@ func (x *DecideProposalResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecideProposalResponse.ProtoReflect.Descriptor instead.
 func (*DecideProposalResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *DecideProposalResponse) GetIndex() uint64 {
@@ -13483,7 +13775,7 @@ type Person struct {
 
 func (x *Person) Reset() {
 	*x = Person{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13495,7 +13787,7 @@ func (x *Person) String() string {
 func (*Person) ProtoMessage() {}
 
 func (x *Person) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13508,7 +13800,7 @@ func (x *Person) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Person.ProtoReflect.Descriptor instead.
 func (*Person) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *Person) GetName() string {
@@ -13576,7 +13868,7 @@ type ListPeopleResponse struct {
 
 func (x *ListPeopleResponse) Reset() {
 	*x = ListPeopleResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13588,7 +13880,7 @@ func (x *ListPeopleResponse) String() string {
 func (*ListPeopleResponse) ProtoMessage() {}
 
 func (x *ListPeopleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13601,7 +13893,7 @@ func (x *ListPeopleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeopleResponse.ProtoReflect.Descriptor instead.
 func (*ListPeopleResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *ListPeopleResponse) GetPeople() []*Person {
@@ -13622,7 +13914,7 @@ type RevokedCertificate struct {
 
 func (x *RevokedCertificate) Reset() {
 	*x = RevokedCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13634,7 +13926,7 @@ func (x *RevokedCertificate) String() string {
 func (*RevokedCertificate) ProtoMessage() {}
 
 func (x *RevokedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13647,7 +13939,7 @@ func (x *RevokedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokedCertificate.ProtoReflect.Descriptor instead.
 func (*RevokedCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *RevokedCertificate) GetName() string {
@@ -13680,7 +13972,7 @@ type ListRevokedResponse struct {
 
 func (x *ListRevokedResponse) Reset() {
 	*x = ListRevokedResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13692,7 +13984,7 @@ func (x *ListRevokedResponse) String() string {
 func (*ListRevokedResponse) ProtoMessage() {}
 
 func (x *ListRevokedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13705,7 +13997,7 @@ func (x *ListRevokedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRevokedResponse.ProtoReflect.Descriptor instead.
 func (*ListRevokedResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *ListRevokedResponse) GetRevoked() []*RevokedCertificate {
@@ -13723,7 +14015,7 @@ type TrustRequest struct {
 
 func (x *TrustRequest) Reset() {
 	*x = TrustRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13735,7 +14027,7 @@ func (x *TrustRequest) String() string {
 func (*TrustRequest) ProtoMessage() {}
 
 func (x *TrustRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13748,7 +14040,7 @@ func (x *TrustRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustRequest.ProtoReflect.Descriptor instead.
 func (*TrustRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
 }
 
 // MemberTrust is what a member does, by its own word.
@@ -13766,7 +14058,7 @@ type MemberTrust struct {
 
 func (x *MemberTrust) Reset() {
 	*x = MemberTrust{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13778,7 +14070,7 @@ func (x *MemberTrust) String() string {
 func (*MemberTrust) ProtoMessage() {}
 
 func (x *MemberTrust) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13791,7 +14083,7 @@ func (x *MemberTrust) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberTrust.ProtoReflect.Descriptor instead.
 func (*MemberTrust) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *MemberTrust) GetNodeId() string {
@@ -13841,7 +14133,7 @@ type TrustResponse struct {
 
 func (x *TrustResponse) Reset() {
 	*x = TrustResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13853,7 +14145,7 @@ func (x *TrustResponse) String() string {
 func (*TrustResponse) ProtoMessage() {}
 
 func (x *TrustResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13866,7 +14158,7 @@ func (x *TrustResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustResponse.ProtoReflect.Descriptor instead.
 func (*TrustResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *TrustResponse) GetVersion() uint64 {
@@ -13902,7 +14194,7 @@ type PutTrustRequest struct {
 
 func (x *PutTrustRequest) Reset() {
 	*x = PutTrustRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13914,7 +14206,7 @@ func (x *PutTrustRequest) String() string {
 func (*PutTrustRequest) ProtoMessage() {}
 
 func (x *PutTrustRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13927,7 +14219,7 @@ func (x *PutTrustRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTrustRequest.ProtoReflect.Descriptor instead.
 func (*PutTrustRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *PutTrustRequest) GetExpectedVersion() uint64 {
@@ -13959,7 +14251,7 @@ type PutTrustResponse struct {
 
 func (x *PutTrustResponse) Reset() {
 	*x = PutTrustResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13971,7 +14263,7 @@ func (x *PutTrustResponse) String() string {
 func (*PutTrustResponse) ProtoMessage() {}
 
 func (x *PutTrustResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13984,7 +14276,7 @@ func (x *PutTrustResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTrustResponse.ProtoReflect.Descriptor instead.
 func (*PutTrustResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
 }
 
 type RequestCertificateRequest struct {
@@ -13995,7 +14287,7 @@ type RequestCertificateRequest struct {
 
 func (x *RequestCertificateRequest) Reset() {
 	*x = RequestCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14007,7 +14299,7 @@ func (x *RequestCertificateRequest) String() string {
 func (*RequestCertificateRequest) ProtoMessage() {}
 
 func (x *RequestCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14020,7 +14312,7 @@ func (x *RequestCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCertificateRequest.ProtoReflect.Descriptor instead.
 func (*RequestCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
 }
 
 type RequestCertificateResponse struct {
@@ -14033,7 +14325,7 @@ type RequestCertificateResponse struct {
 
 func (x *RequestCertificateResponse) Reset() {
 	*x = RequestCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14045,7 +14337,7 @@ func (x *RequestCertificateResponse) String() string {
 func (*RequestCertificateResponse) ProtoMessage() {}
 
 func (x *RequestCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14058,7 +14350,7 @@ func (x *RequestCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCertificateResponse.ProtoReflect.Descriptor instead.
 func (*RequestCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *RequestCertificateResponse) GetRequest() []byte {
@@ -14079,7 +14371,7 @@ type InstallCertificateRequest struct {
 
 func (x *InstallCertificateRequest) Reset() {
 	*x = InstallCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14091,7 +14383,7 @@ func (x *InstallCertificateRequest) String() string {
 func (*InstallCertificateRequest) ProtoMessage() {}
 
 func (x *InstallCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14104,7 +14396,7 @@ func (x *InstallCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstallCertificateRequest.ProtoReflect.Descriptor instead.
 func (*InstallCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *InstallCertificateRequest) GetCertificate() []byte {
@@ -14129,7 +14421,7 @@ type InstallCertificateResponse struct {
 
 func (x *InstallCertificateResponse) Reset() {
 	*x = InstallCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14141,7 +14433,7 @@ func (x *InstallCertificateResponse) String() string {
 func (*InstallCertificateResponse) ProtoMessage() {}
 
 func (x *InstallCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14154,7 +14446,7 @@ func (x *InstallCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstallCertificateResponse.ProtoReflect.Descriptor instead.
 func (*InstallCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{221}
 }
 
 type RenewCertificateRequest struct {
@@ -14169,7 +14461,7 @@ type RenewCertificateRequest struct {
 
 func (x *RenewCertificateRequest) Reset() {
 	*x = RenewCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14181,7 +14473,7 @@ func (x *RenewCertificateRequest) String() string {
 func (*RenewCertificateRequest) ProtoMessage() {}
 
 func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14194,7 +14486,7 @@ func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewCertificateRequest.ProtoReflect.Descriptor instead.
 func (*RenewCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *RenewCertificateRequest) GetNodeId() string {
@@ -14228,7 +14520,7 @@ type RenewCertificateResponse struct {
 
 func (x *RenewCertificateResponse) Reset() {
 	*x = RenewCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14240,7 +14532,7 @@ func (x *RenewCertificateResponse) String() string {
 func (*RenewCertificateResponse) ProtoMessage() {}
 
 func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14253,7 +14545,7 @@ func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewCertificateResponse.ProtoReflect.Descriptor instead.
 func (*RenewCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *RenewCertificateResponse) GetRequest() []byte {
@@ -14273,7 +14565,7 @@ type OverviewRequest struct {
 
 func (x *OverviewRequest) Reset() {
 	*x = OverviewRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14285,7 +14577,7 @@ func (x *OverviewRequest) String() string {
 func (*OverviewRequest) ProtoMessage() {}
 
 func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14298,7 +14590,7 @@ func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverviewRequest.ProtoReflect.Descriptor instead.
 func (*OverviewRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *OverviewRequest) GetTld() string {
@@ -14323,7 +14615,7 @@ type OverviewResponse struct {
 
 func (x *OverviewResponse) Reset() {
 	*x = OverviewResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14335,7 +14627,7 @@ func (x *OverviewResponse) String() string {
 func (*OverviewResponse) ProtoMessage() {}
 
 func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14348,7 +14640,7 @@ func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverviewResponse.ProtoReflect.Descriptor instead.
 func (*OverviewResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{221}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *OverviewResponse) GetMembers() *MembersResponse {
@@ -14394,7 +14686,7 @@ type LastHourRequest struct {
 
 func (x *LastHourRequest) Reset() {
 	*x = LastHourRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14406,7 +14698,7 @@ func (x *LastHourRequest) String() string {
 func (*LastHourRequest) ProtoMessage() {}
 
 func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14419,7 +14711,7 @@ func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LastHourRequest.ProtoReflect.Descriptor instead.
 func (*LastHourRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{222}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{226}
 }
 
 // NodeHour is what a node keeps in memory, the earliest first.
@@ -14439,7 +14731,7 @@ type NodeHour struct {
 
 func (x *NodeHour) Reset() {
 	*x = NodeHour{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14451,7 +14743,7 @@ func (x *NodeHour) String() string {
 func (*NodeHour) ProtoMessage() {}
 
 func (x *NodeHour) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14464,7 +14756,7 @@ func (x *NodeHour) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeHour.ProtoReflect.Descriptor instead.
 func (*NodeHour) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{223}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *NodeHour) GetFigures() []*Figures {
@@ -14532,7 +14824,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14544,7 +14836,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14557,7 +14849,7 @@ func (x *Figures) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Figures.ProtoReflect.Descriptor instead.
 func (*Figures) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{224}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *Figures) GetBeginMs() int64 {
@@ -14651,7 +14943,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14663,7 +14955,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14676,7 +14968,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *Event) GetAtMs() int64 {
@@ -14733,7 +15025,7 @@ type ChangeGossipKeyRequest struct {
 
 func (x *ChangeGossipKeyRequest) Reset() {
 	*x = ChangeGossipKeyRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14745,7 +15037,7 @@ func (x *ChangeGossipKeyRequest) String() string {
 func (*ChangeGossipKeyRequest) ProtoMessage() {}
 
 func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14758,7 +15050,7 @@ func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{226}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *ChangeGossipKeyRequest) GetChange() GossipKeyChange {
@@ -14792,7 +15084,7 @@ type ChangeGossipKeyResponse struct {
 
 func (x *ChangeGossipKeyResponse) Reset() {
 	*x = ChangeGossipKeyResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14804,7 +15096,7 @@ func (x *ChangeGossipKeyResponse) String() string {
 func (*ChangeGossipKeyResponse) ProtoMessage() {}
 
 func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14817,7 +15109,7 @@ func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{227}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *ChangeGossipKeyResponse) GetKeySha256() [][]byte {
@@ -14835,7 +15127,7 @@ type GossipKeysRequest struct {
 
 func (x *GossipKeysRequest) Reset() {
 	*x = GossipKeysRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14847,7 +15139,7 @@ func (x *GossipKeysRequest) String() string {
 func (*GossipKeysRequest) ProtoMessage() {}
 
 func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14860,7 +15152,7 @@ func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysRequest.ProtoReflect.Descriptor instead.
 func (*GossipKeysRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{228}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{232}
 }
 
 type GossipKeysResponse struct {
@@ -14873,7 +15165,7 @@ type GossipKeysResponse struct {
 
 func (x *GossipKeysResponse) Reset() {
 	*x = GossipKeysResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14885,7 +15177,7 @@ func (x *GossipKeysResponse) String() string {
 func (*GossipKeysResponse) ProtoMessage() {}
 
 func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14898,7 +15190,7 @@ func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysResponse.ProtoReflect.Descriptor instead.
 func (*GossipKeysResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *GossipKeysResponse) GetKeys() [][]byte {
@@ -14917,7 +15209,7 @@ type RotateGossipRequest struct {
 
 func (x *RotateGossipRequest) Reset() {
 	*x = RotateGossipRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14929,7 +15221,7 @@ func (x *RotateGossipRequest) String() string {
 func (*RotateGossipRequest) ProtoMessage() {}
 
 func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14942,7 +15234,7 @@ func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{230}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *RotateGossipRequest) GetReason() string {
@@ -14964,7 +15256,7 @@ type RotateGossipResponse struct {
 
 func (x *RotateGossipResponse) Reset() {
 	*x = RotateGossipResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14976,7 +15268,7 @@ func (x *RotateGossipResponse) String() string {
 func (*RotateGossipResponse) ProtoMessage() {}
 
 func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14989,7 +15281,7 @@ func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{231}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *RotateGossipResponse) GetSteps() []string {
@@ -15014,7 +15306,7 @@ type ZoneSecondariesRequest struct {
 
 func (x *ZoneSecondariesRequest) Reset() {
 	*x = ZoneSecondariesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15026,7 +15318,7 @@ func (x *ZoneSecondariesRequest) String() string {
 func (*ZoneSecondariesRequest) ProtoMessage() {}
 
 func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15039,7 +15331,7 @@ func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesRequest.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{232}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{236}
 }
 
 type ZoneSecondariesResponse struct {
@@ -15052,7 +15344,7 @@ type ZoneSecondariesResponse struct {
 
 func (x *ZoneSecondariesResponse) Reset() {
 	*x = ZoneSecondariesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15064,7 +15356,7 @@ func (x *ZoneSecondariesResponse) String() string {
 func (*ZoneSecondariesResponse) ProtoMessage() {}
 
 func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15077,7 +15369,7 @@ func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesResponse.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{233}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *ZoneSecondariesResponse) GetNodeId() string {
@@ -15115,7 +15407,7 @@ type ZoneSecondary struct {
 
 func (x *ZoneSecondary) Reset() {
 	*x = ZoneSecondary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15127,7 +15419,7 @@ func (x *ZoneSecondary) String() string {
 func (*ZoneSecondary) ProtoMessage() {}
 
 func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15140,7 +15432,7 @@ func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondary.ProtoReflect.Descriptor instead.
 func (*ZoneSecondary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{234}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *ZoneSecondary) GetName() string {
@@ -15223,7 +15515,7 @@ type ZoneStatusRequest struct {
 
 func (x *ZoneStatusRequest) Reset() {
 	*x = ZoneStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15235,7 +15527,7 @@ func (x *ZoneStatusRequest) String() string {
 func (*ZoneStatusRequest) ProtoMessage() {}
 
 func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15248,7 +15540,7 @@ func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusRequest.ProtoReflect.Descriptor instead.
 func (*ZoneStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{235}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239}
 }
 
 func (x *ZoneStatusRequest) GetTld() string {
@@ -15267,7 +15559,7 @@ type ZoneStatusResponse struct {
 
 func (x *ZoneStatusResponse) Reset() {
 	*x = ZoneStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15279,7 +15571,7 @@ func (x *ZoneStatusResponse) String() string {
 func (*ZoneStatusResponse) ProtoMessage() {}
 
 func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15292,7 +15584,7 @@ func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusResponse.ProtoReflect.Descriptor instead.
 func (*ZoneStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{236}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *ZoneStatusResponse) GetZones() []*ZoneStatus {
@@ -15335,7 +15627,7 @@ type ZoneStatus struct {
 
 func (x *ZoneStatus) Reset() {
 	*x = ZoneStatus{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15347,7 +15639,7 @@ func (x *ZoneStatus) String() string {
 func (*ZoneStatus) ProtoMessage() {}
 
 func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15360,7 +15652,7 @@ func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatus.ProtoReflect.Descriptor instead.
 func (*ZoneStatus) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{237}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *ZoneStatus) GetTld() string {
@@ -15491,7 +15783,7 @@ type ZoneExportRequest struct {
 
 func (x *ZoneExportRequest) Reset() {
 	*x = ZoneExportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15503,7 +15795,7 @@ func (x *ZoneExportRequest) String() string {
 func (*ZoneExportRequest) ProtoMessage() {}
 
 func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15516,7 +15808,7 @@ func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneExportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{238}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *ZoneExportRequest) GetTld() string {
@@ -15541,7 +15833,7 @@ type ZoneExportChunk struct {
 
 func (x *ZoneExportChunk) Reset() {
 	*x = ZoneExportChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15553,7 +15845,7 @@ func (x *ZoneExportChunk) String() string {
 func (*ZoneExportChunk) ProtoMessage() {}
 
 func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15566,7 +15858,7 @@ func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportChunk.ProtoReflect.Descriptor instead.
 func (*ZoneExportChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243}
 }
 
 func (x *ZoneExportChunk) GetSerial() uint32 {
@@ -15609,7 +15901,7 @@ type ZoneImportRequest struct {
 
 func (x *ZoneImportRequest) Reset() {
 	*x = ZoneImportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15621,7 +15913,7 @@ func (x *ZoneImportRequest) String() string {
 func (*ZoneImportRequest) ProtoMessage() {}
 
 func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15634,7 +15926,7 @@ func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneImportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{240}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{244}
 }
 
 func (x *ZoneImportRequest) GetCommands() []*fsmpb.Command {
@@ -15668,7 +15960,7 @@ type ZoneImportResponse struct {
 
 func (x *ZoneImportResponse) Reset() {
 	*x = ZoneImportResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15680,7 +15972,7 @@ func (x *ZoneImportResponse) String() string {
 func (*ZoneImportResponse) ProtoMessage() {}
 
 func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15693,7 +15985,7 @@ func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportResponse.ProtoReflect.Descriptor instead.
 func (*ZoneImportResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{241}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{245}
 }
 
 func (x *ZoneImportResponse) GetResults() []*fsmpb.Result {
@@ -15711,7 +16003,7 @@ type ClockConfirmRequest struct {
 
 func (x *ClockConfirmRequest) Reset() {
 	*x = ClockConfirmRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15723,7 +16015,7 @@ func (x *ClockConfirmRequest) String() string {
 func (*ClockConfirmRequest) ProtoMessage() {}
 
 func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15736,7 +16028,7 @@ func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmRequest.ProtoReflect.Descriptor instead.
 func (*ClockConfirmRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{246}
 }
 
 type ClockConfirmResponse struct {
@@ -15749,7 +16041,7 @@ type ClockConfirmResponse struct {
 
 func (x *ClockConfirmResponse) Reset() {
 	*x = ClockConfirmResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15761,7 +16053,7 @@ func (x *ClockConfirmResponse) String() string {
 func (*ClockConfirmResponse) ProtoMessage() {}
 
 func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15774,7 +16066,7 @@ func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmResponse.ProtoReflect.Descriptor instead.
 func (*ClockConfirmResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{247}
 }
 
 func (x *ClockConfirmResponse) GetMovedMs() int64 {
@@ -15793,7 +16085,7 @@ type ExplainNameRequest struct {
 
 func (x *ExplainNameRequest) Reset() {
 	*x = ExplainNameRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15805,7 +16097,7 @@ func (x *ExplainNameRequest) String() string {
 func (*ExplainNameRequest) ProtoMessage() {}
 
 func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15818,7 +16110,7 @@ func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameRequest.ProtoReflect.Descriptor instead.
 func (*ExplainNameRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{244}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{248}
 }
 
 func (x *ExplainNameRequest) GetName() string {
@@ -15862,7 +16154,7 @@ type ExplainNameResponse struct {
 
 func (x *ExplainNameResponse) Reset() {
 	*x = ExplainNameResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15874,7 +16166,7 @@ func (x *ExplainNameResponse) String() string {
 func (*ExplainNameResponse) ProtoMessage() {}
 
 func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15887,7 +16179,7 @@ func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameResponse.ProtoReflect.Descriptor instead.
 func (*ExplainNameResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{245}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{249}
 }
 
 func (x *ExplainNameResponse) GetTld() string {
@@ -16023,7 +16315,7 @@ type DomainDeletion struct {
 
 func (x *DomainDeletion) Reset() {
 	*x = DomainDeletion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16035,7 +16327,7 @@ func (x *DomainDeletion) String() string {
 func (*DomainDeletion) ProtoMessage() {}
 
 func (x *DomainDeletion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16048,7 +16340,7 @@ func (x *DomainDeletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDeletion.ProtoReflect.Descriptor instead.
 func (*DomainDeletion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{246}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{250}
 }
 
 func (x *DomainDeletion) GetDeletedAtMs() int64 {
@@ -16104,7 +16396,7 @@ type DelegatedServer struct {
 
 func (x *DelegatedServer) Reset() {
 	*x = DelegatedServer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16116,7 +16408,7 @@ func (x *DelegatedServer) String() string {
 func (*DelegatedServer) ProtoMessage() {}
 
 func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16129,7 +16421,7 @@ func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegatedServer.ProtoReflect.Descriptor instead.
 func (*DelegatedServer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{247}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{251}
 }
 
 func (x *DelegatedServer) GetName() string {
@@ -16158,7 +16450,7 @@ type Delegation struct {
 
 func (x *Delegation) Reset() {
 	*x = Delegation{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16170,7 +16462,7 @@ func (x *Delegation) String() string {
 func (*Delegation) ProtoMessage() {}
 
 func (x *Delegation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16183,7 +16475,7 @@ func (x *Delegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delegation.ProtoReflect.Descriptor instead.
 func (*Delegation) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{248}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{252}
 }
 
 func (x *Delegation) GetName() string {
@@ -16219,7 +16511,7 @@ type DelegationTest struct {
 
 func (x *DelegationTest) Reset() {
 	*x = DelegationTest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16231,7 +16523,7 @@ func (x *DelegationTest) String() string {
 func (*DelegationTest) ProtoMessage() {}
 
 func (x *DelegationTest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16244,7 +16536,7 @@ func (x *DelegationTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationTest.ProtoReflect.Descriptor instead.
 func (*DelegationTest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{249}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{253}
 }
 
 func (x *DelegationTest) GetNode() string {
@@ -16280,7 +16572,7 @@ type ServerAnswer struct {
 
 func (x *ServerAnswer) Reset() {
 	*x = ServerAnswer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16292,7 +16584,7 @@ func (x *ServerAnswer) String() string {
 func (*ServerAnswer) ProtoMessage() {}
 
 func (x *ServerAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16305,7 +16597,7 @@ func (x *ServerAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerAnswer.ProtoReflect.Descriptor instead.
 func (*ServerAnswer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{250}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{254}
 }
 
 func (x *ServerAnswer) GetServer() string {
@@ -16351,7 +16643,7 @@ type ProbeRequest struct {
 
 func (x *ProbeRequest) Reset() {
 	*x = ProbeRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16363,7 +16655,7 @@ func (x *ProbeRequest) String() string {
 func (*ProbeRequest) ProtoMessage() {}
 
 func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16376,7 +16668,7 @@ func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeRequest.ProtoReflect.Descriptor instead.
 func (*ProbeRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{251}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{255}
 }
 
 func (x *ProbeRequest) GetDelegation() *Delegation {
@@ -16417,7 +16709,7 @@ type ProbeResponse struct {
 
 func (x *ProbeResponse) Reset() {
 	*x = ProbeResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16429,7 +16721,7 @@ func (x *ProbeResponse) String() string {
 func (*ProbeResponse) ProtoMessage() {}
 
 func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16442,7 +16734,7 @@ func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeResponse.ProtoReflect.Descriptor instead.
 func (*ProbeResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{252}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{256}
 }
 
 func (x *ProbeResponse) GetHasProber() bool {
@@ -16473,7 +16765,7 @@ type TestDelegationRequest struct {
 
 func (x *TestDelegationRequest) Reset() {
 	*x = TestDelegationRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16485,7 +16777,7 @@ func (x *TestDelegationRequest) String() string {
 func (*TestDelegationRequest) ProtoMessage() {}
 
 func (x *TestDelegationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16498,7 +16790,7 @@ func (x *TestDelegationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestDelegationRequest.ProtoReflect.Descriptor instead.
 func (*TestDelegationRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{253}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{257}
 }
 
 func (x *TestDelegationRequest) GetName() string {
@@ -16540,7 +16832,7 @@ type TestDelegationResponse struct {
 
 func (x *TestDelegationResponse) Reset() {
 	*x = TestDelegationResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16552,7 +16844,7 @@ func (x *TestDelegationResponse) String() string {
 func (*TestDelegationResponse) ProtoMessage() {}
 
 func (x *TestDelegationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16565,7 +16857,7 @@ func (x *TestDelegationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestDelegationResponse.ProtoReflect.Descriptor instead.
 func (*TestDelegationResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{254}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{258}
 }
 
 func (x *TestDelegationResponse) GetDelegation() *Delegation {
@@ -16596,7 +16888,7 @@ type ZoneHealthRequest struct {
 
 func (x *ZoneHealthRequest) Reset() {
 	*x = ZoneHealthRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16608,7 +16900,7 @@ func (x *ZoneHealthRequest) String() string {
 func (*ZoneHealthRequest) ProtoMessage() {}
 
 func (x *ZoneHealthRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16621,7 +16913,7 @@ func (x *ZoneHealthRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHealthRequest.ProtoReflect.Descriptor instead.
 func (*ZoneHealthRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{255}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{259}
 }
 
 func (x *ZoneHealthRequest) GetTld() string {
@@ -16667,7 +16959,7 @@ type ZoneHealthResponse struct {
 
 func (x *ZoneHealthResponse) Reset() {
 	*x = ZoneHealthResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16679,7 +16971,7 @@ func (x *ZoneHealthResponse) String() string {
 func (*ZoneHealthResponse) ProtoMessage() {}
 
 func (x *ZoneHealthResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16692,7 +16984,7 @@ func (x *ZoneHealthResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHealthResponse.ProtoReflect.Descriptor instead.
 func (*ZoneHealthResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{256}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{260}
 }
 
 func (x *ZoneHealthResponse) GetChecks() bool {
@@ -16738,7 +17030,7 @@ type FailingDelegation struct {
 
 func (x *FailingDelegation) Reset() {
 	*x = FailingDelegation{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16750,7 +17042,7 @@ func (x *FailingDelegation) String() string {
 func (*FailingDelegation) ProtoMessage() {}
 
 func (x *FailingDelegation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16763,7 +17055,7 @@ func (x *FailingDelegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailingDelegation.ProtoReflect.Descriptor instead.
 func (*FailingDelegation) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{257}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{261}
 }
 
 func (x *FailingDelegation) GetName() string {
@@ -16829,7 +17121,7 @@ type AuditRequest struct {
 
 func (x *AuditRequest) Reset() {
 	*x = AuditRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16841,7 +17133,7 @@ func (x *AuditRequest) String() string {
 func (*AuditRequest) ProtoMessage() {}
 
 func (x *AuditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16854,7 +17146,7 @@ func (x *AuditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRequest.ProtoReflect.Descriptor instead.
 func (*AuditRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{258}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{262}
 }
 
 func (x *AuditRequest) GetSinceMs() int64 {
@@ -16920,7 +17212,7 @@ type AuditResponse struct {
 
 func (x *AuditResponse) Reset() {
 	*x = AuditResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16932,7 +17224,7 @@ func (x *AuditResponse) String() string {
 func (*AuditResponse) ProtoMessage() {}
 
 func (x *AuditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16945,7 +17237,7 @@ func (x *AuditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditResponse.ProtoReflect.Descriptor instead.
 func (*AuditResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{259}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{263}
 }
 
 func (x *AuditResponse) GetChanges() []*AuditedChange {
@@ -16995,7 +17287,7 @@ type AuditedChange struct {
 
 func (x *AuditedChange) Reset() {
 	*x = AuditedChange{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17007,7 +17299,7 @@ func (x *AuditedChange) String() string {
 func (*AuditedChange) ProtoMessage() {}
 
 func (x *AuditedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17020,7 +17312,7 @@ func (x *AuditedChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditedChange.ProtoReflect.Descriptor instead.
 func (*AuditedChange) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{260}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{264}
 }
 
 func (x *AuditedChange) GetIndex() uint64 {
@@ -17139,7 +17431,7 @@ type ListParameter struct {
 
 func (x *ListParameter) Reset() {
 	*x = ListParameter{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17151,7 +17443,7 @@ func (x *ListParameter) String() string {
 func (*ListParameter) ProtoMessage() {}
 
 func (x *ListParameter) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17164,7 +17456,7 @@ func (x *ListParameter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParameter.ProtoReflect.Descriptor instead.
 func (*ListParameter) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{261}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{265}
 }
 
 func (x *ListParameter) GetName() string {
@@ -17192,7 +17484,7 @@ type ListObjectsRequest struct {
 
 func (x *ListObjectsRequest) Reset() {
 	*x = ListObjectsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17204,7 +17496,7 @@ func (x *ListObjectsRequest) String() string {
 func (*ListObjectsRequest) ProtoMessage() {}
 
 func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17217,7 +17509,7 @@ func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsRequest.ProtoReflect.Descriptor instead.
 func (*ListObjectsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{262}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{266}
 }
 
 func (x *ListObjectsRequest) GetKind() uint32 {
@@ -17247,7 +17539,7 @@ type ListObjectsChunk struct {
 
 func (x *ListObjectsChunk) Reset() {
 	*x = ListObjectsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17259,7 +17551,7 @@ func (x *ListObjectsChunk) String() string {
 func (*ListObjectsChunk) ProtoMessage() {}
 
 func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17272,7 +17564,7 @@ func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsChunk.ProtoReflect.Descriptor instead.
 func (*ListObjectsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{263}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{267}
 }
 
 func (x *ListObjectsChunk) GetColumns() []string {
@@ -17305,7 +17597,7 @@ type ListedObject struct {
 
 func (x *ListedObject) Reset() {
 	*x = ListedObject{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17317,7 +17609,7 @@ func (x *ListedObject) String() string {
 func (*ListedObject) ProtoMessage() {}
 
 func (x *ListedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17330,7 +17622,7 @@ func (x *ListedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedObject.ProtoReflect.Descriptor instead.
 func (*ListedObject) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{264}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{268}
 }
 
 func (x *ListedObject) GetCells() []string {
@@ -17349,7 +17641,7 @@ type CountDomainsRequest struct {
 
 func (x *CountDomainsRequest) Reset() {
 	*x = CountDomainsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17361,7 +17653,7 @@ func (x *CountDomainsRequest) String() string {
 func (*CountDomainsRequest) ProtoMessage() {}
 
 func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17374,7 +17666,7 @@ func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsRequest.ProtoReflect.Descriptor instead.
 func (*CountDomainsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{265}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{269}
 }
 
 func (x *CountDomainsRequest) GetParameters() []*ListParameter {
@@ -17393,7 +17685,7 @@ type CountDomainsResponse struct {
 
 func (x *CountDomainsResponse) Reset() {
 	*x = CountDomainsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17405,7 +17697,7 @@ func (x *CountDomainsResponse) String() string {
 func (*CountDomainsResponse) ProtoMessage() {}
 
 func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17418,7 +17710,7 @@ func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsResponse.ProtoReflect.Descriptor instead.
 func (*CountDomainsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{266}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{270}
 }
 
 func (x *CountDomainsResponse) GetCounts() []*DomainCount {
@@ -17441,7 +17733,7 @@ type DomainCount struct {
 
 func (x *DomainCount) Reset() {
 	*x = DomainCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17453,7 +17745,7 @@ func (x *DomainCount) String() string {
 func (*DomainCount) ProtoMessage() {}
 
 func (x *DomainCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17466,7 +17758,7 @@ func (x *DomainCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCount.ProtoReflect.Descriptor instead.
 func (*DomainCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{267}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{271}
 }
 
 func (x *DomainCount) GetTld() string {
@@ -17519,7 +17811,7 @@ type EscrowWriteRequest struct {
 
 func (x *EscrowWriteRequest) Reset() {
 	*x = EscrowWriteRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17531,7 +17823,7 @@ func (x *EscrowWriteRequest) String() string {
 func (*EscrowWriteRequest) ProtoMessage() {}
 
 func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17544,7 +17836,7 @@ func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteRequest.ProtoReflect.Descriptor instead.
 func (*EscrowWriteRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{268}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{272}
 }
 
 func (x *EscrowWriteRequest) GetTld() string {
@@ -17615,7 +17907,7 @@ type EscrowStatusRequest struct {
 
 func (x *EscrowStatusRequest) Reset() {
 	*x = EscrowStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17627,7 +17919,7 @@ func (x *EscrowStatusRequest) String() string {
 func (*EscrowStatusRequest) ProtoMessage() {}
 
 func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17640,7 +17932,7 @@ func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusRequest.ProtoReflect.Descriptor instead.
 func (*EscrowStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{269}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{273}
 }
 
 func (x *EscrowStatusRequest) GetTld() string {
@@ -17668,7 +17960,7 @@ type EscrowStatusResponse struct {
 
 func (x *EscrowStatusResponse) Reset() {
 	*x = EscrowStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17680,7 +17972,7 @@ func (x *EscrowStatusResponse) String() string {
 func (*EscrowStatusResponse) ProtoMessage() {}
 
 func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17693,7 +17985,7 @@ func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusResponse.ProtoReflect.Descriptor instead.
 func (*EscrowStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{270}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{274}
 }
 
 func (x *EscrowStatusResponse) GetRecipients() []*EscrowStanding {
@@ -17724,7 +18016,7 @@ type EscrowStanding struct {
 
 func (x *EscrowStanding) Reset() {
 	*x = EscrowStanding{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17736,7 +18028,7 @@ func (x *EscrowStanding) String() string {
 func (*EscrowStanding) ProtoMessage() {}
 
 func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17749,7 +18041,7 @@ func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStanding.ProtoReflect.Descriptor instead.
 func (*EscrowStanding) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{271}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{275}
 }
 
 func (x *EscrowStanding) GetTld() string {
@@ -17812,7 +18104,7 @@ type EscrowDeposit struct {
 
 func (x *EscrowDeposit) Reset() {
 	*x = EscrowDeposit{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17824,7 +18116,7 @@ func (x *EscrowDeposit) String() string {
 func (*EscrowDeposit) ProtoMessage() {}
 
 func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17837,7 +18129,7 @@ func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowDeposit.ProtoReflect.Descriptor instead.
 func (*EscrowDeposit) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{272}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{276}
 }
 
 func (x *EscrowDeposit) GetDayMs() int64 {
@@ -17965,7 +18257,7 @@ type EscrowWriteChunk struct {
 
 func (x *EscrowWriteChunk) Reset() {
 	*x = EscrowWriteChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17977,7 +18269,7 @@ func (x *EscrowWriteChunk) String() string {
 func (*EscrowWriteChunk) ProtoMessage() {}
 
 func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17990,7 +18282,7 @@ func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteChunk.ProtoReflect.Descriptor instead.
 func (*EscrowWriteChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{273}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{277}
 }
 
 func (x *EscrowWriteChunk) GetData() []byte {
@@ -18029,7 +18321,7 @@ type EscrowSummary struct {
 
 func (x *EscrowSummary) Reset() {
 	*x = EscrowSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18041,7 +18333,7 @@ func (x *EscrowSummary) String() string {
 func (*EscrowSummary) ProtoMessage() {}
 
 func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18054,7 +18346,7 @@ func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSummary.ProtoReflect.Descriptor instead.
 func (*EscrowSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{274}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{278}
 }
 
 func (x *EscrowSummary) GetId() string {
@@ -18102,7 +18394,7 @@ type EscrowCount struct {
 
 func (x *EscrowCount) Reset() {
 	*x = EscrowCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18114,7 +18406,7 @@ func (x *EscrowCount) String() string {
 func (*EscrowCount) ProtoMessage() {}
 
 func (x *EscrowCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18127,7 +18419,7 @@ func (x *EscrowCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowCount.ProtoReflect.Descriptor instead.
 func (*EscrowCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{275}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{279}
 }
 
 func (x *EscrowCount) GetUri() string {
@@ -18152,7 +18444,7 @@ type CheckRequest struct {
 
 func (x *CheckRequest) Reset() {
 	*x = CheckRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18164,7 +18456,7 @@ func (x *CheckRequest) String() string {
 func (*CheckRequest) ProtoMessage() {}
 
 func (x *CheckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18177,7 +18469,7 @@ func (x *CheckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckRequest.ProtoReflect.Descriptor instead.
 func (*CheckRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{276}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{280}
 }
 
 type CheckChunk struct {
@@ -18198,7 +18490,7 @@ type CheckChunk struct {
 
 func (x *CheckChunk) Reset() {
 	*x = CheckChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[281]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18210,7 +18502,7 @@ func (x *CheckChunk) String() string {
 func (*CheckChunk) ProtoMessage() {}
 
 func (x *CheckChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[281]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18223,7 +18515,7 @@ func (x *CheckChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckChunk.ProtoReflect.Descriptor instead.
 func (*CheckChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{277}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{281}
 }
 
 func (x *CheckChunk) GetNodeId() string {
@@ -18289,7 +18581,7 @@ type CheckProblem struct {
 
 func (x *CheckProblem) Reset() {
 	*x = CheckProblem{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[282]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18301,7 +18593,7 @@ func (x *CheckProblem) String() string {
 func (*CheckProblem) ProtoMessage() {}
 
 func (x *CheckProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[282]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18314,7 +18606,7 @@ func (x *CheckProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckProblem.ProtoReflect.Descriptor instead.
 func (*CheckProblem) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{278}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{282}
 }
 
 func (x *CheckProblem) GetKind() string {
@@ -18363,7 +18655,7 @@ type InPartsRequest struct {
 
 func (x *InPartsRequest) Reset() {
 	*x = InPartsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[283]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18375,7 +18667,7 @@ func (x *InPartsRequest) String() string {
 func (*InPartsRequest) ProtoMessage() {}
 
 func (x *InPartsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[283]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18388,7 +18680,7 @@ func (x *InPartsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InPartsRequest.ProtoReflect.Descriptor instead.
 func (*InPartsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{279}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{283}
 }
 
 func (x *InPartsRequest) GetMethod() string {
@@ -18417,7 +18709,7 @@ type AnswerPart struct {
 
 func (x *AnswerPart) Reset() {
 	*x = AnswerPart{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[284]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18429,7 +18721,7 @@ func (x *AnswerPart) String() string {
 func (*AnswerPart) ProtoMessage() {}
 
 func (x *AnswerPart) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[284]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18442,7 +18734,7 @@ func (x *AnswerPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerPart.ProtoReflect.Descriptor instead.
 func (*AnswerPart) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{280}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{284}
 }
 
 func (x *AnswerPart) GetData() []byte {
@@ -19084,7 +19376,33 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"held_at_ms\x18\x01 \x01(\x03R\bheldAtMs\x12\x17\n" +
 	"\aheld_by\x18\x02 \x01(\tR\x06heldBy\x126\n" +
-	"\asenders\x18\x03 \x03(\v2\x1c.cadastre.fsm.v1.OutboxLeaseR\asenders\"'\n" +
+	"\asenders\x18\x03 \x03(\v2\x1c.cadastre.fsm.v1.OutboxLeaseR\asenders\")\n" +
+	"\x15PortalRequestsRequest\x12\x10\n" +
+	"\x03all\x18\x01 \x01(\bR\x03all\"X\n" +
+	"\x16PortalRequestsResponse\x12>\n" +
+	"\brequests\x18\x01 \x03(\v2\".cadastre.cluster.v1.PortalRequestR\brequests\"*\n" +
+	"\x18PortalRequestShowRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"\xaf\x03\n" +
+	"\rPortalRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
+	"\x05state\x18\x03 \x01(\tR\x05state\x12\x12\n" +
+	"\x04name\x18\x04 \x01(\tR\x04name\x12\x18\n" +
+	"\acontact\x18\x05 \x01(\tR\acontact\x12\x14\n" +
+	"\x05years\x18\x06 \x01(\rR\x05years\x12\x1f\n" +
+	"\vprice_minor\x18\a \x01(\x03R\n" +
+	"priceMinor\x12\x1a\n" +
+	"\bcurrency\x18\b \x01(\tR\bcurrency\x12\"\n" +
+	"\rcreated_at_ms\x18\t \x01(\x03R\vcreatedAtMs\x12\x1c\n" +
+	"\n" +
+	"ends_at_ms\x18\n" +
+	" \x01(\x03R\bendsAtMs\x12\x1d\n" +
+	"\n" +
+	"decided_by\x18\v \x01(\tR\tdecidedBy\x12\x19\n" +
+	"\bis_taken\x18\f \x01(\bR\aisTaken\x12\x18\n" +
+	"\aaddress\x18\r \x01(\tR\aaddress\x125\n" +
+	"\x06holder\x18\x0e \x01(\v2\x1d.cadastre.fsm.v1.PortalHolderR\x06holder\x12\x16\n" +
+	"\x06reason\x18\x0f \x01(\tR\x06reason\"'\n" +
 	"\x13DataRequestsRequest\x12\x10\n" +
 	"\x03all\x18\x01 \x01(\bR\x03all\"T\n" +
 	"\x14DataRequestsResponse\x12<\n" +
@@ -19926,7 +20244,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04Meet\x12 .cadastre.cluster.v1.MeetRequest\x1a!.cadastre.cluster.v1.MeetResponse\x12T\n" +
 	"\aHasCopy\x12#.cadastre.cluster.v1.HasCopyRequest\x1a$.cadastre.cluster.v1.HasCopyResponse\x12N\n" +
 	"\x05Reach\x12!.cadastre.cluster.v1.ReachRequest\x1a\".cadastre.cluster.v1.ReachResponse\x12N\n" +
-	"\x05Probe\x12!.cadastre.cluster.v1.ProbeRequest\x1a\".cadastre.cluster.v1.ProbeResponse2\xd8;\n" +
+	"\x05Probe\x12!.cadastre.cluster.v1.ProbeRequest\x1a\".cadastre.cluster.v1.ProbeResponse2\xab=\n" +
 	"\x05Admin\x12T\n" +
 	"\aExecute\x12#.cadastre.cluster.v1.ExecuteRequest\x1a$.cadastre.cluster.v1.ExecuteResponse\x12T\n" +
 	"\aMembers\x12#.cadastre.cluster.v1.MembersRequest\x1a$.cadastre.cluster.v1.MembersResponse\x12W\n" +
@@ -19969,7 +20287,9 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"SetWebhook\x12&.cadastre.cluster.v1.SetWebhookRequest\x1a'.cadastre.cluster.v1.SetWebhookResponse\x12c\n" +
 	"\fOutboxStatus\x12(.cadastre.cluster.v1.OutboxStatusRequest\x1a).cadastre.cluster.v1.OutboxStatusResponse\x12c\n" +
-	"\fDataRequests\x12(.cadastre.cluster.v1.DataRequestsRequest\x1a).cadastre.cluster.v1.DataRequestsResponse\x12`\n" +
+	"\fDataRequests\x12(.cadastre.cluster.v1.DataRequestsRequest\x1a).cadastre.cluster.v1.DataRequestsResponse\x12i\n" +
+	"\x0ePortalRequests\x12*.cadastre.cluster.v1.PortalRequestsRequest\x1a+.cadastre.cluster.v1.PortalRequestsResponse\x12f\n" +
+	"\x11PortalRequestShow\x12-.cadastre.cluster.v1.PortalRequestShowRequest\x1a\".cadastre.cluster.v1.PortalRequest\x12`\n" +
 	"\vMailNotices\x12'.cadastre.cluster.v1.MailNoticesRequest\x1a(.cadastre.cluster.v1.MailNoticesResponse\x12c\n" +
 	"\fMailSettings\x12(.cadastre.cluster.v1.MailSettingsRequest\x1a).cadastre.cluster.v1.MailSettingsResponse\x12W\n" +
 	"\bMailTest\x12$.cadastre.cluster.v1.MailTestRequest\x1a%.cadastre.cluster.v1.MailTestResponse\x12f\n" +
@@ -20034,7 +20354,7 @@ func file_cluster_clusterpb_cluster_proto_rawDescGZIP() []byte {
 }
 
 var file_cluster_clusterpb_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 284)
+var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 288)
 var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(GossipKeyChange)(0),               // 0: cadastre.cluster.v1.GossipKeyChange
 	(Event_Kind)(0),                    // 1: cadastre.cluster.v1.Event.Kind
@@ -20161,556 +20481,567 @@ var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(*SetWebhookResponse)(nil),         // 122: cadastre.cluster.v1.SetWebhookResponse
 	(*OutboxStatusRequest)(nil),        // 123: cadastre.cluster.v1.OutboxStatusRequest
 	(*OutboxStatusResponse)(nil),       // 124: cadastre.cluster.v1.OutboxStatusResponse
-	(*DataRequestsRequest)(nil),        // 125: cadastre.cluster.v1.DataRequestsRequest
-	(*DataRequestsResponse)(nil),       // 126: cadastre.cluster.v1.DataRequestsResponse
-	(*DataRequest)(nil),                // 127: cadastre.cluster.v1.DataRequest
-	(*ExportContactRequest)(nil),       // 128: cadastre.cluster.v1.ExportContactRequest
-	(*ExportContactResponse)(nil),      // 129: cadastre.cluster.v1.ExportContactResponse
-	(*GetRegistrarRequest)(nil),        // 130: cadastre.cluster.v1.GetRegistrarRequest
-	(*ListRegistrarsRequest)(nil),      // 131: cadastre.cluster.v1.ListRegistrarsRequest
-	(*ListRegistrarsResponse)(nil),     // 132: cadastre.cluster.v1.ListRegistrarsResponse
-	(*CreateTokenRequest)(nil),         // 133: cadastre.cluster.v1.CreateTokenRequest
-	(*CreateTokenResponse)(nil),        // 134: cadastre.cluster.v1.CreateTokenResponse
-	(*TransferLeaderRequest)(nil),      // 135: cadastre.cluster.v1.TransferLeaderRequest
-	(*TransferLeaderResponse)(nil),     // 136: cadastre.cluster.v1.TransferLeaderResponse
-	(*RemoveRequest)(nil),              // 137: cadastre.cluster.v1.RemoveRequest
-	(*RemoveResponse)(nil),             // 138: cadastre.cluster.v1.RemoveResponse
-	(*ClockGetRequest)(nil),            // 139: cadastre.cluster.v1.ClockGetRequest
-	(*ClockGetResponse)(nil),           // 140: cadastre.cluster.v1.ClockGetResponse
-	(*WaitSettledRequest)(nil),         // 141: cadastre.cluster.v1.WaitSettledRequest
-	(*WaitSettledResponse)(nil),        // 142: cadastre.cluster.v1.WaitSettledResponse
-	(*StateHashRequest)(nil),           // 143: cadastre.cluster.v1.StateHashRequest
-	(*StateHashResponse)(nil),          // 144: cadastre.cluster.v1.StateHashResponse
-	(*BackupRequest)(nil),              // 145: cadastre.cluster.v1.BackupRequest
-	(*ReportRequest)(nil),              // 146: cadastre.cluster.v1.ReportRequest
-	(*ReportChunk)(nil),                // 147: cadastre.cluster.v1.ReportChunk
-	(*ReportSummary)(nil),              // 148: cadastre.cluster.v1.ReportSummary
-	(*ReportSendResponse)(nil),         // 149: cadastre.cluster.v1.ReportSendResponse
-	(*ActivityRequest)(nil),            // 150: cadastre.cluster.v1.ActivityRequest
-	(*ActivityResponse)(nil),           // 151: cadastre.cluster.v1.ActivityResponse
-	(*GatherActivityRequest)(nil),      // 152: cadastre.cluster.v1.GatherActivityRequest
-	(*GatherActivityResponse)(nil),     // 153: cadastre.cluster.v1.GatherActivityResponse
-	(*BillingRequest)(nil),             // 154: cadastre.cluster.v1.BillingRequest
-	(*LedgerRequest)(nil),              // 155: cadastre.cluster.v1.LedgerRequest
-	(*LedgerChunk)(nil),                // 156: cadastre.cluster.v1.LedgerChunk
-	(*LedgerEntry)(nil),                // 157: cadastre.cluster.v1.LedgerEntry
-	(*HistoryRequest)(nil),             // 158: cadastre.cluster.v1.HistoryRequest
-	(*HistoryChunk)(nil),               // 159: cadastre.cluster.v1.HistoryChunk
-	(*ObjectVersion)(nil),              // 160: cadastre.cluster.v1.ObjectVersion
-	(*RegistrarActivityRequest)(nil),   // 161: cadastre.cluster.v1.RegistrarActivityRequest
-	(*RegistrarActivityResponse)(nil),  // 162: cadastre.cluster.v1.RegistrarActivityResponse
-	(*RefusedCommand)(nil),             // 163: cadastre.cluster.v1.RefusedCommand
-	(*RefusedCount)(nil),               // 164: cadastre.cluster.v1.RefusedCount
-	(*UsedCertificate)(nil),            // 165: cadastre.cluster.v1.UsedCertificate
-	(*ObjectFact)(nil),                 // 166: cadastre.cluster.v1.ObjectFact
-	(*AllocationTokensRequest)(nil),    // 167: cadastre.cluster.v1.AllocationTokensRequest
-	(*AllocationTokensChunk)(nil),      // 168: cadastre.cluster.v1.AllocationTokensChunk
-	(*AllocationToken)(nil),            // 169: cadastre.cluster.v1.AllocationToken
-	(*ApplicationsRequest)(nil),        // 170: cadastre.cluster.v1.ApplicationsRequest
-	(*ApplicationsChunk)(nil),          // 171: cadastre.cluster.v1.ApplicationsChunk
-	(*Application)(nil),                // 172: cadastre.cluster.v1.Application
-	(*FeaturesRequest)(nil),            // 173: cadastre.cluster.v1.FeaturesRequest
-	(*MemberFeatures)(nil),             // 174: cadastre.cluster.v1.MemberFeatures
-	(*FeaturesResponse)(nil),           // 175: cadastre.cluster.v1.FeaturesResponse
-	(*RaiseLevelRequest)(nil),          // 176: cadastre.cluster.v1.RaiseLevelRequest
-	(*RaiseLevelResponse)(nil),         // 177: cadastre.cluster.v1.RaiseLevelResponse
-	(*MaintenanceListRequest)(nil),     // 178: cadastre.cluster.v1.MaintenanceListRequest
-	(*MaintenanceListResponse)(nil),    // 179: cadastre.cluster.v1.MaintenanceListResponse
-	(*MaintenanceShowRequest)(nil),     // 180: cadastre.cluster.v1.MaintenanceShowRequest
-	(*MaintenanceShowResponse)(nil),    // 181: cadastre.cluster.v1.MaintenanceShowResponse
-	(*MaintenanceRecord)(nil),          // 182: cadastre.cluster.v1.MaintenanceRecord
-	(*MaintenanceVersion)(nil),         // 183: cadastre.cluster.v1.MaintenanceVersion
-	(*ChangeRoleRequest)(nil),          // 184: cadastre.cluster.v1.ChangeRoleRequest
-	(*ChangeRoleResponse)(nil),         // 185: cadastre.cluster.v1.ChangeRoleResponse
-	(*SetRoleRequest)(nil),             // 186: cadastre.cluster.v1.SetRoleRequest
-	(*AnnounceRequest)(nil),            // 187: cadastre.cluster.v1.AnnounceRequest
-	(*AnnounceResponse)(nil),           // 188: cadastre.cluster.v1.AnnounceResponse
-	(*RevokeOperatorRequest)(nil),      // 189: cadastre.cluster.v1.RevokeOperatorRequest
-	(*RevokeOperatorResponse)(nil),     // 190: cadastre.cluster.v1.RevokeOperatorResponse
-	(*ListRevokedRequest)(nil),         // 191: cadastre.cluster.v1.ListRevokedRequest
-	(*APITokensRequest)(nil),           // 192: cadastre.cluster.v1.APITokensRequest
-	(*APITokensResponse)(nil),          // 193: cadastre.cluster.v1.APITokensResponse
-	(*APIToken)(nil),                   // 194: cadastre.cluster.v1.APIToken
-	(*ListPeopleRequest)(nil),          // 195: cadastre.cluster.v1.ListPeopleRequest
-	(*ListCasesRequest)(nil),           // 196: cadastre.cluster.v1.ListCasesRequest
-	(*ListCasesResponse)(nil),          // 197: cadastre.cluster.v1.ListCasesResponse
-	(*CaseFile)(nil),                   // 198: cadastre.cluster.v1.CaseFile
-	(*CaseNamesRequest)(nil),           // 199: cadastre.cluster.v1.CaseNamesRequest
-	(*CaseNamesResponse)(nil),          // 200: cadastre.cluster.v1.CaseNamesResponse
-	(*CaseName)(nil),                   // 201: cadastre.cluster.v1.CaseName
-	(*ListProposalsRequest)(nil),       // 202: cadastre.cluster.v1.ListProposalsRequest
-	(*ListProposalsResponse)(nil),      // 203: cadastre.cluster.v1.ListProposalsResponse
-	(*Proposal)(nil),                   // 204: cadastre.cluster.v1.Proposal
-	(*DecideProposalRequest)(nil),      // 205: cadastre.cluster.v1.DecideProposalRequest
-	(*DecideProposalResponse)(nil),     // 206: cadastre.cluster.v1.DecideProposalResponse
-	(*Person)(nil),                     // 207: cadastre.cluster.v1.Person
-	(*ListPeopleResponse)(nil),         // 208: cadastre.cluster.v1.ListPeopleResponse
-	(*RevokedCertificate)(nil),         // 209: cadastre.cluster.v1.RevokedCertificate
-	(*ListRevokedResponse)(nil),        // 210: cadastre.cluster.v1.ListRevokedResponse
-	(*TrustRequest)(nil),               // 211: cadastre.cluster.v1.TrustRequest
-	(*MemberTrust)(nil),                // 212: cadastre.cluster.v1.MemberTrust
-	(*TrustResponse)(nil),              // 213: cadastre.cluster.v1.TrustResponse
-	(*PutTrustRequest)(nil),            // 214: cadastre.cluster.v1.PutTrustRequest
-	(*PutTrustResponse)(nil),           // 215: cadastre.cluster.v1.PutTrustResponse
-	(*RequestCertificateRequest)(nil),  // 216: cadastre.cluster.v1.RequestCertificateRequest
-	(*RequestCertificateResponse)(nil), // 217: cadastre.cluster.v1.RequestCertificateResponse
-	(*InstallCertificateRequest)(nil),  // 218: cadastre.cluster.v1.InstallCertificateRequest
-	(*InstallCertificateResponse)(nil), // 219: cadastre.cluster.v1.InstallCertificateResponse
-	(*RenewCertificateRequest)(nil),    // 220: cadastre.cluster.v1.RenewCertificateRequest
-	(*RenewCertificateResponse)(nil),   // 221: cadastre.cluster.v1.RenewCertificateResponse
-	(*OverviewRequest)(nil),            // 222: cadastre.cluster.v1.OverviewRequest
-	(*OverviewResponse)(nil),           // 223: cadastre.cluster.v1.OverviewResponse
-	(*LastHourRequest)(nil),            // 224: cadastre.cluster.v1.LastHourRequest
-	(*NodeHour)(nil),                   // 225: cadastre.cluster.v1.NodeHour
-	(*Figures)(nil),                    // 226: cadastre.cluster.v1.Figures
-	(*Event)(nil),                      // 227: cadastre.cluster.v1.Event
-	(*ChangeGossipKeyRequest)(nil),     // 228: cadastre.cluster.v1.ChangeGossipKeyRequest
-	(*ChangeGossipKeyResponse)(nil),    // 229: cadastre.cluster.v1.ChangeGossipKeyResponse
-	(*GossipKeysRequest)(nil),          // 230: cadastre.cluster.v1.GossipKeysRequest
-	(*GossipKeysResponse)(nil),         // 231: cadastre.cluster.v1.GossipKeysResponse
-	(*RotateGossipRequest)(nil),        // 232: cadastre.cluster.v1.RotateGossipRequest
-	(*RotateGossipResponse)(nil),       // 233: cadastre.cluster.v1.RotateGossipResponse
-	(*ZoneSecondariesRequest)(nil),     // 234: cadastre.cluster.v1.ZoneSecondariesRequest
-	(*ZoneSecondariesResponse)(nil),    // 235: cadastre.cluster.v1.ZoneSecondariesResponse
-	(*ZoneSecondary)(nil),              // 236: cadastre.cluster.v1.ZoneSecondary
-	(*ZoneStatusRequest)(nil),          // 237: cadastre.cluster.v1.ZoneStatusRequest
-	(*ZoneStatusResponse)(nil),         // 238: cadastre.cluster.v1.ZoneStatusResponse
-	(*ZoneStatus)(nil),                 // 239: cadastre.cluster.v1.ZoneStatus
-	(*ZoneExportRequest)(nil),          // 240: cadastre.cluster.v1.ZoneExportRequest
-	(*ZoneExportChunk)(nil),            // 241: cadastre.cluster.v1.ZoneExportChunk
-	(*ZoneImportRequest)(nil),          // 242: cadastre.cluster.v1.ZoneImportRequest
-	(*ZoneImportResponse)(nil),         // 243: cadastre.cluster.v1.ZoneImportResponse
-	(*ClockConfirmRequest)(nil),        // 244: cadastre.cluster.v1.ClockConfirmRequest
-	(*ClockConfirmResponse)(nil),       // 245: cadastre.cluster.v1.ClockConfirmResponse
-	(*ExplainNameRequest)(nil),         // 246: cadastre.cluster.v1.ExplainNameRequest
-	(*ExplainNameResponse)(nil),        // 247: cadastre.cluster.v1.ExplainNameResponse
-	(*DomainDeletion)(nil),             // 248: cadastre.cluster.v1.DomainDeletion
-	(*DelegatedServer)(nil),            // 249: cadastre.cluster.v1.DelegatedServer
-	(*Delegation)(nil),                 // 250: cadastre.cluster.v1.Delegation
-	(*DelegationTest)(nil),             // 251: cadastre.cluster.v1.DelegationTest
-	(*ServerAnswer)(nil),               // 252: cadastre.cluster.v1.ServerAnswer
-	(*ProbeRequest)(nil),               // 253: cadastre.cluster.v1.ProbeRequest
-	(*ProbeResponse)(nil),              // 254: cadastre.cluster.v1.ProbeResponse
-	(*TestDelegationRequest)(nil),      // 255: cadastre.cluster.v1.TestDelegationRequest
-	(*TestDelegationResponse)(nil),     // 256: cadastre.cluster.v1.TestDelegationResponse
-	(*ZoneHealthRequest)(nil),          // 257: cadastre.cluster.v1.ZoneHealthRequest
-	(*ZoneHealthResponse)(nil),         // 258: cadastre.cluster.v1.ZoneHealthResponse
-	(*FailingDelegation)(nil),          // 259: cadastre.cluster.v1.FailingDelegation
-	(*AuditRequest)(nil),               // 260: cadastre.cluster.v1.AuditRequest
-	(*AuditResponse)(nil),              // 261: cadastre.cluster.v1.AuditResponse
-	(*AuditedChange)(nil),              // 262: cadastre.cluster.v1.AuditedChange
-	(*ListParameter)(nil),              // 263: cadastre.cluster.v1.ListParameter
-	(*ListObjectsRequest)(nil),         // 264: cadastre.cluster.v1.ListObjectsRequest
-	(*ListObjectsChunk)(nil),           // 265: cadastre.cluster.v1.ListObjectsChunk
-	(*ListedObject)(nil),               // 266: cadastre.cluster.v1.ListedObject
-	(*CountDomainsRequest)(nil),        // 267: cadastre.cluster.v1.CountDomainsRequest
-	(*CountDomainsResponse)(nil),       // 268: cadastre.cluster.v1.CountDomainsResponse
-	(*DomainCount)(nil),                // 269: cadastre.cluster.v1.DomainCount
-	(*EscrowWriteRequest)(nil),         // 270: cadastre.cluster.v1.EscrowWriteRequest
-	(*EscrowStatusRequest)(nil),        // 271: cadastre.cluster.v1.EscrowStatusRequest
-	(*EscrowStatusResponse)(nil),       // 272: cadastre.cluster.v1.EscrowStatusResponse
-	(*EscrowStanding)(nil),             // 273: cadastre.cluster.v1.EscrowStanding
-	(*EscrowDeposit)(nil),              // 274: cadastre.cluster.v1.EscrowDeposit
-	(*EscrowWriteChunk)(nil),           // 275: cadastre.cluster.v1.EscrowWriteChunk
-	(*EscrowSummary)(nil),              // 276: cadastre.cluster.v1.EscrowSummary
-	(*EscrowCount)(nil),                // 277: cadastre.cluster.v1.EscrowCount
-	(*CheckRequest)(nil),               // 278: cadastre.cluster.v1.CheckRequest
-	(*CheckChunk)(nil),                 // 279: cadastre.cluster.v1.CheckChunk
-	(*CheckProblem)(nil),               // 280: cadastre.cluster.v1.CheckProblem
-	(*InPartsRequest)(nil),             // 281: cadastre.cluster.v1.InPartsRequest
-	(*AnswerPart)(nil),                 // 282: cadastre.cluster.v1.AnswerPart
-	nil,                                // 283: cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
-	nil,                                // 284: cadastre.cluster.v1.OverviewResponse.KeysEntry
-	nil,                                // 285: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	(*fsmpb.Command)(nil),              // 286: cadastre.fsm.v1.Command
-	(*fsmpb.Result)(nil),               // 287: cadastre.fsm.v1.Result
-	(*fsmpb.Node)(nil),                 // 288: cadastre.fsm.v1.Node
-	(*fsmpb.Actor)(nil),                // 289: cadastre.fsm.v1.Actor
-	(*fsmpb.ContactErase)(nil),         // 290: cadastre.fsm.v1.ContactErase
-	(*fsmpb.Erasure)(nil),              // 291: cadastre.fsm.v1.Erasure
-	(*fsmpb.RetentionSet)(nil),         // 292: cadastre.fsm.v1.RetentionSet
-	(*fsmpb.TLDPolicy)(nil),            // 293: cadastre.fsm.v1.TLDPolicy
-	(*fsmpb.PremiumName)(nil),          // 294: cadastre.fsm.v1.PremiumName
-	(*fsmpb.Account)(nil),              // 295: cadastre.fsm.v1.Account
-	(*fsmpb.RegistrarPublic)(nil),      // 296: cadastre.fsm.v1.RegistrarPublic
-	(*fsmpb.PinnedCertificate)(nil),    // 297: cadastre.fsm.v1.PinnedCertificate
-	(*fsmpb.DisclosureGrant)(nil),      // 298: cadastre.fsm.v1.DisclosureGrant
-	(*fsmpb.WebhookAttempt)(nil),       // 299: cadastre.fsm.v1.WebhookAttempt
-	(*fsmpb.EventTypes)(nil),           // 300: cadastre.fsm.v1.EventTypes
-	(*fsmpb.OutboxLease)(nil),          // 301: cadastre.fsm.v1.OutboxLease
-	(*fsmpb.ActivityBatch)(nil),        // 302: cadastre.fsm.v1.ActivityBatch
-	(*fsmpb.BillingImport)(nil),        // 303: cadastre.fsm.v1.BillingImport
-	(*fsmpb.MaintenanceItem)(nil),      // 304: cadastre.fsm.v1.MaintenanceItem
-	(*fsmpb.ApprovalRules)(nil),        // 305: cadastre.fsm.v1.ApprovalRules
-	(*fsmpb.HostAttribute)(nil),        // 306: cadastre.fsm.v1.HostAttribute
-	(*fsmpb.DelegationSigner)(nil),     // 307: cadastre.fsm.v1.DelegationSigner
-	(*fsmpb.DelegationFinding)(nil),    // 308: cadastre.fsm.v1.DelegationFinding
+	(*PortalRequestsRequest)(nil),      // 125: cadastre.cluster.v1.PortalRequestsRequest
+	(*PortalRequestsResponse)(nil),     // 126: cadastre.cluster.v1.PortalRequestsResponse
+	(*PortalRequestShowRequest)(nil),   // 127: cadastre.cluster.v1.PortalRequestShowRequest
+	(*PortalRequest)(nil),              // 128: cadastre.cluster.v1.PortalRequest
+	(*DataRequestsRequest)(nil),        // 129: cadastre.cluster.v1.DataRequestsRequest
+	(*DataRequestsResponse)(nil),       // 130: cadastre.cluster.v1.DataRequestsResponse
+	(*DataRequest)(nil),                // 131: cadastre.cluster.v1.DataRequest
+	(*ExportContactRequest)(nil),       // 132: cadastre.cluster.v1.ExportContactRequest
+	(*ExportContactResponse)(nil),      // 133: cadastre.cluster.v1.ExportContactResponse
+	(*GetRegistrarRequest)(nil),        // 134: cadastre.cluster.v1.GetRegistrarRequest
+	(*ListRegistrarsRequest)(nil),      // 135: cadastre.cluster.v1.ListRegistrarsRequest
+	(*ListRegistrarsResponse)(nil),     // 136: cadastre.cluster.v1.ListRegistrarsResponse
+	(*CreateTokenRequest)(nil),         // 137: cadastre.cluster.v1.CreateTokenRequest
+	(*CreateTokenResponse)(nil),        // 138: cadastre.cluster.v1.CreateTokenResponse
+	(*TransferLeaderRequest)(nil),      // 139: cadastre.cluster.v1.TransferLeaderRequest
+	(*TransferLeaderResponse)(nil),     // 140: cadastre.cluster.v1.TransferLeaderResponse
+	(*RemoveRequest)(nil),              // 141: cadastre.cluster.v1.RemoveRequest
+	(*RemoveResponse)(nil),             // 142: cadastre.cluster.v1.RemoveResponse
+	(*ClockGetRequest)(nil),            // 143: cadastre.cluster.v1.ClockGetRequest
+	(*ClockGetResponse)(nil),           // 144: cadastre.cluster.v1.ClockGetResponse
+	(*WaitSettledRequest)(nil),         // 145: cadastre.cluster.v1.WaitSettledRequest
+	(*WaitSettledResponse)(nil),        // 146: cadastre.cluster.v1.WaitSettledResponse
+	(*StateHashRequest)(nil),           // 147: cadastre.cluster.v1.StateHashRequest
+	(*StateHashResponse)(nil),          // 148: cadastre.cluster.v1.StateHashResponse
+	(*BackupRequest)(nil),              // 149: cadastre.cluster.v1.BackupRequest
+	(*ReportRequest)(nil),              // 150: cadastre.cluster.v1.ReportRequest
+	(*ReportChunk)(nil),                // 151: cadastre.cluster.v1.ReportChunk
+	(*ReportSummary)(nil),              // 152: cadastre.cluster.v1.ReportSummary
+	(*ReportSendResponse)(nil),         // 153: cadastre.cluster.v1.ReportSendResponse
+	(*ActivityRequest)(nil),            // 154: cadastre.cluster.v1.ActivityRequest
+	(*ActivityResponse)(nil),           // 155: cadastre.cluster.v1.ActivityResponse
+	(*GatherActivityRequest)(nil),      // 156: cadastre.cluster.v1.GatherActivityRequest
+	(*GatherActivityResponse)(nil),     // 157: cadastre.cluster.v1.GatherActivityResponse
+	(*BillingRequest)(nil),             // 158: cadastre.cluster.v1.BillingRequest
+	(*LedgerRequest)(nil),              // 159: cadastre.cluster.v1.LedgerRequest
+	(*LedgerChunk)(nil),                // 160: cadastre.cluster.v1.LedgerChunk
+	(*LedgerEntry)(nil),                // 161: cadastre.cluster.v1.LedgerEntry
+	(*HistoryRequest)(nil),             // 162: cadastre.cluster.v1.HistoryRequest
+	(*HistoryChunk)(nil),               // 163: cadastre.cluster.v1.HistoryChunk
+	(*ObjectVersion)(nil),              // 164: cadastre.cluster.v1.ObjectVersion
+	(*RegistrarActivityRequest)(nil),   // 165: cadastre.cluster.v1.RegistrarActivityRequest
+	(*RegistrarActivityResponse)(nil),  // 166: cadastre.cluster.v1.RegistrarActivityResponse
+	(*RefusedCommand)(nil),             // 167: cadastre.cluster.v1.RefusedCommand
+	(*RefusedCount)(nil),               // 168: cadastre.cluster.v1.RefusedCount
+	(*UsedCertificate)(nil),            // 169: cadastre.cluster.v1.UsedCertificate
+	(*ObjectFact)(nil),                 // 170: cadastre.cluster.v1.ObjectFact
+	(*AllocationTokensRequest)(nil),    // 171: cadastre.cluster.v1.AllocationTokensRequest
+	(*AllocationTokensChunk)(nil),      // 172: cadastre.cluster.v1.AllocationTokensChunk
+	(*AllocationToken)(nil),            // 173: cadastre.cluster.v1.AllocationToken
+	(*ApplicationsRequest)(nil),        // 174: cadastre.cluster.v1.ApplicationsRequest
+	(*ApplicationsChunk)(nil),          // 175: cadastre.cluster.v1.ApplicationsChunk
+	(*Application)(nil),                // 176: cadastre.cluster.v1.Application
+	(*FeaturesRequest)(nil),            // 177: cadastre.cluster.v1.FeaturesRequest
+	(*MemberFeatures)(nil),             // 178: cadastre.cluster.v1.MemberFeatures
+	(*FeaturesResponse)(nil),           // 179: cadastre.cluster.v1.FeaturesResponse
+	(*RaiseLevelRequest)(nil),          // 180: cadastre.cluster.v1.RaiseLevelRequest
+	(*RaiseLevelResponse)(nil),         // 181: cadastre.cluster.v1.RaiseLevelResponse
+	(*MaintenanceListRequest)(nil),     // 182: cadastre.cluster.v1.MaintenanceListRequest
+	(*MaintenanceListResponse)(nil),    // 183: cadastre.cluster.v1.MaintenanceListResponse
+	(*MaintenanceShowRequest)(nil),     // 184: cadastre.cluster.v1.MaintenanceShowRequest
+	(*MaintenanceShowResponse)(nil),    // 185: cadastre.cluster.v1.MaintenanceShowResponse
+	(*MaintenanceRecord)(nil),          // 186: cadastre.cluster.v1.MaintenanceRecord
+	(*MaintenanceVersion)(nil),         // 187: cadastre.cluster.v1.MaintenanceVersion
+	(*ChangeRoleRequest)(nil),          // 188: cadastre.cluster.v1.ChangeRoleRequest
+	(*ChangeRoleResponse)(nil),         // 189: cadastre.cluster.v1.ChangeRoleResponse
+	(*SetRoleRequest)(nil),             // 190: cadastre.cluster.v1.SetRoleRequest
+	(*AnnounceRequest)(nil),            // 191: cadastre.cluster.v1.AnnounceRequest
+	(*AnnounceResponse)(nil),           // 192: cadastre.cluster.v1.AnnounceResponse
+	(*RevokeOperatorRequest)(nil),      // 193: cadastre.cluster.v1.RevokeOperatorRequest
+	(*RevokeOperatorResponse)(nil),     // 194: cadastre.cluster.v1.RevokeOperatorResponse
+	(*ListRevokedRequest)(nil),         // 195: cadastre.cluster.v1.ListRevokedRequest
+	(*APITokensRequest)(nil),           // 196: cadastre.cluster.v1.APITokensRequest
+	(*APITokensResponse)(nil),          // 197: cadastre.cluster.v1.APITokensResponse
+	(*APIToken)(nil),                   // 198: cadastre.cluster.v1.APIToken
+	(*ListPeopleRequest)(nil),          // 199: cadastre.cluster.v1.ListPeopleRequest
+	(*ListCasesRequest)(nil),           // 200: cadastre.cluster.v1.ListCasesRequest
+	(*ListCasesResponse)(nil),          // 201: cadastre.cluster.v1.ListCasesResponse
+	(*CaseFile)(nil),                   // 202: cadastre.cluster.v1.CaseFile
+	(*CaseNamesRequest)(nil),           // 203: cadastre.cluster.v1.CaseNamesRequest
+	(*CaseNamesResponse)(nil),          // 204: cadastre.cluster.v1.CaseNamesResponse
+	(*CaseName)(nil),                   // 205: cadastre.cluster.v1.CaseName
+	(*ListProposalsRequest)(nil),       // 206: cadastre.cluster.v1.ListProposalsRequest
+	(*ListProposalsResponse)(nil),      // 207: cadastre.cluster.v1.ListProposalsResponse
+	(*Proposal)(nil),                   // 208: cadastre.cluster.v1.Proposal
+	(*DecideProposalRequest)(nil),      // 209: cadastre.cluster.v1.DecideProposalRequest
+	(*DecideProposalResponse)(nil),     // 210: cadastre.cluster.v1.DecideProposalResponse
+	(*Person)(nil),                     // 211: cadastre.cluster.v1.Person
+	(*ListPeopleResponse)(nil),         // 212: cadastre.cluster.v1.ListPeopleResponse
+	(*RevokedCertificate)(nil),         // 213: cadastre.cluster.v1.RevokedCertificate
+	(*ListRevokedResponse)(nil),        // 214: cadastre.cluster.v1.ListRevokedResponse
+	(*TrustRequest)(nil),               // 215: cadastre.cluster.v1.TrustRequest
+	(*MemberTrust)(nil),                // 216: cadastre.cluster.v1.MemberTrust
+	(*TrustResponse)(nil),              // 217: cadastre.cluster.v1.TrustResponse
+	(*PutTrustRequest)(nil),            // 218: cadastre.cluster.v1.PutTrustRequest
+	(*PutTrustResponse)(nil),           // 219: cadastre.cluster.v1.PutTrustResponse
+	(*RequestCertificateRequest)(nil),  // 220: cadastre.cluster.v1.RequestCertificateRequest
+	(*RequestCertificateResponse)(nil), // 221: cadastre.cluster.v1.RequestCertificateResponse
+	(*InstallCertificateRequest)(nil),  // 222: cadastre.cluster.v1.InstallCertificateRequest
+	(*InstallCertificateResponse)(nil), // 223: cadastre.cluster.v1.InstallCertificateResponse
+	(*RenewCertificateRequest)(nil),    // 224: cadastre.cluster.v1.RenewCertificateRequest
+	(*RenewCertificateResponse)(nil),   // 225: cadastre.cluster.v1.RenewCertificateResponse
+	(*OverviewRequest)(nil),            // 226: cadastre.cluster.v1.OverviewRequest
+	(*OverviewResponse)(nil),           // 227: cadastre.cluster.v1.OverviewResponse
+	(*LastHourRequest)(nil),            // 228: cadastre.cluster.v1.LastHourRequest
+	(*NodeHour)(nil),                   // 229: cadastre.cluster.v1.NodeHour
+	(*Figures)(nil),                    // 230: cadastre.cluster.v1.Figures
+	(*Event)(nil),                      // 231: cadastre.cluster.v1.Event
+	(*ChangeGossipKeyRequest)(nil),     // 232: cadastre.cluster.v1.ChangeGossipKeyRequest
+	(*ChangeGossipKeyResponse)(nil),    // 233: cadastre.cluster.v1.ChangeGossipKeyResponse
+	(*GossipKeysRequest)(nil),          // 234: cadastre.cluster.v1.GossipKeysRequest
+	(*GossipKeysResponse)(nil),         // 235: cadastre.cluster.v1.GossipKeysResponse
+	(*RotateGossipRequest)(nil),        // 236: cadastre.cluster.v1.RotateGossipRequest
+	(*RotateGossipResponse)(nil),       // 237: cadastre.cluster.v1.RotateGossipResponse
+	(*ZoneSecondariesRequest)(nil),     // 238: cadastre.cluster.v1.ZoneSecondariesRequest
+	(*ZoneSecondariesResponse)(nil),    // 239: cadastre.cluster.v1.ZoneSecondariesResponse
+	(*ZoneSecondary)(nil),              // 240: cadastre.cluster.v1.ZoneSecondary
+	(*ZoneStatusRequest)(nil),          // 241: cadastre.cluster.v1.ZoneStatusRequest
+	(*ZoneStatusResponse)(nil),         // 242: cadastre.cluster.v1.ZoneStatusResponse
+	(*ZoneStatus)(nil),                 // 243: cadastre.cluster.v1.ZoneStatus
+	(*ZoneExportRequest)(nil),          // 244: cadastre.cluster.v1.ZoneExportRequest
+	(*ZoneExportChunk)(nil),            // 245: cadastre.cluster.v1.ZoneExportChunk
+	(*ZoneImportRequest)(nil),          // 246: cadastre.cluster.v1.ZoneImportRequest
+	(*ZoneImportResponse)(nil),         // 247: cadastre.cluster.v1.ZoneImportResponse
+	(*ClockConfirmRequest)(nil),        // 248: cadastre.cluster.v1.ClockConfirmRequest
+	(*ClockConfirmResponse)(nil),       // 249: cadastre.cluster.v1.ClockConfirmResponse
+	(*ExplainNameRequest)(nil),         // 250: cadastre.cluster.v1.ExplainNameRequest
+	(*ExplainNameResponse)(nil),        // 251: cadastre.cluster.v1.ExplainNameResponse
+	(*DomainDeletion)(nil),             // 252: cadastre.cluster.v1.DomainDeletion
+	(*DelegatedServer)(nil),            // 253: cadastre.cluster.v1.DelegatedServer
+	(*Delegation)(nil),                 // 254: cadastre.cluster.v1.Delegation
+	(*DelegationTest)(nil),             // 255: cadastre.cluster.v1.DelegationTest
+	(*ServerAnswer)(nil),               // 256: cadastre.cluster.v1.ServerAnswer
+	(*ProbeRequest)(nil),               // 257: cadastre.cluster.v1.ProbeRequest
+	(*ProbeResponse)(nil),              // 258: cadastre.cluster.v1.ProbeResponse
+	(*TestDelegationRequest)(nil),      // 259: cadastre.cluster.v1.TestDelegationRequest
+	(*TestDelegationResponse)(nil),     // 260: cadastre.cluster.v1.TestDelegationResponse
+	(*ZoneHealthRequest)(nil),          // 261: cadastre.cluster.v1.ZoneHealthRequest
+	(*ZoneHealthResponse)(nil),         // 262: cadastre.cluster.v1.ZoneHealthResponse
+	(*FailingDelegation)(nil),          // 263: cadastre.cluster.v1.FailingDelegation
+	(*AuditRequest)(nil),               // 264: cadastre.cluster.v1.AuditRequest
+	(*AuditResponse)(nil),              // 265: cadastre.cluster.v1.AuditResponse
+	(*AuditedChange)(nil),              // 266: cadastre.cluster.v1.AuditedChange
+	(*ListParameter)(nil),              // 267: cadastre.cluster.v1.ListParameter
+	(*ListObjectsRequest)(nil),         // 268: cadastre.cluster.v1.ListObjectsRequest
+	(*ListObjectsChunk)(nil),           // 269: cadastre.cluster.v1.ListObjectsChunk
+	(*ListedObject)(nil),               // 270: cadastre.cluster.v1.ListedObject
+	(*CountDomainsRequest)(nil),        // 271: cadastre.cluster.v1.CountDomainsRequest
+	(*CountDomainsResponse)(nil),       // 272: cadastre.cluster.v1.CountDomainsResponse
+	(*DomainCount)(nil),                // 273: cadastre.cluster.v1.DomainCount
+	(*EscrowWriteRequest)(nil),         // 274: cadastre.cluster.v1.EscrowWriteRequest
+	(*EscrowStatusRequest)(nil),        // 275: cadastre.cluster.v1.EscrowStatusRequest
+	(*EscrowStatusResponse)(nil),       // 276: cadastre.cluster.v1.EscrowStatusResponse
+	(*EscrowStanding)(nil),             // 277: cadastre.cluster.v1.EscrowStanding
+	(*EscrowDeposit)(nil),              // 278: cadastre.cluster.v1.EscrowDeposit
+	(*EscrowWriteChunk)(nil),           // 279: cadastre.cluster.v1.EscrowWriteChunk
+	(*EscrowSummary)(nil),              // 280: cadastre.cluster.v1.EscrowSummary
+	(*EscrowCount)(nil),                // 281: cadastre.cluster.v1.EscrowCount
+	(*CheckRequest)(nil),               // 282: cadastre.cluster.v1.CheckRequest
+	(*CheckChunk)(nil),                 // 283: cadastre.cluster.v1.CheckChunk
+	(*CheckProblem)(nil),               // 284: cadastre.cluster.v1.CheckProblem
+	(*InPartsRequest)(nil),             // 285: cadastre.cluster.v1.InPartsRequest
+	(*AnswerPart)(nil),                 // 286: cadastre.cluster.v1.AnswerPart
+	nil,                                // 287: cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
+	nil,                                // 288: cadastre.cluster.v1.OverviewResponse.KeysEntry
+	nil,                                // 289: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	(*fsmpb.Command)(nil),              // 290: cadastre.fsm.v1.Command
+	(*fsmpb.Result)(nil),               // 291: cadastre.fsm.v1.Result
+	(*fsmpb.Node)(nil),                 // 292: cadastre.fsm.v1.Node
+	(*fsmpb.Actor)(nil),                // 293: cadastre.fsm.v1.Actor
+	(*fsmpb.ContactErase)(nil),         // 294: cadastre.fsm.v1.ContactErase
+	(*fsmpb.Erasure)(nil),              // 295: cadastre.fsm.v1.Erasure
+	(*fsmpb.RetentionSet)(nil),         // 296: cadastre.fsm.v1.RetentionSet
+	(*fsmpb.TLDPolicy)(nil),            // 297: cadastre.fsm.v1.TLDPolicy
+	(*fsmpb.PremiumName)(nil),          // 298: cadastre.fsm.v1.PremiumName
+	(*fsmpb.Account)(nil),              // 299: cadastre.fsm.v1.Account
+	(*fsmpb.RegistrarPublic)(nil),      // 300: cadastre.fsm.v1.RegistrarPublic
+	(*fsmpb.PinnedCertificate)(nil),    // 301: cadastre.fsm.v1.PinnedCertificate
+	(*fsmpb.DisclosureGrant)(nil),      // 302: cadastre.fsm.v1.DisclosureGrant
+	(*fsmpb.WebhookAttempt)(nil),       // 303: cadastre.fsm.v1.WebhookAttempt
+	(*fsmpb.EventTypes)(nil),           // 304: cadastre.fsm.v1.EventTypes
+	(*fsmpb.OutboxLease)(nil),          // 305: cadastre.fsm.v1.OutboxLease
+	(*fsmpb.PortalHolder)(nil),         // 306: cadastre.fsm.v1.PortalHolder
+	(*fsmpb.ActivityBatch)(nil),        // 307: cadastre.fsm.v1.ActivityBatch
+	(*fsmpb.BillingImport)(nil),        // 308: cadastre.fsm.v1.BillingImport
+	(*fsmpb.MaintenanceItem)(nil),      // 309: cadastre.fsm.v1.MaintenanceItem
+	(*fsmpb.ApprovalRules)(nil),        // 310: cadastre.fsm.v1.ApprovalRules
+	(*fsmpb.HostAttribute)(nil),        // 311: cadastre.fsm.v1.HostAttribute
+	(*fsmpb.DelegationSigner)(nil),     // 312: cadastre.fsm.v1.DelegationSigner
+	(*fsmpb.DelegationFinding)(nil),    // 313: cadastre.fsm.v1.DelegationFinding
 }
 var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	8,   // 0: cadastre.cluster.v1.MeetRequest.nodes:type_name -> cadastre.cluster.v1.NodeAddress
 	8,   // 1: cadastre.cluster.v1.FindPeersRequest.peers:type_name -> cadastre.cluster.v1.NodeAddress
 	8,   // 2: cadastre.cluster.v1.FindPeersResponse.found:type_name -> cadastre.cluster.v1.NodeAddress
-	286, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
+	290, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
 	19,  // 4: cadastre.cluster.v1.ProposeResponse.outcomes:type_name -> cadastre.cluster.v1.ProposeOutcome
-	287, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
+	291, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
 	2,   // 6: cadastre.cluster.v1.ProposeOutcome.error:type_name -> cadastre.cluster.v1.ErrorDetail
 	3,   // 7: cadastre.cluster.v1.ProposeOutcome.not_leader:type_name -> cadastre.cluster.v1.NotLeader
-	288, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
-	289, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	292, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
+	293, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
 	41,  // 10: cadastre.cluster.v1.StatusResponse.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
 	57,  // 11: cadastre.cluster.v1.StatusResponse.backup:type_name -> cadastre.cluster.v1.BackupState
 	40,  // 12: cadastre.cluster.v1.StatusResponse.old_clients:type_name -> cadastre.cluster.v1.SeenClient
 	39,  // 13: cadastre.cluster.v1.StatusResponse.refused_clones:type_name -> cadastre.cluster.v1.RefusedClone
 	36,  // 14: cadastre.cluster.v1.StatusResponse.health:type_name -> cadastre.cluster.v1.NodeHealth
 	35,  // 15: cadastre.cluster.v1.StatusResponse.location:type_name -> cadastre.cluster.v1.Location
-	283, // 16: cadastre.cluster.v1.Location.round_trip_microseconds:type_name -> cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
+	287, // 16: cadastre.cluster.v1.Location.round_trip_microseconds:type_name -> cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
 	37,  // 17: cadastre.cluster.v1.NodeHealth.findings:type_name -> cadastre.cluster.v1.NodeFinding
 	38,  // 18: cadastre.cluster.v1.NodeHealth.clients:type_name -> cadastre.cluster.v1.ClientCertificate
 	37,  // 19: cadastre.cluster.v1.NodeHealth.coming_findings:type_name -> cadastre.cluster.v1.NodeFinding
 	44,  // 20: cadastre.cluster.v1.MailNoticesResponse.notices:type_name -> cadastre.cluster.v1.MailNotice
-	290, // 21: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
+	294, // 21: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
 	51,  // 22: cadastre.cluster.v1.ErasurePlanResponse.contacts:type_name -> cadastre.cluster.v1.PlannedErasure
 	54,  // 23: cadastre.cluster.v1.ErasuresResponse.erasures:type_name -> cadastre.cluster.v1.ErasureRecord
-	291, // 24: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
-	292, // 25: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
-	292, // 26: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
+	295, // 24: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
+	296, // 25: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
+	296, // 26: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
 	60,  // 27: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
 	63,  // 28: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
 	72,  // 29: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
-	166, // 30: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	170, // 30: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
 	75,  // 31: cadastre.cluster.v1.KeyGenerateResponse.key:type_name -> cadastre.cluster.v1.ZoneKey
 	75,  // 32: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
 	81,  // 33: cadastre.cluster.v1.KeyImportRequest.keys:type_name -> cadastre.cluster.v1.KeyPair
 	75,  // 34: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
 	75,  // 35: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
 	85,  // 36: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
-	286, // 37: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
+	290, // 37: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
 	87,  // 38: cadastre.cluster.v1.ExecuteRequest.keep:type_name -> cadastre.cluster.v1.KeptOfPerson
-	287, // 39: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
-	207, // 40: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
+	291, // 39: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
+	211, // 40: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
 	41,  // 41: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
 	57,  // 42: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
 	40,  // 43: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
 	36,  // 44: cadastre.cluster.v1.Member.health:type_name -> cadastre.cluster.v1.NodeHealth
 	35,  // 45: cadastre.cluster.v1.Member.location:type_name -> cadastre.cluster.v1.Location
 	92,  // 46: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
-	293, // 47: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	294, // 48: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
-	293, // 49: cadastre.cluster.v1.CountMisfitsRequest.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	297, // 47: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	298, // 48: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
+	297, // 49: cadastre.cluster.v1.CountMisfitsRequest.policy:type_name -> cadastre.fsm.v1.TLDPolicy
 	101, // 50: cadastre.cluster.v1.CountMisfitsResponse.misfits:type_name -> cadastre.cluster.v1.Misfit
 	104, // 51: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
 	94,  // 52: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
-	295, // 53: cadastre.cluster.v1.Registrar.other_accounts:type_name -> cadastre.fsm.v1.Account
-	296, // 54: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	297, // 55: cadastre.cluster.v1.Registrar.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	299, // 53: cadastre.cluster.v1.Registrar.other_accounts:type_name -> cadastre.fsm.v1.Account
+	300, // 54: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	301, // 55: cadastre.cluster.v1.Registrar.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
 	107, // 56: cadastre.cluster.v1.Registrar.checklist:type_name -> cadastre.cluster.v1.ChecklistItem
 	107, // 57: cadastre.cluster.v1.Registrar.tests:type_name -> cadastre.cluster.v1.ChecklistItem
 	112, // 58: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
-	298, // 59: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	302, // 59: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
 	115, // 60: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
 	120, // 61: cadastre.cluster.v1.WebhooksResponse.webhooks:type_name -> cadastre.cluster.v1.Webhook
-	299, // 62: cadastre.cluster.v1.Webhook.log:type_name -> cadastre.fsm.v1.WebhookAttempt
-	300, // 63: cadastre.cluster.v1.SetWebhookRequest.types:type_name -> cadastre.fsm.v1.EventTypes
+	303, // 62: cadastre.cluster.v1.Webhook.log:type_name -> cadastre.fsm.v1.WebhookAttempt
+	304, // 63: cadastre.cluster.v1.SetWebhookRequest.types:type_name -> cadastre.fsm.v1.EventTypes
 	120, // 64: cadastre.cluster.v1.SetWebhookResponse.webhook:type_name -> cadastre.cluster.v1.Webhook
-	301, // 65: cadastre.cluster.v1.OutboxStatusResponse.senders:type_name -> cadastre.fsm.v1.OutboxLease
-	127, // 66: cadastre.cluster.v1.DataRequestsResponse.requests:type_name -> cadastre.cluster.v1.DataRequest
-	106, // 67: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
-	287, // 68: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
-	148, // 69: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	148, // 70: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	302, // 71: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
-	303, // 72: cadastre.cluster.v1.BillingRequest.statement:type_name -> cadastre.fsm.v1.BillingImport
-	157, // 73: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
-	160, // 74: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
-	166, // 75: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	163, // 76: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
-	164, // 77: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
-	165, // 78: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
-	169, // 79: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
-	172, // 80: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
-	174, // 81: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
-	182, // 82: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	182, // 83: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	183, // 84: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
-	304, // 85: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	182, // 86: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	289, // 87: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	194, // 88: cadastre.cluster.v1.APITokensResponse.tokens:type_name -> cadastre.cluster.v1.APIToken
-	198, // 89: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
-	201, // 90: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
-	204, // 91: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
-	305, // 92: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	207, // 93: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
-	209, // 94: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
-	212, // 95: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
-	93,  // 96: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
-	225, // 97: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
-	239, // 98: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	284, // 99: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
-	236, // 100: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	226, // 101: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
-	227, // 102: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
-	285, // 103: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	92,  // 104: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
-	1,   // 105: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
-	0,   // 106: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
-	289, // 107: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	236, // 108: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	239, // 109: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	286, // 110: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
-	287, // 111: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
-	249, // 112: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
-	248, // 113: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
-	259, // 114: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	306, // 115: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	307, // 116: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	252, // 117: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
-	308, // 118: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	250, // 119: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
-	251, // 120: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	306, // 121: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	307, // 122: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	250, // 123: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
-	251, // 124: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	259, // 125: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	308, // 126: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	262, // 127: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
-	263, // 128: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	266, // 129: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
-	263, // 130: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	269, // 131: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
-	273, // 132: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
-	274, // 133: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
-	276, // 134: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
-	277, // 135: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
-	277, // 136: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
-	280, // 137: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
-	79,  // 138: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
-	17,  // 139: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
-	20,  // 140: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
-	22,  // 141: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
-	24,  // 142: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
-	27,  // 143: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
-	29,  // 144: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
-	135, // 145: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	31,  // 146: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
-	33,  // 147: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
-	161, // 148: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
-	224, // 149: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
-	220, // 150: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	184, // 151: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
-	187, // 152: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
-	228, // 153: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
-	230, // 154: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
-	58,  // 155: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
-	61,  // 156: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
-	64,  // 157: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
-	66,  // 158: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
-	68,  // 159: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
-	70,  // 160: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
-	13,  // 161: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
-	15,  // 162: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
-	150, // 163: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
-	152, // 164: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
-	9,   // 165: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
-	6,   // 166: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
-	4,   // 167: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
-	253, // 168: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
-	86,  // 169: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
-	91,  // 170: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
-	222, // 171: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
-	220, // 172: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	95,  // 173: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
-	96,  // 174: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
-	97,  // 175: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
-	99,  // 176: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
-	102, // 177: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
-	130, // 178: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
-	108, // 179: cadastre.cluster.v1.Admin.HouseOrder:input_type -> cadastre.cluster.v1.HouseOrderRequest
-	131, // 180: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
-	133, // 181: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
-	135, // 182: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	137, // 183: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
-	139, // 184: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
-	141, // 185: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
-	143, // 186: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
-	145, // 187: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
-	155, // 188: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
-	146, // 189: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
-	146, // 190: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
-	80,  // 191: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
-	158, // 192: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
-	167, // 193: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
-	170, // 194: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
-	173, // 195: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
-	176, // 196: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
-	110, // 197: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
-	113, // 198: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
-	154, // 199: cadastre.cluster.v1.Admin.Billing:input_type -> cadastre.cluster.v1.BillingRequest
-	116, // 200: cadastre.cluster.v1.Admin.Events:input_type -> cadastre.cluster.v1.EventsRequest
-	118, // 201: cadastre.cluster.v1.Admin.Webhooks:input_type -> cadastre.cluster.v1.WebhooksRequest
-	121, // 202: cadastre.cluster.v1.Admin.SetWebhook:input_type -> cadastre.cluster.v1.SetWebhookRequest
-	123, // 203: cadastre.cluster.v1.Admin.OutboxStatus:input_type -> cadastre.cluster.v1.OutboxStatusRequest
-	125, // 204: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
-	42,  // 205: cadastre.cluster.v1.Admin.MailNotices:input_type -> cadastre.cluster.v1.MailNoticesRequest
-	45,  // 206: cadastre.cluster.v1.Admin.MailSettings:input_type -> cadastre.cluster.v1.MailSettingsRequest
-	47,  // 207: cadastre.cluster.v1.Admin.MailTest:input_type -> cadastre.cluster.v1.MailTestRequest
-	128, // 208: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
-	178, // 209: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
-	180, // 210: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
-	186, // 211: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
-	189, // 212: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
-	191, // 213: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
-	195, // 214: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
-	192, // 215: cadastre.cluster.v1.Admin.APITokens:input_type -> cadastre.cluster.v1.APITokensRequest
-	89,  // 216: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
-	196, // 217: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
-	199, // 218: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
-	202, // 219: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
-	205, // 220: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
-	211, // 221: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
-	214, // 222: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
-	232, // 223: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
-	216, // 224: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
-	218, // 225: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
-	73,  // 226: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
-	76,  // 227: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
-	78,  // 228: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
-	83,  // 229: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
-	234, // 230: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
-	237, // 231: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
-	240, // 232: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
-	242, // 233: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
-	244, // 234: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
-	246, // 235: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
-	260, // 236: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
-	11,  // 237: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
-	264, // 238: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
-	267, // 239: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
-	255, // 240: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
-	257, // 241: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
-	271, // 242: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
-	270, // 243: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
-	278, // 244: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
-	49,  // 245: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
-	52,  // 246: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
-	55,  // 247: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
-	281, // 248: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
-	18,  // 249: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
-	21,  // 250: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
-	23,  // 251: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
-	25,  // 252: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
-	28,  // 253: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
-	30,  // 254: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
-	136, // 255: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	32,  // 256: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
-	34,  // 257: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
-	162, // 258: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
-	225, // 259: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
-	221, // 260: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	185, // 261: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	188, // 262: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
-	229, // 263: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
-	231, // 264: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
-	59,  // 265: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
-	62,  // 266: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
-	65,  // 267: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
-	67,  // 268: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
-	69,  // 269: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
-	71,  // 270: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
-	14,  // 271: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
-	16,  // 272: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
-	151, // 273: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
-	153, // 274: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
-	10,  // 275: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
-	7,   // 276: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
-	5,   // 277: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
-	254, // 278: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
-	88,  // 279: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
-	93,  // 280: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
-	223, // 281: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
-	221, // 282: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	94,  // 283: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
-	105, // 284: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
-	98,  // 285: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
-	100, // 286: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
-	103, // 287: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
-	106, // 288: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
-	109, // 289: cadastre.cluster.v1.Admin.HouseOrder:output_type -> cadastre.cluster.v1.HouseOrderResponse
-	132, // 290: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
-	134, // 291: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
-	136, // 292: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	138, // 293: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
-	140, // 294: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
-	142, // 295: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
-	144, // 296: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
-	26,  // 297: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
-	156, // 298: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
-	147, // 299: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
-	149, // 300: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
-	82,  // 301: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
-	159, // 302: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
-	168, // 303: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
-	171, // 304: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
-	175, // 305: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
-	177, // 306: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
-	111, // 307: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
-	114, // 308: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
-	147, // 309: cadastre.cluster.v1.Admin.Billing:output_type -> cadastre.cluster.v1.ReportChunk
-	117, // 310: cadastre.cluster.v1.Admin.Events:output_type -> cadastre.cluster.v1.EventsResponse
-	119, // 311: cadastre.cluster.v1.Admin.Webhooks:output_type -> cadastre.cluster.v1.WebhooksResponse
-	122, // 312: cadastre.cluster.v1.Admin.SetWebhook:output_type -> cadastre.cluster.v1.SetWebhookResponse
-	124, // 313: cadastre.cluster.v1.Admin.OutboxStatus:output_type -> cadastre.cluster.v1.OutboxStatusResponse
-	126, // 314: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
-	43,  // 315: cadastre.cluster.v1.Admin.MailNotices:output_type -> cadastre.cluster.v1.MailNoticesResponse
-	46,  // 316: cadastre.cluster.v1.Admin.MailSettings:output_type -> cadastre.cluster.v1.MailSettingsResponse
-	48,  // 317: cadastre.cluster.v1.Admin.MailTest:output_type -> cadastre.cluster.v1.MailTestResponse
-	129, // 318: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
-	179, // 319: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
-	181, // 320: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
-	185, // 321: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	190, // 322: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
-	210, // 323: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
-	208, // 324: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
-	193, // 325: cadastre.cluster.v1.Admin.APITokens:output_type -> cadastre.cluster.v1.APITokensResponse
-	90,  // 326: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
-	197, // 327: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
-	200, // 328: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
-	203, // 329: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
-	206, // 330: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
-	213, // 331: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
-	215, // 332: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
-	233, // 333: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
-	217, // 334: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
-	219, // 335: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
-	74,  // 336: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
-	77,  // 337: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
-	79,  // 338: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
-	84,  // 339: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
-	235, // 340: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
-	238, // 341: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
-	241, // 342: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
-	243, // 343: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
-	245, // 344: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
-	247, // 345: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
-	261, // 346: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
-	12,  // 347: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
-	265, // 348: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
-	268, // 349: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
-	256, // 350: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
-	258, // 351: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
-	272, // 352: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
-	275, // 353: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
-	279, // 354: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
-	50,  // 355: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
-	53,  // 356: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
-	56,  // 357: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
-	282, // 358: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
-	249, // [249:359] is the sub-list for method output_type
-	139, // [139:249] is the sub-list for method input_type
-	139, // [139:139] is the sub-list for extension type_name
-	139, // [139:139] is the sub-list for extension extendee
-	0,   // [0:139] is the sub-list for field type_name
+	305, // 65: cadastre.cluster.v1.OutboxStatusResponse.senders:type_name -> cadastre.fsm.v1.OutboxLease
+	128, // 66: cadastre.cluster.v1.PortalRequestsResponse.requests:type_name -> cadastre.cluster.v1.PortalRequest
+	306, // 67: cadastre.cluster.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	131, // 68: cadastre.cluster.v1.DataRequestsResponse.requests:type_name -> cadastre.cluster.v1.DataRequest
+	106, // 69: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
+	291, // 70: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
+	152, // 71: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	152, // 72: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	307, // 73: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
+	308, // 74: cadastre.cluster.v1.BillingRequest.statement:type_name -> cadastre.fsm.v1.BillingImport
+	161, // 75: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
+	164, // 76: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
+	170, // 77: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	167, // 78: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
+	168, // 79: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
+	169, // 80: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
+	173, // 81: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
+	176, // 82: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
+	178, // 83: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
+	186, // 84: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	186, // 85: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	187, // 86: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
+	309, // 87: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	186, // 88: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	293, // 89: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	198, // 90: cadastre.cluster.v1.APITokensResponse.tokens:type_name -> cadastre.cluster.v1.APIToken
+	202, // 91: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
+	205, // 92: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
+	208, // 93: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
+	310, // 94: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	211, // 95: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
+	213, // 96: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
+	216, // 97: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
+	93,  // 98: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
+	229, // 99: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
+	243, // 100: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	288, // 101: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
+	240, // 102: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	230, // 103: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
+	231, // 104: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
+	289, // 105: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	92,  // 106: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
+	1,   // 107: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
+	0,   // 108: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
+	293, // 109: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	240, // 110: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	243, // 111: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	290, // 112: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
+	291, // 113: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
+	253, // 114: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
+	252, // 115: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
+	263, // 116: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	311, // 117: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	312, // 118: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	256, // 119: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
+	313, // 120: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	254, // 121: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
+	255, // 122: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	311, // 123: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	312, // 124: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	254, // 125: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
+	255, // 126: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	263, // 127: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	313, // 128: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	266, // 129: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
+	267, // 130: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	270, // 131: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
+	267, // 132: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	273, // 133: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
+	277, // 134: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
+	278, // 135: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
+	280, // 136: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
+	281, // 137: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
+	281, // 138: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
+	284, // 139: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
+	79,  // 140: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
+	17,  // 141: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
+	20,  // 142: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
+	22,  // 143: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
+	24,  // 144: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
+	27,  // 145: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
+	29,  // 146: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
+	139, // 147: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	31,  // 148: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
+	33,  // 149: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
+	165, // 150: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
+	228, // 151: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
+	224, // 152: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	188, // 153: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
+	191, // 154: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
+	232, // 155: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
+	234, // 156: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
+	58,  // 157: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
+	61,  // 158: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
+	64,  // 159: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
+	66,  // 160: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
+	68,  // 161: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
+	70,  // 162: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
+	13,  // 163: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
+	15,  // 164: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
+	154, // 165: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
+	156, // 166: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
+	9,   // 167: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
+	6,   // 168: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
+	4,   // 169: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
+	257, // 170: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
+	86,  // 171: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
+	91,  // 172: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
+	226, // 173: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
+	224, // 174: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	95,  // 175: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
+	96,  // 176: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
+	97,  // 177: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
+	99,  // 178: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
+	102, // 179: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
+	134, // 180: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
+	108, // 181: cadastre.cluster.v1.Admin.HouseOrder:input_type -> cadastre.cluster.v1.HouseOrderRequest
+	135, // 182: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
+	137, // 183: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
+	139, // 184: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	141, // 185: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
+	143, // 186: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
+	145, // 187: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
+	147, // 188: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
+	149, // 189: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
+	159, // 190: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
+	150, // 191: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
+	150, // 192: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
+	80,  // 193: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
+	162, // 194: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
+	171, // 195: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
+	174, // 196: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
+	177, // 197: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
+	180, // 198: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
+	110, // 199: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
+	113, // 200: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
+	158, // 201: cadastre.cluster.v1.Admin.Billing:input_type -> cadastre.cluster.v1.BillingRequest
+	116, // 202: cadastre.cluster.v1.Admin.Events:input_type -> cadastre.cluster.v1.EventsRequest
+	118, // 203: cadastre.cluster.v1.Admin.Webhooks:input_type -> cadastre.cluster.v1.WebhooksRequest
+	121, // 204: cadastre.cluster.v1.Admin.SetWebhook:input_type -> cadastre.cluster.v1.SetWebhookRequest
+	123, // 205: cadastre.cluster.v1.Admin.OutboxStatus:input_type -> cadastre.cluster.v1.OutboxStatusRequest
+	129, // 206: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
+	125, // 207: cadastre.cluster.v1.Admin.PortalRequests:input_type -> cadastre.cluster.v1.PortalRequestsRequest
+	127, // 208: cadastre.cluster.v1.Admin.PortalRequestShow:input_type -> cadastre.cluster.v1.PortalRequestShowRequest
+	42,  // 209: cadastre.cluster.v1.Admin.MailNotices:input_type -> cadastre.cluster.v1.MailNoticesRequest
+	45,  // 210: cadastre.cluster.v1.Admin.MailSettings:input_type -> cadastre.cluster.v1.MailSettingsRequest
+	47,  // 211: cadastre.cluster.v1.Admin.MailTest:input_type -> cadastre.cluster.v1.MailTestRequest
+	132, // 212: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
+	182, // 213: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
+	184, // 214: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
+	190, // 215: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
+	193, // 216: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
+	195, // 217: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
+	199, // 218: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
+	196, // 219: cadastre.cluster.v1.Admin.APITokens:input_type -> cadastre.cluster.v1.APITokensRequest
+	89,  // 220: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
+	200, // 221: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
+	203, // 222: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
+	206, // 223: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
+	209, // 224: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
+	215, // 225: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
+	218, // 226: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
+	236, // 227: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
+	220, // 228: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
+	222, // 229: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
+	73,  // 230: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
+	76,  // 231: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
+	78,  // 232: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
+	83,  // 233: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
+	238, // 234: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
+	241, // 235: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
+	244, // 236: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
+	246, // 237: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
+	248, // 238: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
+	250, // 239: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
+	264, // 240: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
+	11,  // 241: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
+	268, // 242: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
+	271, // 243: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
+	259, // 244: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
+	261, // 245: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
+	275, // 246: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
+	274, // 247: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
+	282, // 248: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
+	49,  // 249: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
+	52,  // 250: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
+	55,  // 251: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
+	285, // 252: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
+	18,  // 253: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
+	21,  // 254: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
+	23,  // 255: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
+	25,  // 256: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
+	28,  // 257: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
+	30,  // 258: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
+	140, // 259: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	32,  // 260: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
+	34,  // 261: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
+	166, // 262: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
+	229, // 263: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
+	225, // 264: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	189, // 265: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	192, // 266: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
+	233, // 267: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
+	235, // 268: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
+	59,  // 269: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
+	62,  // 270: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
+	65,  // 271: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
+	67,  // 272: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
+	69,  // 273: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
+	71,  // 274: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
+	14,  // 275: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
+	16,  // 276: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
+	155, // 277: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
+	157, // 278: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
+	10,  // 279: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
+	7,   // 280: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
+	5,   // 281: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
+	258, // 282: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
+	88,  // 283: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
+	93,  // 284: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
+	227, // 285: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
+	225, // 286: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	94,  // 287: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
+	105, // 288: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
+	98,  // 289: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
+	100, // 290: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
+	103, // 291: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
+	106, // 292: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
+	109, // 293: cadastre.cluster.v1.Admin.HouseOrder:output_type -> cadastre.cluster.v1.HouseOrderResponse
+	136, // 294: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
+	138, // 295: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
+	140, // 296: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	142, // 297: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
+	144, // 298: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
+	146, // 299: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
+	148, // 300: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
+	26,  // 301: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
+	160, // 302: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
+	151, // 303: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
+	153, // 304: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
+	82,  // 305: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
+	163, // 306: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
+	172, // 307: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
+	175, // 308: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
+	179, // 309: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
+	181, // 310: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
+	111, // 311: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
+	114, // 312: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
+	151, // 313: cadastre.cluster.v1.Admin.Billing:output_type -> cadastre.cluster.v1.ReportChunk
+	117, // 314: cadastre.cluster.v1.Admin.Events:output_type -> cadastre.cluster.v1.EventsResponse
+	119, // 315: cadastre.cluster.v1.Admin.Webhooks:output_type -> cadastre.cluster.v1.WebhooksResponse
+	122, // 316: cadastre.cluster.v1.Admin.SetWebhook:output_type -> cadastre.cluster.v1.SetWebhookResponse
+	124, // 317: cadastre.cluster.v1.Admin.OutboxStatus:output_type -> cadastre.cluster.v1.OutboxStatusResponse
+	130, // 318: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
+	126, // 319: cadastre.cluster.v1.Admin.PortalRequests:output_type -> cadastre.cluster.v1.PortalRequestsResponse
+	128, // 320: cadastre.cluster.v1.Admin.PortalRequestShow:output_type -> cadastre.cluster.v1.PortalRequest
+	43,  // 321: cadastre.cluster.v1.Admin.MailNotices:output_type -> cadastre.cluster.v1.MailNoticesResponse
+	46,  // 322: cadastre.cluster.v1.Admin.MailSettings:output_type -> cadastre.cluster.v1.MailSettingsResponse
+	48,  // 323: cadastre.cluster.v1.Admin.MailTest:output_type -> cadastre.cluster.v1.MailTestResponse
+	133, // 324: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
+	183, // 325: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
+	185, // 326: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
+	189, // 327: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	194, // 328: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
+	214, // 329: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
+	212, // 330: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
+	197, // 331: cadastre.cluster.v1.Admin.APITokens:output_type -> cadastre.cluster.v1.APITokensResponse
+	90,  // 332: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
+	201, // 333: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
+	204, // 334: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
+	207, // 335: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
+	210, // 336: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
+	217, // 337: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
+	219, // 338: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
+	237, // 339: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
+	221, // 340: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
+	223, // 341: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
+	74,  // 342: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
+	77,  // 343: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
+	79,  // 344: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
+	84,  // 345: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
+	239, // 346: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
+	242, // 347: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
+	245, // 348: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
+	247, // 349: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
+	249, // 350: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
+	251, // 351: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
+	265, // 352: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
+	12,  // 353: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
+	269, // 354: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
+	272, // 355: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
+	260, // 356: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
+	262, // 357: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
+	276, // 358: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
+	279, // 359: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
+	283, // 360: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
+	50,  // 361: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
+	53,  // 362: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
+	56,  // 363: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
+	286, // 364: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
+	253, // [253:365] is the sub-list for method output_type
+	141, // [141:253] is the sub-list for method input_type
+	141, // [141:141] is the sub-list for extension type_name
+	141, // [141:141] is the sub-list for extension extendee
+	0,   // [0:141] is the sub-list for field type_name
 }
 
 func init() { file_cluster_clusterpb_cluster_proto_init() }
@@ -20728,14 +21059,14 @@ func file_cluster_clusterpb_cluster_proto_init() {
 	file_cluster_clusterpb_cluster_proto_msgTypes[92].OneofWrappers = []any{}
 	file_cluster_clusterpb_cluster_proto_msgTypes[114].OneofWrappers = []any{}
 	file_cluster_clusterpb_cluster_proto_msgTypes[119].OneofWrappers = []any{}
-	file_cluster_clusterpb_cluster_proto_msgTypes[167].OneofWrappers = []any{}
+	file_cluster_clusterpb_cluster_proto_msgTypes[171].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_clusterpb_cluster_proto_rawDesc), len(file_cluster_clusterpb_cluster_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   284,
+			NumMessages:   288,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -1342,6 +1342,8 @@ const (
 	Admin_SetWebhook_FullMethodName         = "/cadastre.cluster.v1.Admin/SetWebhook"
 	Admin_OutboxStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/OutboxStatus"
 	Admin_DataRequests_FullMethodName       = "/cadastre.cluster.v1.Admin/DataRequests"
+	Admin_PortalRequests_FullMethodName     = "/cadastre.cluster.v1.Admin/PortalRequests"
+	Admin_PortalRequestShow_FullMethodName  = "/cadastre.cluster.v1.Admin/PortalRequestShow"
 	Admin_MailNotices_FullMethodName        = "/cadastre.cluster.v1.Admin/MailNotices"
 	Admin_MailSettings_FullMethodName       = "/cadastre.cluster.v1.Admin/MailSettings"
 	Admin_MailTest_FullMethodName           = "/cadastre.cluster.v1.Admin/MailTest"
@@ -1464,6 +1466,10 @@ type AdminClient interface {
 	OutboxStatus(ctx context.Context, in *OutboxStatusRequest, opts ...grpc.CallOption) (*OutboxStatusResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error)
+	// PortalRequests lists what was asked for on the site for registrants, without personal data.
+	PortalRequests(ctx context.Context, in *PortalRequestsRequest, opts ...grpc.CallOption) (*PortalRequestsResponse, error)
+	// PortalRequestShow returns one request with its personal data, and records who reads them.
+	PortalRequestShow(ctx context.Context, in *PortalRequestShowRequest, opts ...grpc.CallOption) (*PortalRequest, error)
 	// MailNotices lists what was and is to be sent by mail.
 	MailNotices(ctx context.Context, in *MailNoticesRequest, opts ...grpc.CallOption) (*MailNoticesResponse, error)
 	// MailSettings returns how a registrar or a member of staff gets mail.
@@ -1979,6 +1985,26 @@ func (c *adminClient) DataRequests(ctx context.Context, in *DataRequestsRequest,
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(DataRequestsResponse)
 	err := c.cc.Invoke(ctx, Admin_DataRequests_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) PortalRequests(ctx context.Context, in *PortalRequestsRequest, opts ...grpc.CallOption) (*PortalRequestsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(PortalRequestsResponse)
+	err := c.cc.Invoke(ctx, Admin_PortalRequests_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) PortalRequestShow(ctx context.Context, in *PortalRequestShowRequest, opts ...grpc.CallOption) (*PortalRequest, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(PortalRequest)
+	err := c.cc.Invoke(ctx, Admin_PortalRequestShow_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2546,6 +2572,10 @@ type AdminServer interface {
 	OutboxStatus(context.Context, *OutboxStatusRequest) (*OutboxStatusResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error)
+	// PortalRequests lists what was asked for on the site for registrants, without personal data.
+	PortalRequests(context.Context, *PortalRequestsRequest) (*PortalRequestsResponse, error)
+	// PortalRequestShow returns one request with its personal data, and records who reads them.
+	PortalRequestShow(context.Context, *PortalRequestShowRequest) (*PortalRequest, error)
 	// MailNotices lists what was and is to be sent by mail.
 	MailNotices(context.Context, *MailNoticesRequest) (*MailNoticesResponse, error)
 	// MailSettings returns how a registrar or a member of staff gets mail.
@@ -2751,6 +2781,12 @@ func (UnimplementedAdminServer) OutboxStatus(context.Context, *OutboxStatusReque
 }
 func (UnimplementedAdminServer) DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method DataRequests not implemented")
+}
+func (UnimplementedAdminServer) PortalRequests(context.Context, *PortalRequestsRequest) (*PortalRequestsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method PortalRequests not implemented")
+}
+func (UnimplementedAdminServer) PortalRequestShow(context.Context, *PortalRequestShowRequest) (*PortalRequest, error) {
+	return nil, status.Error(codes.Unimplemented, "method PortalRequestShow not implemented")
 }
 func (UnimplementedAdminServer) MailNotices(context.Context, *MailNoticesRequest) (*MailNoticesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method MailNotices not implemented")
@@ -3500,6 +3536,42 @@ func _Admin_DataRequests_Handler(srv interface{}, ctx context.Context, dec func(
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).DataRequests(ctx, req.(*DataRequestsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_PortalRequests_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PortalRequestsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).PortalRequests(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_PortalRequests_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).PortalRequests(ctx, req.(*PortalRequestsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_PortalRequestShow_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PortalRequestShowRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).PortalRequestShow(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_PortalRequestShow_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).PortalRequestShow(ctx, req.(*PortalRequestShowRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -4383,6 +4455,14 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "DataRequests",
 			Handler:    _Admin_DataRequests_Handler,
+		},
+		{
+			MethodName: "PortalRequests",
+			Handler:    _Admin_PortalRequests_Handler,
+		},
+		{
+			MethodName: "PortalRequestShow",
+			Handler:    _Admin_PortalRequestShow_Handler,
 		},
 		{
 			MethodName: "MailNotices",

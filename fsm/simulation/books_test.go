@@ -189,6 +189,7 @@ func (b *books) judge(e *event) {
 	b.delegations(e)
 	b.failing(e)
 	b.mail(e)
+	b.portal(e)
 	b.onboarding(e)
 	b.drops(e)
 	b.money(e)

@@ -151,7 +151,7 @@ func (w *world) readMessages(tx *store.ReadTx, e *event) {
 }
 
 func (e *event) findDeed() {
-	e.executed = e.command
+	e.executed = e.portalOrder()
 	switch p := e.proposal; {
 	case e.command.GetApprovalDecide().GetApprove() && p.State == registry.ProposalWaits && p.Method == "":
 		e.executed, e.approver = proposedCommand(p), e.sender()

@@ -34,7 +34,7 @@ type generator struct {
 
 // generators has a row for every command of the log.
 func generators() []generator {
-	return slices.Concat(probeGenerators(), followGenerators(), domainGenerators(), objectGenerators(), staffGenerators(), peopleGenerators(), policyGenerators(), eligibilityGenerators(), verificationGenerators(), mailGenerators(), onboardingGenerators(), webhookGenerators(), clusterGenerators(), erasureGenerators(), billingGenerators(), bankGenerators(), zoneGenerators())
+	return slices.Concat(probeGenerators(), followGenerators(), domainGenerators(), objectGenerators(), staffGenerators(), peopleGenerators(), policyGenerators(), eligibilityGenerators(), verificationGenerators(), mailGenerators(), portalGenerators(), onboardingGenerators(), webhookGenerators(), clusterGenerators(), erasureGenerators(), billingGenerators(), bankGenerators(), zoneGenerators())
 }
 
 func byRegistrar() sender { return sender{kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR} }
@@ -113,6 +113,8 @@ type dice struct {
 	calm    int
 	number  int // of the step
 	planned []*fsmpb.Command
+	// following are the verbs that are generated next, each from the state that the last has left.
+	following []string
 
 	// Of the command that is being made: who sends it, if the generator has chosen, and why.
 	actor  *fsmpb.Actor
@@ -203,7 +205,7 @@ func (g *dice) inDays(days int) int64 { return g.now.AddDate(0, 0, days).UnixMil
 // nextTime returns when the next step comes: mostly at once, so that much happens within an hour.
 func (g *dice) nextTime() time.Time {
 	now := g.w.now
-	if len(g.planned) > 0 || !g.oneIn(g.calm) {
+	if len(g.planned)+len(g.following) > 0 || !g.oneIn(g.calm) {
 		return now
 	}
 	switch g.IntN(10) {
@@ -230,6 +232,11 @@ func (g *dice) nextCommand() *fsmpb.Command {
 	g.state = g.w.is
 	for len(g.planned) == 0 {
 		row := pick(g, g.urn...)
+		if len(g.following) > 0 {
+			all := generators()
+			row = &all[slices.IndexFunc(all, func(other generator) bool { return other.verb == g.following[0] })]
+			g.following = g.following[1:]
+		}
 		g.actor, g.by, g.reason = nil, g.someRegistrar(), usualReason
 		body := row.body(g)
 		if body == nil {

@@ -41,6 +41,7 @@ func changeVerification(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 		return
 	}
 	changeMail(g, p)
+	changePortal(g, p)
 	p.VerifyOnCreate, p.VerifyFields = g.oneIn(3), some(g, 2, "name", "email")
 	p.VerifyHoldAfterDays, p.VerifyDeleteAfterDays = must(registry.HoldDelayOf(g.days(0, 3, 14))), g.days(0, 15, 40)
 }

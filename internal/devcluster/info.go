@@ -43,6 +43,7 @@ type Node struct {
 	Gossip  string `json:"gossip"`
 	Console string `json:"console"`
 	API     string `json:"api"`
+	Portal  string `json:"portal"`
 }
 
 // Registrar is a registrar with what it logs in with.

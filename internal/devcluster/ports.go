@@ -20,8 +20,9 @@ const (
 	PortConsole
 	PortConsoleCert
 	PortTest
-	PortAPI   = PortTest + TestRegistries
-	PortsUsed = PortAPI + 1
+	PortAPI    = PortTest + TestRegistries
+	PortPortal = PortAPI + 1
+	PortsUsed  = PortPortal + 1
 )
 
 // TestRegistries is how many a node runs: one for each registrar.

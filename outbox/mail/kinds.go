@@ -13,6 +13,10 @@ type kind struct {
 	name string
 	// isAlone gives each notice a mail of its own.
 	isAlone bool
+	// isPrompt sends a notice without waiting for others.
+	isPrompt bool
+	// daily, if set, bounds these mails to one address within 24 hours, apart from all others.
+	daily int
 	// find lists what is owed now; it is nil where the state machine queues the notices. An occasion
 	// that is still listed after registry.NoticeMemory is mailed again.
 	find func(*Sender, *store.ReadTx) []occasion
@@ -27,7 +31,7 @@ type occasion struct {
 }
 
 func kinds() []kind {
-	return []kind{
+	return append([]kind{
 		{name: registry.NoticeExpiry, describe: ofName(describeExpiry)},
 		{name: registry.NoticeExpired, describe: ofName(describeExpired)},
 		{name: registry.NoticeTransferRequested, describe: ofName(describeTransferRequest)},
@@ -39,13 +43,27 @@ func kinds() []kind {
 		{name: "digest", isAlone: true, find: findDigests, describe: describeDigest},
 		{name: "approval", find: findApprovals, describe: describeApproval},
 		{name: "case", find: findOverdueCases, describe: describeCase},
+	}, portalKinds()...)
+}
+
+// counter returns under what the mails of a kind to an address are counted.
+func counter(kindName, address string) string {
+	if k := kindNamed(portalKinds(), kindName); k != nil {
+		return address + " " + k.name
 	}
+	return address
 }
 
 // mailboxOf returns where a recipient gets mail, unchecked, and in which language. The address is
 // empty for somebody who gets none.
 func mailboxOf(tx *store.ReadTx, to registry.Recipient) (box Mailbox, language string) {
 	kind, id := to.Parts()
+	if kind == registry.ToRequest { // without a name, which a stranger could have typed
+		if request, found := tx.PortalRequest(id); found {
+			box.Address = request.Address
+		}
+		return box, ""
+	}
 	if kind == registry.ToContact {
 		c, found := tx.Contact(registry.ContactID(id))
 		if !found {

@@ -50,8 +50,8 @@ type Mailer struct {
 	From      Mailbox
 	// Language is for recipients who have none of their own, and TemplateDir may be empty.
 	Language, TemplateDir string
-	// Console is the URL of the console with a trailing slash, or empty.
-	Console string
+	// Console and Portal are the URLs of the console and of the site for registrants, with a trailing slash, or empty.
+	Console, Portal string
 	// Interval is how often there is a look for mail to send, and how long a notice waits for others.
 	Interval time.Duration
 	Log      *slog.Logger

@@ -87,6 +87,10 @@ func (s *Sender) draft(g *group) (*draft, error) {
 				links[n.Recipient], ref.LinkSha256 = s.newLink(tx, n.Recipient, cmp.Or(g.language, s.Language))
 				now.item.Link = links[n.Recipient]
 			}
+			if now.item.linkWithoutSecret != "" {
+				secret := rand.Text()
+				now.item.Link, ref.LinkSha256 = now.item.linkWithoutSecret+secret, registry.LinkHash(secret, now.to.Address)
+			}
 			d.to, d.items, d.refs, d.attempts = cmp.Or(d.to, now.to), append(d.items, now.item), append(d.refs, ref), max(d.attempts, n.Attempts)
 			about = append(about, ref.GetRecipient(), ref.GetKey(), fmt.Sprint(ref.GetQueuedAtMs()))
 		}
@@ -103,12 +107,16 @@ func (s *Sender) newLink(tx *store.ReadTx, to registry.Recipient, language strin
 	if !found || !fsm.MayConfirmByLink(tx, c) {
 		return "", nil
 	}
-	if s.Console == "" {
+	site := s.Console
+	if s.Portal != "" && fsm.HasPortal(tx) {
+		site = s.Portal
+	}
+	if site == "" {
 		s.Log.Error("a mail goes without its link, because this node's configuration has no console.base_url")
 		return "", nil
 	}
 	secret := rand.Text()
-	return s.Console + "confirm-email?" + url.Values{"id": {id}, "code": {secret}, "lang": {language}}.Encode(), registry.LinkHash(secret, c.MailAddress())
+	return site + "confirm-email?" + url.Values{"id": {id}, "code": {secret}, "lang": {language}}.Encode(), registry.LinkHash(secret, c.MailAddress())
 }
 
 // prepare returns the mail of a draft, or else what becomes of its notices.
@@ -125,13 +133,13 @@ func (s *Sender) prepare(t templates, g *group, d *draft) (*message, *fsmpb.Mail
 	if kind, _ := g.notices[0].Recipient.Parts(); kind == registry.ToContact {
 		bound = maxDailyToContact
 	}
-	if times := s.recent[g.address]; d.attempts == 0 && len(times) >= bound {
+	if times := s.recent[counter(g.kind, g.address)]; d.attempts == 0 && len(times) >= cmp.Or(kindNamed(kinds(), g.kind).daily, bound) {
 		wait := slices.MinFunc(times, time.Time.Compare).Add(day).Sub(s.now())
 		return nil, &fsmpb.MailStep{Step: fsmpb.MailStep_LATER, DelaySeconds: uint32(max(wait, 0)/time.Second) + 1}
 	}
 	mail, err := s.write(t, g.kind, g.language, Mailbox{d.to.Name, address}, d.items)
 	for _, item := range d.items {
-		if item.attach != nil && err == nil {
+		if err = cmp.Or(err, item.fault); item.attach != nil && err == nil {
 			var files []Attachment
 			files, err = item.attach()
 			mail.attachments = append(mail.attachments, files...)
@@ -156,7 +164,8 @@ func (s *Sender) send(ctx context.Context, relay session, g *group, d *draft, ma
 		return err
 	}
 	if d.attempts == 0 {
-		s.recent[g.address] = append(s.recent[g.address], s.now())
+		counted := counter(g.kind, g.address)
+		s.recent[counted] = append(s.recent[counted], s.now())
 	}
 	result := &fsmpb.MailStep{Step: fsmpb.MailStep_SENT}
 	for _, ref := range d.refs {

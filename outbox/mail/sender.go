@@ -53,7 +53,7 @@ type Sender struct {
 	certificates map[registry.RegistrarID]time.Time
 	// nextCaseSearch is when overdue cases are next looked for, in registry time.
 	nextCaseSearch time.Time
-	// recent has the times of the last day's mails, by address in lower case. It is nil until it
+	// recent has the times of the last day's mails, by counter. It is nil until it
 	// has been read from the state.
 	recent map[string][]time.Time
 
@@ -74,11 +74,12 @@ func (s *Sender) now() time.Time {
 func (s *Sender) Run(ctx context.Context) {
 	s.recent = nil // another node may have sent meanwhile
 	for {
+		seen := s.promptMailAt()
 		err := s.round(ctx)
 		if err != nil && ctx.Err() == nil {
 			s.Log.Debug("mail waits", "error", err)
 		}
-		if pause.For(ctx, s.Interval) != nil || err != nil && s.isBroken.Load() {
+		if s.rest(ctx, seen) != nil || err != nil && s.isBroken.Load() {
 			return
 		}
 	}
@@ -187,7 +188,7 @@ func (s *Sender) countRecent(tx *store.ReadTx) {
 		tx.EachNoticeBack(store.DoneNotices, func(n *registry.Notice) bool {
 			if n.State == registry.NoticeSent && !isCounted[n.MessageID] {
 				box, _ := mailboxOf(tx, n.Recipient)
-				address := addressKey(box.Address)
+				address := counter(n.Kind, addressKey(box.Address))
 				s.recent[address], isCounted[n.MessageID] = append(s.recent[address], n.At), true
 			}
 			return n.At.After(since)
@@ -260,7 +261,7 @@ func (s *Sender) dueGroups(tx *store.ReadTx) (groups []*group) {
 		}
 		key := s.describe(tx, k, n).groupKey
 		if g := open[key]; g == nil || len(g.notices) == fsm.MaxNoticesOfStep {
-			if now.Sub(n.At) < s.Interval {
+			if now.Sub(n.At) < s.Interval && !k.isPrompt {
 				return true
 			}
 			open[key] = &group{groupKey: key}

@@ -41,6 +41,7 @@ type letter struct {
 type Item struct {
 	Name, Registrar, Text  string
 	Amount, Limit, Urgency string
+	Reference, State       string
 	Date, Until            time.Time
 	// IsOver says that Date has passed: the name is on hold or deleted, or the finding has ended.
 	IsOver bool
@@ -52,6 +53,10 @@ type Item struct {
 	address, language string
 	// wantsLink asks for a link that verifies the recipient's address.
 	wantsLink bool
+	// linkWithoutSecret, if set, becomes Link, with a new secret at its end.
+	linkWithoutSecret string
+	// fault is why the mail cannot be written.
+	fault error
 	// mayRepeat sets letter.MayRepeat.
 	mayRepeat bool
 	// attach, if set, is called outside of any view of the state.

@@ -48,6 +48,7 @@ func (c *checker) objects() {
 	o.webhooks()
 	o.apiTokens()
 	o.mail()
+	o.portal()
 	c.erasures()
 }
 

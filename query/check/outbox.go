@@ -55,6 +55,10 @@ func (o *objectCheck) mail() {
 			switch kind, id := n.Recipient.Parts(); kind {
 			case registry.ToContact:
 				o.requireContact("a notice of the kind "+n.Kind, "recipient", registry.ContactID(id))
+			case registry.ToRequest:
+				if _, found := o.tx.PortalRequest(id); !found {
+					o.problem(MissingReference, "a notice of the kind "+n.Kind, "its request %s does not exist", id)
+				}
 			case registry.ToRegistrar:
 				o.requireRegistrar("a notice of the kind "+n.Kind, registry.RegistrarID(id))
 			}

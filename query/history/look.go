@@ -41,6 +41,9 @@ func (l Look) Opens(c *registry.Contact) bool {
 // SponsorLook is the look of a registrar at its own contacts, which needs no record.
 func SponsorLook(id registry.RegistrarID) Look { return Look{sponsor: id} }
 
+// OwnLook is the look of a contact at itself, which needs no record.
+func OwnLook(c *registry.Contact) Look { return Look{contact: c.ID.Key()} }
+
 // RecentLook returns the look of a member of staff who has given a reason for the contact within
 // LookLasts, and otherwise the zero value.
 func RecentLook(tx *store.ReadTx, staff string, c *registry.Contact) Look {

@@ -279,6 +279,7 @@ func CheckPolicy(name registry.DomainName, p *registry.TLDPolicy) error {
 		{"automation", checkAutomation(&p.Automation)},
 		{"verification", checkVerification(p)},
 		{"mail", checkMail(p)},
+		{"portal", checkPortal(p)},
 		{"rdds", checkRDDS(&p.RDDS)},
 		{"ttl_bounds", checkTTLBounds(p)},
 		{"idn_tables", checkIDN(p)},

@@ -111,7 +111,8 @@ func rules() []rule {
 		{"admin/labellist", with(state, "registry/policy/document", "fsm/fsmpb"), "a file of labels means the same wherever it is handed in"},
 		{"admin", with(operators, "cluster", "escrow/courier", "outbox/webhook"), "the operators' API reaches Raft through cluster and knows no other service"},
 		{"api", with(operators, "admin/jsondoc", "epp/eppxml", "epp/orders"), "of the cluster and of other services the API knows only the messages"},
-		{"console", with(operators, "epp/orders", "epp/eppxml", "admin/calendar"), "of the cluster and of other services the console knows only the messages"},
+		{"console", with(operators, "admin/jsondoc", "epp/orders", "epp/eppxml", "admin/calendar"), "of the cluster and of other services the console knows only the messages"},
+		{"console/portal", with(services, "epp/orders", "epp/eppxml"), "the site for registrants can reach neither the operators' calls nor the console"},
 	}
 }
 

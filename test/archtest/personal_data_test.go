@@ -13,9 +13,13 @@ func TestPersonalDataNeedALook(t *testing.T) {
 	personal := []string{"Postal", "Voice", "AdditionalEmail", "SearchNames", "ShownName"}
 	exempt := []string{
 		"console/order_contact.go", // a registrar's form for its own contact
+		"admin/jsondoc/portal.go",  // an applicant, whom admin gives out once the look is on record
 		"query/listing/objects.go", // the names of organisation objects, which are public
 	}
 	for _, s := range sources(t) {
+		if s.pkg == "console/portal" { // it answers the contacts themselves
+			continue
+		}
 		if s.test || s.made || slices.Contains(exempt, s.path) || !slices.ContainsFunc([]string{"admin", "api", "console", "query/listing", "query/report", "query/check", "query/contactcopy"}, func(p string) bool { return within(s.pkg, p) }) {
 			continue
 		}

@@ -35,7 +35,7 @@ func NewDevCommand(a *cli.App) *cobra.Command {
 credit, keeps them running until Ctrl-C, and prints what to try. When all is ready, DIR/dev.json
 says where everything is. Started again on the same directory it resumes the cluster. Node I (from
 1) has the ports BASE+100*I for EPP, then +1 DNS, +2 WHOIS, +3 RDAP, +4 admin, +5 metrics, +6 Raft,
-+7 gossip, +8 console, +9 console with a certificate, +12 HTTP API.
++7 gossip, +8 console, +9 console with a certificate, +12 HTTP API, +13 site for registrants.
 
 A node that is killed from outside stays down until "cadastre dev --dir DIR --start NODE" in another
 shell brings it back.`,

@@ -123,6 +123,7 @@ func (d *devCluster) prepareNode(ca *identity.CA, m devMember) error {
 		WHOIS:   node.WHOISConfig{Listen: d.settings.address(m, devcluster.PortWHOIS), RateLimit: devRDDSLimit()},
 		RDAP:    node.RDAPConfig{Listen: d.settings.address(m, devcluster.PortRDAP), RateLimit: devRDDSLimit()},
 		Console: d.consoleConfig(m),
+		Portal:  d.portalConfig(m),
 		Mail: node.MailConfig{
 			Dir: filepath.Join("..", devMailDir), From: "Cadastre dev <notices@nic.example>", Operators: []string{"operator@nic.example"}, Interval: node.Duration(devMailInterval),
 		},
@@ -233,7 +234,7 @@ func (d *devCluster) info() *devcluster.Info {
 			pid = p.pid()
 		}
 		info.Nodes = append(info.Nodes, devcluster.Node{
-			RDAP: "https://" + d.settings.address(m, devcluster.PortRDAP) + "/", Console: d.consoleURL(m), API: d.apiURL(m),
+			RDAP: "https://" + d.settings.address(m, devcluster.PortRDAP) + "/", Console: d.consoleURL(m), API: d.apiURL(m), Portal: d.portalURL(m),
 			ID: m.id(), Role: m.Role.String(), PID: pid, Data: d.path(m.id(), "data"), Log: d.logPath(m), Config: d.configPath(m),
 			EPP: d.settings.address(m, devcluster.PortEPP), DNS: d.settings.address(m, devcluster.PortDNS), WHOIS: d.settings.address(m, devcluster.PortWHOIS),
 			Admin: d.settings.address(m, devcluster.PortAdmin), Metrics: "http://" + d.settings.address(m, devcluster.PortMetrics) + "/metrics",

@@ -42,6 +42,21 @@ func (d *devCluster) consoleURL(m devMember) string {
 	return cfg.Console.BaseURL
 }
 
+// portalConfig has the site reached by address, since it needs another host name than the console.
+func (d *devCluster) portalConfig(m devMember) node.PortalConfig {
+	listen := d.settings.address(m, devcluster.PortPortal)
+	return node.PortalConfig{Listen: listen, BaseURL: "https://" + listen + "/", Name: "Example Registry"}
+}
+
+// portalURL is "" for a node without the site for registrants.
+func (d *devCluster) portalURL(m devMember) string {
+	cfg, err := nodecmd.LoadConfig(d.configPath(m))
+	if err != nil {
+		return ""
+	}
+	return cfg.Portal.BaseURL
+}
+
 // apiURL is "" for a node without the API, such as one that an earlier release has made.
 func (d *devCluster) apiURL(m devMember) string {
 	cfg, err := nodecmd.LoadConfig(d.configPath(m))

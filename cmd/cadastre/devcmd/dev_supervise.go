@@ -74,6 +74,9 @@ func (d *devCluster) guide(info *devcluster.Info) string {
 		fmt.Fprintf(&b, "\nThe console is at %s; your browser will warn of its certificate. Log in as staff, or for a registrar:\n", first.Console)
 		fmt.Fprintf(&b, "  cadastre console login --dev %s\n  cadastre console login --dev %[1]s --person %s\n", d.dir, info.People[0].Name)
 	}
+	if first.Portal != "" {
+		fmt.Fprintf(&b, "\nThe site for registrants is at %s once a TLD's policy has portal.enabled.\n", first.Portal)
+	}
 	if first.API != "" {
 		fmt.Fprintf(&b, "\nThe HTTP API is described at %sv1/openapi.json. Get a token for it:\n  cadastre api token create --person %s --dev %s\n", first.API, devOperator, d.dir)
 	}

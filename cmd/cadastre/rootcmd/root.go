@@ -150,6 +150,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		staffcmd.NewApprovalCommand(a),
 		staffcmd.NewCaseCommand(a),
 		staffcmd.NewMailCommand(a),
+		staffcmd.NewPortalCommand(a),
 		tldcmd.NewTLDCommand(a),
 		tldcmd.NewPremiumCommand(a),
 		tldcmd.NewReservedCommand(a),

@@ -17,7 +17,7 @@ var commandGroups = []commandGroup{
 	{"TLDs, prices and launches", "tld premium reserved launch token"},
 	{"Registrars", "registrar billing maintenance"},
 	{"Domains, hosts and contacts", "domain host contact org history show note freeze retention disclosure"},
-	{"Staff, approvals and cases", "person approval audit case console mail api"},
+	{"Staff, approvals and cases", "person approval audit case console portal mail api"},
 	{"Connect other systems", "events webhook outbox"},
 	{"Zones and DNSSEC", "zone key"},
 	{"Escrow, reports and imports", "escrow report import"},
@@ -54,6 +54,7 @@ func unusedFlags() map[string]string {
 		"tld tables":     connection,
 		"key new-seal":   connection,
 		"mail templates": connection,
+		"portal texts":   connection,
 		"epp hello":      "password-file",
 	}
 }

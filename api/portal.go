@@ -1,0 +1,55 @@
+package api
+
+import (
+	"cadastre/admin/jsondoc"
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+func portalRoutes() []route {
+	support := access{staff: registry.SupportRole}
+	return []route{
+		handle("GET /v1/portal-requests", "listPortalRequests", "List what waits for staff on the site for registrants, the oldest first", access{staff: registry.ViewerRole}, listPortalRequests),
+		handle("GET /v1/portal-requests/{id}", "getPortalRequest", "Show a request with its personal data", support, getPortalRequest).
+			explained("The log of disclosures records who has read them."),
+		handle("POST /v1/portal-requests/{id}/approve", "approvePortalRequest", "Register the name of an application with the house registrar", support, decideRequest(fsmpb.PortalDecide_APPROVE)),
+		handle("POST /v1/portal-requests/{id}/refuse", "refusePortalRequest", "Refuse an application or a request for erasure", support, decideRequest(fsmpb.PortalDecide_REFUSE)).
+			explained("The reason is mailed to who asked."),
+		handle("POST /v1/portal-requests/{id}/erase", "erasePortalRequest", "Delete a request with its personal data, and tell nobody", support, decideRequest(fsmpb.PortalDecide_ERASE)),
+	}
+}
+
+// PortalRequests are requests from the site for registrants.
+type PortalRequests struct {
+	Items []jsondoc.PortalRequest `json:"items"`
+}
+
+type listPortalRequestsInput struct {
+	All bool `query:"all" doc:"Also list those that wait for a link in a mail, and those that have ended within 30 days."`
+}
+
+func listPortalRequests(c *call, in *listPortalRequestsInput) (*PortalRequests, error) {
+	response, err := c.admin().PortalRequests(c.ctx, &clusterpb.PortalRequestsRequest{All: in.All})
+	return &PortalRequests{Items: converted(response.GetRequests(), jsondoc.PortalRequestOf)}, err
+}
+
+type portalRequestPath struct {
+	ID string `path:"id" max:"100" example:"K7M2QX9ABC" doc:"The request's reference."`
+}
+
+func getPortalRequest(c *call, in *portalRequestPath) (*jsondoc.PortalRequest, error) {
+	response, err := c.admin().PortalRequestShow(c.ctx, &clusterpb.PortalRequestShowRequest{Id: in.ID})
+	return new(jsondoc.PortalRequestOf(response)), err
+}
+
+type decideRequestInput struct {
+	portalRequestPath
+	reasoned
+}
+
+func decideRequest(decision fsmpb.PortalDecide_Decision) func(*call, *decideRequestInput) (*Outcome, error) {
+	return func(c *call, in *decideRequestInput) (*Outcome, error) {
+		return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_PortalDecide{PortalDecide: &fsmpb.PortalDecide{Id: in.ID, Decision: decision}}})
+	}
+}

@@ -1,0 +1,165 @@
+package staffcmd
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/admin/jsondoc"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/console/portal"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// NewPortalCommand returns the command "portal".
+func NewPortalCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	cmd := &cobra.Command{
+		Use:   "portal",
+		Short: "Decide on requests from the site for registrants",
+		Long: `On the site for registrants, people apply for names and ask for their data to be erased. Their
+requests wait here for staff with the role support.`,
+		Example: "  cadastre portal list\n  cadastre portal approve K7M2QX9ABC --reason 'paid on 3 March'",
+	}
+	flags.AddFlags(cmd)
+	cmd.AddCommand(newPortalListCommand(a, flags), newPortalShowCommand(a, flags), newPortalTextsCommand(a))
+	cmd.AddCommand(
+		withPortalDecision(a, flags, fsmpb.PortalDecide_APPROVE, "approved", &cobra.Command{
+			Use:     "approve REFERENCE",
+			Short:   "Register the name of an application",
+			Long:    "Creates the applicant's contact and registers the name with the house registrar, at today's price. The applicant gets a mail.",
+			Example: "  cadastre portal approve K7M2QX9ABC --reason 'paid on 3 March'",
+		}),
+		withPortalDecision(a, flags, fsmpb.PortalDecide_REFUSE, "refused", &cobra.Command{
+			Use:     "refuse REFERENCE --reason TEXT",
+			Short:   "Refuse an application or a request for erasure",
+			Long:    "Refuses a request that waits. The reason is mailed to who asked.",
+			Example: "  cadastre portal refuse K7M2QX9ABC --reason 'Somebody else paid for the name first.'",
+		}),
+		withPortalDecision(a, flags, fsmpb.PortalDecide_ERASE, "erased", &cobra.Command{
+			Use:     "erase REFERENCE",
+			Short:   "Delete a request with its personal data",
+			Long:    "Deletes a request in any state, and tells nobody. To erase a contact, use \"cadastre contact erase\".",
+			Example: "  cadastre portal erase K7M2QX9ABC",
+		}),
+	)
+	return cmd
+}
+
+func withPortalDecision(a *cli.App, flags *cli.ConnFlags, decision fsmpb.PortalDecide_Decision, done string, cmd *cobra.Command) *cobra.Command {
+	var reason string
+	cmd.Args = cobra.ExactArgs(1)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if decision == fsmpb.PortalDecide_REFUSE && reason == "" {
+			return &cli.UsageError{Reason: "give --reason: it is mailed to who asked"}
+		}
+		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+			id := strings.ToUpper(args[0])
+			result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_PortalDecide{PortalDecide: &fsmpb.PortalDecide{Id: id, Decision: decision}}})
+			if err != nil {
+				return err
+			}
+			text, isPending := "The request "+id+" is "+done+".", registry.Code(result.GetCode()) == registry.CodeOKPending
+			if decision == fsmpb.PortalDecide_APPROVE {
+				text += " The house registrar is charged " + registry.FormatMinorUnits(result.GetChargedMinor()) + " " + result.GetCurrency() + "."
+			}
+			if isPending {
+				text += " The registration waits for manual review; see: cadastre approval list"
+			}
+			return a.PrintResult(map[string]any{"id": id, "state": done, "waits_for_review": isPending, "raft_index": result.GetIndex()}, text)
+		})
+	}
+	cmd.Flags().StringVar(&reason, "reason", "", "why; the audit log keeps it")
+	return cmd
+}
+
+func newPortalListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var asCSV bool
+	request := &clusterpb.PortalRequestsRequest{}
+	cmd := &cobra.Command{
+		Use:     "list",
+		Short:   "List the requests that wait for staff",
+		Long:    "Lists the requests that wait, the oldest first, without personal data. \"taken\" says that somebody else has got the name.",
+		Example: "  cadastre portal list --all --csv",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				response, err := client.PortalRequests(ctx, request)
+				if err != nil {
+					return cli.UserError(err)
+				}
+				return printPortalRequests(a, asCSV, response.GetRequests())
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&request.All, "all", false, "also list those that wait for a link in a mail, and those that have ended")
+	cmd.Flags().BoolVar(&asCSV, "csv", false, "print comma-separated values")
+	return cmd
+}
+
+func printPortalRequests(a *cli.App, asCSV bool, requests []*clusterpb.PortalRequest) error {
+	printer := a.NewRowPrinter(asCSV)
+	if err := printer.Begin([]string{"id", "kind", "state", "name", "contact", "years", "price", "currency", "taken", "created_at"}); err != nil {
+		return err
+	}
+	for _, request := range requests {
+		r, years, taken := jsondoc.PortalRequestOf(request), "", ""
+		if r.Years > 0 {
+			years, taken = strconv.Itoa(int(r.Years)), strconv.FormatBool(r.IsTaken)
+		}
+		if err := printer.Row([]string{r.ID, r.Kind, r.State, r.Name, r.Contact, years, r.Price, r.Currency, taken, r.CreatedAt}); err != nil {
+			return err
+		}
+	}
+	return printer.End()
+}
+
+func newPortalShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return &cobra.Command{
+		Use:     "show REFERENCE",
+		Short:   "Show a request with its personal data",
+		Long:    "Shows who has made a request. \"cadastre disclosure log\" records that you have looked.",
+		Example: "  cadastre portal show K7M2QX9ABC",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				response, err := client.PortalRequestShow(ctx, &clusterpb.PortalRequestShowRequest{Id: strings.ToUpper(args[0])})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				r := jsondoc.PortalRequestOf(response)
+				lines := []string{fmt.Sprintf("%s: %s, %s", r.ID, r.Kind, r.State)}
+				for _, pair := range append([][2]string{
+					{"Domain", r.Name}, {"Contact", r.Contact}, {"Price", strings.TrimSpace(r.Price + " " + r.Currency)}, {"Received", r.CreatedAt}, {"Decided by", r.DecidedBy},
+				}, r.Person.Facts()...) {
+					if pair[1] != "" {
+						lines = append(lines, fmt.Sprintf("  %-16s %s", pair[0], pair[1]))
+					}
+				}
+				return a.PrintResult(r, strings.Join(lines, "\n"))
+			})
+		},
+	}
+}
+
+func newPortalTextsCommand(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:     "texts DIR",
+		Short:   "Write the built-in texts of the site into a directory",
+		Long:    "Writes the files LANGUAGE/NAME.toml, which you can edit or translate, and name in text_dir of the section [portal]. It replaces no file.",
+		Example: "  cadastre portal texts /etc/cadastre/texts",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			if err := os.CopyFS(args[0], portal.BuiltInTexts()); err != nil {
+				return fmt.Errorf("write the texts: %w; name a new directory", err)
+			}
+			return a.PrintResult(map[string]any{"dir": args[0]}, "Wrote the texts into "+args[0]+". Delete those that you do not change.")
+		},
+	}
+}

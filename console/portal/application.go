@@ -1,0 +1,216 @@
+package portal
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+func applicationRoutes() []route {
+	return []route{
+		{Path: "/{$}", Access: public, Menu: "search.title", Show: showSearch},
+		{Path: "/apply", Access: public, Limit: limitApplications, Show: showApplication, Submit: apply},
+		{Path: "/confirm", Access: public, Limit: limitLinks, Show: showConfirmation, Submit: confirmApplication},
+	}
+}
+
+func offeredTLDs(tx *store.ReadTx) []*registry.TLD {
+	return slices.DeleteFunc(slices.Clone(tx.TLDs()), func(tld *registry.TLD) bool {
+		_, isOffered := fsm.TakesApplications(tx, tld)
+		return !isOffered
+	})
+}
+
+// offer is a name that the public can apply for.
+type offer struct {
+	tld *registry.TLD
+	// terms has the years as values, each with its price.
+	terms []option
+}
+
+// offerOf returns nil for a name that is taken, reserved or not allowed. The public is not told which.
+func (v *visit) offerOf(name registry.DomainName) (o *offer, err error) {
+	err = v.view(func(tx *store.ReadTx) error {
+		tld, found := tx.TLDOf(name)
+		if !found {
+			return nil
+		}
+		house, isOffered := fsm.TakesApplications(tx, tld)
+		if !isOffered {
+			return nil
+		}
+		_, closed := policy.OpenPhase(tld, tx.Now())
+		if _, taken := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, Registrar: house.ID, OnlyAsks: true}); closed == nil && taken == nil {
+			o = &offer{tld: tld}
+			for years := tld.Policy.MinPeriodYears; years <= tld.Policy.MaxPeriodYears; years++ {
+				o.terms = append(o.terms, option{strconv.Itoa(int(years)), v.term(years, fsm.HousePrice(tx, tld, house.ID, name, years), tld.Policy.Currency)})
+			}
+		}
+		return nil
+	})
+	return o, err
+}
+
+func (v *visit) term(years uint32, minor int64, currency string) string {
+	if years == 1 {
+		return v.text("apply.one_year", "price", v.price(minor, currency))
+	}
+	return v.text("apply.many_years", "years", strconv.Itoa(int(years)), "price", v.price(minor, currency))
+}
+
+func showSearch(v *visit) (*page, error) {
+	if len(v.tlds) == 0 {
+		return seeOther("/login"), nil
+	}
+	var endings []string
+	for _, tld := range v.tlds {
+		endings = append(endings, "."+idn.Display(string(tld.Name)))
+	}
+	p := &page{Title: v.text("search.title"), Sections: []section{{Form: &form{IsQuery: true, Button: v.text("search.send"), Fields: []field{
+		{Name: "q", Label: v.text("search.name"), Hint: v.text("search.hint", "endings", strings.Join(endings, ", ")), Value: v.value("q"), IsRequired: true},
+	}}}}}
+	if v.value("q") == "" {
+		return p, nil
+	}
+	if err := v.allow(limitSearches); err != nil {
+		return nil, err
+	}
+	results, err := v.search()
+	if err != nil {
+		p.showFailure(v, v.failureOf(err))
+	} else {
+		p.Sections = append(p.Sections, section{Title: v.text("search.results"), Items: results})
+	}
+	return p, nil
+}
+
+// search tries a single label under each TLD.
+func (v *visit) search() (results []item, err error) {
+	typed := []string{strings.TrimPrefix(v.value("q"), "www.")}
+	if label := typed[0]; !strings.Contains(label, ".") {
+		typed = nil
+		for _, tld := range v.tlds {
+			typed = append(typed, label+"."+idn.Display(string(tld.Name)))
+		}
+	}
+	for _, text := range typed {
+		name, err := v.nameIn("q", text)
+		if err != nil {
+			return nil, err
+		}
+		o, err := v.offerOf(name)
+		if err != nil {
+			return nil, err
+		}
+		result := item{Title: idn.Display(string(name)), Lines: v.texts("search.taken")}
+		if o != nil {
+			result.Lines = []string{v.text("search.free"), o.terms[0].Label}
+			result.Form = &form{Action: "/apply", IsQuery: true, Button: v.text("search.apply"), Fields: []field{hidden("name", string(name))}}
+		}
+		results = append(results, result)
+	}
+	return results, nil
+}
+
+func (v *visit) appliedName() (registry.DomainName, *offer, error) {
+	name, err := v.parseName("name")
+	if err != nil {
+		return "", nil, err
+	}
+	o, err := v.offerOf(name)
+	if err == nil && o == nil {
+		err = v.invalid("", "error.taken")
+	}
+	return name, o, err
+}
+
+func (v *visit) termField(o *offer) field {
+	return field{Name: "years", Label: v.text("apply.term"), Options: o.terms, IsRequired: true}
+}
+
+func showApplication(v *visit) (*page, error) {
+	if v.r.Method != http.MethodPost { // it shows whether the name is free
+		if err := v.allow(limitSearches); err != nil {
+			return nil, err
+		}
+	}
+	name, o, err := v.appliedName()
+	if err != nil {
+		return nil, err
+	}
+	fields := slices.Concat([]field{hidden("name", string(name)), v.termField(o)}, v.holderFields(o.tld), []field{v.emailField("apply.email_hint")})
+	p := &page{
+		Title: v.text("apply.title", "name", idn.Display(string(name))), Back: &link{Text: v.text("search.title"), URL: "/?" + url.Values{"q": {string(name)}}.Encode()},
+		Sections: []section{{Text: v.texts("apply.about", "apply.privacy"), Form: &form{Button: v.text("apply.send"), Fields: fields}}},
+	}
+	return p, nil
+}
+
+func apply(v *visit) (*page, error) {
+	name, o, err := v.appliedName()
+	if err != nil {
+		return nil, err
+	}
+	if err := v.checkEntries([]field{v.termField(o)}); err != nil {
+		return nil, err
+	}
+	years, _ := strconv.Atoi(v.value("years")) // it is one of the options
+	request := &fsmpb.PortalRequest{Name: string(name), Years: uint32(years)}
+	if request.Holder, err = v.parseHolder(o.tld); err != nil {
+		return nil, err
+	}
+	if request.Address, err = v.parseAddress("email"); err != nil {
+		return nil, err
+	}
+	return v.message("apply.sent", "apply.sent_text", "email", request.GetAddress()), v.request(registry.RequestApplication, request)
+}
+
+// linkedRequest returns the request of a link that works, with its TLD.
+func (v *visit) linkedRequest(kind registry.RequestKind) (r *registry.PortalRequest, tld *registry.TLD, err error) {
+	err = v.view(func(tx *store.ReadTx) error {
+		if r = fsm.RequestWithLink(tx, v.value("id"), v.value("code"), v.now); r == nil || r.Kind != kind {
+			return v.deadLink()
+		}
+		tld, _ = tx.TLDOf(r.Name) // it has the site
+		return nil
+	})
+	return r, tld, err
+}
+
+func (v *visit) spendRequestLink(holder *fsmpb.PortalHolder) (*fsmpb.Result, error) {
+	return v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalConfirm{PortalConfirm: &fsmpb.PortalConfirm{Id: v.value("id"), Secret: v.value("code"), Holder: holder}}})
+}
+
+func (v *visit) applicationFacts(r *registry.PortalRequest) []fact {
+	return []fact{v.fact("search.name", idn.Display(string(r.Name))), v.fact("apply.term", v.term(r.Years, r.PriceMinor, r.Currency))}
+}
+
+func showConfirmation(v *visit) (*page, error) {
+	r, _, err := v.linkedRequest(registry.RequestApplication)
+	if err != nil {
+		return nil, err
+	}
+	return &page{Title: v.text("apply.confirm"), Sections: []section{{
+		Facts: append(v.applicationFacts(r), v.personFacts(&r.Holder.Postal, r.Holder.Voice, r.Address)...), Form: v.linkForm("apply.confirm"),
+	}}}, nil
+}
+
+func confirmApplication(v *visit) (*page, error) {
+	r, tld, err := v.linkedRequest(registry.RequestApplication)
+	if err != nil {
+		return nil, err
+	}
+	_, err = v.spendRequestLink(nil)
+	return &page{Title: v.text("apply.confirmed"), Sections: []section{{
+		Text: v.texts("apply.confirmed_text"), Facts: facts(append(v.applicationFacts(r), v.fact("apply.reference", r.ID), v.fact("apply.payment", tld.Policy.PortalPayment))...),
+	}}}, err
+}

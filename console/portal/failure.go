@@ -1,0 +1,97 @@
+package portal
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"cadastre/registry"
+)
+
+// failure is an error in the visitor's language.
+type failure struct {
+	Status int
+	// Field is the entry that it is about, if any.
+	Field, Text string
+	// Rule is the sentence of a rule of the registry, which is in English.
+	Rule string
+}
+
+func (f *failure) Error() string { return f.Text }
+
+func (v *visit) fail(status int, key string) error {
+	return &failure{Status: status, Text: v.text(key)}
+}
+
+func (v *visit) notFound() error { return v.fail(http.StatusNotFound, "error.not_found") }
+
+func (v *visit) deadLink() error { return v.fail(http.StatusNotFound, "error.link") }
+
+// invalid refuses an entry.
+func (v *visit) invalid(field, key string, pairs ...string) error {
+	return &failure{Status: http.StatusUnprocessableEntity, Field: field, Text: v.text(key, pairs...)}
+}
+
+// failureOf says what a visitor may know of an error. Why a name is locked is left out, because the
+// reason may be a case against its holder.
+func (v *visit) failureOf(err error) *failure {
+	if f, is := errors.AsType[*failure](err); is {
+		return f
+	}
+	refusal, _ := errors.AsType[*registry.Error](err)
+	is := func(codes ...registry.Code) (is bool) {
+		for _, code := range codes {
+			is = is || errors.Is(err, code)
+		}
+		return is
+	}
+	status, key, rule := http.StatusUnprocessableEntity, "error.refused", ""
+	switch {
+	case is(registry.CodeUnavailable, registry.CodeOverloaded, registry.CodeFeatureLevel):
+		status, key = http.StatusServiceUnavailable, "error.later"
+	case is(registry.CodeOutcomeUnknown) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled):
+		status, key = http.StatusServiceUnavailable, "error.unknown"
+	case is(registry.CodeStatusProhibits, registry.CodePendingTransfer, registry.CodeAuthorization, registry.CodeBilling):
+		status, key = http.StatusConflict, "error.locked"
+	case refusal == nil || is(registry.CodeInternal):
+		v.server.cfg.Logger.Error("a page of the site for registrants has failed", "route", v.r.Pattern, "error", err)
+		status, key = http.StatusInternalServerError, "error.later"
+	case refusal.Field == "limit":
+		status, key = http.StatusTooManyRequests, "error.too_many_open"
+	case refusal.Field == "link":
+		status, key = http.StatusNotFound, "error.link"
+	case refusal.Field == "name" && is(registry.CodeObjectExists):
+		key = "error.taken"
+	default:
+		rule = refusal.Reason
+	}
+	return &failure{Status: status, Text: v.text(key), Rule: rule}
+}
+
+func (v *visit) errorPage(err error) *page {
+	if errors.Is(err, errLogIn) {
+		return seeOther("/login")
+	}
+	f := v.failureOf(err)
+	p := &page{Title: v.text("error.title"), Status: f.Status, Failure: f}
+	if v.isOn {
+		p.Sections = []section{{Links: []link{{Text: v.text("site.home"), URL: "/"}}}}
+	}
+	return p
+}
+
+// showFailure puts an error above the page, and the visitor's entries back into its forms.
+func (p *page) showFailure(v *visit, f *failure) {
+	if p.Status, p.Failure = f.Status, f; v.isPartlyDone {
+		f.Text += " " + v.text("error.partly")
+	}
+	for _, s := range p.Sections {
+		for i := 0; s.Form != nil && i < len(s.Form.Fields); i++ {
+			field := &s.Form.Fields[i]
+			if field.Type != "hidden" && v.r.PostForm.Has(field.Name) {
+				field.Value = v.r.PostForm.Get(field.Name)
+			}
+			field.IsInvalid = field.Name == f.Field
+		}
+	}
+}

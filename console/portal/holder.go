@@ -1,0 +1,114 @@
+package portal
+
+import (
+	"errors"
+
+	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/store"
+)
+
+func holderRoutes() []route {
+	return []route{
+		{Path: "/names/{name}/code", Access: holder, Show: showCode, Submit: makeCode},
+		{Path: "/names/{name}/handover", Access: holder, Show: showHandover, Submit: handOver},
+		{Path: "/names/{name}/delete", Access: holder, Show: showDeletion, Submit: deleteName},
+		{Path: "/accept", Access: public, Limit: limitLinks, Show: showOffer, Submit: acceptName},
+	}
+}
+
+func (v *visit) transferWarning() string {
+	if v.domain.Statuses.Has(registry.StatusClientTransferProhibited, registry.StatusServerTransferProhibited) {
+		return v.text("code.locked")
+	}
+	return ""
+}
+
+func showCode(v *visit) (*page, error) {
+	return v.namePage("code.title", section{Warning: v.transferWarning(), Text: v.texts("code.about"), Form: &form{Button: v.text("code.make")}}), nil
+}
+
+// makeCode shows the code in its answer, since the registry keeps only its hash.
+func makeCode(v *visit) (*page, error) {
+	code, body := orders.NewTransferCode(registry.KindDomain, string(v.domain.Name), []*registry.TLD{v.tld})
+	err := v.order(body)
+	shown := section{Warning: v.transferWarning(), Text: v.texts("code.made"), Code: code}
+	if v.isPending {
+		shown.Warning = v.text("done.pending")
+	}
+	return v.namePage("code.title", shown), err
+}
+
+func showHandover(v *visit) (*page, error) {
+	email := v.emailField("handover.email_hint")
+	email.Complete = "off"
+	s := section{Text: v.texts("handover.about"), Form: &form{Button: v.text("handover.send"), IsHarmful: true, Fields: []field{email}}}
+	err := v.view(func(tx *store.ReadTx) error {
+		if offer := tx.HandoverOf(v.domain.Name); offer != nil && fsm.IsHandoverValid(tx, offer) {
+			s = section{
+				Text: []string{v.text("handover.open", "email", offer.Address, "date", v.date(offer.EndsAt))},
+				Form: &form{Button: v.text("handover.withdraw"), Fields: []field{hidden("withdraw", offer.ID)}},
+			}
+		}
+		return nil
+	})
+	return v.namePage("handover.title", s), err
+}
+
+func handOver(v *visit) (*page, error) {
+	if id := v.value("withdraw"); id != "" {
+		return seeOther(v.namePath() + "?done=withdrawn"), v.withdraw(id)
+	}
+	address, err := v.parseAddress("email")
+	if err != nil {
+		return nil, err
+	}
+	return seeOther(v.namePath("handover")), v.request(registry.RequestHandover, &fsmpb.PortalRequest{Name: string(v.domain.Name), Address: address})
+}
+
+func showOffer(v *visit) (*page, error) {
+	offer, tld, err := v.linkedRequest(registry.RequestHandover)
+	if err != nil {
+		return nil, err
+	}
+	return &page{Title: v.text("accept.title", "name", idn.Display(string(offer.Name))), Sections: []section{{
+		Text: []string{v.text("accept.about", "email", offer.Address), v.text("apply.privacy")}, Form: v.linkForm("accept.send", v.holderFields(tld)...),
+	}}}, nil
+}
+
+func acceptName(v *visit) (*page, error) {
+	offer, tld, err := v.linkedRequest(registry.RequestHandover)
+	if err != nil {
+		return nil, err
+	}
+	holder, err := v.parseHolder(tld)
+	if err != nil {
+		return nil, err
+	}
+	result, err := v.spendRequestLink(holder)
+	if registry.Code(result.GetCode()) == registry.CodeOKPending {
+		return v.message("accept.waits", "done.pending"), err
+	}
+	return v.message("accept.done", "accept.done_text", "name", idn.Display(string(offer.Name))), err
+}
+
+func showDeletion(v *visit) (*page, error) {
+	return v.namePage("delete.title", section{Warning: v.text("delete.warning"), Form: &form{Button: v.text("delete.title"), IsHarmful: true, Fields: []field{
+		{Name: "again", Label: v.text("delete.again", "name", idn.Display(string(v.domain.Name))), IsRequired: true},
+	}}}), nil
+}
+
+func deleteName(v *visit) (*page, error) {
+	if name, err := v.parseName("again"); err != nil || name != v.domain.Name {
+		return nil, v.invalid("again", "delete.differs")
+	}
+	err := v.order(&eppxml.DomainDelete{Name: string(v.domain.Name)})
+	if errors.Is(err, registry.CodeAssociationForbids) {
+		return nil, v.invalid("", "delete.has_servers")
+	}
+	return seeOther("/names?done=deleted"), err
+}

@@ -1,0 +1,223 @@
+package portal
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strings"
+
+	"cadastre/epp/orders"
+	"cadastre/fsm"
+	"cadastre/query/disclose"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/store"
+)
+
+const (
+	// namesOfPage is how many names a page lists.
+	namesOfPage = 50
+	// maxNamesLookedAt bounds the names of one contact that are read for a page.
+	maxNamesLookedAt = 5000
+)
+
+func nameRoutes() []route {
+	return []route{
+		{Path: "/names", Access: loggedIn, Menu: "names.title", Show: listNames},
+		{Path: "/names/{name}", Access: anyRole, Show: showName},
+	}
+}
+
+// namesOf returns a page of the contacts' names, and where the next one begins; "" after the last.
+func namesOf(tx *store.ReadTx, contacts []*registry.Contact, after string) (names []registry.DomainName, next registry.DomainName) {
+	for _, c := range contacts {
+		seen, listed := 0, 0
+		tx.EachContactUser(c.ID, after, func(name registry.DomainName) bool {
+			if next != "" && name > next {
+				return false
+			}
+			if seen++; fsm.IsOnPortal(tx, name) {
+				names, listed = append(names, name), listed+1
+			}
+			if listed > namesOfPage || seen == maxNamesLookedAt {
+				next = name
+			}
+			return name != next
+		})
+	}
+	slices.Sort(names)
+	names = slices.DeleteFunc(slices.Compact(names), func(name registry.DomainName) bool { return next != "" && name > next })
+	if len(names) > namesOfPage {
+		return names[:namesOfPage], names[namesOfPage-1]
+	}
+	return names, next
+}
+
+func listNames(v *visit) (*page, error) {
+	p, list := &page{Title: v.text("names.title")}, section{}
+	err := v.view(func(tx *store.ReadTx) error {
+		contacts, isAll := contactsOf(tx, v.session.Address())
+		if !isAll {
+			list.Warning = v.text("names.not_all")
+		}
+		if slices.ContainsFunc(contacts, func(c *registry.Contact) bool { return fsm.MayConfirmByLink(tx, c) }) {
+			p.Sections = []section{{Warning: v.text("names.confirm"), Links: []link{{Text: v.text("data.title"), URL: "/data"}}}}
+		}
+		names, next := namesOf(tx, contacts, v.value("after"))
+		for _, name := range names {
+			if d, found := tx.Domain(name); found {
+				list.Items = append(list.Items, item{Title: idn.Display(string(name)), URL: pathTo("names", string(name)), Lines: []string{
+					v.states(d)[0], v.text("names.line", "date", v.date(d.ExpiresAt), "registrar", registrarFacts(tx, d.Sponsor)[0]),
+				}})
+			}
+		}
+		if next != "" {
+			list.Links = []link{{Text: v.text("site.next"), URL: "/names?" + url.Values{"after": {string(next)}}.Encode()}}
+		} else if len(names) == 0 {
+			list.Text = v.texts("names.none")
+		}
+		return nil
+	})
+	p.Sections = append(p.Sections, list)
+	return p, err
+}
+
+// registrarFacts returns a registrar's name, and the address of its site.
+func registrarFacts(tx *store.ReadTx, id registry.RegistrarID) []string {
+	if r, found := tx.Registrar(id); found {
+		return []string{cmp.Or(r.Name, string(id)), r.URL}
+	}
+	return []string{string(id)}
+}
+
+// states says whether the name works, and then what else holds for it. All follows from statuses
+// that the public sees too.
+func (v *visit) states(d *registry.Domain) []string {
+	key := "state.active"
+	switch {
+	case d.Phase == registry.PhaseRedemption || d.Phase == registry.PhasePendingRestore:
+		key = "state.restorable"
+	case d.Phase != registry.PhaseNone:
+		key = "state.deleted"
+	case d.Statuses.Has(registry.StatusPendingCreate):
+		key = "state.review"
+	case d.Statuses.Has(registry.StatusClientHold, registry.StatusServerHold):
+		key = "state.hold"
+	case !d.HasNameServers():
+		key = "state.inactive"
+	}
+	keys := []string{key}
+	if d.Statuses.Has(registry.StatusPendingUpdate) {
+		keys = append(keys, "state.change_waits")
+	}
+	if d.Transfer.IsPending() {
+		keys = append(keys, "state.transfer")
+	}
+	if d.Statuses.Has(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited) {
+		keys = append(keys, "state.locked")
+	}
+	if d.Statuses.Has(registry.StatusClientTransferProhibited, registry.StatusServerTransferProhibited) {
+		keys = append(keys, "state.transfer_locked")
+	}
+	return v.texts(keys...)
+}
+
+// ownRoles returns the roles that the session's contacts have for the route's name.
+func (v *visit) ownRoles(tx *store.ReadTx) (roles []disclose.Role) {
+	add := func(id registry.ContactID, role disclose.Role) {
+		if c, found := tx.Contact(id); found && c.AddressKey() == v.session.Address() && !slices.Contains(roles, role) {
+			roles = append(roles, role)
+		}
+	}
+	add(v.domain.Registrant, disclose.RoleRegistrant)
+	for _, c := range v.domain.Contacts {
+		add(c.ID, disclose.RoleOf(c.Role))
+	}
+	return roles
+}
+
+func showName(v *visit) (*page, error) {
+	d := v.domain
+	p := &page{Title: idn.Display(string(d.Name)), Back: &link{Text: v.text("names.title"), URL: "/names"}}
+	err := v.view(func(tx *store.ReadTx) error {
+		roles, parts := v.ownRoles(tx), orders.PartsOf(d)
+		var roleTexts []string
+		for _, role := range roles {
+			roleTexts = append(roleTexts, v.text("role."+string(role)))
+		}
+		about := section{Facts: facts(
+			v.fact("name.state", v.states(d)...), v.fact("name.registered", v.date(d.CreatedAt)), v.fact("name.expires", v.date(d.ExpiresAt)),
+			v.fact("name.registrar", registrarFacts(tx, d.Sponsor)...), v.fact("name.role", strings.Join(roleTexts, ", ")),
+			v.fact("servers.title", parts[orders.Servers]...), v.fact("dnssec.title", parts[orders.Signers]...),
+		)}
+		if d.Verification != nil && slices.Contains(roles, disclose.RoleRegistrant) {
+			about.Warning = v.text("name.verify")
+		}
+		p.Sections = []section{about, v.actions(), v.publicData(tx, roles)}
+		return nil
+	})
+	return p, err
+}
+
+func (v *visit) actions() section {
+	s := section{Title: v.text("name.actions")}
+	if !v.rights.ChangesServers || v.domain.Phase != registry.PhaseNone {
+		s.Text = v.texts("name.ask_registrar")
+		return s
+	}
+	add := func(isAllowed bool, below ...string) {
+		for _, path := range below {
+			if isAllowed {
+				s.Links = append(s.Links, link{Text: v.text(path + ".title"), URL: v.namePath(path)})
+			}
+		}
+	}
+	add(true, "servers", "dnssec")
+	add(v.rights.ChangesContacts, "contacts")
+	add(v.rights.IsHolder, "code", "handover", "delete")
+	return s
+}
+
+// publicData shows what RDAP and WHOIS tell the public about these roles.
+func (v *visit) publicData(tx *store.ReadTx, roles []disclose.Role) section {
+	s := section{Title: v.text("name.public")}
+	if shown, found := disclose.DomainOf(tx, v.domain.Name, disclose.Audience{}); found {
+		for _, c := range shown.Contacts {
+			var values []string
+			for _, f := range v.personFacts(&c.Postal, c.Voice, c.Email) {
+				values = append(values, f.Values...)
+			}
+			if slices.Contains(roles, c.Role) {
+				s.Facts = append(s.Facts, v.fact("role."+string(c.Role), append(values, c.Fax.Number, string(c.ID))...))
+			}
+		}
+	}
+	if s.Facts, s.Text = facts(s.Facts...), v.texts("name.public_text"); len(s.Facts) == 0 {
+		s.Text = v.texts("name.nothing_public")
+	}
+	return s
+}
+
+// namePage is a page below that of the route's name.
+func (v *visit) namePage(title string, sections ...section) *page {
+	return &page{Title: v.text(title), Back: &link{Text: idn.Display(string(v.domain.Name)), URL: v.namePath()}, Sections: sections}
+}
+
+// requireUnlocked refuses a change that takes several orders before the first of them.
+func (v *visit) requireUnlocked() error {
+	d := v.domain
+	if d.Phase != registry.PhaseNone || d.Pending != nil || d.Transfer.IsPending() || d.Statuses.Has(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited) {
+		return registry.CodeStatusProhibits
+	}
+	return nil
+}
+
+// update gives the route's name other parts, unless it has them.
+func (v *visit) update(part int, want []string) error {
+	have, parts := orders.PartsOf(v.domain), orders.PartsOf(v.domain)
+	if parts[part] = want; have.Equal(parts) {
+		return nil
+	}
+	body, extensions := orders.Update(v.tld, v.domain, &parts, string(v.domain.Registrant))
+	return v.order(body, extensions...)
+}

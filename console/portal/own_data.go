@@ -1,0 +1,149 @@
+package portal
+
+import (
+	"encoding/json"
+	"net/url"
+	"slices"
+
+	"cadastre/epp/eppxml"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/contactcopy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// contactsOfPage is how many contacts a page shows.
+const contactsOfPage = 20
+
+func ownDataRoutes() []route {
+	return []route{
+		{Path: "/data", Access: loggedIn, Menu: "data.title", Show: showOwnData},
+		{Path: "/data/{id}/download", Access: ownContact, Show: download},
+		{Path: "/data/{id}/confirm", Access: ownContact, Submit: confirmAddress},
+		{Path: "/data/{id}/change", Access: ownContact, Show: showDetails, Submit: changeDetails},
+		{Path: "/data/{id}/erasure", Access: ownContact, Show: showErasure, Submit: askForErasure},
+	}
+}
+
+func showOwnData(v *visit) (*page, error) {
+	p := &page{Title: v.text("data.title")}
+	last := section{Text: v.texts("data.about")}
+	err := v.view(func(tx *store.ReadTx) error {
+		contacts, isAll := contactsOf(tx, v.session.Address())
+		if !isAll {
+			last.Warning = v.text("names.not_all")
+		}
+		contacts = slices.DeleteFunc(contacts, func(c *registry.Contact) bool { return c.ID.Key() <= v.value("after") })
+		if len(contacts) > contactsOfPage {
+			contacts = contacts[:contactsOfPage]
+			last.Links = []link{{Text: v.text("site.next"), URL: "/data?" + url.Values{"after": {contacts[contactsOfPage-1].ID.Key()}}.Encode()}}
+		}
+		for _, c := range contacts {
+			p.Sections = append(p.Sections, v.contactSection(tx, c))
+		}
+		return nil
+	})
+	p.Sections = append(p.Sections, last)
+	return p, err
+}
+
+func (v *visit) contactSection(tx *store.ReadTx, c *registry.Contact) section {
+	postal := postalOf(c)
+	path := func(below string) string { return pathTo("data", string(c.ID), below) }
+	s := section{Title: v.text("data.contact", "id", string(c.ID))}
+	confirmed := "data.not_confirmed"
+	if fsm.MayConfirmAddress(tx, c) {
+		s.Form = &form{Action: path("confirm"), Button: v.text("data.confirm")}
+	} else if c.Checks.Of(registry.CheckedEmail).State == registry.CheckVerified {
+		confirmed = "data.is_confirmed"
+	}
+	s.Facts = facts(append(v.personFacts(&postal, c.Voice, c.MailAddress()),
+		v.fact("data.confirmed", v.text(confirmed)), v.fact("person.id_number", c.Identity.Number), v.fact("name.registrar", registrarFacts(tx, c.Sponsor)...))...)
+	if isEditable(tx, c) {
+		s.Links = []link{{Text: v.text("details.title"), URL: path("change")}}
+	}
+	s.Links = append(s.Links, link{Text: v.text("data.download"), URL: path("download")}, link{Text: v.text("erasure.title"), URL: path("erasure")})
+	return s
+}
+
+// isEditable reports whether the contact is the house registrar's, with one form of its address.
+func isEditable(tx *store.ReadTx, c *registry.Contact) bool {
+	sponsor, found := tx.Registrar(c.Sponsor)
+	return found && sponsor.House && len(c.Postal) == 1
+}
+
+func download(v *visit) (*page, error) {
+	if err := v.allow(limitDownloads); err != nil {
+		return nil, err
+	}
+	p := &page{}
+	return p, v.view(func(tx *store.ReadTx) (err error) {
+		p.download, err = json.MarshalIndent(contactcopy.MakeOwn(tx, v.contact), "", "  ")
+		return err
+	})
+}
+
+func confirmAddress(v *visit) (*page, error) {
+	_, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalVerify{PortalVerify: &fsmpb.PortalVerify{Contact: string(v.contact.ID), Session: v.session[:]}}})
+	return seeOther("/data?done=confirmed"), err
+}
+
+func (v *visit) dataPage(title string, s section) *page {
+	return &page{Title: v.text(title), Back: &link{Text: v.text("data.title"), URL: "/data"}, Sections: []section{s}}
+}
+
+func (v *visit) requireEditable() error {
+	return v.view(func(tx *store.ReadTx) error {
+		if !isEditable(tx, v.contact) {
+			return v.notFound()
+		}
+		return nil
+	})
+}
+
+func showDetails(v *visit) (*page, error) {
+	return v.dataPage("details.title", section{Text: v.texts("details.about"), Form: &form{Button: v.text("site.save"), Fields: v.addressFields(v.contact, nil)}}), v.requireEditable()
+}
+
+// changeDetails leaves the name and the e-mail address alone: another name is another holder, and the
+// address is what logs in.
+func changeDetails(v *visit) (*page, error) {
+	if err := v.requireEditable(); err != nil {
+		return nil, err
+	}
+	postal, voice, err := v.parsePerson(v.addressFields(v.contact, nil))
+	if err != nil {
+		return nil, err
+	}
+	old, change := &v.contact.Postal[0], &eppxml.ContactChg{}
+	if change.PostalInfos = []eppxml.PostalInfoChg{{Type: old.Type, Addr: &postal.Addr}}; old.Type == eppxml.PostalInt && postal.Type != old.Type {
+		change.PostalInfos = []eppxml.PostalInfoChg{{Type: postal.Type, Name: old.Name, Org: &old.Organization, Addr: &postal.Addr}, {Type: old.Type}} // which removes it
+	}
+	if voice != v.contact.Voice.Number {
+		change.Voice = &eppxml.Phone{Number: voice}
+	}
+	return seeOther("/data?done=saved"), v.order(&eppxml.ContactUpdate{ID: string(v.contact.ID), Chg: change})
+}
+
+func showErasure(v *visit) (*page, error) {
+	s := section{Text: v.texts("erasure.about"), Form: &form{Button: v.text("erasure.title"), IsHarmful: true}}
+	err := v.view(func(tx *store.ReadTx) error {
+		if len(tx.ContactUsers(v.contact.ID, 1)) > 0 {
+			s.Warning = v.text("erasure.in_use")
+		}
+		if asked := fsm.ErasureRequestOf(tx, v.contact); asked != nil {
+			s.Text = []string{v.text("erasure.open", "date", v.date(asked.CreatedAt), "id", asked.ID)}
+			s.Form = &form{Button: v.text("erasure.withdraw"), Fields: []field{hidden("withdraw", asked.ID)}}
+		}
+		return nil
+	})
+	return v.dataPage("erasure.title", s), err
+}
+
+func askForErasure(v *visit) (*page, error) {
+	if id := v.value("withdraw"); id != "" {
+		return seeOther("/data?done=withdrawn"), v.withdraw(id)
+	}
+	return seeOther(v.r.URL.EscapedPath()), v.request(registry.RequestErasure, &fsmpb.PortalRequest{Contact: string(v.contact.ID)})
+}

@@ -1,0 +1,165 @@
+package portal
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"mime"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// page describes what page.html shows. Its texts are translated already.
+type page struct {
+	Title string
+	// Status is 0 for 200.
+	Status   int
+	Failure  *failure
+	Back     *link
+	Sections []section
+
+	// In the place of a page, the answer is a redirect or a JSON file if one of these is set.
+	location string
+	download []byte
+}
+
+// section shows its parts in this order.
+type section struct {
+	Title, Warning string
+	Text           []string
+	// Code is for the visitor to copy.
+	Code  string
+	Facts []fact
+	Items []item
+	Form  *form
+	Links []link
+}
+
+type fact struct {
+	Label  string
+	Values []string
+}
+
+// item is an entry of a list, which leads somewhere or has a button.
+type item struct {
+	Title, URL string
+	Lines      []string
+	Form       *form
+}
+
+type link struct {
+	Text, URL, Language string
+	IsCurrent           bool
+}
+
+type form struct {
+	// Action is empty for the page's own path.
+	Action, Button     string
+	Fields             []field
+	IsQuery, IsHarmful bool
+}
+
+type field struct {
+	Name, Label, Hint, Value string
+	// Type is that of an input, or "textarea"; it is empty for text. Complete is its autocomplete.
+	Type, Complete        string
+	Options               []option
+	IsRequired, IsInvalid bool
+}
+
+type option struct{ Value, Label string }
+
+func hidden(name, value string) field { return field{Name: name, Value: value, Type: "hidden"} }
+
+func seeOther(location string) *page { return &page{location: location} }
+
+// message is a page with one paragraph. The pairs fill both texts.
+func (v *visit) message(title, text string, pairs ...string) *page {
+	return &page{Title: v.text(title, pairs...), Sections: []section{{Text: []string{v.text(text, pairs...)}}}}
+}
+
+// facts leaves out those without a value.
+func facts(all ...fact) []fact {
+	return slices.DeleteFunc(all, func(f fact) bool { return len(f.Values) == 0 })
+}
+
+func (v *visit) fact(key string, values ...string) fact {
+	return fact{v.text(key), slices.DeleteFunc(slices.Clone(values), func(value string) bool { return value == "" })}
+}
+
+// frame is a page with what surrounds it.
+type frame struct {
+	*page
+	Language, Site    string
+	Style, Logo, Done string
+	Menu, Languages   []link
+	IsLoggedIn        bool
+	visit             *visit
+}
+
+// T returns a text of the catalogue.
+func (f *frame) T(key string) string { return f.visit.text(key) }
+
+func (v *visit) render(p *page) {
+	switch {
+	case p.location != "":
+		http.Redirect(v.w, v.r, p.location, http.StatusSeeOther)
+		return
+	case p.download != nil:
+		v.w.Header().Set("Content-Type", "application/json")
+		v.w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": "my-data.json"}))
+		_, _ = v.w.Write(p.download) // a browser that has left needs no answer
+		return
+	}
+	s := v.server
+	f := &frame{
+		page: p, Language: v.language, Site: cmp.Or(s.cfg.Name, v.text("site.name")), Style: s.assets.url("portal.css"), Logo: s.assets.url(s.assets.logo),
+		Menu: v.menu(), Languages: v.languages(), IsLoggedIn: v.session != nil, visit: v,
+	}
+	if done := "done." + v.r.URL.Query().Get("done"); s.catalogue[fallbackLanguage][done] != "" && p.Failure == nil {
+		f.Done = v.text(done)
+	}
+	for _, section := range p.Sections {
+		if section.Form != nil {
+			section.Form.Action = cmp.Or(section.Form.Action, v.r.URL.EscapedPath())
+		}
+	}
+	var out bytes.Buffer
+	if err := s.layout.Execute(&out, f); err != nil {
+		s.cfg.Logger.Error("a page of the site for registrants cannot be written", "route", v.r.Pattern, "error", err)
+		http.Error(v.w, v.text("error.later"), http.StatusInternalServerError)
+		return
+	}
+	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	v.w.WriteHeader(cmp.Or(p.Status, http.StatusOK))
+	_, _ = v.w.Write(out.Bytes()) // as above
+}
+
+func (v *visit) menu() (links []link) {
+	for _, rt := range v.server.menu {
+		path := strings.TrimSuffix(rt.Path, "{$}")
+		switch isLoggedIn := v.session != nil; {
+		case !v.isOn, path == "/" && len(v.tlds) == 0, path == "/login" && isLoggedIn, rt.Access != public && !isLoggedIn:
+		default:
+			links = append(links, link{Text: v.text(rt.Menu), URL: path, IsCurrent: path == v.r.URL.Path})
+		}
+	}
+	return links
+}
+
+// languages links to this page in each language. The answer to a form cannot be asked for again, so
+// there they lead to the first page.
+func (v *visit) languages() (links []link) {
+	for _, tag := range slices.Sorted(maps.Keys(v.server.catalogue)) {
+		path, query := "", v.r.URL.Query()
+		if v.r.Method == http.MethodPost {
+			path, query = "/", url.Values{}
+		}
+		query.Set("lang", tag)
+		name := cmp.Or(v.server.catalogue[tag]["site.language"], tag)
+		links = append(links, link{Text: name, URL: path + "?" + query.Encode(), Language: tag, IsCurrent: tag == v.language})
+	}
+	return links
+}

@@ -1,0 +1,139 @@
+package portal
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// The lengths of RFC 5733 section 4.
+const maxLineChars, maxPostalCodeChars, maxPhoneChars = 255, 16, 17
+
+// addressFields ask for a postal address and a telephone number. required has values of the policy's required_fields.
+func (v *visit) addressFields(c *registry.Contact, required []string) []field {
+	p, street := postalOf(c), make([]string, 3)
+	copy(street, p.Street)
+	fields := []field{
+		v.personField("street", "address-line1", street[0], true),
+		v.personField("street2", "address-line2", street[1], false),
+		v.personField("street3", "address-line3", street[2], false),
+		v.personField("postal_code", "postal-code", p.PostalCode, slices.Contains(required, "postal_code")),
+		v.personField("city", "address-level2", p.City, true),
+		v.personField("state", "address-level1", p.StateProvince, slices.Contains(required, "state")),
+		v.personField("country", "country", p.CountryCode, true),
+		v.personField("voice", "tel", strings.Replace(c.Voice.Number, ".", " ", 1), slices.Contains(required, "voice")),
+	}
+	fields[6].Hint, fields[7].Hint, fields[7].Type = v.text("person.country_hint"), v.text("person.voice_hint"), "tel"
+	return slices.DeleteFunc(fields, func(f field) bool { return f.Name == "street3" && f.Value == "" })
+}
+
+func (v *visit) personField(name, complete, value string, isRequired bool) field {
+	f := field{Name: name, Label: v.text("person." + name), Complete: complete, Value: value, IsRequired: isRequired}
+	if !isRequired {
+		f.Label = v.text("site.optional", "label", f.Label)
+	}
+	return f
+}
+
+func (v *visit) emailField(hint string) field {
+	return field{Name: "email", Label: v.text("person.email"), Hint: v.text(hint), Type: "email", Complete: "email", IsRequired: true}
+}
+
+// personFields ask for who somebody is and where.
+func (v *visit) personFields(required []string) []field {
+	return append([]field{v.personField("person", "name", "", true), v.personField("org", "organization", "", slices.Contains(required, "org"))},
+		v.addressFields(&registry.Contact{}, required)...)
+}
+
+// holderFields add what the TLD wants to know of a registrant.
+func (v *visit) holderFields(tld *registry.TLD) []field {
+	p := &tld.Policy
+	kind := field{Name: "kind", Label: v.text("person.kind"), IsRequired: true}
+	for _, k := range []registry.ContactKind{registry.ContactPerson, registry.ContactOrganisation} {
+		if len(p.RegistrantKinds) == 0 || slices.Contains(p.RegistrantKinds, string(k)) {
+			kind.Options = append(kind.Options, option{string(k), v.text("kind." + string(k))})
+		}
+	}
+	fields := append([]field{kind}, v.personFields(p.RequiredFields)...)
+	if p.RequireRegistrantID {
+		kinds := field{Name: "id_type", Label: v.text("person.id_type"), IsRequired: true}
+		for _, name := range registry.IdentityTypes() {
+			kinds.Options = append(kinds.Options, option{name, v.text("identity." + name)})
+		}
+		fields = append(fields, kinds, v.personField("id_country", "", "", true), v.personField("id_number", "", "", true))
+	}
+	return fields
+}
+
+// checkEntries refuses what is missing, too long, or none of a field's options.
+func (v *visit) checkEntries(fields []field) error {
+	for _, f := range fields {
+		longest := maxLineChars
+		if f.Name == "postal_code" {
+			longest = maxPostalCodeChars
+		}
+		switch value := v.value(f.Name); {
+		case value == "" && f.IsRequired, f.Options != nil && !slices.ContainsFunc(f.Options, func(o option) bool { return o.Value == value }):
+			return v.invalid(f.Name, "error.missing", "label", f.Label)
+		case utf8.RuneCountInString(value) > longest || strings.ContainsFunc(value, registry.IsDeceptive):
+			return v.invalid(f.Name, "error.text", "label", f.Label)
+		case strings.HasSuffix(f.Name, "country") && !registry.IsAssignedCountry(strings.ToUpper(value)):
+			return v.invalid(f.Name, "error.country")
+		}
+	}
+	return nil
+}
+
+// parsePerson reads the entries of personFields or addressFields.
+func (v *visit) parsePerson(fields []field) (postal eppxml.PostalInfo, voice string, err error) {
+	if err := v.checkEntries(fields); err != nil {
+		return postal, "", err
+	}
+	voice, isPhone := orders.Phone(v.value("voice"))
+	if !isPhone || len(voice) > maxPhoneChars {
+		return postal, "", v.invalid("voice", "error.voice")
+	}
+	street := slices.DeleteFunc([]string{v.value("street"), v.value("street2"), v.value("street3")}, func(line string) bool { return line == "" })
+	return orders.WithPostalType(eppxml.PostalInfo{Name: v.value("person"), Org: v.value("org"), Addr: eppxml.PostalAddr{
+		Street: street, City: v.value("city"), SP: v.value("state"), PC: v.value("postal_code"), CC: strings.ToUpper(v.value("country")),
+	}}), voice, nil
+}
+
+// parseHolder reads the entries of holderFields.
+func (v *visit) parseHolder(tld *registry.TLD) (*fsmpb.PortalHolder, error) {
+	p, voice, err := v.parsePerson(v.holderFields(tld))
+	if err != nil {
+		return nil, err
+	}
+	h := &registry.Holder{Voice: registry.Phone{Number: voice}, Kind: registry.ContactKind(v.value("kind")), Postal: registry.PostalInfo{
+		Type: p.Type, Name: p.Name, Organization: p.Org, Street: p.Addr.Street, City: p.Addr.City, StateProvince: p.Addr.SP, PostalCode: p.Addr.PC, CountryCode: p.Addr.CC,
+	}}
+	if tld.Policy.RequireRegistrantID {
+		h.Identity = registry.IdentityNumber{Type: v.value("id_type"), Country: strings.ToUpper(v.value("id_country")), Number: v.value("id_number")}
+	}
+	return fsm.HolderToProto(h), nil
+}
+
+// postalOf returns the form in the contact's own script, or the only one.
+func postalOf(c *registry.Contact) (shown registry.PostalInfo) {
+	for _, p := range c.Postal {
+		if shown = p; p.Type == eppxml.PostalLoc {
+			break
+		}
+	}
+	return shown
+}
+
+func (v *visit) personFacts(p *registry.PostalInfo, voice registry.Phone, email string) []fact {
+	return facts(
+		v.fact("person.person", p.Name), v.fact("person.org", p.Organization),
+		v.fact("person.address", append(slices.Clone(p.Street), strings.TrimSpace(p.PostalCode+" "+p.City), p.StateProvince, p.CountryCode)...),
+		v.fact("person.voice", strings.Replace(voice.Number, ".", " ", 1)), v.fact("person.email", email),
+	)
+}

@@ -1,0 +1,180 @@
+package portal
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+func serverRoutes() []route {
+	return []route{
+		{Path: "/names/{name}/servers", Access: changesServers, Show: showServers, Submit: setServers},
+		{Path: "/names/{name}/dnssec", Access: changesServers, Show: showSigners, Submit: setSigners},
+	}
+}
+
+// isGlued reports whether a name server lies in the route's name, so that the zone needs its addresses.
+func (v *visit) isGlued(server registry.DomainName) bool {
+	return strings.HasSuffix("."+string(server), "."+string(v.domain.Name))
+}
+
+func showServers(v *visit) (*page, error) {
+	lines := orders.PartsOf(v.domain)[orders.Servers]
+	err := v.view(func(tx *store.ReadTx) error {
+		for i, name := range v.domain.NameServers {
+			if host, found := tx.Host(name); found && v.isGlued(name) {
+				lines[i] = orders.Server(name, host.Addresses)
+			}
+		}
+		return nil
+	})
+	return v.namePage("servers.title", section{Text: v.texts("servers.about"), Form: &form{Button: v.text("site.save"), Fields: []field{{
+		Name: "servers", Label: v.text("servers.label"), Hint: v.text("servers.hint", "name", string(v.domain.Name)), Type: "textarea", Value: strings.Join(lines, "\n"),
+	}}}}), err
+}
+
+// parseServers reads names, each followed by its addresses.
+func (v *visit) parseServers() (servers []registry.HostAttribute, err error) {
+	for _, word := range slices.Concat(v.lines("servers")...) {
+		word = strings.Trim(word, ",;")
+		if address, err := netip.ParseAddr(word); err == nil && len(servers) > 0 && address.Zone() == "" {
+			last := &servers[len(servers)-1]
+			last.Addresses = append(last.Addresses, address)
+			continue
+		}
+		name, err := v.nameIn("servers", word)
+		if err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(servers, func(s registry.HostAttribute) bool { return s.Name == name }) {
+			return nil, v.invalid("servers", "servers.twice", "name", word)
+		}
+		servers = append(servers, registry.HostAttribute{Name: name})
+	}
+	for _, s := range servers {
+		switch isGlued := v.isGlued(s.Name); {
+		case isGlued && len(s.Addresses) == 0:
+			return nil, v.invalid("servers", "servers.needs_address", "name", string(s.Name))
+		case !isGlued && len(s.Addresses) > 0:
+			return nil, v.invalid("servers", "servers.no_address", "name", string(s.Name))
+		}
+	}
+	return servers, policy.CheckNameServerCount(v.tld, len(servers))
+}
+
+// hostOrders returns the orders that create the host objects, or give them their addresses.
+func (v *visit) hostOrders(servers []registry.HostAttribute) (outside, glued []eppxml.Body, err error) {
+	addresses := func(name registry.DomainName, all []netip.Addr) []string {
+		return strings.Fields(orders.Server(name, all))[1:]
+	}
+	err = v.view(func(tx *store.ReadTx) error {
+		for _, s := range servers {
+			host, found := tx.Host(s.Name)
+			_, isInside := tx.TLDOf(s.Name)
+			switch want := addresses(s.Name, s.Addresses); {
+			case !found && !isInside:
+				outside = append(outside, &eppxml.HostCreate{Name: string(s.Name)})
+			case !found && !v.isGlued(s.Name):
+				return v.invalid("servers", "servers.unknown", "name", string(s.Name))
+			case !found:
+				glued = append(glued, &eppxml.HostCreate{Name: string(s.Name), Addrs: orders.Addresses(want)})
+			case v.isGlued(s.Name):
+				have := addresses(s.Name, host.Addresses)
+				if add, remove := hostChange(orders.Missing(have, want)), hostChange(orders.Missing(want, have)); add != nil || remove != nil {
+					glued = append(glued, &eppxml.HostUpdate{Name: string(s.Name), Add: add, Rem: remove})
+				}
+			}
+		}
+		return nil
+	})
+	return outside, glued, err
+}
+
+func hostChange(addresses []string) *eppxml.HostAddRem {
+	if len(addresses) == 0 {
+		return nil
+	}
+	return &eppxml.HostAddRem{Addrs: orders.Addresses(addresses)}
+}
+
+func (v *visit) prepareHosts(servers []registry.HostAttribute) error {
+	outside, glued, err := v.hostOrders(servers)
+	if err != nil {
+		return err
+	}
+	for i, body := range slices.Concat(outside, glued) {
+		if err := v.order(body); err != nil {
+			return err
+		}
+		v.isPartlyDone = i >= len(outside)
+	}
+	return nil
+}
+
+func setServers(v *visit) (*page, error) {
+	servers, err := v.parseServers()
+	if err != nil {
+		return nil, err
+	}
+	if err := v.requireUnlocked(); err != nil {
+		return nil, err
+	}
+	var want []string
+	for _, s := range servers {
+		if !v.tld.Policy.HostAttributes {
+			s.Addresses = nil
+		}
+		want = append(want, orders.Server(s.Name, s.Addresses))
+	}
+	if !v.tld.Policy.HostAttributes {
+		if err := v.prepareHosts(servers); err != nil {
+			return nil, err
+		}
+	}
+	if err := v.update(orders.Servers, want); err != nil {
+		return nil, err
+	}
+	for _, name := range v.domain.NameServers {
+		if v.isGlued(name) && !slices.Contains(want, string(name)) && !v.isPending {
+			_ = v.order(&eppxml.HostDelete{Name: string(name)}) // it stays if another name uses it
+		}
+	}
+	return v.saved(), nil
+}
+
+func showSigners(v *visit) (*page, error) {
+	f := field{Name: "records", Label: v.text("dnssec.ds"), Hint: v.text("dnssec.ds_hint"), Type: "textarea", Value: strings.Join(orders.PartsOf(v.domain)[orders.Signers], "\n")}
+	if v.tld.Policy.KeyDataInterface {
+		f.Label, f.Hint = v.text("dnssec.keys"), v.text("dnssec.keys_hint")
+	}
+	return v.namePage("dnssec.title", section{Warning: v.text("dnssec.warning"), Text: v.texts("dnssec.about"), Form: &form{Button: v.text("site.save"), Fields: []field{f}}}), nil
+}
+
+// setSigners also takes records as a zone file has them, since providers show them so.
+func setSigners(v *visit) (*page, error) {
+	var want []string
+	for _, words := range v.lines("records") {
+		words = words[1+slices.IndexFunc(words, func(word string) bool { return word == "DS" || word == "DNSKEY" }):]
+		const numbers = 3
+		if len(words) > numbers {
+			words = append(words[:numbers:numbers], strings.Join(words[numbers:], ""))
+		}
+		signer, isSigner := orders.Signer(v.tld, strings.Join(words, " "))
+		if !isSigner {
+			return nil, v.invalid("records", "dnssec.invalid", "line", strings.Join(words, " "))
+		}
+		if !slices.Contains(want, signer) {
+			want = append(want, signer)
+		}
+	}
+	if err := v.update(orders.Signers, want); err != nil {
+		return nil, err
+	}
+	return v.saved(), nil
+}

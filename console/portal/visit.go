@@ -1,0 +1,237 @@
+package portal
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"math"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/webserver"
+	"cadastre/query/disclose"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// languageCookie keeps a visitor's choice until the browser is closed.
+const languageCookie = "__Host-language"
+
+// visit is one request.
+type visit struct {
+	server   *Server
+	ctx      context.Context
+	w        http.ResponseWriter
+	r        *http.Request
+	now      time.Time
+	language string
+
+	// isOn is set if a TLD has the site, and tlds are those that take applications.
+	isOn bool
+	tlds []*registry.TLD
+	// session is nil for the public.
+	session *registry.SessionKey
+	// These are set as the route's access says.
+	contact *registry.Contact
+	domain  *registry.Domain
+	tld     *registry.TLD
+	rights  fsm.PortalRights
+
+	// isPending is set once an order waits for manual review.
+	isPending bool
+	// isPartlyDone is set once a change has taken effect, for the case that a later one fails.
+	isPartlyDone bool
+}
+
+func (v *visit) chooseLanguage() {
+	chosen, kept := v.r.Form.Get("lang"), ""
+	if cookie, err := v.r.Cookie(languageCookie); err == nil {
+		kept = cookie.Value
+	}
+	v.language = cmp.Or(v.server.catalogue.choose(v.r.Header.Get("Accept-Language"), chosen, kept), v.server.cfg.Language)
+	if chosen == v.language {
+		v.setCookie(languageCookie, chosen)
+	}
+}
+
+// setCookie sets a cookie for this host alone; an empty value deletes it.
+func (v *visit) setCookie(name, value string) {
+	cookie := &http.Cookie{Name: name, Value: value, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteLaxMode}
+	if value == "" {
+		cookie.MaxAge = -1
+	}
+	http.SetCookie(v.w, cookie)
+}
+
+// text returns a text of the catalogue. The pairs are names of placeholders and their values.
+func (v *visit) text(key string, pairs ...string) string {
+	return v.server.catalogue.text(v.language, key, pairs...)
+}
+
+// texts returns texts without placeholders.
+func (v *visit) texts(keys ...string) (texts []string) {
+	for _, key := range keys {
+		texts = append(texts, v.text(key))
+	}
+	return texts
+}
+
+func (v *visit) price(minor int64, currency string) string {
+	return strings.Replace(registry.FormatMinorUnits(minor), ".", v.text("site.decimal_mark"), 1) + " " + currency
+}
+
+func (v *visit) date(at time.Time) string {
+	at = at.UTC()
+	return v.text("site.date", "year", at.Format("2006"), "month", at.Format("01"), "day", at.Format("02"))
+}
+
+// value returns an entry as one line.
+func (v *visit) value(name string) string {
+	return strings.Join(strings.Fields(strings.ToValidUTF8(v.r.Form.Get(name), "\uFFFD")), " ")
+}
+
+// lines returns the words of each line of an entry that has any.
+func (v *visit) lines(name string) (lines [][]string) {
+	for line := range strings.Lines(strings.ToValidUTF8(v.r.Form.Get(name), "\uFFFD")) {
+		if words := strings.Fields(line); len(words) > 0 {
+			lines = append(lines, words)
+		}
+	}
+	return lines
+}
+
+// parseName reads an entry as a domain name.
+func (v *visit) parseName(field string) (registry.DomainName, error) {
+	return v.nameIn(field, v.value(field))
+}
+
+func (v *visit) nameIn(field, text string) (registry.DomainName, error) {
+	name, err := disclose.ParseName(strings.TrimSuffix(text, "."))
+	if err != nil {
+		return "", v.invalid(field, "error.name", "name", text)
+	}
+	return name, nil
+}
+
+func (v *visit) parseAddress(field string) (string, error) {
+	address, err := registry.ParseMailAddress(v.value(field))
+	if err != nil {
+		return "", v.invalid(field, "error.email")
+	}
+	return address, nil
+}
+
+func (v *visit) view(fn func(*store.ReadTx) error) error { return v.server.cfg.State.View(fn) }
+
+// allow counts the request against a limit.
+func (v *visit) allow(l limit) error {
+	isAllowed, wait := v.server.limiters[l].Allow(webserver.ClientAddr(v.r.RemoteAddr), 1, v.now)
+	if isAllowed {
+		return nil
+	}
+	v.w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(wait.Seconds()))))
+	return v.fail(http.StatusTooManyRequests, "error.too_many")
+}
+
+// propose has the cluster apply a command of the site, and returns a refusal as an error.
+func (v *visit) propose(command *fsmpb.Command) (*fsmpb.Result, error) {
+	return v.server.propose(v.ctx, command)
+}
+
+func (s *Server) propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
+	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "portal"}
+	if err := fsm.Validate(command); err != nil {
+		return nil, err
+	}
+	result, err := s.cfg.Cluster.Propose(ctx, command)
+	if err != nil {
+		return nil, err
+	}
+	return result, fsm.ResultError(result)
+}
+
+// request records a request under a new reference.
+func (v *visit) request(kind registry.RequestKind, r *fsmpb.PortalRequest) error {
+	r.Id, r.Kind, r.Language = newReference(), string(kind), v.language
+	if kind != registry.RequestApplication {
+		r.Session = v.session[:]
+	}
+	_, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalRequest{PortalRequest: r}})
+	return err
+}
+
+func (v *visit) withdraw(id string) error {
+	_, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalWithdraw{PortalWithdraw: &fsmpb.PortalWithdraw{Id: id, Session: v.session[:]}}})
+	return err
+}
+
+func newReference() string {
+	id := make([]byte, registry.RequestIDLength)
+	_, _ = rand.Read(id) // it never fails
+	for i, b := range id {
+		id[i] = registry.RequestIDLetters[int(b)%len(registry.RequestIDLetters)]
+	}
+	return string(id)
+}
+
+// The result codes of EPP that the site tells apart (RFC 5730 section 3).
+const eppPending, eppFirstError, eppStatusProhibits, eppFailed = 1001, 2000, 2304, 2400
+
+// order sends an EPP command for the house registrar, as the route's contact. The state machine
+// judges that contact's rights again.
+func (v *visit) order(body eppxml.Body, extensions ...[]byte) error {
+	order := &Order{Contact: v.rights.Contact}
+	if v.domain != nil {
+		order.Registrar = v.domain.Sponsor
+	} else {
+		order.Registrar, order.Contact = v.contact.Sponsor, v.contact.ID
+	}
+	var err error
+	if order.Frame, err = orders.Frame("portal-"+newReference(), body, extensions...); err != nil {
+		return err
+	}
+	response, refusal := v.server.cfg.Exchange(v.ctx, order)
+	answer, err := eppxml.ParseResponse(response)
+	switch {
+	case err != nil:
+		return err
+	case answer.Code() < eppFirstError:
+		v.isPending = v.isPending || answer.Code() == eppPending
+		return nil
+	case refusal != nil:
+		return refusal
+	case answer.Code() >= eppFailed:
+		return registry.CodeUnavailable
+	case answer.Code() == eppStatusProhibits:
+		return registry.CodeStatusProhibits
+	default:
+		return &registry.Error{Code: registry.CodeParameterSyntax}
+	}
+}
+
+func pathTo(parts ...string) (path string) {
+	for _, part := range parts {
+		path += "/" + url.PathEscape(part)
+	}
+	return path
+}
+
+// namePath returns the page of the route's name, or one below it.
+func (v *visit) namePath(below ...string) string {
+	return pathTo(append([]string{"names", string(v.domain.Name)}, below...)...)
+}
+
+// saved leads back to the name's page.
+func (v *visit) saved() *page {
+	if v.isPending {
+		return seeOther(v.namePath() + "?done=pending")
+	}
+	return seeOther(v.namePath() + "?done=saved")
+}

@@ -1,0 +1,170 @@
+package console
+
+import (
+	"strings"
+
+	"cadastre/admin/jsondoc"
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	portalRequestsPath = "/portal-requests"
+	// maxCountedPortalRequests is up to where the menu counts those that wait.
+	maxCountedPortalRequests = 100
+)
+
+func portalRequestRoutes() []route {
+	support := access{Staff: registry.SupportRole}
+	return []route{
+		{Path: portalRequestsPath, Access: access{Staff: registry.ViewerRole}, List: listPortalRequests},
+		{Path: portalRequestsPath + "/{id}/show", Access: support, Change: showPortalRequest},
+		{Path: portalRequestsPath + "/{id}/approve", Access: support, Change: approvePortalRequest},
+		{Path: portalRequestsPath + "/{id}/refuse", Access: support, Change: refusePortalRequest},
+		{Path: portalRequestsPath + "/{id}/erase", Access: support, Change: erasePortalRequest},
+	}
+}
+
+func countPortalRequests(_ *request, tx *store.ReadTx) int {
+	return tx.CountPortalRequests(registry.RequestWaiting, maxCountedPortalRequests)
+}
+
+func listPortalRequests(req *request) (*list, error) {
+	states := []registry.RequestState{registry.RequestWaiting}
+	if req.value("show") == "others" {
+		states = registry.RequestStates()[1:]
+	}
+	l := &list{
+		Head:    head{Title: "Applications", Subtitle: "People apply for names, and ask for erasure, on the site for registrants. Approve an application once it is paid."},
+		Empty:   "There is no " + req.such() + "request.",
+		Filters: []field{{Name: "show", Label: "State", Kind: fieldSelect, Options: []option{{"", "Waiting"}, {"others", "Unconfirmed or ended"}}}, {Name: "q", Label: "Reference or name"}},
+		Columns: []column{
+			{Name: "id", Label: "Reference"}, {Name: "request", Label: "Request"}, {Name: "price", Label: "Price"}, {Name: "state", Label: "State"},
+			{Name: "created_at", Label: "Received"}, {Name: "accept", Label: "Accept"}, {Name: "reject", Label: "Reject"},
+		},
+	}
+	return l, req.view(func(tx *store.ReadTx) error {
+		for _, state := range states {
+			tx.EachPortalRequest(state, func(r *registry.PortalRequest) bool {
+				l.Rows = append(l.Rows, req.portalRequestRow(tx, r))
+				return req.ctx.Err() == nil
+			})
+		}
+		return req.ctx.Err()
+	})
+}
+
+func (req *request) portalRequestRow(tx *store.ReadTx, r *registry.PortalRequest) row {
+	action := func(text, verb string) link { return req.allowedLink(text, pathTo("portal-requests", r.ID, verb)) }
+	price, state := cell{}, cell{Text: keyText(string(r.State)), Value: string(r.State), Class: "st"}
+	accept, reject := cell{}, linkCell(action("Delete", "erase"))
+	if r.Kind == registry.RequestApplication {
+		price.Text = registry.FormatMinorUnits(r.PriceMinor) + " " + r.Currency
+	}
+	if r.State == registry.RequestWaiting {
+		state.Class, reject = "st wait", linkCell(action("Refuse", "refuse"))
+		switch {
+		case r.Kind == registry.RequestErasure:
+			accept = linkCell(req.allowedLink("Erase", withQuery(erasuresPath+"/new", "contact", string(r.Contact))))
+		case tx.HasDomain(r.Name):
+			state.Text, state.Class = "Name is taken", "st warn"
+		default:
+			accept = linkCell(action("Approve", "approve"))
+		}
+	}
+	accept.Blank, reject.Blank = true, true
+	return row{Cells: []cell{{Text: r.ID, URL: action(r.ID, "show").URL, Class: "m"}, {Text: portalRequestText(r)}, price, state, minuteCell(r.CreatedAt), accept, reject}}
+}
+
+func portalRequestText(r *registry.PortalRequest) string {
+	switch r.Kind {
+	case registry.RequestErasure:
+		return "Erasure of the contact " + string(r.Contact)
+	case registry.RequestHandover:
+		return "New holder for " + displayOrderName(string(r.Name))
+	default:
+		return displayOrderName(string(r.Name)) + " for " + counted(int(r.Years), "year", "years")
+	}
+}
+
+// portalRequestChange is a change about the request of the path.
+func (req *request) portalRequestChange(title string, planOf func(*store.ReadTx, *registry.PortalRequest) *plan) (*change, error) {
+	id := req.path("id")
+	find := func() (p *plan, err error) {
+		err = req.view(func(tx *store.ReadTx) error {
+			r, found := tx.PortalRequest(id)
+			if !found {
+				return notFound("There is no such request")
+			}
+			p = planOf(tx, r)
+			return nil
+		})
+		return p, err
+	}
+	_, err := find()
+	return &change{Head: head{Title: title + " " + id, Crumbs: []link{{Text: "Applications", URL: portalRequestsPath}}}, Back: portalRequestsPath, Plan: find}, err
+}
+
+func (req *request) portalDecision(r *registry.PortalRequest, decision fsmpb.PortalDecide_Decision, button, after, done string) *plan {
+	return &plan{
+		Button: button, Done: done, Rows: []difference{{Subject: portalRequestText(r), Before: keyText(string(r.State)), After: after}},
+		Lines:    []string{req.reasoned("portal", strings.ToLower(decision.String()), r.ID)},
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PortalDecide{PortalDecide: &fsmpb.PortalDecide{Id: r.ID, Decision: decision}}}},
+	}
+}
+
+func approvePortalRequest(req *request) (*change, error) {
+	return req.portalRequestChange("Approve the application", func(tx *store.ReadTx, r *registry.PortalRequest) *plan {
+		p := req.portalDecision(r, fsmpb.PortalDecide_APPROVE, "Register the name", "Registered with the house registrar", "The application is approved.")
+		p.Reason = "Paid"
+		p.Notes = []string{"The applicant was asked to pay " + registry.FormatMinorUnits(r.PriceMinor) + " " + r.Currency + " with the reference " + r.ID + ", and now gets a mail."}
+		house, hasHouse := tx.HouseRegistrar()
+		if tld, hasTLD := tx.TLDOf(r.Name); hasHouse && hasTLD && r.IsOpen() {
+			if now := fsm.HousePrice(tx, tld, house.ID, r.Name, r.Years); now != r.PriceMinor {
+				p.Warnings = []string{"The price has changed: the house registrar is charged " + registry.FormatMinorUnits(now) + " " + tld.Policy.Currency + "."}
+			}
+		}
+		return p
+	})
+}
+
+func refusePortalRequest(req *request) (*change, error) {
+	return req.portalRequestChange("Refuse the request", func(_ *store.ReadTx, r *registry.PortalRequest) *plan {
+		p := req.portalDecision(r, fsmpb.PortalDecide_REFUSE, "Refuse the request", "Refused", "The request is refused.")
+		p.Warnings = []string{"Your reason is mailed to who asked, whose language is " + r.Language + "."}
+		return p
+	})
+}
+
+func erasePortalRequest(req *request) (*change, error) {
+	return req.portalRequestChange("Delete the request", func(_ *store.ReadTx, r *registry.PortalRequest) *plan {
+		p := req.portalDecision(r, fsmpb.PortalDecide_ERASE, "Delete the request", "Deleted with its personal data", "The request is deleted.")
+		p.Warnings = []string{"This cannot be undone, and nobody is told."}
+		return p
+	})
+}
+
+func showPortalRequest(req *request) (*change, error) {
+	return req.portalRequestChange("Who made the request", func(_ *store.ReadTx, r *registry.PortalRequest) *plan {
+		return &plan{
+			Button: "Put on record and show", NoReason: true, Lines: []string{commandLine("portal", "show", r.ID)},
+			Rows: []difference{{Subject: "Personal data in the request: " + portalRequestText(r), Before: "Hidden", After: "Shown to you"}},
+			Do:   func() (*outcome, error) { return req.portalRequestPerson(r) },
+		}
+	})
+}
+
+func (req *request) portalRequestPerson(r *registry.PortalRequest) (*outcome, error) {
+	response, err := req.admin.PortalRequestShow(req.ctx, &clusterpb.PortalRequestShowRequest{Id: r.ID})
+	if err != nil {
+		return nil, err
+	}
+	shown := &table{Label: "Personal data", Columns: []column{{Label: "Field"}, {Label: "Value"}}}
+	for _, pair := range jsondoc.PortalRequestOf(response).Person.Facts() {
+		shown.Rows = append(shown.Rows, row{Cells: []cell{{Text: pair[0]}, {Text: pair[1], Class: "brk"}}})
+	}
+	return &outcome{Message: r.ID + ": " + portalRequestText(r), Results: shown}, nil
+}

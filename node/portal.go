@@ -1,0 +1,81 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+	"net/url"
+
+	"cadastre/console/portal"
+	"cadastre/epp"
+	"cadastre/internal/webserver"
+)
+
+// PortalConfig is about the site for registrants.
+type PortalConfig struct {
+	Listen   string `toml:"listen,omitempty" is:"address" doc:"The node serves the site over HTTPS at this address. If it is empty, the node does not serve it."`
+	BaseURL  string `toml:"base_url,omitempty" doc:"Registrants reach the site at this URL, which has no path and another host name than the console. It is required with listen, and on every node that sends mail."`
+	TLSCert  string `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that browsers see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
+	TLSKey   string `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
+	Name     string `toml:"name,omitempty" doc:"Every page shows this name of the registry."`
+	Logo     string `toml:"logo,omitempty" is:"file" doc:"Every page shows this PNG, JPEG, WebP or SVG file of at most 512 KiB beside the name."`
+	Language string `toml:"language,omitempty" omitted:"en" doc:"Visitors get this language if the site has none that their browser asks for. The program has texts for en and de."`
+	TextDir  string `toml:"text_dir,omitempty" is:"file" doc:"Files LANGUAGE/NAME.toml in this directory replace built-in texts or add languages. They are read at the start."`
+}
+
+func (c *PortalConfig) validate(consoleURL string) error {
+	switch {
+	case *c == PortalConfig{}:
+		return nil
+	case (c.TLSCert == "") != (c.TLSKey == ""):
+		return errors.New(`keys "portal.tls_cert" and "portal.tls_key" must be set together`)
+	case !isSiteAddress(c.BaseURL):
+		return errors.New(`key "portal.base_url": give the address at which registrants reach the site, without a path, such as https://my.nic.example/`)
+	case hostOf(c.BaseURL) == hostOf(consoleURL):
+		return errors.New(`key "portal.base_url": it needs another host name than "console.base_url", because browsers share cookies among the ports of a host`)
+	}
+	return nil
+}
+
+func hostOf(address string) string {
+	if parsed, err := url.Parse(address); err == nil {
+		return parsed.Hostname()
+	}
+	return ""
+}
+
+func (c *PortalConfig) look() *portal.Look {
+	return &portal.Look{Name: c.Name, LogoFile: c.Logo, Language: c.Language, TextDir: c.TextDir}
+}
+
+// openPortal builds the site and takes its port, if the node has one.
+func (n *node) openPortal() error {
+	c := &n.cfg.Portal
+	if c.Listen == "" {
+		return nil
+	}
+	getCertificate, err := n.ownCertificate("portal", c.TLSCert, c.TLSKey)
+	if err := cmp.Or(err, n.openEPPService()); err != nil {
+		return err
+	}
+	n.portal, err = portal.New(portal.Config{
+		Look: *c.look(), State: n.store, Cluster: consoleCluster{n}, Logger: n.logger.With("service", "portal"), Panics: n.panics,
+		Exchange: func(ctx context.Context, order *portal.Order) ([]byte, error) {
+			person := &epp.Person{Registrar: order.Registrar, Contact: order.Contact}
+			response := n.desk.Exchange(ctx, person, order.Frame)
+			return response, person.Refusal
+		},
+	})
+	if err != nil {
+		return err
+	}
+	port, err := net.Listen("tcp", c.Listen)
+	if err != nil {
+		return portError("portal", "portal.listen", c.Listen, err)
+	}
+	n.portalPort = webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, false)}
+	return nil
+}
+
+func (n *node) servePortal(ctx context.Context) error { return n.portal.Serve(ctx, n.portalPort) }

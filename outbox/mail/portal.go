@@ -1,0 +1,101 @@
+package mail
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/internal/pause"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// promptInterval is how often the sender looks for mail that somebody on the site for registrants waits for.
+const promptInterval = time.Second
+
+// portalKinds have daily bounds of their own, so that mail which a stranger causes keeps back
+// neither a login nor the news of a change.
+func portalKinds() []kind {
+	return []kind{
+		{name: registry.NoticeLogin, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeLogin},
+		{name: registry.NoticeChanged, daily: maxDailyToOthers, describe: describeChange},
+		{name: registry.NoticeApply, isAlone: true, isPrompt: true, daily: 2 * maxDailyToContact, describe: describeRequest},
+		{name: registry.NoticeHandover, isAlone: true, isPrompt: true, daily: 2 * maxDailyToContact, describe: describeRequest},
+		{name: registry.NoticeApplied, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeRequest},
+		{name: registry.NoticeDecided, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeRequest},
+	}
+}
+
+func (s *Sender) promptMailAt() (at time.Time) {
+	_ = s.Store.View(func(tx *store.ReadTx) error { // the next round reports a failure
+		at = tx.PromptMailAt()
+		return nil
+	})
+	return at
+}
+
+// rest waits for the interval, or until prompt mail was queued after seen.
+func (s *Sender) rest(ctx context.Context, seen time.Time) error {
+	for left := s.Interval; left > 0; left -= promptInterval {
+		if err := pause.For(ctx, min(left, promptInterval)); err != nil || s.promptMailAt().After(seen) {
+			return err
+		}
+	}
+	return nil
+}
+
+// withLink has the item's Link lead to a page of the site, with a new secret.
+func (s *Sender) withLink(item Item, path, id string) Item {
+	if s.Portal == "" {
+		item.fault = errors.New("this node's configuration has no portal.base_url")
+	}
+	item.linkWithoutSecret = s.Portal + path + "?" + url.Values{"id": {id}, "lang": {item.language}}.Encode() + "&code="
+	return item
+}
+
+func describeLogin(s *Sender, _ *store.ReadTx, n *registry.Notice) (Item, bool) {
+	_, id := n.Recipient.Parts()
+	_, language, _ := strings.Cut(n.Key, "/")
+	item := Item{Until: n.QueuedAt.Add(registry.LoginLinkLife), language: language}
+	return s.withLink(item, "enter", id), s.now().Before(item.Until)
+}
+
+// describeChange tells of a name that may be gone, or have another holder.
+func describeChange(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
+	change, isKnown := registry.ParseSiteChange(n.Key)
+	item := Item{Name: n.Subject, Lines: change.Parts, Text: string(change.By), IsOver: !change.IsPending, Date: n.QueuedAt, Link: s.Portal}
+	if tld, found := tx.TLDOf(registry.DomainName(n.Subject)); found {
+		item.language = tld.Policy.MailLanguage
+	}
+	return item, isKnown
+}
+
+func describeRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
+	_, id := n.Recipient.Parts()
+	r, found := tx.PortalRequest(id)
+	if !found {
+		return Item{}, false
+	}
+	item := Item{Name: string(r.Name), Reference: r.ID, Until: r.EndsAt, Count: uint64(r.Years), language: r.Language}
+	if r.Kind == registry.RequestApplication {
+		item.Amount = registry.FormatMinorUnits(r.PriceMinor) + " " + r.Currency
+	}
+	switch n.Kind {
+	case registry.NoticeApply:
+		return s.withLink(item, "confirm", r.ID), r.State == registry.RequestUnconfirmed
+	case registry.NoticeHandover:
+		return s.withLink(item, "accept", r.ID), fsm.IsHandoverValid(tx, r)
+	case registry.NoticeApplied:
+		if tld, found := tx.TLDOf(r.Name); found {
+			item.Text = tld.Policy.PortalPayment
+		}
+		return item, r.State == registry.RequestWaiting
+	default:
+		d, found := tx.Domain(r.Name)
+		item.State, item.Text, item.Link, item.IsOver = string(r.State), r.Reason, s.Portal, !found || !d.Statuses.Has(registry.StatusPendingCreate)
+		return item, true
+	}
+}

@@ -1,0 +1,48 @@
+package contactcopy
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/query/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Own is the part of a Copy that whoever reads the contact's mail may have without a check by staff.
+// A registrar can give a contact anybody's name, so it has no texts that quote the contact. Nor does
+// it reach back to when the contact had another address, and may have been another person.
+type Own struct {
+	Contact  string    `json:"contact"`
+	ROID     string    `json:"roid"`
+	MadeAt   time.Time `json:"made_at"`
+	Versions []Version `json:"versions"`
+	Uses     []Use     `json:"uses"`
+	Mail     []Mail    `json:"mail"`
+}
+
+// MakeOwn gathers that part. The caller has made sure who asks.
+func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
+	g := &gathering{tx: tx, id: c.ID, roid: c.ROID, domains: map[string][]registry.ROID{}, out: &Copy{Uses: []Use{}, Mail: []Mail{}}}
+	count, foreign := 0, 0
+	tx.History(c.ROID, func(v *store.Version) bool {
+		if count++; v.Deleted || v.Contact().AddressKey() != c.AddressKey() {
+			foreign = count
+		}
+		return true
+	})
+	g.addVersions(history.OwnLook(c))
+	versions := g.out.Versions[foreign:]
+	if len(versions) > 0 {
+		g.from = versions[0].At
+	}
+	for i := range versions {
+		if _, isRegistrar := tx.Registrar(registry.RegistrarID(versions[i].By)); !isRegistrar {
+			versions[i].By = "the registry"
+		}
+	}
+	g.addUses()
+	g.addMail()
+	mail := slices.DeleteFunc(g.out.Mail, func(m Mail) bool { return foreign > 0 && m.At.Before(g.from) })
+	return &Own{Contact: string(c.ID), ROID: string(c.ROID), MadeAt: tx.Now(), Versions: versions, Uses: g.out.Uses, Mail: mail}
+}

@@ -1,0 +1,189 @@
+package registry
+
+import (
+	"crypto/sha256"
+	"slices"
+	"strings"
+	"time"
+)
+
+// LevelPortal keeps the sessions and requests of the site for registrants, and finds contacts by
+// their e-mail address.
+const LevelPortal uint32 = 6
+
+// Times of the site, by the leader's clock.
+const (
+	// LoginLinkLife leaves time for mail that is greylisted.
+	LoginLinkLife = time.Hour
+	// PortalSessionLife is how long a login lasts, whether or not it is used.
+	PortalSessionLife = 2 * time.Hour
+	// ConfirmationTime is how long an applicant has to follow the link.
+	ConfirmationTime = 2 * 24 * time.Hour
+	// HandoverTime is how long a new holder has to accept a name.
+	HandoverTime = 7 * 24 * time.Hour
+	// PaymentTime is how long an application waits for staff.
+	PaymentTime = 60 * 24 * time.Hour
+	// RequestMemory is how long a request is kept once it is decided or has lapsed.
+	RequestMemory = 30 * 24 * time.Hour
+)
+
+// AddressKey stands for an e-mail address in keys and cookies.
+type AddressKey [16]byte
+
+// AddressKeyOf returns the same key for addresses that differ only in the case of ASCII letters.
+func AddressKeyOf(address string) AddressKey {
+	folded := []byte(address)
+	for i, b := range folded {
+		if 'A' <= b && b <= 'Z' {
+			folded[i] = b + 'a' - 'A'
+		}
+	}
+	sum := sha256.Sum256(folded)
+	return AddressKey(sum[:len(AddressKey{})])
+}
+
+// AddressKey returns the key of the address at which the contact gets mail.
+func (c *Contact) AddressKey() AddressKey { return AddressKeyOf(c.MailAddress()) }
+
+// SessionKey is what the state keeps of a session on the site: the key of the address that has
+// logged in, and the hash of the cookie's secret.
+type SessionKey [len(AddressKey{}) + sha256.Size]byte
+
+// NewSessionKey returns the key of a session.
+func NewSessionKey(address AddressKey, secret string) SessionKey {
+	sum := sha256.Sum256([]byte(secret))
+	return SessionKey(slices.Concat(address[:], sum[:]))
+}
+
+// Address returns whose session it is.
+func (k SessionKey) Address() AddressKey { return AddressKey(k[:len(AddressKey{})]) }
+
+// ToRequest is the kind of recipient for the address in a PortalRequest.
+const ToRequest = "request"
+
+// The kinds of notices of the site.
+const (
+	NoticeLogin    = "login"
+	NoticeChanged  = "changed"
+	NoticeApply    = "apply"
+	NoticeApplied  = "applied"
+	NoticeHandover = "handover"
+	NoticeDecided  = "decided"
+)
+
+// RequestKind is what somebody asks for on the site. Stored.
+type RequestKind string
+
+// The kinds.
+const (
+	// RequestApplication asks for a free name.
+	RequestApplication RequestKind = "application"
+	// RequestHandover offers a name to a new holder.
+	RequestHandover RequestKind = "handover"
+	// RequestErasure asks for a contact's data to be erased.
+	RequestErasure RequestKind = "erasure"
+)
+
+// RequestState is how far a request has come. Stored.
+type RequestState string
+
+// The states.
+const (
+	// RequestUnconfirmed waits for the link in its mail to be followed.
+	RequestUnconfirmed RequestState = "unconfirmed"
+	// RequestWaiting waits for staff.
+	RequestWaiting  RequestState = "waiting"
+	RequestApproved RequestState = "approved"
+	RequestRefused  RequestState = "refused"
+	RequestLapsed   RequestState = "lapsed"
+)
+
+// RequestStates lists the states in the order in which staff see them.
+func RequestStates() []RequestState {
+	return []RequestState{RequestWaiting, RequestUnconfirmed, RequestApproved, RequestRefused, RequestLapsed}
+}
+
+// RequestIDLetters are those of a request's id, which people copy into a bank transfer. None can be
+// taken for another.
+const RequestIDLetters = "23456789ABCDEFGHJKMNPQRSTUVWXYZ"
+
+// RequestIDLength makes it unlikely that an id ever comes twice, also after a restore.
+const RequestIDLength = 10
+
+// IsRequestID reports whether the text has the form of a request's id.
+func IsRequestID(text string) bool {
+	return len(text) == RequestIDLength && strings.Trim(text, RequestIDLetters) == ""
+}
+
+// Holder is who applies for a name.
+type Holder struct {
+	Postal   PostalInfo
+	Voice    Phone
+	Kind     ContactKind
+	Identity IdentityNumber
+}
+
+// PortalRequest is what somebody has asked for on the site. It has no history, so deleting it
+// removes its personal data. Its times are those of the leader's clock.
+type PortalRequest struct {
+	ID    string
+	Kind  RequestKind
+	State RequestState
+	// Name is empty for an erasure.
+	Name DomainName
+	// Address and Language are those of its mail.
+	Address, Language string
+	// Years and the price are those of an application, as the applicant was told.
+	Years      uint32
+	PriceMinor int64
+	Currency   string
+	// Holder is set until an application is decided.
+	Holder *Holder
+	// Contact is the one to erase, the registrant who offers a name, or the one that an approval gave the name to.
+	Contact ContactID
+	// Basis is, for a handover, a digest of the name and its registrant, which must not change.
+	Basis     []byte
+	CreatedAt time.Time
+	// EndsAt is when it lapses or is deleted. It is zero while an erasure waits.
+	EndsAt    time.Time
+	DecidedBy string
+	// Reason is why it was refused.
+	Reason string
+}
+
+// Recipient returns the recipient of the request's mail.
+func (r *PortalRequest) Recipient() Recipient { return Recipient(ToRequest + ":" + r.ID) }
+
+// IsOpen reports whether the request is still to be confirmed or decided.
+func (r *PortalRequest) IsOpen() bool {
+	return r.State == RequestUnconfirmed || r.State == RequestWaiting
+}
+
+// SiteChange is what a registrant is told of a change that was made on the site.
+type SiteChange struct {
+	// Place tells it from other changes.
+	Place string
+	// Parts are some of servers, addresses, dnssec, contacts, details, code, offer, holder and deleted.
+	Parts []string
+	// IsPending is set if it waits for manual review.
+	IsPending bool
+	By        ContactID
+}
+
+// NoticeKey returns the change as the key of its notice.
+func (c *SiteChange) NoticeKey() string {
+	state := "done"
+	if c.IsPending {
+		state = "pending"
+	}
+	return strings.Join([]string{c.Place, strings.Join(c.Parts, ","), state, string(c.By)}, "/")
+}
+
+// ParseSiteChange is the inverse of NoticeKey.
+func ParseSiteChange(key string) (SiteChange, bool) {
+	parts := strings.SplitN(key, "/", 4)
+	if len(parts) < 4 {
+		return SiteChange{}, false
+	}
+	return SiteChange{Place: parts[0], Parts: strings.Split(parts[1], ","), IsPending: parts[2] == "pending", By: ContactID(parts[3])}, true
+}

@@ -1,0 +1,69 @@
+package store
+
+import "cadastre/registry"
+
+// tableContactAddress finds contacts by the address at which they get mail, from
+// registry.LevelPortal on.
+const tableContactAddress table = 0x66 // address key, contact
+
+// TaskContactAddresses adds the contacts from before that level. Those after its cursor have no row.
+const TaskContactAddresses TaskKind = 81
+
+// BeginContactAddresses has the following ticks index the contacts that exist.
+func (tx *Tx) BeginContactAddresses() { tx.PutTask(TaskContactAddresses, "", "") }
+
+// KnowsAddresses reports whether EachContactWithAddress finds all contacts.
+func (tx *ReadTx) KnowsAddresses() bool {
+	_, isUnderWay := tx.Task(TaskContactAddresses, "")
+	return tx.FeatureLevel() >= registry.LevelPortal && !isUnderWay
+}
+
+// CarryOnContactAddresses indexes further contacts.
+func (tx *Tx) CarryOnContactAddresses() {
+	cursor, found := tx.Task(TaskContactAddresses, "")
+	if !found {
+		return
+	}
+	var keys []key
+	tx.EachContactFrom("", cursor, func(c *registry.Contact) bool {
+		keys, cursor = append(keys, contactAddressKey(c)), c.ID.Key()
+		return len(keys) < contactNamesStep
+	})
+	for _, k := range keys {
+		tx.set(k, nil)
+	}
+	if len(keys) < contactNamesStep {
+		tx.EndTask(TaskContactAddresses, "")
+	} else {
+		tx.PutTask(TaskContactAddresses, "", cursor)
+	}
+}
+
+func contactAddressKey(c *registry.Contact) key {
+	address := c.AddressKey()
+	return tableContactAddress.key().bytes(address[:]).tail(c.ID.Key())
+}
+
+// contactAddressKeys returns the row that the contact has now, if any.
+func (tx *ReadTx) contactAddressKeys(c *registry.Contact) []key {
+	if tx.FeatureLevel() < registry.LevelPortal {
+		return nil
+	}
+	if cursor, isUnderWay := tx.Task(TaskContactAddresses, ""); isUnderWay && c.ID.Key() > cursor {
+		return nil
+	}
+	return []key{contactAddressKey(c)}
+}
+
+// EachContactWithAddress calls fn for the contacts that get mail at the address, by id, until it
+// returns false.
+func (tx *ReadTx) EachContactWithAddress(address registry.AddressKey, fn func(*registry.Contact) bool) {
+	tx.scan(tableContactAddress.key().bytes(address[:]), nil, func(id, _ []byte) bool {
+		c, found := tx.Contact(registry.ContactID(id))
+		return !found || fn(c)
+	})
+}
+
+func objectOfContactAddressRow(rest []byte) (registry.ObjectKind, string) {
+	return registry.KindContact, string(skipBytes(rest, len(registry.AddressKey{})))
+}

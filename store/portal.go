@@ -1,0 +1,251 @@
+package store
+
+import (
+	"time"
+
+	"cadastre/registry"
+)
+
+// The site for registrants.
+const (
+	tablePortalSession table = 0x67 // session key → when it ends
+	tablePortalRequest table = 0x68 // id → request
+	tablePortalIndex   table = 0x69 // one of the marks below, what it says, id of a request
+	tablePortalLogout  table = 0x6b // when it ends, session key
+)
+
+// The parts of tablePortalIndex.
+const (
+	requestsByAddress = 'a' // address key
+	requestsByEnd     = 'e' // time
+	requestsByName    = 'n' // name of a handover
+	requestsByState   = 's' // state, time of creation
+)
+
+// metaPromptMail is when a notice was last queued that somebody waits for.
+const metaPromptMail = "prompt-mail"
+
+// PromptMailAt returns when a notice was last queued that somebody waits for.
+func (tx *ReadTx) PromptMailAt() time.Time { return tx.metaTime(metaPromptMail) }
+
+// SetPromptMailAt sets that time.
+func (tx *Tx) SetPromptMailAt(at time.Time) { tx.setMetaTime(metaPromptMail, at) }
+
+// PortalSession is a login to the site.
+type PortalSession struct {
+	Key    registry.SessionKey
+	EndsAt time.Time
+}
+
+func (s *PortalSession) logoutKey() key {
+	return tablePortalLogout.key().uint(uint64(s.EndsAt.UnixMilli())).bytes(s.Key[:])
+}
+
+func portalSessionFields(f *fields, s *PortalSession) { f.time(1, &s.EndsAt) }
+
+func decodePortalSession(rest, value []byte) PortalSession {
+	s := readValue("session of the site", value, portalSessionFields)
+	copy(s.Key[:], rest)
+	return s
+}
+
+// PortalSession returns a session, whose time may be over.
+func (tx *ReadTx) PortalSession(k registry.SessionKey) (PortalSession, bool) {
+	value, found := tx.get(tablePortalSession.key().bytes(k[:]))
+	return decodePortalSession(k[:], value), found
+}
+
+// PortalSessionsOf returns the sessions of an address.
+func (tx *ReadTx) PortalSessionsOf(address registry.AddressKey) (all []PortalSession) {
+	tx.scan(tablePortalSession.key().bytes(address[:]), nil, func(rest, value []byte) bool {
+		all = append(all, decodePortalSession(append(address[:], rest...), value))
+		return true
+	})
+	return all
+}
+
+// PutPortalSession writes a new session.
+func (tx *Tx) PutPortalSession(s PortalSession) {
+	tx.set(tablePortalSession.key().bytes(s.Key[:]), writeRow(&s, portalSessionFields))
+	tx.set(s.logoutKey(), nil)
+}
+
+// DeletePortalSession ends a session.
+func (tx *Tx) DeletePortalSession(s PortalSession) {
+	tx.del(tablePortalSession.key().bytes(s.Key[:]))
+	tx.del(s.logoutKey())
+}
+
+// PurgePortalSessions deletes up to limit sessions whose time is over, and returns their number.
+func (tx *Tx) PurgePortalSessions(now time.Time, limit int) int {
+	var over []PortalSession
+	tx.scan(tablePortalLogout.key(), nil, func(rest, _ []byte) bool {
+		s := PortalSession{EndsAt: decodeTime("end of a session", rest[:min(8, len(rest))])}
+		if s.EndsAt.After(now) {
+			return false
+		}
+		copy(s.Key[:], skipBytes(rest, 8))
+		over = append(over, s)
+		return len(over) < limit
+	})
+	for _, s := range over {
+		tx.DeletePortalSession(s)
+	}
+	return len(over)
+}
+
+// endPortalSessions logs an address out when a contact gives it up, or when its last contact is
+// deleted. c is nil for a deletion, and old for a new contact.
+func (tx *Tx) endPortalSessions(old, c *registry.Contact) {
+	if old == nil || tx.FeatureLevel() < registry.LevelPortal || c != nil && c.AddressKey() == old.AddressKey() {
+		return
+	}
+	sessions, isOver := tx.PortalSessionsOf(old.AddressKey()), true
+	if c == nil && len(sessions) > 0 {
+		tx.EachContactWithAddress(old.AddressKey(), func(*registry.Contact) bool {
+			isOver = false
+			return false
+		})
+	}
+	for _, s := range sessions {
+		if isOver {
+			tx.DeletePortalSession(s)
+		}
+	}
+}
+
+func portalIndex(mark byte) key { return append(tablePortalIndex.key(), mark) }
+
+func portalRequestKeys(r *registry.PortalRequest) []key {
+	if r == nil {
+		return nil
+	}
+	address := registry.AddressKeyOf(r.Address)
+	keys := []key{
+		portalIndex(requestsByAddress).bytes(address[:]).tail(r.ID),
+		portalIndex(requestsByState).str(string(r.State)).uint(uint64(r.CreatedAt.UnixMilli())).tail(r.ID),
+	}
+	if !r.EndsAt.IsZero() {
+		keys = append(keys, portalIndex(requestsByEnd).uint(uint64(r.EndsAt.UnixMilli())).tail(r.ID))
+	}
+	if r.Kind == registry.RequestHandover {
+		keys = append(keys, portalIndex(requestsByName).str(string(r.Name)).tail(r.ID))
+	}
+	return keys
+}
+
+func requestIDOf(rest []byte) string {
+	return string(rest[max(0, len(rest)-registry.RequestIDLength):])
+}
+
+// PortalRequest returns the request with the id.
+func (tx *ReadTx) PortalRequest(id string) (*registry.PortalRequest, bool) {
+	value, found := tx.get(tablePortalRequest.key().tail(id))
+	if !found {
+		return nil, false
+	}
+	return decodePortalRequest(value), true
+}
+
+func (tx *ReadTx) eachPortalRequest(prefix key, fn func(*registry.PortalRequest) bool) {
+	tx.scan(prefix, nil, func(rest, _ []byte) bool {
+		r, found := tx.PortalRequest(requestIDOf(rest))
+		return !found || fn(r)
+	})
+}
+
+// EachPortalRequest calls fn for the requests in a state, oldest first, until it returns false.
+func (tx *ReadTx) EachPortalRequest(state registry.RequestState, fn func(*registry.PortalRequest) bool) {
+	tx.eachPortalRequest(portalIndex(requestsByState).str(string(state)), fn)
+}
+
+// CountPortalRequests returns the number of requests in a state, up to limit.
+func (tx *ReadTx) CountPortalRequests(state registry.RequestState, limit int) (count int) {
+	tx.scan(portalIndex(requestsByState).str(string(state)), nil, func(_, _ []byte) bool {
+		count++
+		return count < limit
+	})
+	return count
+}
+
+// PortalRequestsOf returns the requests whose mail goes to the address.
+func (tx *ReadTx) PortalRequestsOf(address registry.AddressKey) (all []*registry.PortalRequest) {
+	tx.eachPortalRequest(portalIndex(requestsByAddress).bytes(address[:]), func(r *registry.PortalRequest) bool {
+		all = append(all, r)
+		return true
+	})
+	return all
+}
+
+// HandoverOf returns the offer of a name to a new holder, nil if there is none.
+func (tx *ReadTx) HandoverOf(name registry.DomainName) (offer *registry.PortalRequest) {
+	tx.eachPortalRequest(portalIndex(requestsByName).str(string(name)), func(r *registry.PortalRequest) bool {
+		offer = r
+		return false
+	})
+	return offer
+}
+
+// EndedPortalRequests returns up to limit requests whose time is over.
+func (tx *ReadTx) EndedPortalRequests(now time.Time, limit int) (ended []*registry.PortalRequest) {
+	tx.eachPortalRequest(portalIndex(requestsByEnd), func(r *registry.PortalRequest) bool {
+		if r.EndsAt.After(now) {
+			return false
+		}
+		ended = append(ended, r)
+		return len(ended) < limit
+	})
+	return ended
+}
+
+// PutPortalRequest writes a request. old is the version that it replaces, nil for a new one.
+func (tx *Tx) PutPortalRequest(old, r *registry.PortalRequest) {
+	tx.set(tablePortalRequest.key().tail(r.ID), writeRow(r, portalRequestFields))
+	tx.moveIndexes(portalRequestKeys(old), portalRequestKeys(r))
+}
+
+// DeletePortalRequest deletes a request with its notices, and has the nodes scrub their files.
+func (tx *Tx) DeletePortalRequest(r *registry.PortalRequest) {
+	tx.del(tablePortalRequest.key().tail(r.ID))
+	tx.moveIndexes(portalRequestKeys(r), nil)
+	tx.forgetNoticesOf(r.Recipient())
+	tx.NoteErased(tx.Now())
+}
+
+func decodePortalRequest(value []byte) *registry.PortalRequest {
+	r := &registry.PortalRequest{}
+	readRow("request of the site", value, r, portalRequestFields)
+	return r
+}
+
+func portalRequestFields(f *fields, r *registry.PortalRequest) {
+	text(f, 1, &r.ID)
+	text(f, 2, &r.Kind)
+	text(f, 3, &r.State)
+	text(f, 4, &r.Name)
+	text(f, 5, &r.Address)
+	text(f, 6, &r.Language)
+	number(f, 7, &r.Years)
+	f.signed(8, &r.PriceMinor)
+	text(f, 9, &r.Currency)
+	optional(f, 10, &r.Holder, func(f *fields, h *registry.Holder) {
+		message(f, 1, &h.Postal, true, postalFields)
+		phone(f, 2, &h.Voice)
+		text(f, 3, &h.Kind)
+		text(f, 4, &h.Identity.Type)
+		text(f, 5, &h.Identity.Country)
+		text(f, 6, &h.Identity.Number)
+	})
+	text(f, 11, &r.Contact)
+	f.bytes(12, &r.Basis)
+	f.time(13, &r.CreatedAt)
+	f.time(14, &r.EndsAt)
+	text(f, 15, &r.DecidedBy)
+	text(f, 16, &r.Reason)
+}
+
+func policyPortalFields(f *fields, p *registry.TLDPolicy) {
+	f.flag(970, &p.PortalEnabled)
+	f.flag(971, &p.PortalApplications)
+	text(f, 972, &p.PortalPayment)
+}
