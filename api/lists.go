@@ -22,6 +22,8 @@ func listRoutes() []route {
 			explained(own + " Those of one registrar come in the order of their creation, unless ns or contact is given. Other lists come by name."),
 		handle("GET /v1/hosts", "listHosts", "List hosts, by name", ofAllTLDs, listHosts).explained(own),
 		handle("GET /v1/contacts", "listContacts", "List contacts without their personal data, by id", ofAllTLDs, listContacts).explained(own),
+		handle("GET /v1/search", "search", "Find domains by a part of the name, contacts by name, company or e-mail address, and the price of a free name", readers, searchAll).
+			explained(own + " Staff find contacts only with the role support for all TLDs, and each one that they find is recorded."),
 		handle("GET /v1/statistics/domains", "countDomains", "Count domains by TLD, registrar and status", readers, countDomains).
 			explained(own + ` A domain may have several statuses; the status "any" counts each domain once.`),
 	}
@@ -36,6 +38,7 @@ type registrarFilter struct {
 type domainFilter struct {
 	registrarFilter
 	TLD           string `query:"tld" example:"example" doc:"Only names in this TLD. Staff of some TLDs must give it."`
+	Contains      string `query:"contains" doc:"Only names that contain this text. Without a dot, it is looked for before the TLD."`
 	Status        string `query:"status" doc:"Only names with this status, such as serverHold or redemptionPeriod."`
 	NameServer    string `query:"ns" doc:"Only names with this name server."`
 	Contact       string `query:"contact" doc:"Only names with this contact, in any role."`

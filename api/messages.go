@@ -1,18 +1,21 @@
 package api
 
 import (
+	"cmp"
+	"math"
 	"strconv"
 
 	"cadastre/epp/eppxml"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
 func messageRoutes() []route {
 	return []route{
-		handle("GET /v1/registrars/{id}/messages", "listMessages", "List the messages that wait for a registrar, the oldest first", access{staff: registry.ViewerRole, people: technicians()}, listMessages).
+		handle("GET /v1/registrars/{id}/messages", "listMessages", "List the messages that wait for a registrar", access{staff: registry.ViewerRole, people: technicians()}, listMessages).
 			explained("This is the queue that EPP polls."),
-		handle("DELETE /v1/registrars/{id}/messages/{number}", "acknowledgeMessage", "Acknowledge the first message", access{people: technicians()}, acknowledgeMessage).
+		handle("DELETE /v1/registrars/{id}/messages/{number}", "acknowledgeMessage", "Acknowledge the first message, or all up to one", access{people: technicians()}, acknowledgeMessage).
 			explained("It is then gone for EPP too."),
 	}
 }
@@ -26,10 +29,13 @@ type Message struct {
 	XML    string `json:"xml,omitempty" doc:"The frame that an EPP poll would bring. Staff do not get it, since it may have personal data."`
 }
 
-func listMessages(c *call, in *struct {
+type listMessagesInput struct {
 	registrarPath
+	Order string `query:"order" enum:"oldest,newest" doc:"Which come first. The default is the oldest."`
 	paging
-}) (*Page[Message], error) {
+}
+
+func listMessages(c *call, in *listMessagesInput) (*Page[Message], error) {
 	after, err := in.number()
 	if err != nil {
 		return nil, err
@@ -39,27 +45,38 @@ func listMessages(c *call, in *struct {
 		if _, found := tx.Registrar(in.ID); !found {
 			return notFound("registrar", string(in.ID))
 		}
-		for number := max(tx.PollQueue(in.ID).Head, tx.PollSequenceAfter(in.ID, after)); ; number = tx.PollSequenceAfter(in.ID, number) {
+		add := func(number uint64) bool {
 			m, found := tx.PollMessage(in.ID, number)
 			if !found {
-				return nil
+				return false
 			}
-			text, frame, err := c.server.cfg.EPP.Message(tx, m)
-			if c.isStaff() {
+			var text string
+			var frame []byte
+			if text, frame, err = c.server.cfg.EPP.Message(tx, m); c.isStaff() {
 				frame = nil
 			}
-			if err != nil || !page.add(number, Message{Number: number, At: timeText(m.At), Object: m.Key, Text: text, XML: string(frame)}) {
-				return err
-			}
+			return err == nil && page.add(number, Message{Number: number, At: timeText(m.At), Object: m.Key, Text: text, XML: string(frame)})
 		}
+		if in.Order == "newest" {
+			tx.EachPollNumberBefore(in.ID, cmp.Or(after, math.MaxUint64), add)
+			return err
+		}
+		for number := max(tx.PollQueue(in.ID).Head, tx.PollSequenceAfter(in.ID, after)); add(number); {
+			number = tx.PollSequenceAfter(in.ID, number)
+		}
+		return err
 	})
 }
 
 type acknowledgeMessageInput struct {
 	registrarPath
-	Number uint64 `path:"number" example:"1"`
+	Number    uint64 `path:"number" example:"1"`
+	WithOlder bool   `query:"with_older" doc:"Also acknowledge all messages before it, at most 2000 in all."`
 }
 
 func acknowledgeMessage(c *call, in *acknowledgeMessageInput) (*Outcome, error) {
+	if in.WithOlder {
+		return c.execute("", &fsmpb.Command{Body: &fsmpb.Command_PollAck{PollAck: &fsmpb.PollAck{Sequence: in.Number, WithOlder: true}}})
+	}
 	return c.order(ordered{}, &eppxml.Poll{Op: eppxml.PollAck, MsgID: strconv.FormatUint(in.Number, 10)})
 }

@@ -43,6 +43,7 @@ func rightsOfRoutes() []right {
 		{"GET /v1/domains?tld=example", "", "domain list --tld example", ""},
 		{"GET /v1/domains", "", "domain list", ""},
 		{"GET /v1/hosts", "", "host list", ""},
+		{"GET /v1/search?q=meadow", "", "search meadow", ""},
 		{"GET /v1/contacts", "", "contact list", ""},
 		{"GET /v1/statistics/domains?tld=example", "", "domain count --tld example", ""},
 		{"GET " + domain + "/availability", "", "domain status meadow.example", "/do/domain/create"},

@@ -167,6 +167,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_KeyList_FullMethodName,
 	clusterpb.Admin_ListObjects_FullMethodName,
 	clusterpb.Admin_CountDomains_FullMethodName,
+	clusterpb.Admin_Search_FullMethodName, // finds contacts only with the role for that
 }
 
 // callerKey is the context key of the caller's identity.

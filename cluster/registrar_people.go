@@ -25,6 +25,7 @@ func peopleMethods() map[string][]registry.PersonRole {
 		clusterpb.Admin_StateHash_FullMethodName:      nil, // by which programs see that a node answers
 		clusterpb.Admin_ListObjects_FullMethodName:    names,
 		clusterpb.Admin_CountDomains_FullMethodName:   names,
+		clusterpb.Admin_Search_FullMethodName:         names,
 		clusterpb.Admin_TestDelegation_FullMethodName: names,
 		clusterpb.Admin_ZoneHealth_FullMethodName:     names,
 		clusterpb.Admin_Events_FullMethodName:         registry.RegistrarRoles(),

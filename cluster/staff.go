@@ -98,6 +98,7 @@ var methodsOfOneTLD = []string{
 	clusterpb.Admin_ReportShow_FullMethodName, // a statement that names a TLD is refused
 	clusterpb.Admin_ListObjects_FullMethodName,
 	clusterpb.Admin_CountDomains_FullMethodName,
+	clusterpb.Admin_Search_FullMethodName,         // finds what is in the caller's TLDs
 	clusterpb.Admin_DecideProposal_FullMethodName, // judged where it is applied
 	clusterpb.Admin_ListProposals_FullMethodName,  // these three show what stays within the caller's TLDs
 	clusterpb.Admin_ListCases_FullMethodName,
@@ -122,7 +123,7 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	var subject string
 	switch r := request.(type) {
 	case *clusterpb.ExecuteRequest, *clusterpb.HouseOrderRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
-		*clusterpb.APITokensRequest, *clusterpb.EventsRequest, *clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
+		*clusterpb.SearchRequest, *clusterpb.APITokensRequest, *clusterpb.EventsRequest, *clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
 		return nil
 	case *clusterpb.MailSettingsRequest:
 		if own := string(registry.StaffRecipient(Caller(ctx).Name)); r.GetRecipient() != own {

@@ -20,6 +20,10 @@ type statementView struct {
 	Month      monthSums
 	Entries    table
 	Path, Next string
+	// Issuer is nil without billing settings.
+	Issuer *registry.BillingSettings
+	// Number is the same each time that the statement is shown.
+	Number string
 }
 
 // statementPath ends like 2027-03, or like 2027-03_USD for an account in a further currency.
@@ -55,7 +59,14 @@ func accountStatement(req *request) error {
 		}}, ".json")
 	}
 	page := &statementView{Registrar: r, Month: sumsOfMonth(r, m, req.now), Path: statementPath(r, month)}
-	if err := page.readEntries(req, a); err != nil {
+	page.Number = string(r.ID) + "/" + month.String() + "/" + r.Currency
+	err = req.view(func(tx *store.ReadTx) error {
+		if settings, found := tx.BillingSettings(0); found {
+			page.Issuer = settings
+		}
+		return nil
+	})
+	if err := cmp.Or(err, page.readEntries(req, a)); err != nil {
 		return err
 	}
 	subtitle := fmt.Sprintf("From %s to %s %s. Times are UTC.", formatAmount(m.OpeningMinor), formatAmount(m.ClosingMinor), r.Currency)

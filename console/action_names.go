@@ -68,7 +68,7 @@ func (names actionNames) of(verb string, kind registry.ObjectKind) string {
 func (names actionNames) ofCase(tx *store.ReadTx, roid registry.ROID, step *store.Version) string {
 	switch verb := fsm.CauseVerb(&step.Cause); {
 	case verb != "case_open":
-		return names.of(verb, step.Kind)
+		return cmp.Or(caseAction(tx, step, roid), names.of(verb, step.Kind))
 	case history.Before(tx, roid, step.Index, step.InEntry) == nil:
 		return "Case opened"
 	default:

@@ -84,6 +84,8 @@ func (p *proposalView) blockingReason(req *request, approves bool) string {
 		return "It cannot be approved: look at the record, and propose again."
 	case approves && (req.isAuthorOf(p.Proposal) || slices.Contains(p.agreed, req.Name)):
 		return "Somebody else has to approve it."
+	case approves && fsm.IsSender(p.Proposal, req.Name):
+		return "Somebody else has to approve it, because you created the API token with which it was proposed."
 	case !p.mayDecide && !req.isAuthorOf(p.Proposal):
 		return "Deciding needs the " + strings.Trim(fmt.Sprint(fsm.RolesToDecide(p.Proposal)), "[]") + " role for all TLDs."
 	default:

@@ -65,7 +65,7 @@ func (w *viewer) queueOf(tx *store.ReadTx, p *registry.Proposal) string {
 		return "decided"
 	case w.isAuthorOf(p):
 		return "mine"
-	case fsm.MayDecide(tx, w.Name, p):
+	case fsm.MayDecide(tx, w.Name, p) && !fsm.IsSender(p, w.Name):
 		return ""
 	default:
 		return "others"

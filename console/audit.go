@@ -175,8 +175,10 @@ func (a *auditReader) actionCell(c *store.Change) cell {
 		return cell{Text: a.actions.ofCase(a.tx, c.ROID, c.Content)}
 	case c.Kind == registry.KindRegistrar && !c.Deleted:
 		return cell{Text: cmp.Or(a.registrarStepOf(c).action(), a.actions.of(verb, c.Kind))}
+	case verb == "case_act" && c.Kind == registry.KindDomain && !c.Deleted:
+		return cell{Text: cmp.Or(caseAction(a.tx, c.Content, c.ROID), a.actions.of(verb, c.Kind))}
 	default:
-		return cell{Text: a.actions.of(verb, c.Kind)}
+		return cell{Text: cmp.Or(automaticAction(a.tx, c), a.actions.of(verb, c.Kind))}
 	}
 }
 

@@ -43,9 +43,11 @@ func (a *auditReader) undoCell(c *store.Change) cell {
 	}
 	switch page := objectAddress(c.Kind, c.Key); {
 	case c.Proposal != 0 && req.isStaff():
-		return cell{Text: "Open the record", URL: proposalAddress(c.Proposal), Class: "nw"}
+		return cell{} // its action leads to the proposal
+	case hint.role == 0 && c.Kind != registry.KindRegistrar && page != "" && (c.IsFirst || c.Deleted || fsm.CauseVerb(&c.Cause) == "tick"):
+		return cell{}
 	case hint.role == 0 && c.Kind != registry.KindRegistrar && page != "":
-		return cell{Text: "Open the record", URL: page, Class: "nw"}
+		return cell{Text: "On its page", URL: page, Class: "nw"}
 	case hint.role == 0:
 		return cell{Text: cmp.Or(hint.text, "Nobody can"), Class: "soft"}
 	case hint.address != "" && req.may(cmp.Or(hint.form, hint.address)):

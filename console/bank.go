@@ -24,7 +24,7 @@ func bankRoutes() []route {
 		{Path: "/billing/import", Access: finance, Change: importStatement},
 		{Path: "/billing/assign", Access: finance, Change: assignPayments},
 		{Path: "/billing/dismiss", Access: finance, Change: dismissPayments},
-		{Path: "/billing/revenue", Access: staff, Page: showRevenue},
+		{Path: revenuePath, Access: staff, Page: showRevenue},
 	}
 }
 

@@ -179,7 +179,7 @@ func actInCase(req *request, c *store.CaseFile) *change {
 			}
 			leavesDNS := act.GetHold() || act.GetRedirect() != nil
 			return req.withEffects(act, &plan{
-				Button: keyText(measure) + " " + counted(c.Names, "name", "names"), Done: "The action has been taken.", Dangerous: leavesDNS, MayBeUrgent: act.GetHold(),
+				Button: keyText(measure) + " " + counted(c.Names, "name", "names"), Done: "The action has been taken.", Dangerous: leavesDNS, UrgentUnder: holdRule(act.GetHold()),
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseAct{CaseAct: act}}}, Lines: []string{req.lineAbout([]string{"case", "act"}, flags, c.ID, measure)},
 			})
 		},

@@ -6,9 +6,11 @@ import (
 	"html/template"
 	"net/http"
 	"slices"
+	"strings"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // routineReason spares a registrar's people typing one for each order.
@@ -54,14 +56,24 @@ type plan struct {
 	NoReason bool
 	// Dangerous has those who own a passkey confirm with it.
 	Dangerous bool
-	// MayBeUrgent offers to do it now, and have the second person confirm it later.
-	MayBeUrgent bool
+	// UrgentUnder is the rule under which it may be done now, and be confirmed by the second person
+	// later. That is offered only while the rule is in force.
+	UrgentUnder registry.ApprovalGroup
 	// Commands are executed in turn, and then Done is said.
 	Commands []*fsmpb.Command
 	Done     string
 	// Do stands in the place of Commands. What it proposes through the visit, one after the other,
 	// is done once however often the form is sent.
 	Do func() (*outcome, error)
+}
+
+// harmfulVerbs begin the buttons of changes that take something away from somebody.
+var harmfulVerbs = []string{"Delete", "Drop", "Empty", "Erase", "Hold", "Redirect", "Reject", "Remove", "Retire", "Revoke", "Suspend"}
+
+// IsHarmful reports whether the preview is shown in the colour of a warning.
+func (p *plan) IsHarmful() bool {
+	verb, _, _ := strings.Cut(p.Button, " ")
+	return len(p.Warnings) > 0 || slices.Contains(harmfulVerbs, verb)
 }
 
 // difference is a row of a preview.
@@ -100,7 +112,7 @@ type changePage struct {
 	// Passkey has the options for the passkey that confirms it, if one does.
 	Passkey string
 	// HasForm is set if there are fields to fill in before the preview.
-	HasForm, HasFile, IsUrgent bool
+	HasForm, HasFile, MayBeUrgent, IsUrgent bool
 }
 
 // isTicked says, within plan.Do, whether the row of the preview was left ticked.
@@ -215,8 +227,14 @@ func (req *request) preview(c *change, page *changePage) error {
 			delete(page.Unticked, key)
 		}
 	}
-	page.More, err = req.server.fragment(cmp.Or(p.Template, "nothing"), p.Data)
-	return err
+	if page.More, err = req.server.fragment(cmp.Or(p.Template, "nothing"), p.Data); err != nil || p.UrgentUnder == 0 {
+		return err
+	}
+	return req.view(func(tx *store.ReadTx) error {
+		rules := tx.ApprovalRules()
+		page.MayBeUrgent = rules.Asks(p.UrgentUnder)
+		return nil
+	})
 }
 
 func requireFilled(fields []field) error {

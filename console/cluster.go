@@ -54,6 +54,15 @@ func (req *request) readCluster() (*clusterState, error) {
 	return c, nil
 }
 
+// readClusterAndEscrow reads all that findings come from.
+func (req *request) readClusterAndEscrow() (*clusterState, error) {
+	c, err := req.readCluster()
+	if err == nil {
+		c.Escrow, c.Unread = req.admin.EscrowStatus(req.ctx, &clusterpb.EscrowStatusRequest{})
+	}
+	return c, err
+}
+
 func clusterCrumbs() []link { return []link{{Text: "Cluster", URL: "/cluster"}} }
 
 // clusterPage is the data for cluster.html.
@@ -68,7 +77,7 @@ type clusterPage struct {
 }
 
 func showCluster(req *request) error {
-	c, err := req.readCluster()
+	c, err := req.readClusterAndEscrow()
 	if err != nil {
 		return err
 	}
@@ -88,9 +97,6 @@ func showCluster(req *request) error {
 	})
 	if err != nil {
 		return err
-	}
-	if c.Escrow, err = req.admin.EscrowStatus(req.ctx, &clusterpb.EscrowStatusRequest{}); err != nil {
-		c.Unread = err
 	}
 	findings := c.Findings(c.now)
 	page.ToDo = slices.Concat(findingTasks(req, findings), waiting, c.keyTasks())

@@ -171,7 +171,7 @@ func (req *request) carryOut(p *plan) (*outcome, error) {
 	defer cancel()
 	defer func(before context.Context) { req.ctx = before }(req.ctx)
 	req.ctx, req.admin = ctx, req.server.cfg.Cluster.Admin(Caller{
-		Registrar: req.Registrar, Name: req.Name, FirstRequest: req.requestID(1), Seen: req.seen, IsUrgent: p.MayBeUrgent && req.r.PostForm.Has("_urgent"),
+		Registrar: req.Registrar, Name: req.Name, FirstRequest: req.requestID(1), Seen: req.seen, IsUrgent: p.UrgentUnder != 0 && req.r.PostForm.Has("_urgent"),
 	})
 	if p.Do == nil {
 		return req.executeAll(p)

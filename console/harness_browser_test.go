@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/json"
@@ -58,7 +59,9 @@ type browser struct {
 	t      testing.TB
 	ctx    context.Context
 	origin string
-	steps  int
+	// home is the page on which tasks begin, if it is not the first page.
+	home  string
+	steps int
 }
 
 // params are those of a command of the DevTools protocol.
@@ -149,7 +152,7 @@ func (b *browser) open(address string) {
 // than the most.
 func (b *browser) task(name string, limit int, do func()) {
 	b.t.Helper()
-	b.open("/")
+	b.open(cmp.Or(b.home, "/"))
 	b.steps = 0
 	do()
 	b.t.Logf("%s: %d of %d steps", name, b.steps, limit)

@@ -34,6 +34,11 @@ type list struct {
 	// Rows stands in the place of Each for a short list. They need no cursors, and ?q= keeps those
 	// in which a word begins with it.
 	Rows []row
+	// Sortable names the columns by which Each sorts if ?sort= asks for it. Rows can be sorted by all.
+	Sortable []string
+	// Count returns the number of all rows of Each, or false if it would take long. It is then
+	// asked again with ?count=1.
+	Count func() (total int, isKnown bool, err error)
 	// NewestFirst is set if the next page is the earlier one.
 	NewestFirst bool
 	// Empty is the text for an empty list, and First links to the form that creates the first item.
@@ -81,6 +86,10 @@ type table struct {
 	Rows    []row
 	// Ticks gives rows with a key a box to tick.
 	Ticks bool
+	// Headings, if any, has one for each column.
+	Headings []sortHeading
+	// HasCaption shows the Label.
+	HasCaption bool
 }
 
 // listPage is the data for list.html.
@@ -89,6 +98,7 @@ type listPage struct {
 	Table            table
 	Path, CSV, JSON  string
 	Previous, Next   link
+	Total            link
 	Stopped, Problem string
 	Top, Bottom      template.HTML
 }
@@ -160,24 +170,37 @@ func eachOfRows(rows []row, search string) func(string, func(row) bool) error {
 // serveList answers with a page of the list or, for the endings ".csv" and ".json", with all of it.
 func (req *request) serveList(l *list, ending string) error {
 	if l.Each == nil {
-		l.Each = eachOfRows(l.Rows, req.value("q"))
+		return req.serveRows(l, ending)
+	}
+	order, err := req.listOrder(l.Sortable)
+	if err != nil {
+		return err
 	}
 	if ending != "" {
 		return req.export(l, ending)
 	}
 	page := &listPage{list: l, Path: req.r.URL.EscapedPath()}
 	b, err := l.read(req.r.Form.Get("after"), rowsPerPage)
+	if err == nil {
+		page.Total, err = req.totalOf(l, &b)
+	}
 	if err != nil {
 		if l.Head.Status = httpStatus(err); l.Head.Status >= http.StatusInternalServerError {
 			return err
 		}
 		page.Problem = req.explain(err)
 	}
+	if order.column != "" && l.Filters != nil {
+		l.Filters = append(l.Filters, field{Name: "sort", Kind: fieldHidden})
+	}
 	l.Filters, l.Bulk, l.Tabs = req.filled(l.Filters), req.allowed(l.Bulk), req.allowed(l.Tabs)
 	if !req.may(l.First.URL) {
 		l.First = link{}
 	}
 	page.Table, page.Stopped = table{Label: l.Head.Title, Columns: l.Columns, Rows: b.rows, Ticks: len(l.Bulk) > 0}, b.stopped
+	if len(b.rows) > 1 {
+		page.Table.Headings = req.sortHeadings(l, order)
+	}
 	req.linkPages(page, b.next)
 	if page.Top, err = req.server.fragment(cmp.Or(l.Above, "nothing"), l.Data); err != nil {
 		return err
@@ -188,10 +211,47 @@ func (req *request) serveList(l *list, ending string) error {
 	return req.render("list.html", l.Head, page)
 }
 
+// serveRows is serveList for a list in memory, which can always be counted and sorted.
+func (req *request) serveRows(l *list, ending string) error {
+	for _, c := range l.Columns {
+		if c.Name != "" && c.Label != "" {
+			l.Sortable = append(l.Sortable, c.Name)
+		}
+	}
+	order, err := req.listOrder(l.Sortable)
+	if err != nil {
+		return err
+	}
+	sortRows(l, order)
+	l.Each, l.NewestFirst = eachOfRows(l.Rows, req.value("q")), l.NewestFirst && order.column == ""
+	l.Count = func() (total int, isKnown bool, err error) {
+		err = l.Each("", func(row) bool { total++; return true })
+		return total, true, err
+	}
+	return req.serveList(l, ending)
+}
+
+// totalOf returns the number of the list's rows, or a link that counts them.
+func (req *request) totalOf(l *list, page *batch) (_ link, err error) {
+	total, isKnown := len(page.rows), page.next == "" && req.r.Form.Get("after") == ""
+	if !isKnown && l.Count != nil {
+		if total, isKnown, err = l.Count(); err == nil && !isKnown {
+			query := req.r.URL.Query()
+			query.Set("count", "1")
+			return link{Text: "Count all rows", URL: addressWith(req.r.URL.EscapedPath(), query)}, nil
+		}
+	}
+	if err != nil || !isKnown || total == 0 {
+		return link{}, err
+	}
+	return link{Text: counted(total, "row", "rows")}, nil
+}
+
 // linkPages adds the links to exports and neighbouring pages. Cursors only lead on, so the address
 // keeps the trail of those before.
 func (req *request) linkPages(page *listPage, next string) {
 	query := req.r.URL.Query()
+	query.Del("count") // counting is slow, so it is done only where it was asked for
 	trail := query["trail"]
 	if after := query.Get("after"); after != "" {
 		trail = append(trail, after)
@@ -204,7 +264,6 @@ func (req *request) linkPages(page *listPage, next string) {
 		}
 		return addressWith(path, query)
 	}
-	page.CSV, page.JSON = at(page.Path+".csv", nil), at(page.Path+".json", nil)
 	page.Previous.Text, page.Next.Text = "Previous", "Next"
 	if page.NewestFirst {
 		page.Previous.Text, page.Next.Text = "Newer", "Older"
@@ -218,4 +277,8 @@ func (req *request) linkPages(page *listPage, next string) {
 	if next != "" {
 		page.Next.URL = at(page.Path, append(trail, next))
 	}
+	if page.Rows == nil { // the export of a long list would sort it again for each batch
+		query.Del("sort")
+	}
+	page.CSV, page.JSON = at(page.Path+".csv", nil), at(page.Path+".json", nil)
 }

@@ -1,9 +1,6 @@
 package console
 
 import (
-	"cmp"
-	"sync"
-
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -54,21 +51,6 @@ func (req *request) currentLook(tx *store.ReadTx, c *registry.Contact) history.L
 	default:
 		return history.Look{}
 	}
-}
-
-// recordFound records that a search by name has shown staff the contacts. The records go together,
-// so that they take one round trip.
-func (req *request) recordFound(tx *store.ReadTx, contacts []*registry.Contact) error {
-	if !req.isStaff() {
-		return nil
-	}
-	reader, errs := req.reader(tx), make([]error, len(contacts))
-	var all sync.WaitGroup
-	for i, c := range contacts {
-		all.Go(func() { _, errs[i] = reader.Open(req.ctx, c.ID, registry.ViaSearch) })
-	}
-	all.Wait()
-	return cmp.Or(errs...)
 }
 
 // viaText says how somebody without a grant got personal data.

@@ -32,7 +32,7 @@ var objectItems = []menuItem{
 }
 
 var staffMenu = []menuGroup{
-	{"", []menuItem{{Text: "Cluster", URL: "/cluster"}}},
+	{"", []menuItem{{Text: "Overview", URL: overviewPath}, {Text: "Cluster", URL: "/cluster"}}},
 	{"Objects", objectItems},
 	{"Accounts", []menuItem{
 		{Text: "Registrars", URL: "/registrars"},

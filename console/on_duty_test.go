@@ -28,6 +28,8 @@ func TestTasksOfTheOperatorOnDuty(t *testing.T) {
 	s.takeOnJobs(t)
 	c, b := s.as(t, "operator"), s.browser(t, "keeper")
 	awaitCluster(t, c, "can lose one voter", "read back and whole", "delivered", "All is well")
+	b.task("does the cluster work", 0, func() { b.has("The registry works and can lose one voter") })
+	b.home = "/cluster"
 	b.task("is all well", 0, func() { b.has("The registry works and can lose one voter", "All is well") })
 	b.task("who leads, who lags", 0, func() { b.has("Voter, leads Up to date", "Changes behind") })
 	b.task("are backup and escrow done", 0, func() { b.has("read back and whole", "Escrow Today", "delivered") })

@@ -32,6 +32,14 @@ var bulkActions = []bulkAction{
 		registry.Statuses{registry.StatusServerHold}},
 }
 
+// holdRule returns the UrgentUnder of a change that may take names out of the DNS.
+func holdRule(holds bool) registry.ApprovalGroup {
+	if holds {
+		return registry.ApproveHold
+	}
+	return 0
+}
+
 func bulkRoutes() (all []route) {
 	for _, action := range bulkActions {
 		all = append(all, route{Path: action.Path, Access: access{Staff: registry.SupportRole, Scoped: true}, Change: action.form})
@@ -67,7 +75,7 @@ func (action bulkAction) plan(req *request) (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &plan{MayBeUrgent: action.Add.Has(registry.StatusServerHold), Dangerous: true, Notes: []string{"Their registrars get messages with your name and reason."}}
+	p := &plan{UrgentUnder: holdRule(action.Add.Has(registry.StatusServerHold)), Dangerous: true, Notes: []string{"Their registrars get messages with your name and reason."}}
 	commands := map[string]*fsmpb.Command{}
 	p.Do = func() (*outcome, error) { return action.do(req, p.Rows, commands), nil }
 	return p, req.view(func(tx *store.ReadTx) error {

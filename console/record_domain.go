@@ -154,13 +154,13 @@ func (p *recordPage) delegation() []table {
 	for _, attribute := range d.HostAttributes {
 		add(attribute.Name, "", attribute.Addresses)
 	}
-	keys := table{Label: "DNSSEC", Columns: []column{{Label: "Key tag"}, {Label: "Algorithm"}, {Label: "Digest"}}}
+	keys := table{Label: "DS records", HasCaption: true, Columns: []column{{Label: "Key tag"}, {Label: "Algorithm"}, {Label: "Digest"}}}
 	for _, ds := range d.DS {
 		algorithm := algorithmText(ds.Algorithm) + ", " + digestText(ds.DigestType)
-		keys.Rows = append(keys.Rows, row{Cells: []cell{{Text: fmt.Sprint(ds.KeyTag), Class: "m"}, {Text: algorithm}, {Text: fmt.Sprintf("%X", ds.Digest), Class: "m brk"}}})
+		keys.Rows = append(keys.Rows, row{Cells: []cell{{Text: fmt.Sprint(ds.KeyTag), Class: "m"}, {Text: algorithm}, {Text: fmt.Sprintf("%X", ds.Digest), Class: "m brk digest"}}})
 	}
 	for _, key := range d.Keys {
-		keys.Columns[0].Label, keys.Columns[2].Label = "Flags", "Public key"
+		keys.Label, keys.Columns[0].Label, keys.Columns[2].Label = "DNSSEC keys", "Flags", "Public key"
 		data := cell{Text: base64.StdEncoding.EncodeToString(key.Data), Class: "m brk"}
 		keys.Rows = append(keys.Rows, row{Cells: []cell{{Text: fmt.Sprint(key.Flags), Class: "m"}, {Text: algorithmText(key.Algorithm)}, data}})
 	}
@@ -194,22 +194,31 @@ func (p *recordPage) served(server registry.DomainName) cell {
 	return c
 }
 
+// staffActions returns the buttons that fit the state of the domain, and the links to the rest.
+func (p *recordPage) staffActions() (first, further []link) {
+	d := p.r.Domain
+	first = []link{{Text: "Change locks", URL: p.Address + "/locks"}}
+	further = []link{
+		{Text: "Replace registrant or name servers", URL: p.Address + "/set"}, {Text: "Give to another registrar", URL: p.Address + "/transfer"}, {Text: "Delete", URL: p.Address + "/delete"},
+	}
+	switch hold := (link{Text: "Take out of the DNS", URL: p.Address + "/status?add=serverHold"}); {
+	case d.OwnStatuses().Has(registry.StatusServerHold):
+		first = slices.Insert(first, 0, link{Text: "Put back into the DNS", URL: p.Address + "/status?remove=serverHold"})
+	case d.IsDelegated():
+		first = append(first, hold)
+	default:
+		further = append(further, hold)
+	}
+	if d.Phase == registry.PhaseNone {
+		return first, append(further, link{Text: "Renew for its registrar", URL: p.Address + "/renew"})
+	}
+	return slices.Insert(first, 0, link{Text: "Restore for its registrar", URL: p.Address + "/restore"}), further
+}
+
 func (p *recordPage) offerDomainActions() {
 	d := p.r.Domain
 	own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
-	hold := link{Text: "Take out of the DNS", URL: p.Address + "/status?add=serverHold"}
-	if d.OwnStatuses().Has(registry.StatusServerHold) {
-		hold = link{Text: "Put back into the DNS", URL: p.Address + "/status?remove=serverHold"}
-	}
-	first := []link{hold, {Text: "Change locks", URL: p.Address + "/locks"}}
-	further := []link{
-		{Text: "Replace registrant or name servers", URL: p.Address + "/set"}, {Text: "Give to another registrar", URL: p.Address + "/transfer"}, {Text: "Delete", URL: p.Address + "/delete"},
-	}
-	if d.Phase == registry.PhaseNone {
-		further = append(further, link{Text: "Renew for its registrar", URL: p.Address + "/renew"})
-	} else {
-		further = append(further, link{Text: "Restore for its registrar", URL: p.Address + "/restore"})
-	}
+	first, further := p.staffActions()
 	switch {
 	case d.Phase == registry.PhaseRedemption:
 		first = append(first, own("Restore", "restore"))

@@ -34,16 +34,26 @@ func (k recordKind) list(req *request) (*list, error) {
 		l.Empty, l.First = "There is no "+k.OneWord+" yet.", l.Head.Actions[0]
 	}
 	labels := map[string]string{
-		"name": keyText(k.OneWord), "statuses": "State", "updated_at": "Changed", "expires_at": "Paid until", "addresses": "Addresses", "role": "Role", "name_int": "Name",
+		"name": keyText(k.OneWord), "statuses": "State", "created_at": "Created", "updated_at": "Changed", "expires_at": "Paid until", "addresses": "Addresses", "role": "Role", "name_int": "Name",
 	}
 	if req.isStaff() {
 		labels["sponsor"] = "Registrar"
 	}
 	for _, name := range listing.Columns(k.Kind) {
 		l.Columns = append(l.Columns, column{Name: name, Label: labels[name]})
+		if labels[name] != "" && slices.Contains(sortableColumns, name) {
+			l.Sortable = append(l.Sortable, name)
+		}
 	}
-	l.Each = func(after string, yield func(row) bool) error {
-		return req.view(func(tx *store.ReadTx) error { return k.eachRow(req, tx, after, yield) })
+	if k.Kind == registry.KindContact {
+		l.Columns = append(l.Columns, contactColumns()...)
+	}
+	order, err := req.listOrder(l.Sortable)
+	if err != nil {
+		return nil, err
+	}
+	if err := k.setRows(req, l, order); err != nil {
+		return nil, err
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
 		if req.isStaff() {
@@ -52,8 +62,32 @@ func (k recordKind) list(req *request) (*list, error) {
 		if k.Kind == registry.KindDomain {
 			k.describeDomains(req, tx, l)
 		}
+		if order.column != "" {
+			l.Head.Subtitle = "Sorted by “" + labels[order.column] + "”."
+		}
 		return nil
 	})
+}
+
+// setRows gives the list its rows and their count.
+func (k recordKind) setRows(req *request, l *list, order listOrder) error {
+	switch {
+	case order.column == "":
+		l.Each = func(after string, yield func(row) bool) error {
+			return req.view(func(tx *store.ReadTx) error { return k.eachRow(req, tx, after, yield) })
+		}
+		l.Count = func() (int, bool, error) { return k.count(req) }
+	case req.r.URL.Path != k.Path:
+		return invalid("sort", "A download of this list cannot be sorted. Leave out sort, and sort the file")
+	default:
+		total := 0
+		l.Each = func(after string, yield func(row) bool) (err error) {
+			total, err = k.eachSorted(req, order, after, yield)
+			return err
+		}
+		l.Count = func() (int, bool, error) { return total, true, nil }
+	}
+	return nil
 }
 
 func sponsorOptions(tx *store.ReadTx, none string) []option {
@@ -72,7 +106,7 @@ func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 			tlds = append(tlds, option{Value: string(tld.Name)})
 		}
 	}
-	l.Filters = append(l.Filters,
+	l.Filters = append(slices.Insert(l.Filters, 1, field{Name: "contains", Label: "Contains"}),
 		field{Name: "status", Label: "State", Kind: fieldSelect, Options: req.stateOptions()},
 		field{Name: "tld", Label: "TLD", Kind: fieldSelect, Options: tlds},
 		field{Name: "expires_before", Label: "Expires before", Hint: "YYYY-MM-DD"},
@@ -83,7 +117,7 @@ func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 			l.Filters = append(l.Filters, field{Name: name, Label: keyText(name)})
 		}
 	}
-	if !req.isStaff() || req.value("registrar") != "" {
+	if (!req.isStaff() || req.value("registrar") != "") && req.value("sort") == "" {
 		l.Filters = append(l.Filters, field{Name: "order", Label: "Order", Kind: fieldSelect, Options: []option{{"", "As they came"}, {"name", "By name"}}})
 	}
 	if filter, part, err := k.selection(req, req.value); err == nil && filter.IsCreationOrder(tx, part) {
@@ -160,16 +194,7 @@ func (k recordKind) eachRow(req *request, tx *store.ReadTx, after string, yield 
 		return err
 	}
 	part.After = after
-	isVisible, names := req.r.URL.Path == k.Path, listing.Columns(k.Kind)
-	stoppedAt, err := filter.EachIn(req.ctx, tx, part, func(found *listing.Row) bool {
-		r := row{Cursor: found.Place, Key: found.Cells[0], Cells: make([]cell, len(names))}
-		for i, value := range found.Cells[:len(names)] {
-			if r.Cells[i].Text = value; isVisible { // an export has no use for words
-				r.Cells[i] = k.cellOf(tx, found, names[i], value)
-			}
-		}
-		return yield(r)
-	})
+	stoppedAt, err := filter.EachIn(req.ctx, tx, part, func(found *listing.Row) bool { return yield(k.rowOf(req, tx, found)) })
 	switch {
 	case err != nil || stoppedAt == "":
 		return err
@@ -178,6 +203,20 @@ func (k recordKind) eachRow(req *request, tx *store.ReadTx, after string, yield 
 	default:
 		return &scanStop{Cursor: stoppedAt, Message: fmt.Sprintf("Read as many %ss as one search may, as far as %s.", k.OneWord, stoppedAt)}
 	}
+}
+
+func (k recordKind) rowOf(req *request, tx *store.ReadTx, found *listing.Row) row {
+	isVisible, names := req.r.URL.Path == k.Path, listing.Columns(k.Kind)
+	r := row{Cursor: found.Place, Key: found.Cells[0], Cells: make([]cell, len(names))}
+	for i, value := range found.Cells[:len(names)] {
+		if r.Cells[i].Text = value; isVisible { // an export has no use for words
+			r.Cells[i] = k.cellOf(tx, found, names[i], value)
+		}
+	}
+	if isVisible && k.Kind == registry.KindContact {
+		r.Cells = append(r.Cells, req.contactCells(tx, registry.ContactID(r.Key))...)
+	}
+	return r
 }
 
 // cellOf puts a value of the command line's list into words.
@@ -191,15 +230,16 @@ func (k recordKind) cellOf(tx *store.ReadTx, found *listing.Row, name, value str
 		if found.Domain != nil {
 			return domainState(tx, found.Domain, tx.Now())
 		}
-		if statuses := strings.Fields(value); !slices.Contains(statuses, "linked") {
-			return cell{Text: locksText(statuses) + "; not in use"}
+		statuses, use := strings.Fields(value), "Not in use"
+		if slices.Contains(statuses, "linked") {
+			use = "In use"
 		}
-		return cell{Text: locksText(strings.Fields(value))}
-	case "updated_at", "expires_at":
+		return cell{Text: strings.TrimSuffix(use+". "+locksText(statuses), ". "+noLocks)}
+	case "created_at", "updated_at", "expires_at":
 		if at, err := timetext.Parse(value); err == nil {
 			return cell{Text: formatDay(at), Class: "nw"}
 		}
-		return cell{Text: "never", Class: "soft"}
+		return cell{Text: "–", Class: "soft"}
 	case "addresses":
 		return cell{Text: value, Class: "m"}
 	default:

@@ -73,7 +73,7 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 	}
 	switch hold := string(registry.StatusServerHold); {
 	case slices.Contains(add, hold):
-		p.Button, p.MayBeUrgent = "Take "+r.Key+" out of the DNS", true
+		p.Button, p.UrgentUnder = "Take "+r.Key+" out of the DNS", registry.ApproveHold
 		p.Warnings = []string{holdWarning}
 		if r.Statuses.Has(registry.StatusServerHold) {
 			p.Button, p.Warnings = "Add a second hold", []string{"A case has taken it out of the DNS already. This hold stays when the case closes."}

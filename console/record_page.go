@@ -11,6 +11,7 @@ import (
 	"cadastre/admin/diagnose"
 	"cadastre/epp/orders"
 	"cadastre/query/history"
+	"cadastre/query/search"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -117,6 +118,9 @@ func (k recordKind) read(req *request) (*recordPage, error) {
 		}
 		if p.r.End != nil {
 			p.Subtitle = phrase{{Text: "Gone since " + formatDay(p.r.End.At) + ". This is how it was last."}}
+			if p.r.Domain != nil {
+				p.Subtitle[0].Text += req.availability(tx, key)
+			}
 		} else if !p.isPresent {
 			p.Subtitle = phrase{{Text: "This is how it was on " + formatMinute(at) + " UTC. "}, {Text: "Show it as it is today", URL: p.Address}}
 		}
@@ -143,7 +147,17 @@ func (k recordKind) absent(req *request, tx *store.ReadTx, key string, at time.T
 		return notFound(key + " is not registered itself: it is under " + facts.GetDomain())
 	}
 	e := diagnose.Explain(key, facts)
-	return notFound(strings.Join(append([]string{e.Sentence}, e.Evidence...), " "))
+	return notFound(strings.Join(append([]string{e.Sentence}, e.Evidence...), " ") + req.availability(tx, key))
+}
+
+// availability returns a sentence, after a space, with the price of a name that can be registered.
+func (req *request) availability(tx *store.ReadTx, name string) string {
+	for _, offer := range search.Offers(tx, &req.Person, name) {
+		if offer.Name == name {
+			return " It is available: " + offerText(&offer) + "."
+		}
+	}
+	return ""
 }
 
 // versionsBefore returns the versions before a place of the log, back to when the object became one
@@ -215,7 +229,8 @@ func (p *recordPage) addLocks() {
 			continue
 		}
 		effect, by, reason := cell{Text: lockDescription(status), Class: "nw st"}, cell{Text: "long ago", Class: "soft"}, cell{Text: "not said", Class: "soft"}
-		if registry.IsServerStatus(p.r.Kind, status) || status == registry.StatusClientHold {
+		isOrdered := p.r.Domain != nil && hasOnlyRegistryLock(p.r.Domain)
+		if registry.IsServerStatus(p.r.Kind, status) && !isOrdered || status == registry.StatusClientHold {
 			effect.Class += " stop"
 		}
 		if set := p.since(func(r *record) bool { return r.Statuses.Has(status) }); set != nil {

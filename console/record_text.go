@@ -96,6 +96,13 @@ func serverLocks(kind registry.ObjectKind, statuses registry.Statuses) (locks []
 	return locks
 }
 
+// hasOnlyRegistryLock reports whether the server statuses of a domain are those of the protection
+// that its registrant has ordered, and so no reason for alarm.
+func hasOnlyRegistryLock(d *registry.Domain) bool {
+	isOther := func(status string) bool { return !registry.CaseLocks().Has(registry.Status(status)) }
+	return d.IsLocked() && d.UnlockedUntil.IsZero() && !slices.ContainsFunc(serverLocks(registry.KindDomain, d.Statuses), isOther)
+}
+
 // domainState returns the most important status of a domain.
 func domainState(tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
 	switch d = d.Shown(); {
@@ -117,7 +124,9 @@ func domainState(tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
 		return cell{Text: transferText(tx, d.Transfer), Class: "st wait"}
 	case !d.ExpiryGraceEndsAt.IsZero():
 		return cell{Text: "Expired; can be renewed until " + formatDay(d.ExpiryGraceEndsAt), Class: "st warn"}
-	case len(serverLocks(registry.KindDomain, d.Statuses)) > 0:
+	case hasOnlyRegistryLock(d) && d.HasNameServers():
+		return cell{Text: "Active, under registry lock"}
+	case len(serverLocks(registry.KindDomain, d.Statuses)) > 0 && !hasOnlyRegistryLock(d):
 		return cell{Text: locksText(d.Statuses), Class: "st stop"}
 	case !d.HasNameServers():
 		return cell{Text: "Not in the DNS: no name servers", Class: "st wait"}

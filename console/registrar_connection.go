@@ -2,17 +2,13 @@ package console
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
-
-	"golang.org/x/sync/singleflight"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
@@ -21,9 +17,9 @@ import (
 const (
 	// certificateWarningDays is time enough to have another one issued.
 	certificateWarningDays = 30
-	// connectionTimeout is how long a registrar's first page waits for distant or dead nodes, if
-	// it has answers younger than connectionMaxAge.
-	connectionTimeout, connectionMaxAge = 25 * time.Millisecond, 5 * time.Minute
+	// connectionMaxAge is the age up to which a registrar's first page uses an earlier answer if the
+	// nodes are slow.
+	connectionMaxAge = 5 * time.Minute
 	// connectionCodes is the number of result codes on that page.
 	connectionCodes = 6
 )
@@ -31,40 +27,22 @@ const (
 // nodeActivities holds each node's record of a registrar's activity.
 type nodeActivities = []*clusterpb.RegistrarActivityResponse
 
-// connectionMemory has the last answers of the nodes, without the rings.
-type connectionMemory struct {
-	asking singleflight.Group
-	last   sync.Map // by registry.RegistrarID, of connectionAnswers
-}
-
-type connectionAnswers struct {
-	at    time.Time
-	nodes nodeActivities
+// activityOf asks all nodes about a registrar, and leaves out their rings of refused commands.
+func (req *request) activityOf(id registry.RegistrarID) (nodeActivities, error) {
+	nodes, err := req.server.cfg.EPPService.Activity(req.ctx, id)
+	for _, n := range nodes {
+		n.Refused = nil
+	}
+	return nodes, err
 }
 
 func (req *request) askConnections(id registry.RegistrarID, needsFresh bool) (nodeActivities, error) {
-	memory, service, ctx := &req.server.connections, req.server.cfg.EPPService, context.WithoutCancel(req.ctx)
-	fresh := memory.asking.DoChan(string(id), func() (any, error) {
-		nodes, err := service.Activity(ctx, id) // which has its own time limit
-		for _, n := range nodes {
-			n.Refused = nil
-		}
-		memory.last.Store(id, connectionAnswers{time.Now(), nodes})
-		return nodes, err
-	})
-	cached, _ := memory.last.Load(id)
-	last, _ := cached.(connectionAnswers)
-	var impatient <-chan time.Time
-	if !needsFresh && time.Since(last.at) < connectionMaxAge {
-		impatient = time.After(connectionTimeout)
+	memory, _ := req.server.connections.LoadOrStore(id, &lastAnswer[nodeActivities]{})
+	maxAge := connectionMaxAge
+	if needsFresh {
+		maxAge = 0
 	}
-	select {
-	case <-impatient:
-		return last.nodes, nil
-	case result := <-fresh:
-		nodes, _ := result.Val.(nodeActivities)
-		return nodes, result.Err
-	}
+	return memory.(*lastAnswer[nodeActivities]).get(req.ctx, 0, maxAge, detached(req, func(req *request) (nodeActivities, error) { return req.activityOf(id) }))
 }
 
 // registrarConnection summarises a registrar's EPP connections over all nodes.

@@ -1,11 +1,13 @@
 package console
 
 import (
+	"errors"
+	"math"
 	"strconv"
 	"strings"
 	"time"
 
-	"cadastre/epp/eppxml"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -15,7 +17,8 @@ import (
 type messageView struct {
 	*registry.PollMessage
 	Text, XML, Path string
-	IsFirst         bool
+	// Button acknowledges it with all older ones; it is empty where that cannot be done.
+	Button string
 }
 
 func waitingMessages(req *request, tx *store.ReadTx) int {
@@ -28,9 +31,15 @@ func (req *request) readMessage(tx *store.ReadTx, r *registry.Registrar, number 
 		return nil, notFound("No such message waits: it may have been acknowledged")
 	}
 	text, frame, err := req.server.cfg.EPPService.Message(tx, m)
+	button := ""
+	if number == tx.PollQueue(r.ID).Head {
+		button = "Acknowledge"
+	} else if tx.FeatureLevel() >= registry.LevelAckThrough {
+		button = "Acknowledge this and all older messages"
+	}
 	return &messageView{
 		PollMessage: m, Text: messageText(m, text) + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
-		Path: accountPath(r, "messages", strconv.FormatUint(number, 10)), IsFirst: number == tx.PollQueue(r.ID).Head,
+		Path: accountPath(r, "messages", strconv.FormatUint(number, 10)), Button: button,
 	}, err
 }
 
@@ -54,11 +63,11 @@ func messageText(m *registry.PollMessage, text string) string {
 
 func registrarMessages(req *request, r *registry.Registrar) (*list, error) {
 	l := &list{
-		Head:    accountHead(r, "Messages", "This is the queue that EPP polls. Only the first message can be acknowledged; it is then gone for programs too."),
-		Columns: []column{{Name: "number", Label: "No."}, {Name: "at", Label: "Time"}, {Name: "object"}, {Name: "text", Label: "Message"}},
+		Head:    accountHead(r, "Messages", "This is the queue that EPP polls, the newest first. What you acknowledge here is gone for programs too."),
+		Columns: []column{{Name: "number", Label: "No."}, {Name: "at", Label: "Time"}, {Name: "object"}, {Name: "text", Label: "Message"}, {}},
 		Filters: []field{{Name: "q", Label: "Object begins with"}},
-		Empty:   "Nothing waits.",
-		Each:    func(after string, yield func(row) bool) error { return req.eachMessage(r, after, yield) },
+		Empty:   "Nothing waits.", NewestFirst: true,
+		Each: func(after string, yield func(row) bool) error { return req.eachMessage(r, after, yield) },
 	}
 	return l, req.view(func(tx *store.ReadTx) (err error) {
 		queue := tx.PollQueue(r.ID)
@@ -67,8 +76,11 @@ func registrarMessages(req *request, r *registry.Registrar) (*list, error) {
 		}
 		l.Head.Title = counted(queue.Count, "message waits", "messages wait")
 		if !req.isStaff() {
-			l.Above = "registrar_message.html"
-			l.Data, err = req.readMessage(tx, r, queue.Head)
+			l.Above, l.Columns[len(l.Columns)-1].Label = "registrar_message.html", "Acknowledge"
+			tx.EachPollNumberBefore(r.ID, math.MaxUint64, func(newest uint64) bool {
+				l.Data, err = req.readMessage(tx, r, newest)
+				return false
+			})
 		}
 		return err
 	})
@@ -79,36 +91,34 @@ func registrarMessages(req *request, r *registry.Registrar) (*list, error) {
 const maxScannedMessages = 10_000
 
 func (req *request) eachMessage(r *registry.Registrar, after string, yield func(row) bool) error {
-	last, err := numberCursor(after, 0)
+	before, err := numberCursor(after, math.MaxInt64)
 	if err != nil {
 		return err
 	}
-	return req.view(func(tx *store.ReadTx) error {
-		queue := tx.PollQueue(r.ID)
-		for n, read := max(queue.Head, tx.PollSequenceAfter(r.ID, last)), 0; ; n, read = tx.PollSequenceAfter(r.ID, n), read+1 {
-			waiting, found := tx.PollMessage(r.ID, n)
-			if !found {
-				break
+	return req.view(func(tx *store.ReadTx) (err error) {
+		read := 0
+		tx.EachPollNumberBefore(r.ID, before, func(n uint64) bool {
+			if read++; read > maxScannedMessages {
+				err = &scanStop{Cursor: strconv.FormatUint(n+1, 10), Message: "Read " + formatCount(maxScannedMessages) + " messages."}
+				return false
 			}
-			if read == maxScannedMessages {
-				return &scanStop{Cursor: strconv.FormatUint(n-1, 10), Message: "Read " + formatCount(maxScannedMessages) + " messages."}
+			if waiting, found := tx.PollMessage(r.ID, n); !found || !req.matchesPrefix(waiting.Key) {
+				return true
 			}
-			if !req.matchesPrefix(waiting.Key) {
-				continue
+			var m *messageView
+			if m, err = req.readMessage(tx, r, n); err != nil {
+				return false
 			}
-			m, err := req.readMessage(tx, r, n)
-			if err != nil {
-				return err
-			}
-			number, at := strconv.FormatUint(n, 10), minuteCell(m.At)
+			number, at, action := strconv.FormatUint(n, 10), minuteCell(m.At), cell{}
 			if !req.isStaff() {
 				at.URL = m.Path
 			}
-			if !yield(row{Cursor: number, Cells: []cell{{Text: number, Class: "soft"}, at, {Text: m.Key}, {Text: m.Text}}}) {
-				break
+			if m.Button != "" {
+				action = cell{Text: "Up to here", URL: m.Path, Class: "nw"}
 			}
-		}
-		return nil
+			return yield(row{Cursor: number, Cells: []cell{{Text: number, Class: "soft"}, at, {Text: m.Key}, {Text: m.Text}, action}})
+		})
+		return err
 	})
 }
 
@@ -129,15 +139,40 @@ func registrarMessage(req *request) error {
 	return req.render("registrar_message.html", accountHead(r, "Message "+formatCount(number), "", link{Text: "All messages", URL: accountPath(r, "messages")}), m)
 }
 
+// acknowledgeMessage takes a message and all older ones out of the queue.
 func acknowledgeMessage(req *request) error {
-	answer, err := req.exchange(nil, &eppxml.Poll{Op: eppxml.PollAck, MsgID: req.path("number")})
+	r, err := req.pathRegistrar()
+	if err != nil {
+		return err
+	}
+	through, _ := strconv.ParseUint(req.path("number"), 10, 63) // no message has the number 0
+	var steps []uint64                                          // the last message of each command, the newest first
+	count := 0
+	err = req.view(func(tx *store.ReadTx) error {
+		tx.EachPollNumberBefore(r.ID, through+1, func(n uint64) bool {
+			if count == 0 && n != through {
+				return false
+			}
+			if count%store.MaxAcknowledged == 0 {
+				steps = append(steps, n)
+			}
+			count++
+			return req.ctx.Err() == nil
+		})
+		return req.ctx.Err()
+	})
+	for i := len(steps) - 1; i >= 0 && err == nil; i-- {
+		_, err = req.execute(&fsmpb.Command{Body: &fsmpb.Command_PollAck{PollAck: &fsmpb.PollAck{Sequence: steps[i], WithOlder: count > 1}}})
+	}
 	switch {
-	case err == nil:
+	case err == nil && count == 1:
 		req.setFlash("Acknowledged.")
-	case answer != nil && answer.Code() == eppNoSuchObject:
-		req.setFlash("This one is no longer the first: your program or a colleague has acknowledged it meanwhile.")
+	case err == nil && count > 1:
+		req.setFlash("Acknowledged " + formatCount(count) + " messages.")
+	case err == nil || errors.Is(err, registry.CodeObjectDoesNotExist):
+		req.setFlash("This one no longer waits: your program or a colleague has acknowledged it meanwhile.")
 	default:
 		return err
 	}
-	return req.redirect(pathTo("registrars", string(req.Registrar), "messages"))
+	return req.redirect(accountPath(r, "messages"))
 }

@@ -48,17 +48,19 @@ type layout struct {
 	Menu          []menuGroup
 	Who, Flash    string
 	Search        string
-	Assets        string
-	Now           time.Time
-	IsReadOnly    bool
-	IsStaff       bool
-	MaySearch     bool
+	// Registry is the name of the registry, and Help the address of the help for the page.
+	Registry, Help string
+	Assets         string
+	Now            time.Time
+	IsReadOnly     bool
+	IsStaff        bool
+	MaySearch      bool
 }
 
 // render answers with the file of templates/, executed with the data, within the layout.
 func (req *request) render(file string, h head, data any) (err error) {
 	h.Actions = req.allowed(h.Actions)
-	page := &layout{head: h, Assets: req.server.assets.version, Now: req.now, IsReadOnly: req.isReadOnly}
+	page := &layout{head: h, Registry: "Cadastre", Assets: req.server.assets.version, Now: req.now, IsReadOnly: req.isReadOnly}
 	if page.Body, err = req.server.fragment(file, data); err != nil {
 		return err
 	}
@@ -93,6 +95,7 @@ func (req *request) personalise(page *layout) error {
 	}
 	return req.view(func(tx *store.ReadTx) error {
 		page.Menu = req.menu(tx)
+		page.Registry, page.Help = cmp.Or(req.registryName(tx), page.Registry), helpAddress(page.Menu)
 		if registrar, found := tx.Registrar(req.Registrar); found {
 			page.Who += ", " + registrar.Name
 		} else if len(req.Roles) == 1 {
@@ -100,6 +103,17 @@ func (req *request) personalise(page *layout) error {
 		}
 		return nil
 	})
+}
+
+// registryName returns the name on the registry's invoices, or else that of its only TLD.
+func (req *request) registryName(tx *store.ReadTx) string {
+	if settings, found := tx.BillingSettings(0); found {
+		return settings.Seller.Name
+	}
+	if tlds := req.ownTLDs(tx); len(tlds) == 1 {
+		return tldsText(tlds) + " registry"
+	}
+	return ""
 }
 
 // allowed returns the links that the viewer may follow.

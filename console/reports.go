@@ -55,6 +55,9 @@ func jobTable(req *request, tx *store.ReadTx, c *clusterState) table {
 			continue
 		}
 		d := slices.MaxFunc(kind, func(a, b job) int { return a.worry() - b.worry() })
+		if !slices.ContainsFunc(kind, func(d job) bool { return d.result.Text != noReportSent }) {
+			continue // most country codes owe none
+		}
 		if len(kind) > 1 && d.worry() > 0 {
 			d.result.Text += " (" + d.of + ")"
 		}

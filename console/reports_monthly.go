@@ -31,10 +31,12 @@ func monthSentAt(tx *store.ReadTx, tld *registry.TLD, month report.Month) (at ti
 	return at
 }
 
+const noReportSent = "None was sent from here; only a contract with ICANN requires them"
+
 // monthlyJob takes a TLD to owe reports if it has sent one within a year: most country codes owe
 // none.
 func monthlyJob(tx *store.ReadTx, tld *registry.TLD) job {
-	d := job{name: "Monthly report", of: string(tld.Name), result: cell{Text: "None was sent to ICANN from here", Class: "soft"},
+	d := job{name: "Monthly report", of: string(tld.Name), result: cell{Text: noReportSent, Class: "soft"},
 		file: cell{Text: "Files by month", Blank: true, URL: pathTo("reports", string(tld.Name), "months")}}
 	for back := range 12 {
 		month := report.MonthOf(tx.Now()).Add(-1 - back)

@@ -14,6 +14,7 @@ import (
 )
 
 const (
+	revenuePath = "/billing/revenue"
 	// The area of the columns within a picture, and the room of each month.
 	columnsTop, columnsBottom, columnPitch, columnWidth = 18, 150, 72, 44
 	// shareWidth is the length of the longest bar beside a sum.

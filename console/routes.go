@@ -48,7 +48,7 @@ func routes() []route {
 	return slices.Concat(
 		registrarRoutes(),
 		clusterRoutes(), tldRoutes(), launchRoutes(), tokenRoutes(), maintenanceRoutes(), reportRoutes(),
-		frameRoutes(),
+		frameRoutes(), overviewRoutes(), helpRoutes(),
 		recordRoutes(), delegationRoutes(),
 		verificationRoutes(), dataRequestRoutes(), portalRequestRoutes(),
 		erasureRoutes(),

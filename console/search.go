@@ -10,6 +10,7 @@ import (
 
 	"cadastre/query/disclose"
 	"cadastre/query/history"
+	"cadastre/query/search"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -21,6 +22,8 @@ const (
 	maxLookedUp = 100
 )
 
+const searchHint = "Type a part of a domain name, a person's name, a company, an e-mail or IP address, or the beginning of a host, id or case number. End with * to get a list."
+
 // finder gathers what fits a text.
 type finder struct {
 	*request
@@ -29,6 +32,8 @@ type finder struct {
 	hits []row
 	// further are lists that have more.
 	further []link
+	// note says what was not searched.
+	note string
 }
 
 // searchAll is the one search. It opens what the text names exactly, unless a star at its end asks
@@ -43,12 +48,18 @@ func searchAll(req *request) (*list, error) {
 		if f.tx = tx; text == "" {
 			return nil
 		}
+		if req.value("next") != "" {
+			return f.findParts()
+		}
 		mayOpen := !wantsList && req.r.URL.Path == "/search"
 		if f.findExactly(); len(f.hits) == 1 && mayOpen {
 			target = f.hits[0].Cells[0].URL
 			return nil
 		}
-		err := f.findBeginnings()
+		err := f.findParts()
+		if err == nil {
+			err = f.findBeginnings()
+		}
 		if len(f.hits) == 0 && mayOpen {
 			target = f.nearest()
 		}
@@ -61,15 +72,19 @@ func searchAll(req *request) (*list, error) {
 		return nil, req.redirect(target)
 	}
 	return &list{
-		Head: head{Title: "Search", Subtitle: "Type the beginning of a name, host or contact, or an IP address, object or case number. End with * to get a list."},
+		Head: head{Title: "Search", Subtitle: searchHint + f.note},
 		Tabs: f.further, Columns: append(previewColumns(), column{Name: "kind", Label: "Kind"}), Each: eachOfRows(f.hits, ""), Empty: "Nothing was found.",
 	}, nil
 }
 
 func (f *finder) add(kind registry.ObjectKind, r row) {
-	if !slices.ContainsFunc(f.hits, func(other row) bool { return other.Cells[0].URL == r.Cells[0].URL }) {
-		f.hits = append(f.hits, row{Cells: append(r.Cells, cell{Text: kind.String(), Class: "soft"})})
+	if slices.ContainsFunc(f.hits, func(other row) bool { return other.Cells[0].URL == r.Cells[0].URL }) {
+		return
 	}
+	if id := r.Cells[0].Value; kind == registry.KindContact && f.tx.HasContact(registry.ContactID(id)) {
+		r.Cells[2] = usesCell(id, search.UsesOf(f.tx, registry.ContactID(id), f.Registrar))
+	}
+	f.hits = append(f.hits, row{Cells: append(r.Cells, cell{Text: kind.String(), Class: "soft"})})
 }
 
 func (f *finder) addRecord(r *record) {
@@ -129,7 +144,7 @@ func (f *finder) adder(kind registry.ObjectKind) func(registry.DomainName) bool 
 }
 
 func (f *finder) findBeginnings() error {
-	for _, k := range recordKinds {
+	for _, k := range recordKinds[1:] { // findParts has the domains
 		rows, more, err := k.preview(f.request, f.tx, "q", f.text, hitsPerKind)
 		if err != nil {
 			return err
@@ -140,9 +155,6 @@ func (f *finder) findBeginnings() error {
 		if more {
 			f.further = append(f.further, link{Text: "All " + k.OneWord + "s that begin so", URL: withQuery(k.Path, "q", f.text)})
 		}
-	}
-	if err := f.findHolders(); err != nil {
-		return err
 	}
 	if !f.seesEverything() {
 		return nil
@@ -162,24 +174,65 @@ func (f *finder) findBeginnings() error {
 	return nil
 }
 
-// findHolders finds contacts by their names, for those who may open personal data. It shows their
-// ids only, which still tells whose they are.
-func (f *finder) findHolders() error {
-	audience := disclose.Audience{Registrar: f.Registrar}
-	if f.isStaff() {
-		if !f.seesEverything() || !f.has(registry.SupportRole) {
-			return nil
-		}
-		audience.Grant = &registry.DisclosureGrant{}
+// findParts adds the free names, domains and contacts that package search finds. Of contacts it shows
+// the ids only, which still tells whose they are.
+func (f *finder) findParts() error {
+	q := &search.Query{Text: f.text, After: f.value("next"), Person: &f.Person}
+	if f.isStaff() && !f.isReadOnly {
+		q.Reader = f.reader(f.tx)
 	}
-	var contacts []*registry.Contact
-	for _, found := range disclose.ContactsNamed(f.tx, f.text, false, "", maxLookedUp, audience) {
-		if c, exists := f.tx.Contact(found.ID); exists { // its row is far cheaper to read than its history
-			contacts = append(contacts, c)
-			f.addRecord(&record{Version: &store.Version{Kind: registry.KindContact, Key: string(c.ID)}, Provenance: &c.Provenance, Statuses: c.Statuses})
+	found, err := q.Run(f.ctx, f.tx)
+	if err != nil {
+		return err
+	}
+	for _, offer := range found.Free {
+		name, state := objectCell(registry.KindDomain, offer.Name), cell{Text: "Available: " + offerText(&offer), URL: f.registrationForm(offer.Name)}
+		name.URL = ""
+		f.hits = append(f.hits, row{Cells: []cell{name, {}, state, {Text: "free name", Class: "soft"}}})
+	}
+	for _, hit := range found.Domains {
+		if d, exists := f.tx.Domain(registry.DomainName(hit.Name)); exists { // its row is far cheaper to read than its history
+			f.addRecord(&record{Version: &store.Version{Kind: registry.KindDomain, Key: hit.Name}, Provenance: &d.Provenance, Statuses: d.Statuses, Domain: d})
 		}
 	}
-	return f.recordFound(f.tx, contacts)
+	for _, hit := range found.Contacts {
+		f.add(registry.KindContact, row{Cells: []cell{objectCell(registry.KindContact, hit.ID), {Text: sponsorName(f.tx, registry.RegistrarID(hit.Sponsor))}, {}}})
+	}
+	if all := withQuery("/domains", "contains", f.text); found.IsCountPartial {
+		f.further = append(f.further, link{Text: "Look through all names", URL: all})
+	} else if found.DomainCount > len(found.Domains) {
+		f.further = append(f.further, link{Text: "All " + formatCount(found.DomainCount) + " names that contain it", URL: all})
+	}
+	if found.NextContacts != "" {
+		f.further = append(f.further, link{Text: "Further contacts", URL: withQuery("/search", "q", f.text, "next", found.NextContacts)})
+	}
+	if !found.SearchedContacts {
+		f.note = " People and companies were not searched: that needs the support role for all TLDs, and a cluster that can record it."
+	}
+	return nil
+}
+
+// offerText returns "500.00 EUR for 1 year (premium: tier-1)".
+func offerText(o *search.Offer) string {
+	text := formatAmount(o.PriceMinor) + " " + o.Currency + " for " + counted(o.Years, "year", "years")
+	if o.Class != "" {
+		text += " (premium: " + o.Class + ")"
+	}
+	if o.Promotion != "" {
+		text += " (promotion: " + o.Promotion + ")"
+	}
+	return text
+}
+
+// registrationForm returns the address at which the viewer can register the name, "" if there is none.
+func (f *finder) registrationForm(name string) string {
+	form := "/do/domain/create"
+	if _, hasHouse := f.tx.HouseRegistrar(); f.isStaff() && !hasHouse {
+		return ""
+	} else if f.isStaff() {
+		form = "/do/domain/new"
+	}
+	return f.allowedLink("", withQuery(form, "name", name)).URL
 }
 
 // nearest returns the page that says most about a name that no object has: that of the names that

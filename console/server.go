@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"net/url"
 	"strings"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
 
@@ -87,7 +88,8 @@ type Config struct {
 // Server is the console of one node.
 type Server struct {
 	ledger                 ledger.Ledger
-	connections            connectionMemory
+	connections            sync.Map // by registry.RegistrarID, of *lastAnswer[nodeActivities]
+	overview               overviewMemory
 	base                   *url.URL
 	loginRate, refusalRate *prefixlimit.Limiter
 

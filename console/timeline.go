@@ -29,9 +29,7 @@ type timeline struct {
 
 // moment is one thing on a timeline.
 type moment struct {
-	At time.Time
-	// Detail stands below the day: the time of day, or the year if it is another.
-	Detail         string
+	At             time.Time
 	Message        string
 	Removed, Added []string
 	Who, Reason    string
@@ -61,7 +59,6 @@ func (p *recordPage) addTimeline() error {
 		t.Today, t.Coming = "Today, "+formatTime(p.v.now, "2 January 2006"), slices.DeleteFunc(p.future(), func(m moment) bool { return !m.fits(chosen) })
 	} else if p.r.End != nil {
 		end := p.momentOf(p.r.End, "Removed from the register under this name.")
-		end.Undo.Text = "Nobody can undo it."
 		if p.addMoney(&end, p.r.End); end.fits(chosen) {
 			t.Past = append(t.Past, end)
 		}
@@ -91,20 +88,28 @@ func (p *recordPage) seesMoney() bool {
 	return p.r.Domain != nil && (p.v.seesEverything() || p.v.has(registry.BillingRole))
 }
 
-func (p *recordPage) momentAt(at time.Time, message string) moment {
-	if at.Year() != p.v.now.Year() {
-		return moment{At: at, Message: message, Detail: formatTime(at, "2006")}
-	}
-	return moment{At: at, Message: message, Detail: formatTime(at, "15:04")}
-}
-
 func (p *recordPage) momentOf(v *store.Version, message string) moment {
-	m := p.momentAt(v.At, message)
+	m := moment{At: v.At, Message: message}
 	m.Who, m.Reason, m.isOfRegistrar = p.v.doerOf(p.tx, &v.Cause), p.text(p.v.reasonOf(p.tx, &v.Cause)), fsmpb.ActorKind(v.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
+	if m.Reason == "" && p.isToldOfCase(v) {
+		m.Reason = v.Reason
+	}
 	if v.Approver != "" && p.v.isStaff() {
 		m.Who += ", approved by " + v.Approver
 	}
 	return m
+}
+
+// isToldOfCase reports whether a registrar got the reason of a case's action in a message. Older
+// versions have no mark of a secret case, so the case must be one that it sees now.
+func (p *recordPage) isToldOfCase(v *store.Version) bool {
+	return !p.v.isStaff() && v.SecretCase == "" && fsm.CauseVerb(&v.Cause) == "case_act" && slices.ContainsFunc(p.cases, func(c *store.CaseFile) (isItsAction bool) {
+		p.tx.HistoryBack(store.CaseROID(c.ID), func(step *store.Version) bool {
+			isItsAction = !c.IsSecret && step.Index == v.Index && step.InEntry == v.InEntry
+			return !isItsAction && step.Index >= v.Index
+		})
+		return isItsAction
+	})
 }
 
 // beginning is the first version that the viewer sees.
@@ -116,11 +121,7 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 	if strings.Contains(fsm.CauseVerb(&r.Cause), "import") {
 		m.Message = "Imported."
 	}
-	if p.addMoney(&m, r.Version); p.isPresent && isFirst {
-		m.Undo.Text = "Only a deletion undoes it."
-	} else if p.isPresent {
-		m.Undo.Text = "Only another transfer undoes it."
-	}
+	p.addMoney(&m, r.Version)
 	return m
 }
 
@@ -160,6 +161,8 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 	return m
 }
 
+const detailsChanged = "Details changed"
+
 // changeText names the command where that says most, and else what became different. It never
 // tells of a case, which may be secret.
 func changeText(old, r *record, changed []string) string {
@@ -188,7 +191,10 @@ func changeText(old, r *record, changed []string) string {
 	case !bytes.Equal(a.AuthInfo.Hash, b.AuthInfo.Hash):
 		changed = append(changed, "Transfer code")
 	}
-	return cmp.Or(strings.Join(changed, ", "), "Details") + " changed"
+	if len(changed) == 0 {
+		return detailsChanged
+	}
+	return strings.Join(changed, ", ") + " changed"
 }
 
 // addMoney adds the charges and refunds of the change, for the accounts that the viewer may see.

@@ -19,7 +19,7 @@ type forecast struct {
 
 func (f *forecast) add(at time.Time, message string) {
 	if !at.Before(f.v.now) {
-		f.moments = append(f.moments, f.momentAt(at, message))
+		f.moments = append(f.moments, moment{At: at, Message: message})
 	}
 }
 

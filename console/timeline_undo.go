@@ -90,7 +90,7 @@ func (p *recordPage) undoingAlone(old, r *record) link {
 	case r.Domain != nil:
 		return p.undoingForDomain(old.Domain, r.Domain, verb, staffCan)
 	default:
-		return link{Text: "Nobody can undo it."}
+		return link{}
 	}
 }
 
@@ -144,7 +144,7 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 		}
 		return p.action("Undo it", addressWith(p.Address+"/set", back), staffCan)
 	default:
-		return link{Text: "This can no longer be undone."}
+		return link{}
 	}
 }
 

@@ -34,7 +34,7 @@ func (req *request) planRoll(tld string, keys []registry.ZoneKey) (*plan, error)
 		return nil, invalid("algorithm", "Choose one of the algorithms")
 	}
 	in := &clusterpb.KeyRollRequest{Tld: tld, Algorithm: uint32(algorithm), Emergency: req.value("emergency") != "", DryRun: true}
-	p, line := &plan{Button: "Start the rollover", Dangerous: true, MayBeUrgent: true, Template: "roll plan"}, append([]string{"key", "roll", tld}, req.asFlags("algorithm")...)
+	p, line := &plan{Button: "Start the rollover", Dangerous: true, UrgentUnder: registry.ApproveKeys, Template: "roll plan"}, append([]string{"key", "roll", tld}, req.asFlags("algorithm")...)
 	if req.value("role") == "ksk" {
 		in.Role, line = uint32(registry.KeyKSK), append(line, "--role=ksk")
 	}

@@ -45,7 +45,7 @@ func (r *applier) requireOwnToken() error {
 func (r *applier) requireOtherHolder(p *registry.Proposal) error {
 	creator, err := r.tokenCreator()
 	for _, holder := range []string{r.actor.GetId(), creator} {
-		if holder != "" && (holder == p.Author || holder == p.TokenCreator) {
+		if holder != "" && IsSender(p, holder) {
 			return refuse(registry.CodeAuthorization, "proposal", "", "a second person must decide, because %s could send both the proposal and this approval, with a token created for somebody else", holder)
 		}
 	}

@@ -16,7 +16,7 @@ const (
 	fromCluster senders = 1 << iota
 	// fromOperatorCall: an operator, through a call that is for this command.
 	fromOperatorCall
-	// viaExecute: operators' tools send the command as it is.
+	// viaExecute: the tools of operators and of registrars' people send the command as it is.
 	viaExecute
 	// fromRegistrar: an active registrar, by its software or by those of its people who look after
 	// its names.
@@ -130,7 +130,7 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"registrar_move":     row(5, fromOperator|forPolicy, (*checker).registrarMove, (*applier).registrarMove),
 	"registrar_password": row(4, fromRegistrar, (*checker).registrarPassword, (*applier).registrarPassword),
 	"auth_info_failure":  row(4, fromRegistrar|fromSuspended, (*checker).authInfoFailure, (*applier).authInfoFailure),
-	"poll_ack":           row(4, fromRegistrar|fromSuspended, nil, (*applier).pollAck),
+	"poll_ack":           row(4, fromRegistrar|fromSuspended|viaExecute, nil, (*applier).pollAck),
 	"disclosure_grant":   row(4, fromOperator, (*checker).disclosureGrant, (*applier).disclosureGrant),
 	"disclosure_revoke":  row(4, fromOperator, (*checker).disclosureRevoke, (*applier).disclosureRevoke),
 	"disclosure_record":  row(4, fromCluster, (*checker).disclosureRecord, (*applier).disclosureRecord),

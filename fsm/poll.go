@@ -65,11 +65,31 @@ func actionOfDeletion(deletion *store.Version) registry.Action {
 
 // pollAck takes the first message out of the acting registrar's queue. Only the first one
 // can be acknowledged, so that no message is lost that was never read (RFC 5730 section
-// 2.9.2.3).
+// 2.9.2.3). People, who see the whole queue, may acknowledge the older ones with it.
 func (r *applier) pollAck(c *fsmpb.PollAck) (*fsmpb.Result, error) {
+	if c.GetWithOlder() {
+		if err := r.dropOlderMessages(c.GetSequence()); err != nil {
+			return nil, err
+		}
+	}
 	if queue := r.tx.PollQueue(r.registrarID()); queue.Count == 0 || queue.Head != c.GetSequence() {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "msgID", strconv.FormatUint(c.GetSequence(), 10), "it is not the first message of the queue")
 	}
 	r.tx.DeletePollHead(r.registrarID())
 	return ok(), nil
+}
+
+// dropOlderMessages makes a waiting message the first of the acting registrar's queue.
+func (r *applier) dropOlderMessages(sequence uint64) error {
+	id, number := r.registrarID(), strconv.FormatUint(sequence, 10)
+	if _, found := r.tx.PollMessage(id, sequence); !found {
+		return refuse(registry.CodeObjectDoesNotExist, "msgID", number, "no message with this number waits")
+	}
+	for dropped, queue := 1, r.tx.PollQueue(id); queue.Count > 0 && queue.Head < sequence; dropped++ {
+		if dropped == store.MaxAcknowledged {
+			return refuse(registry.CodeParameterRange, "msgID", number, "at most %d messages can be acknowledged at once: acknowledge up to %d first", store.MaxAcknowledged, queue.Head)
+		}
+		queue = r.tx.DeletePollHead(id)
+	}
+	return nil
 }

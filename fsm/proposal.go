@@ -52,6 +52,12 @@ func IsAuthor(p *registry.Proposal, operator string) bool {
 	return p.Author == operator && p.Group != registry.ApproveRegistration
 }
 
+// IsSender reports whether the operator made the proposal, or created the API token with which it
+// was made. Such an operator cannot approve it.
+func IsSender(p *registry.Proposal, operator string) bool {
+	return p.Group != registry.ApproveRegistration && (p.Author == operator || p.TokenCreator != "" && p.TokenCreator == operator)
+}
+
 // SeesProposal reports whether a member of staff may see a proposal. Those whose roles are limited
 // to some TLDs see their own, and those that stay within these TLDs and cite no secret case that is
 // hidden from them.

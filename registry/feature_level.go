@@ -106,6 +106,10 @@ const (
 	// LevelBilling records with a charge its price class and the term that it pays for, and lets
 	// ticks close months.
 	LevelBilling uint32 = 6
+	// LevelRemovedNames counts the names that leave the register, by month.
+	LevelRemovedNames uint32 = 6
+	// LevelAckThrough lets a registrar's people acknowledge a message together with all older ones.
+	LevelAckThrough uint32 = 6
 	// LevelRenewalRate counts the names that are deleted, by the month in which their term ends.
 	LevelRenewalRate uint32 = 6
 	// LevelLargeZones keeps a zone's journal by time and bytes, keeps a long list of names that wait

@@ -43,6 +43,7 @@ func (tx *Tx) DeleteDomain(d *registry.Domain) {
 	tx.del(tableDomain.key().tail(string(d.Name)))
 	tx.noteName(registry.KindDomain, string(d.Name), d.ROID)
 	tx.countDomain(d, nil)
+	tx.countRemoval(d)
 	tx.countRegistrant(d, nil)
 	tx.moveSponsored(d, nil)
 	tx.moveDomainIndexes(d, nil)

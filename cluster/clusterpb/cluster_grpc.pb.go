@@ -1379,6 +1379,7 @@ const (
 	Admin_FindPeers_FullMethodName          = "/cadastre.cluster.v1.Admin/FindPeers"
 	Admin_ListObjects_FullMethodName        = "/cadastre.cluster.v1.Admin/ListObjects"
 	Admin_CountDomains_FullMethodName       = "/cadastre.cluster.v1.Admin/CountDomains"
+	Admin_Search_FullMethodName             = "/cadastre.cluster.v1.Admin/Search"
 	Admin_TestDelegation_FullMethodName     = "/cadastre.cluster.v1.Admin/TestDelegation"
 	Admin_ZoneHealth_FullMethodName         = "/cadastre.cluster.v1.Admin/ZoneHealth"
 	Admin_EscrowStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/EscrowStatus"
@@ -1539,6 +1540,8 @@ type AdminClient interface {
 	ListObjects(ctx context.Context, in *ListObjectsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListObjectsChunk], error)
 	// CountDomains counts the domains that pass a filter by TLD, registrar and status.
 	CountDomains(ctx context.Context, in *CountDomainsRequest, opts ...grpc.CallOption) (*CountDomainsResponse, error)
+	// Search finds domains, contacts and free names, and records the contacts that staff find.
+	Search(ctx context.Context, in *SearchRequest, opts ...grpc.CallOption) (*SearchResponse, error)
 	// TestDelegation has a node ask the name servers that a domain has or is to have.
 	TestDelegation(ctx context.Context, in *TestDelegationRequest, opts ...grpc.CallOption) (*TestDelegationResponse, error)
 	// ZoneHealth lists the delegations of a TLD that keep failing, a page at a time.
@@ -2379,6 +2382,16 @@ func (c *adminClient) CountDomains(ctx context.Context, in *CountDomainsRequest,
 	return out, nil
 }
 
+func (c *adminClient) Search(ctx context.Context, in *SearchRequest, opts ...grpc.CallOption) (*SearchResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SearchResponse)
+	err := c.cc.Invoke(ctx, Admin_Search_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *adminClient) TestDelegation(ctx context.Context, in *TestDelegationRequest, opts ...grpc.CallOption) (*TestDelegationResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(TestDelegationResponse)
@@ -2645,6 +2658,8 @@ type AdminServer interface {
 	ListObjects(*ListObjectsRequest, grpc.ServerStreamingServer[ListObjectsChunk]) error
 	// CountDomains counts the domains that pass a filter by TLD, registrar and status.
 	CountDomains(context.Context, *CountDomainsRequest) (*CountDomainsResponse, error)
+	// Search finds domains, contacts and free names, and records the contacts that staff find.
+	Search(context.Context, *SearchRequest) (*SearchResponse, error)
 	// TestDelegation has a node ask the name servers that a domain has or is to have.
 	TestDelegation(context.Context, *TestDelegationRequest) (*TestDelegationResponse, error)
 	// ZoneHealth lists the delegations of a TLD that keep failing, a page at a time.
@@ -2892,6 +2907,9 @@ func (UnimplementedAdminServer) ListObjects(*ListObjectsRequest, grpc.ServerStre
 }
 func (UnimplementedAdminServer) CountDomains(context.Context, *CountDomainsRequest) (*CountDomainsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CountDomains not implemented")
+}
+func (UnimplementedAdminServer) Search(context.Context, *SearchRequest) (*SearchResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Search not implemented")
 }
 func (UnimplementedAdminServer) TestDelegation(context.Context, *TestDelegationRequest) (*TestDelegationResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method TestDelegation not implemented")
@@ -4192,6 +4210,24 @@ func _Admin_CountDomains_Handler(srv interface{}, ctx context.Context, dec func(
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Admin_Search_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SearchRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).Search(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_Search_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).Search(ctx, req.(*SearchRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Admin_TestDelegation_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(TestDelegationRequest)
 	if err := dec(in); err != nil {
@@ -4595,6 +4631,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CountDomains",
 			Handler:    _Admin_CountDomains_Handler,
+		},
+		{
+			MethodName: "Search",
+			Handler:    _Admin_Search_Handler,
 		},
 		{
 			MethodName: "TestDelegation",

@@ -17653,8 +17653,10 @@ func (x *Transfer) GetExpiresAtMs() int64 {
 
 // PollAck takes the first message out of the acting registrar's queue.
 type PollAck struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Sequence      uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Sequence uint64                 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	// The message need not be the first: those before it are acknowledged too.
+	WithOlder     bool `protobuf:"varint,1000,opt,name=with_older,json=withOlder,proto3" json:"with_older,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -17694,6 +17696,13 @@ func (x *PollAck) GetSequence() uint64 {
 		return x.Sequence
 	}
 	return 0
+}
+
+func (x *PollAck) GetWithOlder() bool {
+	if x != nil {
+		return x.WithOlder
+	}
+	return false
 }
 
 // ZonePublish is one publication: one log entry, one SOA serial.
@@ -22385,9 +22394,11 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06losing\x18\x03 \x01(\tR\x06losing\x12&\n" +
 	"\x0frequested_at_ms\x18\x04 \x01(\x03R\rrequestedAtMs\x12\x1a\n" +
 	"\tact_at_ms\x18\x05 \x01(\x03R\aactAtMs\x12\"\n" +
-	"\rexpires_at_ms\x18\x06 \x01(\x03R\vexpiresAtMs\"%\n" +
+	"\rexpires_at_ms\x18\x06 \x01(\x03R\vexpiresAtMs\"E\n" +
 	"\aPollAck\x12\x1a\n" +
-	"\bsequence\x18\x01 \x01(\x04R\bsequence\"\x9f\x02\n" +
+	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x1e\n" +
+	"\n" +
+	"with_older\x18\xe8\a \x01(\bR\twithOlder\"\x9f\x02\n" +
 	"\vZonePublish\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x1f\n" +
 	"\vbase_serial\x18\x02 \x01(\rR\n" +

@@ -53,7 +53,11 @@ func objectGenerators() []generator {
 		{"registrar_password", "", 1, r, func(g *dice) proto.Message { return &fsmpb.RegistrarPassword{PasswordHash: g.unique("$argon2id$")} }},
 		{"poll_ack", "", 2, r, func(g *dice) proto.Message {
 			c := &fsmpb.PollAck{}
-			g.w.view(func(tx *store.ReadTx) { c.Sequence = tx.PollQueue(g.by).Head })
+			g.w.view(func(tx *store.ReadTx) {
+				if c.Sequence = tx.PollQueue(g.by).Head; tx.FeatureLevel() >= registry.LevelAckThrough && c.Sequence%2 == 0 {
+					c.Sequence, c.WithOlder = c.Sequence+2, true
+				}
+			})
 			return c
 		}},
 	}

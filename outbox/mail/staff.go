@@ -31,7 +31,7 @@ func mailedStaff(tx *store.ReadTx) (staff []*registry.Person) {
 
 func awaits(tx *store.ReadTx, p *registry.Proposal, person *registry.Person) bool {
 	isUndecided := p.State == registry.ProposalWaits && !fsm.HasLapsed(tx, p) || p.State == registry.ProposalUrgent
-	return isUndecided && !fsm.IsAuthor(p, person.Name) && fsm.SeesProposal(tx, person.Name, person.TLDs, p) && fsm.MayDecide(tx, person.Name, p)
+	return isUndecided && !fsm.IsSender(p, person.Name) && fsm.SeesProposal(tx, person.Name, person.TLDs, p) && fsm.MayDecide(tx, person.Name, p)
 }
 
 func findApprovals(_ *Sender, tx *store.ReadTx) (found []occasion) {

@@ -74,6 +74,8 @@ type Ledger struct {
 	revenue   map[revenueKey]int64
 	// renewed counts the terms that were extended, by the month in which they would have ended.
 	renewed map[termKey]int64
+	// registered counts the registrations, by the month in which they were charged.
+	registered map[termKey]int64
 }
 
 type transfer struct {
@@ -87,7 +89,7 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 	defer b.mu.Unlock()
 	if b.accounts == nil {
 		b.accounts, b.transfers = map[accountKey]*Account{}, map[uint64]transfer{}
-		b.revenue, b.renewed = map[revenueKey]int64{}, map[termKey]int64{}
+		b.revenue, b.renewed, b.registered = map[revenueKey]int64{}, map[termKey]int64{}, map[termKey]int64{}
 	}
 	tx.LedgerAfter(b.last, func(row *store.LedgerRow) bool {
 		if limit--; limit < 0 {

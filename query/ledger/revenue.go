@@ -75,6 +75,9 @@ func (b *Ledger) addRevenue(tx *store.ReadTx, row *store.LedgerRow) {
 	}
 	_, tld, _ := strings.Cut(charge.Object, ".")
 	b.revenue[revenueKey{registry.MonthOf(row.At), row.Currency, tld, charge.Kind}] += sign * row.AmountMinor
+	if row.Kind == store.LedgerCreate {
+		b.registered[termKey{registry.MonthOf(row.At), tld}]++
+	}
 	if !charge.PaysFrom.IsZero() {
 		b.renewed[termKey{registry.MonthOf(charge.PaysFrom), tld}] += sign
 	}

@@ -20,6 +20,9 @@ func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domai
 		return f.status != "" && !slices.Contains(statuses, f.status) || fn(d, statuses)
 	}
 	lookUp := func(name registry.DomainName) bool {
+		if !f.namePart.isIn(name) {
+			return true
+		}
 		w.read += lookUpRows
 		d, found := tx.Domain(name)
 		return !found || visit(d)
@@ -34,6 +37,8 @@ func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domai
 		tx.EachNameOf(f.registrar, w.After, func(place string, name registry.DomainName) bool {
 			return w.comesTo(place) && (f.tld != "" && name.Parent() != f.tld || lookUp(name))
 		})
+	case f.namePart != nil:
+		f.namePart.eachName(tx, w, named)
 	default:
 		tx.EachDomainAfter(w.Start(), func(d *registry.Domain) bool { return w.comesToName(string(d.Name)) && visit(d) })
 	}

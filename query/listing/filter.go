@@ -26,6 +26,7 @@ func Parameters(kind registry.ObjectKind) []Parameter {
 	return []Parameter{
 		{"tld", "only names in this TLD"},
 		registrar,
+		{"contains", "only names that contain this text; without a dot, it is looked for before the TLD"},
 		{"status", "only names with this status, such as serverHold or redemptionPeriod"},
 		{"ns", "only names with this name server"},
 		{"contact", "only names with this contact, in any role"},
@@ -43,6 +44,7 @@ type Filter struct {
 	registrar                                 registry.RegistrarID
 	status, verification                      string
 	contact                                   registry.ContactID
+	namePart                                  *NamePart
 	expiresBefore, createdSince, changedSince time.Time
 }
 
@@ -79,6 +81,11 @@ func (f *Filter) Set(name, value string) (err error) {
 		f.nameServer, err = disclose.ParseName(value)
 	case "contact":
 		f.contact, err = registry.ParseContactID(value)
+	case "contains":
+		var isValid bool
+		if f.namePart, isValid = ParseNamePart(value); !isValid {
+			return bad(registry.CodeParameterSyntax, "a part of a name has only letters, digits, hyphens and dots")
+		}
 	case "status":
 		if f.status = value; !slices.Contains(domainStatuses(), value) {
 			return bad(registry.CodeParameterRange, "a domain has no such status; want one of "+strings.Join(domainStatuses(), ", "))
@@ -125,7 +132,7 @@ func (f *Filter) passes(p *registry.Provenance) bool {
 // passesDomain reports whether a domain passes but for its status.
 func (f *Filter) passesDomain(d *registry.Domain) bool {
 	switch {
-	case !f.passes(&d.Provenance), f.tld != "" && d.TLD != f.tld, !f.passesDeadline(d.Verification):
+	case !f.passes(&d.Provenance), f.tld != "" && d.TLD != f.tld, !f.passesDeadline(d.Verification), !f.namePart.isIn(d.Name):
 		return false
 	case !f.expiresBefore.IsZero() && (d.ExpiresAt.IsZero() || !d.ExpiresAt.Before(f.expiresBefore)):
 		return false

@@ -136,6 +136,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		nodecmd.NewRestoreCommand(a),
 		nodecmd.NewNodeCommand(a),
 		objectcmd.NewHistoryCommand(a),
+		objectcmd.NewSearchCommand(a),
 		objectcmd.NewShowCommand(a),
 		objectcmd.NewDisclosureCommand(a),
 		objectcmd.NewRetentionCommand(a),

@@ -1,0 +1,83 @@
+package objectcmd
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/query/search"
+)
+
+// NewSearchCommand returns the command that finds domains, contacts and free names.
+func NewSearchCommand(a *cli.App) *cobra.Command {
+	flags, request := &cli.ConnFlags{}, &clusterpb.SearchRequest{}
+	cmd := &cobra.Command{
+		Use:   "search TEXT...",
+		Short: "Find domains by a part of the name, and contacts by name, company or e-mail address",
+		Long: `Finds the domains whose names contain the text, and gives the price if the text is a free name. It also finds the
+contacts in whose names, organisations or e-mail addresses every word of the text begins a word, whatever the case
+and accents. For each contact it prints the id and the domains, and no personal data.
+
+Staff need the role support for all TLDs to find contacts, and each contact that is found is recorded in the
+disclosure log. A registrar's people find that registrar's domains and contacts.`,
+		Example: "  cadastre search bank\n  cadastre search jane doe\n  cadastre search jane@mail.example",
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			request.Text = strings.Join(args, " ")
+			client, err := flags.Dial(cmd.Context())
+			if err != nil {
+				return err
+			}
+			defer client.Close()
+			response, err := client.Search(cmd.Context(), request)
+			if err != nil {
+				return cli.UserError(err)
+			}
+			var result search.Result
+			if err := json.Unmarshal(response.GetDocument(), &result); err != nil {
+				return fmt.Errorf("read the result: %w", err)
+			}
+			return a.PrintResult(&result, searchText(&result))
+		},
+	}
+	flags.AddFlags(cmd)
+	cmd.Flags().StringVar(&request.After, "after", "", "search only the contacts after this id")
+	return cmd
+}
+
+func searchText(r *search.Result) string {
+	var rows, text strings.Builder
+	for _, d := range r.Domains {
+		fmt.Fprintf(&rows, "domain\t%s\t%s\t%s\n", d.Name, d.Sponsor, strings.Join(d.Statuses, " "))
+	}
+	for _, c := range r.Contacts {
+		if c.Uses.HasMore || c.Uses.Count > len(c.Uses.First) {
+			c.Uses.First = append(c.Uses.First, "and more")
+		}
+		fmt.Fprintf(&rows, "contact\t%s\t%s\t%s\n", c.ID, c.Sponsor, strings.Join(c.Uses.First, " "))
+	}
+	for _, o := range r.Free {
+		fmt.Fprintf(&rows, "free\t%s\t\t%s\n", o.Name, strings.TrimSpace(o.Price+" "+o.Currency+" "+o.Class))
+	}
+	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	_, _ = table.Write([]byte(rows.String())) // a strings.Builder takes everything
+	_ = table.Flush()
+	if rows.Len() == 0 {
+		text.WriteString("Nothing was found.\n")
+	}
+	if r.IsCountPartial || r.DomainCount > len(r.Domains) {
+		text.WriteString("There may be more names. To get all, run: cadastre domain list --contains TEXT\n")
+	}
+	if r.NextContacts != "" {
+		fmt.Fprintf(&text, "There may be more contacts. To go on, add: --after %q\n", r.NextContacts)
+	}
+	if !r.SearchedContacts {
+		text.WriteString("Contacts were not searched: that needs the role support for all TLDs.\n")
+	}
+	return text.String()
+}

@@ -1,0 +1,66 @@
+package console
+
+import (
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/query/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// automaticAction says what time did to an object, and returns "" for other changes.
+func automaticAction(tx *store.ReadTx, c *store.Change) string {
+	switch {
+	case fsm.CauseVerb(&c.Cause) != "tick" || c.Kind == 0 || c.IsFirst:
+		return ""
+	case c.Deleted && c.Kind == registry.KindDomain:
+		return "Removed from the register"
+	case c.Deleted:
+		return "Deleted automatically"
+	}
+	old, next := newRecord(history.Before(tx, c.ROID, c.Index, c.InEntry)), newRecord(c.Content)
+	if old == nil || next == nil {
+		return ""
+	}
+	if text := changeText(old, next, nil); text != detailsChanged {
+		return text
+	}
+	return ""
+}
+
+// caseAction names the action of a case from what it changed in the case or in one of its names. It
+// returns "" if it cannot tell.
+func caseAction(tx *store.ReadTx, step *store.Version, roid registry.ROID) string {
+	before := history.Before(tx, roid, step.Index, step.InEntry)
+	if fsm.CauseVerb(&step.Cause) != "case_act" || before == nil || before.Deleted || step.Deleted {
+		return ""
+	}
+	var actions []string
+	add := func(was, is bool, action string) {
+		if is && !was {
+			actions = append(actions, action)
+		}
+	}
+	switch step.Kind {
+	case registry.KindCase:
+		old, next := before.CaseFile(), step.CaseFile()
+		add(old.Locks, next.Locks, "locked")
+		add(old.Holds, next.Holds, "taken out of the DNS")
+		add(old.Redirect != nil, next.Redirect != nil, "redirected")
+		add(old.Renews, next.Renews, "renewed")
+	case registry.KindDomain:
+		old, next := before.Domain(), step.Domain()
+		add(old.IsLockInForce(), next.IsLockInForce(), "locked")
+		add(old.CaseStatuses.Has(registry.StatusServerHold), next.CaseStatuses.Has(registry.StatusServerHold), "taken out of the DNS")
+		add(old.Redirect != nil, next.Redirect != nil, "redirected")
+		add(false, next.ExpiresAt.After(old.ExpiresAt), "renewed")
+	}
+	if len(actions) == 0 {
+		return ""
+	}
+	if step.Kind == registry.KindCase {
+		return "Names " + strings.Join(actions, " and ")
+	}
+	return upperFirst(strings.Join(actions, " and ")) + " for a case"
+}

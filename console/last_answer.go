@@ -1,0 +1,68 @@
+package console
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+)
+
+const (
+	// slowNodeTimeout is how long a page waits for distant or dead nodes, if it has an earlier answer.
+	slowNodeTimeout = 25 * time.Millisecond
+	// askingTimeout bounds the asking, which goes on after the page is sent.
+	askingTimeout = time.Minute
+)
+
+// lastAnswer keeps what the other nodes last answered to one question, so that a page need not wait
+// for them. The zero value has no answer.
+type lastAnswer[T any] struct {
+	asking singleflight.Group
+	last   atomic.Pointer[datedAnswer[T]]
+}
+
+type datedAnswer[T any] struct {
+	at    time.Time
+	value T
+}
+
+// get returns the last answer if it is younger than freshFor. Otherwise it asks, and falls back on
+// an answer younger than usableFor if that is slow. The asking goes on when ctx ends.
+func (l *lastAnswer[T]) get(ctx context.Context, freshFor, usableFor time.Duration, ask func() (T, error)) (none T, _ error) {
+	last := l.last.Load()
+	if last != nil && time.Since(last.at) < freshFor {
+		return last.value, nil
+	}
+	fresh := l.asking.DoChan("", func() (any, error) {
+		value, err := ask()
+		if err == nil {
+			l.last.Store(&datedAnswer[T]{time.Now(), value})
+		}
+		return value, err
+	})
+	var isSlow <-chan time.Time
+	if last != nil && time.Since(last.at) < usableFor {
+		isSlow = time.After(slowNodeTimeout)
+	}
+	select {
+	case <-isSlow:
+		return last.value, nil
+	case <-ctx.Done():
+		return none, ctx.Err()
+	case result := <-fresh:
+		return result.Val.(T), result.Err
+	}
+}
+
+// detached returns a function that asks with a copy of the request, and may outlive it.
+func detached[T any](req *request, ask func(*request) (T, error)) func() (T, error) {
+	copied, pattern := *req, req.r.Pattern
+	return func() (_ T, err error) {
+		defer copied.server.cfg.Panics.Catch(&err, "route", pattern)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(copied.ctx), askingTimeout)
+		defer cancel()
+		copied.ctx = ctx
+		return ask(&copied)
+	}
+}

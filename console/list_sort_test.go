@@ -1,0 +1,31 @@
+package console
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestRowsSortByWhatPeopleRead(t *testing.T) {
+	for _, want := range []string{"−1,200.00|−3.00|9.00|10.00|1,000.00|none", "9 Dec 2026|10 Jan 2027|2 Feb 2027", "alpha|Beta|inf|nan"} {
+		l, texts := &list{Columns: []column{{Name: "value"}}}, strings.Split(want, "|")
+		for i := range texts {
+			l.Rows = append(l.Rows, row{Cells: []cell{{Text: texts[len(texts)-1-i]}}})
+		}
+		sortRows(l, listOrder{column: "value"})
+		for i, r := range l.Rows {
+			if r.Cells[0].Text != texts[i] {
+				t.Errorf("%s: place %d has %s", want, i, r.Cells[0].Text)
+			}
+		}
+	}
+}
+
+func TestHelpNamesPagesOfTheManual(t *testing.T) {
+	for item, topic := range helpTopics {
+		if _, err := os.Stat(filepath.Join("..", "docs", topic.Manual)); err != nil {
+			t.Errorf("%s: %v", item, err)
+		}
+	}
+}

@@ -1,0 +1,154 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"cadastre/query/ledger"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/store"
+)
+
+const (
+	overviewPath = "/overview"
+	// maxNamedTLDs is the number of TLDs that a sentence names one by one.
+	maxNamedTLDs = 3
+)
+
+func overviewRoutes() []route {
+	return []route{{Path: overviewPath, Access: access{Staff: registry.ViewerRole, Scoped: true}, Page: showOverview}}
+}
+
+// overviewPage is the data for overview.html.
+type overviewPage struct {
+	Waiting []task
+	// Registrars and Cluster are for those who may open their pages.
+	Registrars     []task
+	SeesRegistrars bool
+	Cluster        *task
+	// Problem stands in the place of the figures.
+	Problem string
+	Figures []keyFigure
+	Names   *columnPlot
+	Moves   *pairPlot
+	// Revenue has no Months for those who may not see it.
+	Revenue revenuePage
+}
+
+// keyFigure is a number at the top of the overview, with what to compare it with.
+type keyFigure struct {
+	Label         link
+	Value, Beside string
+}
+
+// pairPlot has two columns for each month.
+type pairPlot struct{ First, Second *columnPlot }
+
+func showOverview(req *request) error {
+	page, h := &overviewPage{SeesRegistrars: req.may("/registrars")}, head{Title: "Overview"}
+	unread := req.awaitLedger()
+	if unread != nil {
+		page.Problem = req.explain(unread)
+	}
+	var registrars []*registry.Registrar
+	err := req.view(func(tx *store.ReadTx) error {
+		tlds := req.ownTLDs(tx)
+		page.Waiting, h.Subtitle = req.waitingTasks(tx), formatTime(req.now, "Monday, 2 January 2006")+", in "+tldsText(tlds)+"."
+		if len(tlds) == 0 {
+			h.Subtitle, h.Actions = "There is no TLD yet.", []link{{Text: "Add a TLD", URL: "/tlds", Main: true}}
+		}
+		if page.SeesRegistrars {
+			registrars = slices.DeleteFunc(slices.Clone(tx.Registrars()), func(r *registry.Registrar) bool { return r.State != registry.RegistrarActive })
+			page.Registrars = shortageTasks(tx, registrars)
+		}
+		if unread == nil {
+			page.addGrowth(req.server.ledger.Growth(tx, registry.MonthOf(req.now), tlds))
+		}
+		if unread == nil && req.may(revenuePath) {
+			page.addRevenue(req.server.ledger.Revenue(tx, registry.MonthOf(req.now)), registry.MonthOf(req.now))
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	page.addAnswersOfNodes(req, registrars)
+	return req.render("overview.html", h, page)
+}
+
+// tldsText returns ".a and .b", or "12 TLDs".
+func tldsText(tlds []*registry.TLD) string {
+	if len(tlds) == 0 || len(tlds) > maxNamedTLDs {
+		return counted(len(tlds), "TLD", "TLDs")
+	}
+	var names []string
+	for _, tld := range tlds {
+		names = append(names, "."+idn.Display(string(tld.Name)))
+	}
+	last := len(names) - 1
+	return strings.TrimPrefix(strings.Join(names[:last], ", ")+" and "+names[last], " and ")
+}
+
+func (page *overviewPage) addGrowth(growth []ledger.GrowthMonth) {
+	const unknown = "–"
+	known := func(isKnown bool, n int64) string {
+		if !isKnown {
+			return unknown
+		}
+		return formatCount(n)
+	}
+	var months []string
+	var names, registered, removed []int64
+	figures := table{Label: "Names by month", Columns: []column{{Label: "Month"}, {Label: "Registered", Right: true}, {Label: "Deleted", Right: true}, {Label: "Names at its end", Right: true}}}
+	for _, m := range growth {
+		months, names, registered, removed = append(months, m.Month.String()), append(names, m.Names), append(registered, m.Registered), append(removed, m.Removed)
+		figures.Rows = append(figures.Rows, row{Cells: []cell{{Text: m.Month.String()}, {Text: formatCount(m.Registered)}, {Text: known(m.HasRemoved, m.Removed)}, {Text: known(m.HasNames, m.Names)}}})
+	}
+	now, before := growth[len(growth)-1], growth[len(growth)-2]
+	plot := func(label string, values []int64, high int64, column int) *columnPlot {
+		return plotColumns(label, months, values, max(1, high), now.Month.String(), func(i int) string { return figures.Rows[i].Cells[column].Text })
+	}
+	high := max(slices.Max(registered), slices.Max(removed))
+	page.Names = plot("Names at the end of each month", names, slices.Max(names), 3)
+	page.Moves = &pairPlot{plot("Names registered and deleted in each month", registered, high, 1), plot("", removed, high, 2)}
+	page.Names.Figures = figures
+	change := ""
+	if before.HasNames {
+		change = strings.Replace("+"+formatCount(now.Names-before.Names), "+−", "−", 1) + " this month"
+	}
+	inBefore := formatTime(before.Month.Begin(), " in January")
+	page.Figures = []keyFigure{
+		{link{Text: "Names", URL: "/domains"}, known(now.HasNames, now.Names), change},
+		{link{Text: "Registered this month", URL: withQuery("/domains", "created_since", formatTime(now.Month.Begin(), "2006-01-02"))}, formatCount(now.Registered), formatCount(before.Registered) + inBefore},
+		{link{Text: "Deleted this month"}, known(now.HasRemoved, now.Removed), known(before.HasRemoved, before.Removed) + inBefore},
+	}
+}
+
+// addRevenue plots the currency with the most revenue, and gives a figure for each.
+func (page *overviewPage) addRevenue(report *ledger.RevenueReport, now registry.Month) {
+	sums := sumsBy(report.Revenue, func(l ledger.RevenueLine) string { return l.Month + l.Currency })
+	currencies, _ := page.Revenue.addRevenue(report, "", now)
+	for _, c := range currencies {
+		amount := func(month registry.Month) string {
+			return strings.TrimSpace(formatAmount(sums[month.String()+c.Value]) + " " + c.Value)
+		}
+		page.Figures = append(page.Figures, keyFigure{
+			link{Text: "Revenue this month", URL: withQuery(revenuePath, "currency", c.Value)}, amount(now), amount(now.Add(-1)) + formatTime(now.Add(-1).Begin(), " in January"),
+		})
+	}
+}
+
+func shortageTasks(tx *store.ReadTx, registrars []*registry.Registrar) (tasks []task) {
+	for _, r := range registrars {
+		if shortage := shortageOf(tx, r); shortage != "" && !r.House {
+			tasks = append(tasks, registrarTask(r, "", upperFirst(shortage)+"."))
+		}
+	}
+	return tasks
+}
+
+func registrarTask(r *registry.Registrar, page, text string) task {
+	return task{Class: "warn", Text: text, Link: link{Text: cmp.Or(r.Name, string(r.ID)), URL: accountPath(r) + page}}
+}

@@ -1,0 +1,112 @@
+package console
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"cadastre/cluster/health"
+	"cadastre/registry"
+)
+
+// What the overview needs from the other nodes.
+
+const (
+	// firstAnswerTimeout is how long the overview waits for nodes of which it has no recent answer.
+	firstAnswerTimeout = 2 * time.Second
+	// clusterMaxAge is the age up to which the state of the cluster is shown if the nodes are slow.
+	clusterMaxAge = time.Minute
+	// The certificates in use take a question for each registrar, and they change seldom.
+	certificatesFreshFor, certificatesMaxAge = 10 * time.Minute, 24 * time.Hour
+	// maxAskedAtOnce is the number of registrars that the nodes are asked about at a time.
+	maxAskedAtOnce = 16
+	// maxWatchedRegistrars is the number of warnings about registrars on the overview.
+	maxWatchedRegistrars = 8
+)
+
+// overviewMemory is the same for all who may see it.
+type overviewMemory struct {
+	cluster  lastAnswer[*clusterState]
+	activity lastAnswer[map[registry.RegistrarID]nodeActivities]
+}
+
+func (page *overviewPage) addAnswersOfNodes(req *request, registrars []*registry.Registrar) {
+	ctx, cancel := context.WithTimeout(req.ctx, firstAnswerTimeout)
+	defer cancel()
+	if page.SeesRegistrars {
+		page.Registrars = append(req.certificateTasks(ctx, registrars), page.Registrars...)
+	}
+	if more := len(page.Registrars) - maxWatchedRegistrars; more > 0 {
+		page.Registrars = append(page.Registrars[:maxWatchedRegistrars], task{Class: "warn", Link: link{Text: counted(more, "more warning", "more warnings"), URL: "/registrars"}})
+	}
+	if req.may("/cluster") {
+		page.Cluster = req.clusterTask(ctx)
+	}
+}
+
+func (req *request) clusterTask(ctx context.Context) *task {
+	t := &task{Class: "warn", Link: link{Text: "The nodes have not answered in time", URL: "/cluster"}}
+	c, err := req.server.overview.cluster.get(ctx, 0, clusterMaxAge, detached(req, (*request).readClusterAndEscrow))
+	if err != nil {
+		return t
+	}
+	findings := c.Findings(c.now)
+	urgencies := map[string]int{}
+	for _, f := range findings {
+		urgencies[f.Urgency]++
+	}
+	switch t.Link.Text = c.headline(findings, req.isReadOnly); {
+	case req.isReadOnly || urgencies[health.Now] > 0:
+		t.Class = "stop"
+	case urgencies[health.Soon] == 0:
+		t.Class = ""
+	}
+	if n := urgencies[health.Now] + urgencies[health.Soon]; n > 0 {
+		t.Text = counted(n, "finding needs", "findings need") + " an operator."
+	}
+	return t
+}
+
+// certificateTasks returns a task for each registrar whose last certificate ends soon.
+func (req *request) certificateTasks(ctx context.Context, registrars []*registry.Registrar) (tasks []task) {
+	activity, err := req.server.overview.activity.get(ctx, certificatesFreshFor, certificatesMaxAge, detached(req, func(req *request) (map[registry.RegistrarID]nodeActivities, error) {
+		return req.askActivities(registrars)
+	}))
+	if err != nil {
+		return []task{{Class: "wait", Text: "The nodes have not said yet which certificates are in use."}}
+	}
+	for _, r := range registrars {
+		certificates := admittingCertificates(r, activity[r.ID])
+		for _, own := range r.OwnCertificates {
+			certificates = append(certificates, registrarCertificate{ExpiresAt: own.ExpiresAt})
+		}
+		if len(certificates) == 0 {
+			continue
+		}
+		end := slices.MaxFunc(certificates, func(a, b registrarCertificate) int { return a.ExpiresAt.Compare(b.ExpiresAt) }).ExpiresAt
+		if !end.IsZero() && time.Until(end) < certificateWarningDays*24*time.Hour {
+			tasks = append(tasks, registrarTask(r, "/access", "Its certificate is valid until "+formatDay(end)+"."))
+		}
+	}
+	return tasks
+}
+
+func (req *request) askActivities(registrars []*registry.Registrar) (map[registry.RegistrarID]nodeActivities, error) {
+	answers := make([]nodeActivities, len(registrars))
+	var group errgroup.Group
+	group.SetLimit(maxAskedAtOnce)
+	for i, r := range registrars {
+		group.Go(func() (err error) {
+			answers[i], err = req.activityOf(r.ID)
+			return err
+		})
+	}
+	err := group.Wait()
+	byID := map[registry.RegistrarID]nodeActivities{}
+	for i, r := range registrars {
+		byID[r.ID] = answers[i]
+	}
+	return byID, err
+}

@@ -1,0 +1,70 @@
+package console
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/query/search"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// contactColumns are what the list of contacts shows beside the columns of the command line.
+func contactColumns() []column {
+	return []column{{Label: "Domains"}, {Label: "Country"}, {Label: "Verification"}}
+}
+
+func (req *request) contactCells(tx *store.ReadTx, id registry.ContactID) []cell {
+	c, found := tx.Contact(id)
+	if !found {
+		return make([]cell, len(contactColumns()))
+	}
+	country := ""
+	if len(c.Postal) > 0 {
+		country = c.Postal[0].CountryCode
+	}
+	uses, domains := search.UsesOf(tx, id, req.Registrar), cell{Text: "none", Class: "soft"}
+	if uses.Count > 0 {
+		domains = cell{Text: counted(uses.Count, "name", "names"), URL: withQuery("/domains", "contact", string(id)), Class: "nw"}
+	}
+	if uses.HasMore {
+		domains.Text = "at least " + counted(uses.Count, "name", "names")
+	}
+	return []cell{domains, {Text: country}, verificationCell(c.Checks)}
+}
+
+func verificationCell(checks registry.ContactChecks) cell {
+	has := func(state registry.CheckState) bool {
+		return slices.ContainsFunc(checks, func(c registry.ContactCheck) bool { return c.State == state })
+	}
+	switch {
+	case has(registry.CheckFailed):
+		return cell{Text: "Failed", Class: "st stop"}
+	case has(registry.CheckRequested):
+		return cell{Text: "Requested", Class: "st wait"}
+	case has(registry.CheckVerified):
+		var fields []string
+		for _, c := range checks {
+			if c.State == registry.CheckVerified {
+				fields = append(fields, string(c.Field))
+			}
+		}
+		return cell{Text: "Verified: " + strings.Join(fields, ", ")}
+	default:
+		return cell{Text: "Not verified", Class: "soft"}
+	}
+}
+
+// usesCell names the domains of a contact, and leads to them.
+func usesCell(id string, uses search.Uses) cell {
+	if uses.Count == 0 {
+		return cell{Text: "Used by no name", Class: "soft"}
+	}
+	c := cell{Text: "Used by " + strings.Join(uses.First, ", "), URL: withQuery("/domains", "contact", id), Class: "brk"}
+	if uses.HasMore {
+		c.Text += " and more"
+	} else if more := uses.Count - len(uses.First); more > 0 {
+		c.Text += " and " + formatCount(more) + " more"
+	}
+	return c
+}

@@ -1,0 +1,63 @@
+package console
+
+import (
+	"cmp"
+
+	"cadastre/store"
+)
+
+// maxScannedCases bounds the cases that the overview reads.
+const maxScannedCases = 10_000
+
+// queue is a kind of work that waits for staff. It is shown to those whom the route of URL admits.
+type queue struct {
+	URL string
+	// One and Many follow the count.
+	One, Many string
+	// Class is "stop" or "warn" for what cannot wait.
+	Class string
+	// count is as in a menuItem.
+	count func(*request, *store.ReadTx) int
+}
+
+// queues has the most urgent first.
+var queues = []queue{
+	{URL: "/cases", One: "case is overdue for review", Many: "cases are overdue for review", Class: "stop", count: countOverdueCases},
+	{URL: "/billing", One: "problem keeps invoices from being issued", Many: "problems keep invoices from being issued", Class: "stop", count: countBillingWaits},
+	{URL: "/data-requests", One: "request for data needs an answer", Many: "requests for data need an answer", Class: "warn", count: countDataRequests},
+	{URL: "/approvals", One: "proposal waits for your decision", Many: "proposals wait for your decision", count: countProposals},
+	{URL: paymentsPath, One: "bank payment has to be assigned", Many: "bank payments have to be assigned", count: countWaitingPayments},
+	{URL: "/launch", One: "name has been applied for in a launch", Many: "names have been applied for in a launch", count: countAppliedNames},
+	{URL: "/mail?show=failed", One: "mail could not be sent", Many: "mails could not be sent", Class: "warn", count: countFailedNotices},
+	{URL: "/cases", One: "case is open", Many: "cases are open", count: countOpenCases},
+}
+
+// waitingTasks returns a task for each queue that has something for the viewer.
+func (req *request) waitingTasks(tx *store.ReadTx) (tasks []task) {
+	for _, q := range queues {
+		if !req.may(q.URL) {
+			continue
+		}
+		if n := q.count(req, tx); n > 0 {
+			tasks = append(tasks, task{Class: cmp.Or(q.Class, "wait"), Link: link{Text: counted(n, q.One, q.Many), URL: q.URL}})
+		}
+	}
+	return tasks
+}
+
+func countWaitingPayments(_ *request, tx *store.ReadTx) int { return tx.CountWaitingPayments() }
+
+func countOverdueCases(req *request, tx *store.ReadTx) (overdue int) {
+	open, read := tx.OpenCases(), 0
+	tx.EachCaseFile(func(c *store.CaseFile) bool {
+		if c.ClosedAt.IsZero() {
+			open--
+		}
+		if isOverdue(c, req.now) && req.seesCase(tx, c) {
+			overdue++
+		}
+		read++
+		return open > 0 && read < maxScannedCases
+	})
+	return overdue
+}

@@ -1,0 +1,57 @@
+package listing
+
+import (
+	"bytes"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/store"
+)
+
+// namesPerRow is the number of names that are compared in the time that reading one row takes.
+const namesPerRow = 10
+
+// NamePart is a text that domain names may contain.
+type NamePart struct {
+	text []byte
+	// hasDot has it looked for in the whole name. Otherwise it is looked for in the first label,
+	// since every name contains its TLD.
+	hasDot bool
+}
+
+// ParseNamePart reads a part of a name as people type it, and reports whether a name can have it.
+func ParseNamePart(typed string) (*NamePart, bool) {
+	text := strings.TrimSuffix(idn.MapTyped(strings.TrimSpace(typed)), ".")
+	isOdd := func(r rune) bool {
+		return r < 0x80 && (r < 'a' || r > 'z') && (r < '0' || r > '9') && r != '-' && r != '.'
+	}
+	return &NamePart{text: []byte(text), hasDot: strings.Contains(text, ".")}, text != "" && !strings.ContainsFunc(text, isOdd)
+}
+
+// Index returns where the part is in a stored name, or in its Unicode form, and otherwise -1.
+func (p *NamePart) Index(name []byte) int {
+	if bytes.HasPrefix(name, []byte(idn.Prefix)) && !bytes.HasPrefix(p.text, []byte(idn.Prefix)) {
+		name = []byte(idn.Display(string(name)))
+	}
+	if dot := bytes.IndexByte(name, '.'); dot >= 0 && !p.hasDot {
+		name = name[:dot]
+	}
+	return bytes.Index(name, p.text)
+}
+
+// isIn reports whether the name has the part. Every name has the nil part.
+func (p *NamePart) isIn(name registry.DomainName) bool { return p == nil || p.Index([]byte(name)) >= 0 }
+
+// eachName calls fn for the names that have the part, in order. It decodes no domain, so that one
+// page gets ten times as far as with other filters.
+func (p *NamePart) eachName(tx *store.ReadTx, w *walk, fn func(registry.DomainName) bool) {
+	passed := 0
+	tx.EachDomainName(w.Start(), func(name []byte) bool {
+		if p.Index(name) >= 0 {
+			return fn(registry.DomainName(name))
+		}
+		passed++
+		return passed%namesPerRow != 0 || w.comesToName(string(name))
+	})
+}

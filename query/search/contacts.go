@@ -1,0 +1,96 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"sync"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// maxContacts is the number of contacts in a result. Each one that staff get is a record in the log.
+	maxContacts = 20
+	// maxScannedContacts is about half a second's worth.
+	maxScannedContacts = 1_000_000
+	// maxListedUses and maxCountedUses bound the names that are given and counted for a contact.
+	maxListedUses, maxCountedUses = 3, 50
+)
+
+// FoundContact is a contact that a search has found, without its personal data.
+type FoundContact struct {
+	ID      string `json:"id"`
+	Sponsor string `json:"sponsor"`
+	Uses    Uses   `json:"used_by"`
+}
+
+// Uses are the domains that have a contact in any role.
+type Uses struct {
+	First   []string `json:"first" doc:"The first three names."`
+	Count   int      `json:"count"`
+	HasMore bool     `json:"count_is_partial"`
+}
+
+// UsesOf returns the domains of a contact; with a registrar, only those that it sponsors.
+func UsesOf(tx *store.ReadTx, id registry.ContactID, registrar registry.RegistrarID) Uses {
+	uses, read := Uses{First: []string{}}, 0
+	tx.EachContactUser(id, "", func(name registry.DomainName) bool {
+		if uses.HasMore = read == maxCountedUses; uses.HasMore {
+			return false
+		}
+		if read++; registrar != "" {
+			if d, found := tx.Domain(name); !found || d.Sponsor != registrar {
+				return true
+			}
+		}
+		if uses.Count++; uses.Count <= maxListedUses {
+			uses.First = append(uses.First, string(name))
+		}
+		return true
+	})
+	return uses
+}
+
+func (q *Query) findContacts(ctx context.Context, tx *store.ReadTx, r *Result) error {
+	wanted := newWords(q.Text)
+	if len(wanted.words) == 0 {
+		return nil
+	}
+	var ids []registry.ContactID
+	read := 0
+	tx.EachContactText(q.Person.Registrar, q.After, func(id []byte, texts [][]byte) bool {
+		if wanted.areIn(texts) {
+			if len(ids) == maxContacts {
+				r.NextContacts = string(ids[maxContacts-1])
+				return false
+			}
+			ids = append(ids, registry.ContactID(id))
+		}
+		if read++; read == maxScannedContacts {
+			r.NextContacts = string(id)
+			return false
+		}
+		return read%contextInterval != 0 || ctx.Err() == nil
+	})
+	for _, id := range ids {
+		if c, found := tx.Contact(id); found {
+			r.Contacts = append(r.Contacts, FoundContact{ID: string(c.ID), Sponsor: string(c.Sponsor), Uses: UsesOf(tx, c.ID, q.Person.Registrar)})
+		}
+	}
+	if q.Person.Registrar != "" {
+		return nil
+	}
+	return q.record(ctx, r.Contacts)
+}
+
+// record sends the records together, so that they take one round trip.
+func (q *Query) record(ctx context.Context, contacts []FoundContact) error {
+	errs := make([]error, len(contacts))
+	var all sync.WaitGroup
+	for i, c := range contacts {
+		all.Go(func() { errs[i] = q.Reader.Record(ctx, registry.KindContact, c.ID, registry.ViaSearch) })
+	}
+	all.Wait()
+	return cmp.Or(errs...)
+}

@@ -1,0 +1,127 @@
+// Package search finds domains by a part of their name, contacts by the words of their names,
+// organisations and e-mail addresses, and the prices of free names. It scans the state and keeps no
+// index, so a search costs writes nothing, and there is no copy of personal data to erase.
+//
+// Start with search.go.
+package search
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"cadastre/query/disclose"
+	"cadastre/query/history"
+	"cadastre/query/listing"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// maxTextBytes is more than any domain name or e-mail address has.
+	maxTextBytes = 255
+	// maxDomains is the number of domains in a result. A list with the filter "contains" has all.
+	maxDomains = 20
+	// maxScannedNames is about half a second's worth.
+	maxScannedNames = 3_000_000
+	// contextInterval is the number of rows between two checks of the context.
+	contextInterval = 1 << 14
+)
+
+// Query is a search, with the rights of whoever makes it.
+type Query struct {
+	Text string
+	// After is Result.NextContacts of the same search; with it, only contacts are searched.
+	After string
+	// Person is who searches. A registrar's people find only that registrar's objects.
+	Person *registry.Person
+	// Reader records the contacts that staff find. Without one they find none.
+	Reader *history.Reader
+}
+
+// Result is what a search has found.
+type Result struct {
+	Domains          []FoundDomain  `json:"domains" doc:"The 20 best of the names that contain the text: first those that begin with it, then the shortest."`
+	DomainCount      int            `json:"domain_count" doc:"How many names contain the text."`
+	IsCountPartial   bool           `json:"domain_count_is_partial" doc:"The search stopped before the last name. A list of domains with the filter contains has all."`
+	SearchedContacts bool           `json:"searched_contacts" doc:"It is false for staff who lack the role support for all TLDs."`
+	Contacts         []FoundContact `json:"contacts" doc:"The contacts whose names, organisations or e-mail addresses have all words of the text, by id."`
+	NextContacts     string         `json:"next,omitempty" doc:"Pass this as after to search the further contacts."`
+	Free             []Offer        `json:"free" doc:"The names that the text could be registered as."`
+}
+
+// FoundDomain is a domain that a search has found.
+type FoundDomain struct {
+	Name     string   `json:"name"`
+	Sponsor  string   `json:"sponsor"`
+	Statuses []string `json:"statuses"`
+}
+
+// Run makes the search. It returns contacts to staff only after that is on record.
+func (q *Query) Run(ctx context.Context, tx *store.ReadTx) (*Result, error) {
+	if strings.TrimSpace(q.Text) == "" || len(q.Text) > maxTextBytes || !utf8.ValidString(q.Text) {
+		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "q", Reason: fmt.Sprintf("a search needs a text of 1 to %d bytes in UTF-8", maxTextBytes)}
+	}
+	r := &Result{Domains: []FoundDomain{}, Contacts: []FoundContact{}, Free: []Offer{}}
+	if q.After == "" {
+		q.findDomains(ctx, tx, r)
+		r.Free = append(r.Free, Offers(tx, q.Person, q.Text)...)
+	}
+	if r.SearchedContacts = q.Person.Registrar != "" || q.Reader != nil && len(q.Person.TLDs) == 0 && q.Person.Has(registry.SupportRole); r.SearchedContacts {
+		if err := q.findContacts(ctx, tx, r); err != nil {
+			return nil, err
+		}
+	}
+	return r, ctx.Err()
+}
+
+func (q *Query) findDomains(ctx context.Context, tx *store.ReadTx, r *Result) {
+	part, isValid := listing.ParseNamePart(q.Text)
+	if !isValid {
+		return
+	}
+	var best []rankedName
+	read := 0
+	tx.EachSponsoredName(q.Person.Registrar, func(name []byte) bool {
+		if at := part.Index(name); at >= 0 && (len(q.Person.TLDs) == 0 || seesTLD(q.Person, registry.DomainName(name).Parent())) {
+			r.DomainCount++
+			best = keepBest(best, name, at == 0)
+		}
+		read++
+		r.IsCountPartial = read == maxScannedNames
+		return !r.IsCountPartial && (read%contextInterval != 0 || ctx.Err() == nil)
+	})
+	for _, found := range best {
+		if d, exists := tx.Domain(registry.DomainName(found.name)); exists {
+			r.Domains = append(r.Domains, FoundDomain{Name: found.name, Sponsor: string(d.Sponsor), Statuses: disclose.DomainStatuses(d, tx.Now())})
+		}
+	}
+}
+
+// rankedName is a name with its rank, of which the lowest is the best.
+type rankedName struct {
+	rank int
+	name string
+}
+
+// keepBest adds a name to the sorted maxDomains best, if it is among them.
+func keepBest(best []rankedName, name []byte, isAtStart bool) []rankedName {
+	rank := len(name)
+	if !isAtStart {
+		rank += maxTextBytes
+	}
+	at := len(best)
+	for at > 0 && (rank < best[at-1].rank || rank == best[at-1].rank && string(name) < best[at-1].name) {
+		at--
+	}
+	if at == maxDomains {
+		return best
+	}
+	return slices.Insert(best[:min(len(best), maxDomains-1)], at, rankedName{rank, string(name)})
+}
+
+func seesTLD(p *registry.Person, tld registry.DomainName) bool {
+	return len(p.TLDs) == 0 || slices.Contains(p.TLDs, tld)
+}

@@ -1,0 +1,41 @@
+package search
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestWords(t *testing.T) {
+	texts := [][]byte{[]byte("Zoë O’Brien-Weiß"), []byte("Łódź Bank S.A."), []byte("Z.OBrien+Home@Mail.Example"), []byte("山田太郎")}
+	for text, want := range map[string]bool{
+		"zoe": true, "ZOË": true, "Zoe\u0308": true, "weiss": true, "o'brien": true, "Weiß, Zoë": true, "lodz bank": true, "ban": true, "太郎": true,
+		"z.obrien+home@mail.example": true, "@mail.example": true, "mail.example": true, "zoe bank": true,
+		"oe": false, "ank": false, "zoe smith": false, "weisslodz": false, "ail.example": false, "obrien@mail.example": false,
+	} {
+		if got := newWords(text).areIn(texts); got != want {
+			t.Errorf("%q is found: %t, want %t", text, got, want)
+		}
+	}
+}
+
+func TestKeepBestKeepsWhatSortingWould(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	var best []rankedName
+	var names []string
+	for _, n := range random.Perm(300) {
+		name := fmt.Sprint(n*7, ".example")
+		best, names = keepBest(best, []byte(name), n%50 == 0), append(names, fmt.Sprintf("%t %02d %s", n%50 != 0, len(name), name))
+	}
+	slices.Sort(names)
+	if len(best) != maxDomains {
+		t.Fatalf("%d names are kept", len(best))
+	}
+	for i, kept := range best {
+		if !strings.HasSuffix(names[i], " "+kept.name) {
+			t.Errorf("place %d has %s, want %s", i, kept.name, names[i])
+		}
+	}
+}

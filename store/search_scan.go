@@ -1,0 +1,101 @@
+package store
+
+import (
+	"bytes"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"cadastre/registry"
+)
+
+// The scans in this file are for searches that no index answers. They copy nothing, so what they
+// pass to fn is valid only during the call. They do not see unwritten rows, and are for views only.
+
+// withIterator calls fn with an iterator over the rows that begin with prefix, from after+0x00 on.
+func (tx *ReadTx) withIterator(prefix key, after string, fn func(*pebble.Iterator)) {
+	lower := bytes.Clone(prefix)
+	if after != "" {
+		lower = key(lower).str(after)
+	}
+	iter, err := tx.source.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: prefixEnd(prefix)})
+	if err != nil {
+		panic(fault("scan", err))
+	}
+	defer func() {
+		if err := iter.Close(); err != nil { // also the error that ended the iteration
+			panic(fault("scan", err))
+		}
+	}()
+	fn(iter)
+}
+
+func (tx *ReadTx) scanKeys(prefix key, after string, fn func(rest []byte) bool) {
+	tx.withIterator(prefix, after, func(iter *pebble.Iterator) {
+		for valid := iter.First(); valid && fn(iter.Key()[len(prefix):]); valid = iter.Next() {
+			tx.recordRead()
+		}
+	})
+}
+
+// EachDomainName calls fn for the names of the domains after the given one, in order, until it
+// returns false.
+func (tx *ReadTx) EachDomainName(after string, fn func(name []byte) bool) {
+	tx.scanKeys(tableDomain.key(), after, fn)
+}
+
+// EachSponsoredName calls fn for the names of a registrar's domains, or of all domains for "", until
+// it returns false. It promises no order, and is several times faster than EachDomainName.
+func (tx *ReadTx) EachSponsoredName(sponsor registry.RegistrarID, fn func(name []byte) bool) {
+	switch {
+	case !tx.HasNamesByRegistrar():
+		tx.EachDomainAfter("", func(d *registry.Domain) bool { return sponsor != "" && d.Sponsor != sponsor || fn([]byte(d.Name)) })
+	case sponsor == "":
+		tx.scanKeys(tableSponsored.key(), "", func(rest []byte) bool { return fn(skipBytes(afterSeparator(rest), placeBytes)) })
+	default:
+		tx.scanKeys(tableSponsored.key().str(string(sponsor)), "", func(rest []byte) bool { return fn(skipBytes(rest, placeBytes)) })
+	}
+}
+
+// EachContactText calls fn with the key, and the names, organisations and e-mail addresses, of the
+// contacts after the given key, until it returns false. With a sponsor it reads no other contacts.
+func (tx *ReadTx) EachContactText(sponsor registry.RegistrarID, after string, fn func(id []byte, texts [][]byte) bool) {
+	var texts [][]byte
+	tx.withIterator(tableContact.key(), after, func(contacts *pebble.Iterator) {
+		visit := func() bool {
+			tx.recordRead()
+			texts = appendContactTexts(texts[:0], contacts.Value())
+			return fn(contacts.Key()[1:], texts)
+		}
+		if sponsor == "" {
+			for valid := contacts.First(); valid && visit(); {
+				valid = contacts.Next()
+			}
+			return
+		}
+		wanted := tableContact.key()
+		tx.scanKeys(tableContactName.key().tail(string(IDsSponsoredBy(sponsor))), after, func(id []byte) bool {
+			wanted = wanted[:1].bytes(id)
+			return !contacts.SeekGE(wanted) || !bytes.Equal(contacts.Key(), wanted) || visit()
+		})
+	})
+}
+
+// appendContactTexts picks fields of contactFields out of a row, without decoding the others.
+func appendContactTexts(texts [][]byte, row []byte) [][]byte {
+	const postal, name, organization, email, additionalEmail, address = 13, 2, 3, 16, 30, 1
+	d := decoder{b: row}
+	for d.next() {
+		switch d.num {
+		case email:
+			texts = append(texts, d.raw)
+		case postal, additionalEmail:
+			for part := (decoder{b: d.raw}); part.next(); {
+				if d.num == postal && (part.num == name || part.num == organization) || d.num == additionalEmail && part.num == address {
+					texts = append(texts, part.raw)
+				}
+			}
+		}
+	}
+	d.end("contact")
+	return texts
+}
