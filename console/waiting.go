@@ -26,6 +26,7 @@ var queues = []queue{
 	{URL: "/billing", One: "problem keeps invoices from being issued", Many: "problems keep invoices from being issued", Class: "stop", count: countBillingWaits},
 	{URL: "/data-requests", One: "request for data needs an answer", Many: "requests for data need an answer", Class: "warn", count: countDataRequests},
 	{URL: "/approvals", One: "proposal waits for your decision", Many: "proposals wait for your decision", count: countProposals},
+	{URL: portalRequestsPath, One: "application waits for a decision", Many: "applications wait for a decision", count: countPortalRequests},
 	{URL: paymentsPath, One: "bank payment has to be assigned", Many: "bank payments have to be assigned", count: countWaitingPayments},
 	{URL: "/launch", One: "name has been applied for in a launch", Many: "names have been applied for in a launch", count: countAppliedNames},
 	{URL: "/mail?show=failed", One: "mail could not be sent", Many: "mails could not be sent", Class: "warn", count: countFailedNotices},

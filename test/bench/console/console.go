@@ -25,10 +25,11 @@ import (
 
 // The bounds that the console is to keep at a million domains.
 const (
-	maxPageTime  = 50 * time.Millisecond
-	maxScanTime  = time.Second
-	maxAddedMB   = 64
-	minKeptShare = 0.95
+	maxPageTime     = 50 * time.Millisecond
+	maxScanTime     = time.Second
+	maxOverviewTime = 100 * time.Millisecond
+	maxAddedMB      = 64
+	minKeptShare    = 0.95
 )
 
 // runs is of how many measurements the median counts.
@@ -51,6 +52,7 @@ func Run(ctx context.Context, args []string) (err error) {
 	dir := flags.String("dir", "", "folder of a stopped dev cluster that was filled")
 	port := flags.Int("base-port", 7000, "where the blocks of ports begin, as the cluster was made with")
 	span := flags.Duration("span", 24*time.Second, "how long each of the ten runs for throughput takes; 0 leaves them out")
+	onlyDesk := flags.Bool("desk", false, "measure only the overview, searches and sorting")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
 	}
@@ -66,11 +68,13 @@ func Run(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	b.measurePages(ctx)
-	if err := b.measureMemory(ctx); err != nil {
-		return err
+	if b.measureDesk(ctx); !*onlyDesk {
+		b.measurePages(ctx)
+		if err := b.measureMemory(ctx); err != nil {
+			return err
+		}
 	}
-	if *span > 0 {
+	if *span > 0 && !*onlyDesk {
 		if err := b.measureThroughput(ctx, *span); err != nil {
 			return err
 		}

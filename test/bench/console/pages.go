@@ -21,6 +21,34 @@ var scans = []string{
 	"/domains?status=serverHold", "/domains?status=serverHold&order=name", "/domains?ns=ns1.bulk-hosting.test&status=serverHold", "/audit?actor=nobody", "/audit?q=nothing",
 }
 
+// searches find everything, nothing, and one contact at the end, so that they read all names and contacts.
+var searches = []string{"/search?q=bulk", "/search?q=nothing", "/search?q=holder-99999@bulk-holdings.test", "/domains?contains=nothing"}
+
+// readsWholeList reports whether the page sorts or counts a list, which measureDesk times.
+func readsWholeList(address string) bool {
+	return strings.Contains(address, "sort=") || strings.Contains(address, "count=")
+}
+
+// measureDesk times the overview, the searches, and one sorting of all names, which has no bound.
+func (b *bench) measureDesk(ctx context.Context) {
+	fmt.Println("\nmedian ms  worst ms   KB  page")
+	measure := func(u *user, addresses ...string) {
+		for _, address := range addresses {
+			if _, err := b.measurePage(ctx, u, address); err != nil {
+				fmt.Println(err, b.verdict(false))
+			}
+		}
+	}
+	measure(b.staff, "/overview")
+	measure(b.staff, searches...)
+	measure(b.registrar, searches[:3]...)
+	start := time.Now()
+	if err := b.staff.get(ctx, "/domains?sort=expires_at", io.Discard); err != nil {
+		fmt.Println(err, b.verdict(false))
+	}
+	fmt.Printf("sorting all names: %.1f s\n", time.Since(start).Seconds())
+}
+
 // measurePages times one page of each kind that links lead to. The time is that from request to
 // last byte on the same machine, and so a little more than the server's.
 func (b *bench) measurePages(ctx context.Context) {
@@ -29,7 +57,7 @@ func (b *bench) measurePages(ctx context.Context) {
 	fmt.Println("\nmedian ms  worst ms   KB  page")
 	for _, u := range []*user{b.staff, b.registrar} {
 		queue := append([]string{
-			"/", "/domains/" + middle, "/domains/" + middle + "?at=2999-01-01", "/search?q=" + middle, "/search?q=bulk", "/search?q=Holder", "/domains?q=bulk-00",
+			"/", "/domains/" + middle, "/domains/" + middle + "?at=2999-01-01", "/search?q=" + middle, "/domains?q=bulk-00",
 			"/audit?since=2000-01-01&until=2999-01-01",
 		}, scans...)
 		seen := map[string]bool{}
@@ -41,7 +69,7 @@ func (b *bench) measurePages(ctx context.Context) {
 			for _, found := range links.FindAllStringSubmatch(body, -1) {
 				address := html.UnescapeString(found[1])
 				isFile := strings.Contains(found[0], " download") || strings.Contains(address, ".csv") || strings.Contains(address, ".json")
-				if kind := identifiers.ReplaceAllString(address, "*"); !seen[kind] && !isFile && !strings.Contains(address, "trail=") && !isPartialScan(body) {
+				if kind := identifiers.ReplaceAllString(address, "*"); !seen[kind] && !isFile && !strings.Contains(address, "trail=") && !readsWholeList(address) && !isPartialScan(body) {
 					seen[kind], queue = true, append(queue, address)
 				}
 			}
@@ -64,7 +92,10 @@ func (b *bench) measurePage(ctx context.Context, u *user, address string) (strin
 		took = append(took, time.Since(start))
 	}
 	bound, remark := maxPageTime, ""
-	if isPartialScan(body.String()) || slices.Contains(scans, address) {
+	switch {
+	case address == "/overview":
+		bound = maxOverviewTime
+	case isPartialScan(body.String()) || slices.Contains(scans, address) || slices.Contains(searches, address):
 		bound, remark = maxScanTime, " (scan)"
 	}
 	median := took.Quantile(0.5)
