@@ -109,8 +109,8 @@ type Size struct {
 
 // Upgrade is the outcome of replaying a node's log with another program.
 type Upgrade struct {
-	// Entries were replayed, up to LastIndex. Comparisons is how often the state hash was the same as
-	// that of the running release.
+	// Entries were replayed, up to LastIndex, with so many Commands other than ticks. Comparisons is
+	// how often the state hash was the same as that of the running release.
 	Entries     int    `json:"entries"`
 	Commands    int    `json:"commands"`
 	LastIndex   uint64 `json:"last_index"`

@@ -31,16 +31,19 @@ func (r *Report) Headline() string {
 // Summary says what was rehearsed, a sentence a line.
 func (r *Report) Summary() (lines []string) {
 	if u := r.Upgrade; u != nil {
-		lines = append(lines, fmt.Sprintf("Replayed %d entries of the log with %d commands on %s, up to index %d.", u.Entries, u.Commands, r.Source, u.LastIndex))
+		lines = append(lines, fmt.Sprintf("Replayed the log on %s, up to index %d. Entries: %d. Commands other than ticks: %d.", r.Source, u.LastIndex, u.Entries, u.Commands))
 		switch {
 		case !u.IsSame:
 			return append(lines, "This program does not come to the state of the running release.")
-		case u.LevelAfter > u.LevelBefore:
-			lines = append(lines, fmt.Sprintf("The state hash was that of the running release in all %d comparisons. The copy was raised from feature level %d to %d and checked.",
-				u.Comparisons, u.LevelBefore, u.LevelAfter))
+		case u.Commands == 0:
+			lines = append(lines, "Without commands, the replay says little about this program: give an older --backup, or a longer --follow.")
 		default:
-			lines = append(lines, fmt.Sprintf("The state hash was that of the running release in all %d comparisons. The copy is at feature level %d, the highest of this program, and was checked.",
-				u.Comparisons, u.LevelAfter))
+			lines = append(lines, fmt.Sprintf("The state hash was that of the running release in every comparison. Comparisons: %d.", u.Comparisons))
+		}
+		if u.LevelAfter > u.LevelBefore {
+			lines = append(lines, fmt.Sprintf("The copy was raised from feature level %d to %d, and checked.", u.LevelBefore, u.LevelAfter))
+		} else {
+			lines = append(lines, fmt.Sprintf("The copy is at feature level %d, the highest of this program, and was checked.", u.LevelAfter))
 		}
 	}
 	if r.Days > 0 {

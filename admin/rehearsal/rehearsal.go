@@ -88,8 +88,8 @@ func Run(ctx context.Context, job *Job) (_ *calendar.Report, err error) {
 		r.live()
 		return r.finish()
 	}
-	second := filepath.Join(job.Dir, "without")
-	if err := os.Mkdir(second, 0o700); err != nil {
+	second, err := os.MkdirTemp(job.Dir, "without-")
+	if err != nil {
 		return nil, err
 	}
 	if err := scratch.Checkpoint(filepath.Join(second, stateDirName)); err != nil {

@@ -292,3 +292,40 @@ func FuzzParseScript(f *testing.F) {
 		}
 	})
 }
+
+// TestZonesThatChange has the keys of a zone take ways that must give no finding. Each rehearsal goes
+// on from the copy that the one before it left, and so with other stand-ins.
+func TestZonesThatChange(t *testing.T) {
+	t.Parallel()
+	t.Run("a rollover is under way at the start", func(t *testing.T) {
+		t.Parallel()
+		w := newWorld(t, setup{leftMinor: 50000})
+		requireFindings(t, w.rehearse(rehearsal.Job{Days: 2}, "+0d key roll example", nil))
+		report := w.rehearse(rehearsal.Job{Days: 8}, "", nil)
+		requireFindings(t, report)
+		requireEvents(t, report.Events, "2027-03-03 the parent must act", "2027-03-06 the parent points to CSK", "2027-03-07 becomes active")
+	})
+	t.Run("the parent is served here", func(t *testing.T) {
+		t.Parallel()
+		w := newWorld(t, setup{leftMinor: 50000})
+		w.tld.Name = "co.example"
+		requireFindings(t, w.rehearse(rehearsal.Job{Days: 3}, "+1d tld apply -f p.toml", func(p *registry.TLDPolicy) { p.ROIDSuffix = "CO" }))
+		report := w.rehearse(rehearsal.Job{Days: 8}, "+1d key roll co.example", nil)
+		requireFindings(t, report)
+		if !slices.ContainsFunc(report.Events, func(e calendar.Event) bool { return e.Object == "co.example" && e.Text == "CSK new 1 becomes active" }) {
+			t.Errorf("the rollover does not end: %+v", report.Events)
+		}
+	})
+	t.Run("signing stops and begins again", func(t *testing.T) {
+		t.Parallel()
+		w := newWorld(t, setup{leftMinor: 50000})
+		signing := []registry.SigningPolicy{{}, {Denial: registry.DenialNSEC}}
+		report := w.rehearse(rehearsal.Job{Days: 20}, "+1d key ds-gone example\n+4d tld apply -f off.toml\n+8d tld apply -f on.toml", func(p *registry.TLDPolicy) {
+			p.Signing, signing = signing[0], signing[1:]
+		})
+		requireFindings(t, report)
+		if !slices.ContainsFunc(report.Events, func(e calendar.Event) bool { return e.Text == "the parent points to CSK new 1" }) {
+			t.Errorf("the zone is not secure again: %+v", report.Events)
+		}
+	})
+}

@@ -40,6 +40,7 @@ type suspect struct {
 	index uint64
 	at    time.Time
 	verbs []string
+	ticks int
 }
 
 // upgrade replays the log, raises the feature level, lets the work end that this begins, and checks.
@@ -93,7 +94,7 @@ func (r *run) replay(outcome *calendar.Upgrade) {
 			outcome.Comparisons++
 			suspects = slices.DeleteFunc(suspects, func(s suspect) bool { return s.index <= effects.HashComparedIndex })
 		}
-		outcome.Entries, outcome.Commands, outcome.LastIndex = outcome.Entries+1, outcome.Commands+len(s.verbs), index
+		outcome.Entries, outcome.Commands, outcome.LastIndex = outcome.Entries+1, outcome.Commands+len(s.verbs)-s.ticks, index
 	}
 	r.view(func(tx *store.ReadTx) { outcome.IsSame = bytes.Equal(tx.StateHash(), u.Hash) })
 	if outcome.IsSame {
@@ -108,7 +109,9 @@ func describeEntry(entry *fsm.Entry) suspect {
 	_ = proto.Unmarshal(entry.Data, &envelope) // applying it reports what is wrong
 	s := suspect{index: entry.Index, at: time.UnixMilli(envelope.GetLeaderTimeMs())}
 	for _, c := range envelope.GetCommands() {
-		s.verbs = append(s.verbs, fsm.Verb(c))
+		if s.verbs = append(s.verbs, fsm.Verb(c)); c.GetTick() != nil {
+			s.ticks++
+		}
 	}
 	return s
 }

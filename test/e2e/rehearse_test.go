@@ -80,9 +80,9 @@ func TestStoryRehearsalComesTrue(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	left := map[string]int64{}
+	left, listed := map[string]int64{}, c.MustCLI("domain", "list")
 	for _, name := range names {
-		exists := strings.Contains(c.MustCLI("domain", "list"), name)
+		exists := strings.Contains(listed, name)
 		if isPurged := strings.Contains(string(events), ",purged,"+name+","); exists == isPurged {
 			t.Errorf("%s exists: %t, but the rehearsal had\n%s", name, exists, events)
 		}
@@ -223,6 +223,19 @@ func TestStoryWeeklyRehearsal(t *testing.T) {
 	awaitStatus(false)
 	if left, _ := filepath.Glob(filepath.Join(o.node("n1").Data, "rehearsal-*")); len(left) > 0 {
 		t.Errorf("the copy is left: %v", left)
+	}
+}
+
+func TestStoryRehearsalNeedsAKeeper(t *testing.T) {
+	t.Parallel()
+	c := devtest.Start(t, program(t), "--nodes", "1")
+	certs, dir := t.TempDir(), t.TempDir()
+	devtest.Run(t, program(t), "ca", "operator", "pat", "--dir", filepath.Join(c.Dir, "ca"), "--out", certs)
+	c.MustCLI("person", "set", "pat", "--role", "policy")
+	result := devtest.Run(t, program(t), "rehearse", "--temp-dir", dir, "--addr", c.Node("n1").Admin, "--ca", c.Info().CA,
+		"--cert", filepath.Join(certs, "pat.crt"), "--key", filepath.Join(certs, "pat.key"))
+	if left, _ := os.ReadDir(dir); result.Code != cli.ExitError || !strings.Contains(result.Stderr, "keeper") || len(left) > 0 {
+		t.Errorf("got %+v, and left %v", result, left)
 	}
 }
 
