@@ -15,6 +15,10 @@ import (
 // The leader counts each registrar's creates, from whichever node they come. The count is in its
 // memory only, so creates that fail count too, and those beyond the rate never reach the log.
 
+// createBurst is the time whose creates a registrar can save up. All registrars spend them at the
+// instant at which names become free, and everybody else waits behind them.
+const createBurst = 100 * time.Millisecond
+
 // earlyMargin is how much too early a create may reach the leader. One that its own node has
 // spaced out arrives a little early or late, and should not make a second trip for that.
 const earlyMargin = 10 * time.Millisecond

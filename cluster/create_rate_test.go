@@ -19,7 +19,7 @@ func createAtRate(registrar string, perSecond uint32) *fsmpb.Command {
 // TestCreatesOfAllNodesShareOneRate stops the leader's buckets at a time that the test does not
 // reach, so that they never refill.
 func TestCreatesOfAllNodesShareOneRate(t *testing.T) {
-	const perSecond, burst = 10, 20
+	const perSecond, burst = 30, 3
 	nodes := []string{"n1", "n2", "n3"}
 	c := startFakeCluster(t, "n1", nodes...)
 	rates, later := &c.nodes["n1"].forwarder.createRates, time.Now().Add(time.Hour)
@@ -33,11 +33,11 @@ func TestCreatesOfAllNodesShareOneRate(t *testing.T) {
 		if err := propose(nodes[i%len(nodes)], createAtRate("reg-a", perSecond)); err != nil {
 			t.Fatalf("create %d: %v", i, err)
 		}
-		if turn := time.Duration(i+1-burst) * time.Second / perSecond; time.Since(began) < turn-time.Millisecond {
+		if turn := time.Duration(i+1-burst) * time.Second / perSecond; time.Since(began) < turn-earlyMargin {
 			t.Errorf("create %d came before its turn in %v", i, turn)
 		}
 	}
-	if wait, _ := rates.Take(later, "reg-a", perSecond); wait.Round(time.Millisecond) != 400*time.Millisecond {
+	if wait, _ := rates.Take(later, "reg-a", perSecond); wait.Round(time.Millisecond) != 133*time.Millisecond {
 		t.Errorf("the next turn comes in %v: not every create was counted once", wait)
 	}
 	for admitted := true; admitted; {

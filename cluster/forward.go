@@ -79,6 +79,7 @@ func NewForwarder(cfg ForwarderConfig) *Forwarder {
 		watch:  newLeaderWatch(cfg.Raft.Leader),
 		rounds: rounds.New(), queue: leaderQueue{wake: make(chan struct{}, 1)},
 		fresh: knownFresh{start: time.Now()}, panics: cfg.Panics,
+		createRates: ratequeue.Queues[string]{Burst: createBurst},
 	}
 }
 

@@ -16,6 +16,11 @@ import (
 // that it changes. Ticks do the rest of a larger purge within a second.
 const purgeStepsOfCreate = 10
 
+// announcedPurgeWork is what a purge in a TLD with a drop list counts in a tick beyond the usual. Such
+// purges come all at once and at the busiest moment, and creates do not wait for them, so that short
+// ticks serve better than few.
+const announcedPurgeWork = 19
+
 // checkName is policy.CheckName for one who takes the name. If the time of its purge has come and no
 // tick has done that yet, it is done first.
 func (r *applier) checkName(request *policy.NameRequest) (registry.IDN, error) {
@@ -59,6 +64,9 @@ func (r *applier) purgeAsTick(tld *registry.TLD, d *registry.Domain, at time.Tim
 // that become free. A name that was purged early, or that nobody could register, has no auction.
 func (r *applier) releaseName(tld *registry.TLD, d *registry.Domain, at time.Time) {
 	p := &tld.Policy
+	if p.DropList {
+		r.extraWork += announcedPurgeWork
+	}
 	if r.tx.IsPurgeOrdered(d) {
 		r.tx.ForgetPurgeOrder(d)
 	} else if p.AuctionDays > 0 || len(p.DropFees) > 0 {

@@ -3,6 +3,7 @@
 package ratequeue
 
 import (
+	"cmp"
 	"sync"
 	"time"
 
@@ -20,6 +21,9 @@ const (
 // Queues holds a token bucket for each key that it has seen, so the caller bounds the keys. The
 // zero value is ready for use.
 type Queues[K comparable] struct {
+	// Burst is the time whose turns can be saved up and taken at once; 0 means BurstSeconds.
+	Burst time.Duration
+
 	mu      sync.Mutex
 	buckets map[K]*rate.Limiter // guarded by mu
 	latest  time.Time           // guarded by mu
@@ -36,7 +40,7 @@ func (q *Queues[K]) Take(now time.Time, key K, perSecond uint32) (time.Duration,
 		now = q.latest
 	}
 	q.latest = now
-	limit, burst := rate.Limit(perSecond), int(perSecond)*BurstSeconds
+	limit, burst := rate.Limit(perSecond), max(1, int(time.Duration(perSecond)*cmp.Or(q.Burst, BurstSeconds*time.Second)/time.Second))
 	bucket := q.buckets[key]
 	if bucket == nil {
 		if q.buckets == nil {
