@@ -65,6 +65,9 @@ type TLSConfig struct {
 	Key  string `toml:"key" is:"file" required:"yes" doc:"This PEM file has the node's private key."`
 }
 
+// defaultLogAge lets a node that was away over a weekend catch up from the log.
+const defaultLogAge = 72 * time.Hour
+
 // RaftConfig is about the replication of the log.
 type RaftConfig struct {
 	Listen    string   `toml:"listen" is:"address" required:"yes" doc:"The node accepts Raft connections at this address."`
@@ -73,6 +76,7 @@ type RaftConfig struct {
 	Election  Duration `toml:"election" zero:"1s" range:"at least heartbeat" doc:"A candidate waits this long for votes."`
 	Lease     Duration `toml:"lease" zero:"1s" range:"at most heartbeat" doc:"A leader steps down if it hears nothing from a majority for this long."`
 	RetainMB  uint32   `toml:"retain_mb" zero:"1024" doc:"The node keeps up to this many MiB of log entries for nodes that lag behind. A node that lags further copies the whole database."`
+	Retain    Duration `toml:"retain" zero:"72h" doc:"Within retain_mb, the node keeps the log entries of this long a time, and the latest 100,000 whatever their age. Entries that hold erased data go sooner if they must."`
 }
 
 // DiskConfig is about the file system of the data directory.

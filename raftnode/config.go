@@ -31,7 +31,7 @@ const (
 	// A snapshot only flushes and truncates, so a small threshold keeps each truncation
 	// of the log, which stalls appends, short.
 	defaultSnapshotThresholdEntries = 16384
-	// What a replica may miss and still catch up from the log.
+	// What a replica may miss and still catch up from the log, however old that is.
 	defaultTrailingEntries = 100_000
 	// raft's own hard maximum; measured fifteen against eleven thousand entries a second. Messages
 	// and transactions are bounded by octets besides: see raftLog.
@@ -109,8 +109,10 @@ type Config struct {
 	SnapshotThresholdEntries uint64
 	// TrailingEntries is how many entries a truncation leaves for lagging peers.
 	TrailingEntries uint64
+	// RetainAge has it leave all that are younger, too.
+	RetainAge time.Duration
 	// RetainBytes bounds the log in octets: above it entries are truncated though they are
-	// within TrailingEntries; default 1 GiB.
+	// within TrailingEntries or RetainAge; default 1 GiB.
 	RetainBytes uint64
 	// LowWaterBytes is the free space on the file system of Dir below which this node takes
 	// no commands as a leader, until there is a quarter more; default 512 MiB, or a

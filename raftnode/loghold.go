@@ -79,7 +79,7 @@ func (n *Node) HoldLog(name string, index uint64, duration time.Duration) (first
 	if err := n.holds.put(name, index+1, now.Add(min(duration, maxLogHoldFor)), now); err != nil {
 		return 0, unavailable("the log cannot be held", err)
 	}
-	n.setTrailing(r, n.cfg.TrailingEntries)
+	n.setTrailing(r, n.retained())
 	if first, err = n.log.FirstIndex(); err != nil {
 		return 0, fmt.Errorf("read the log's first index: %w", err)
 	}

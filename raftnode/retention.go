@@ -3,6 +3,7 @@ package raftnode
 import (
 	"errors"
 	"fmt"
+	"sort"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -10,7 +11,7 @@ import (
 
 const (
 	// defaultRetainBytes bounds the log by octets where many large entries are within
-	// TrailingEntries.
+	// TrailingEntries or RetainAge.
 	defaultRetainBytes = 1 << 30
 	// A log above its bound is cut to this part of it, so that cuts are rare.
 	retainNumerator, retainDenominator = 3, 4
@@ -47,8 +48,8 @@ func (n *Node) boundLog(r *raft.Raft) {
 		if n.log.sizes.bytes() > n.cfg.RetainBytes {
 			n.cutLog(r)
 		}
-		// Grows with the log while that is held.
-		n.setTrailing(r, n.cfg.TrailingEntries)
+		// Grows with the log while that is young or held.
+		n.setTrailing(r, n.retained())
 		n.cutMu.Unlock()
 		if err := n.holder.expire(false); err != nil {
 			n.cfg.Logger.Warn("an old checkpoint could not be removed", "error", err)
@@ -56,9 +57,31 @@ func (n *Node) boundLog(r *raft.Raft) {
 	}
 }
 
+// retained returns how many entries a truncation leaves unless they are too large: those that a
+// leader appended within RetainAge, and at least TrailingEntries. Where all are that young it is more
+// than there are, so that those which come before the next look push none out.
+func (n *Node) retained() uint64 {
+	first, errFirst := n.log.FirstIndex()
+	last, errLast := n.log.LastIndex()
+	if errFirst != nil || errLast != nil || first == 0 || last < first || n.cfg.RetainAge == 0 {
+		return n.cfg.TrailingEntries
+	}
+	since := time.Now().Add(-n.cfg.RetainAge)
+	isYoung := func(offset int) bool {
+		var entry raft.Log
+		// One that was cut off meanwhile counts as old.
+		return n.log.entries.Read(first+uint64(offset), &entry) == nil && !entry.AppendedAt.Before(since)
+	}
+	count := last - first + 1
+	if isYoung(0) {
+		return max(n.cfg.TrailingEntries, count+holdSlackEntries)
+	}
+	return max(n.cfg.TrailingEntries, count-uint64(sort.Search(int(count), isYoung)))
+}
+
 func (n *Node) cutLog(r *raft.Raft) {
 	keep := n.log.sizes.newestWithin(n.cfg.RetainBytes / retainDenominator * retainNumerator)
-	if n.setTrailing(r, max(1, min(keep, n.cfg.TrailingEntries))) && n.logIsWithin(r.ReloadableConfig().TrailingLogs) {
+	if n.setTrailing(r, max(1, min(keep, n.retained()))) && n.logIsWithin(r.ReloadableConfig().TrailingLogs) {
 		return // there is nothing to cut while it is held
 	}
 	err := r.Snapshot().Error()

@@ -110,3 +110,24 @@ func TestHeldLogOfLargeEntriesIsBounded(t *testing.T) {
 		t.Errorf("%d MB of the log may be kept for a node that needs none of it yet", kept/1_000_000)
 	}
 }
+
+// TestLogIsKeptByAge: entries stay, however many they are, until they are older than RetainAge.
+func TestLogIsKeptByAge(t *testing.T) {
+	for age, isKept := range map[time.Duration]bool{time.Hour: true, time.Nanosecond: false} {
+		c := newCluster(t, func(cfg *Config) { cfg.TrailingEntries, cfg.RetainAge = 1, age })
+		c.voters(1)
+		n := c.nodes["n1"]
+		n.propose(t, clusterInit())
+		before, err := n.node.Log()
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.register(0, 50)
+		n.node.setTrailing(n.node.raft.Load(), n.node.retained()) // as boundLog does each second
+		n.snapshot(t)
+		after, err := n.node.Log()
+		if err != nil || (after.FirstIndex <= before.LastIndex) != isKept {
+			t.Errorf("kept for %s, the log had entries up to %d and now begins at %d: %v", age, before.LastIndex, after.FirstIndex, err)
+		}
+	}
+}

@@ -32,8 +32,8 @@ func (n *Node) ScrubLog(index uint64) error {
 	}
 	n.cutMu.Lock()
 	defer n.cutMu.Unlock()
-	defer n.setTrailing(r, n.cfg.TrailingEntries)
-	if isHeld := n.setTrailing(r, min(last-next+1, n.cfg.TrailingEntries)); isHeld {
+	defer n.setTrailing(r, n.retained())
+	if isHeld := n.setTrailing(r, min(last-next+1, n.retained())); isHeld {
 		return nil
 	}
 	if err := r.Snapshot().Error(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
