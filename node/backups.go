@@ -19,6 +19,7 @@ import (
 	"cadastre/internal/evenwrite"
 	"cadastre/internal/pause"
 	"cadastre/raftnode"
+	"cadastre/store"
 )
 
 const (
@@ -43,6 +44,8 @@ type BackupConfig struct {
 	Folder string `toml:"folder" is:"file" doc:"The node saves its backups in this directory, ideally on another machine's disk. The directory must exist and have free space for twice the database. If it is empty, the node saves no backups."`
 	Hour   int    `toml:"hour" range:"0 to 23" doc:"The daily backup starts at this hour, in UTC."`
 	Keep   int    `toml:"keep" zero:"14" doc:"The node keeps this many backups and deletes older ones."`
+
+	Incremental bool `toml:"incremental" doc:"Each backup is a directory that shares what has not changed with the one before, by hard links. Otherwise each is one file with the whole database."`
 }
 
 func (c *BackupConfig) validate() error {
@@ -61,6 +64,7 @@ type backups struct {
 	nodeID    string
 	stateDir  string
 	writeTo   func(ctx context.Context, w io.Writer) error
+	inspect   func(fn func(*store.ReadTx) error) error
 	now       func() time.Time
 	log       *slog.Logger
 	lowWater  func() uint64
@@ -81,6 +85,7 @@ func (n *node) newBackups() *backups {
 			_, err := n.raft.WriteCheckpoint(ctx, w)
 			return err
 		},
+		inspect:  func(fn func(*store.ReadTx) error) error { return n.raft.InspectCheckpoint(fn) },
 		lowWater: func() uint64 { return n.raft.Disk().LowWaterBytes },
 	}
 }
@@ -106,19 +111,19 @@ func (b *backups) runOnce(ctx context.Context) (wait time.Duration, err error) {
 	}
 	due := b.dueAt(b.now())
 	if len(files) == 0 || files[len(files)-1].at.Before(due) {
-		saved, err := b.save(ctx)
+		saved, err := b.save(ctx, files)
 		if err != nil {
 			return backupRetry, err
 		}
 		files = append(files, *saved)
 	}
 	newest := files[len(files)-1]
-	info, err := os.Stat(newest.path)
+	size, err := newest.bytes()
 	if err != nil {
 		return backupRetry, fmt.Errorf("look at the last backup: %w", err)
 	}
 	b.mu.Lock()
-	b.last, b.lastFile, b.lastBytes = newest.at, newest.path, uint64(info.Size())
+	b.last, b.lastFile, b.lastBytes = newest.at, newest.path, uint64(size)
 	b.mu.Unlock()
 	keep := b.cfg.Keep
 	if keep == 0 {
@@ -145,8 +150,24 @@ func (b *backups) dueAt(now time.Time) time.Time {
 
 // backupFile is a backup that this node made by itself.
 type backupFile struct {
-	path string
-	at   time.Time
+	path          string
+	at            time.Time
+	isIncremental bool
+}
+
+func (f *backupFile) bytes() (int64, error) {
+	if f.isIncremental {
+		info, err := seed.ReadBackupInfo(f.path)
+		if err != nil {
+			return 0, err
+		}
+		return info.ArchiveBytes, nil
+	}
+	info, err := os.Stat(f.path)
+	if err != nil {
+		return 0, err
+	}
+	return info.Size(), nil
 }
 
 // list returns the node's backups, the oldest first. What an interrupted one left is removed.
@@ -169,12 +190,12 @@ func (b *backups) list() ([]backupFile, error) {
 		case errors.Is(err, fs.ErrNotExist):
 		case err != nil:
 			return nil, fmt.Errorf("look at a backup: %w", err)
-		case leftover != "" || info.Size() == 0: // its name was taken, and the node ended
+		case leftover != "" || info.Size() == 0 && !info.IsDir(): // its name was taken, and the node ended
 			if err := evenwrite.RemoveAll(path); err != nil {
 				return nil, fmt.Errorf("remove what an interrupted backup left: %w", err)
 			}
 		default:
-			files = append(files, backupFile{path: path, at: at})
+			files = append(files, backupFile{path: path, at: at, isIncremental: info.IsDir()})
 		}
 	}
 	slices.SortFunc(files, func(a, b backupFile) int { return a.at.Compare(b.at) })
@@ -184,12 +205,41 @@ func (b *backups) list() ([]backupFile, error) {
 func (b *backups) prefix() string { return "cadastre-" + b.nodeID + "-" }
 
 // save writes a backup, reads it back and checks it.
-func (b *backups) save(ctx context.Context) (*backupFile, error) {
+func (b *backups) save(ctx context.Context, earlier []backupFile) (*backupFile, error) {
 	if err := b.requireDiskSpace(); err != nil {
 		return nil, err
 	}
 	at := b.now().UTC().Truncate(time.Second)
-	path := filepath.Join(b.cfg.Folder, b.prefix()+at.Format(backupStamp)+backupSuffix)
+	saved := &backupFile{path: filepath.Join(b.cfg.Folder, b.prefix()+at.Format(backupStamp)+backupSuffix), at: at, isIncremental: b.cfg.Incremental}
+	var err error
+	if saved.isIncremental {
+		err = b.saveIncrement(ctx, saved, earlier)
+	} else {
+		err = b.saveWhole(ctx, saved)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("save the daily backup: %w", err)
+	}
+	return saved, nil
+}
+
+func (b *backups) saveIncrement(ctx context.Context, to *backupFile, earlier []backupFile) error {
+	cfg := seed.SaveIncrementConfig{Path: to.path, ProgramVersion: BuildVersion(), TakenAt: to.at, Unusable: func(err error) {
+		b.log.Warn("the last backup cannot be built on, so all rows are written; if it is damaged, earlier ones may be too", "error", err)
+	}}
+	if last := len(earlier) - 1; last >= 0 && earlier[last].isIncremental {
+		cfg.Previous = earlier[last].path
+	}
+	return b.inspect(func(tx *store.ReadTx) error {
+		info, err := seed.SaveIncrement(ctx, tx, cfg)
+		if err == nil {
+			b.log.Info("backup saved and read back", "file", to.path, "applied_index", info.AppliedIndex, "bytes", info.ArchiveBytes, "written_bytes", info.Increment.WrittenBytes)
+		}
+		return err
+	})
+}
+
+func (b *backups) saveWhole(ctx context.Context, to *backupFile) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	archive, from := io.Pipe()
@@ -198,15 +248,14 @@ func (b *backups) save(ctx context.Context) (*backupFile, error) {
 		defer close(written)
 		_ = from.CloseWithError(b.writeTo(ctx, from)) // it never fails
 	}()
-	info, err := seed.SaveBackup(seed.SaveBackupConfig{Archive: archive, Path: path, ProgramVersion: BuildVersion(), TakenAt: at})
+	info, err := seed.SaveBackup(seed.SaveBackupConfig{Archive: archive, Path: to.path, ProgramVersion: BuildVersion(), TakenAt: to.at})
 	cancel()
 	_ = archive.Close() // it never fails; a writer that still waits goes on to its end
 	<-written
-	if err != nil {
-		return nil, fmt.Errorf("save the daily backup: %w", err)
+	if err == nil {
+		b.log.Info("backup saved and read back", "file", to.path, "applied_index", info.AppliedIndex, "bytes", info.ArchiveBytes)
 	}
-	b.log.Info("backup saved and read back", "file", path, "applied_index", info.AppliedIndex, "bytes", info.ArchiveBytes)
-	return &backupFile{path: path, at: at}, nil
+	return err
 }
 
 // requireDiskSpace refuses a backup that would fill the disk: it may be that of the state.
@@ -231,8 +280,12 @@ func (b *backups) requireDiskSpace() error {
 	if err != nil {
 		return fmt.Errorf("measure the free space for backups: %w", err)
 	}
-	if needed := backupSpaceFactor*size + b.lowWater(); free < needed {
-		return fmt.Errorf("%s has %d MiB free, a backup needs %d MiB: the state twice, to check it, and the low-water mark of the data directory", b.cfg.Folder, free>>20, needed>>20+1)
+	needed, why := backupSpaceFactor*size+b.lowWater(), "the state twice, to check it,"
+	if b.cfg.Incremental {
+		needed, why = size+b.lowWater(), "the state, in case all of it is written,"
+	}
+	if free < needed {
+		return fmt.Errorf("%s has %d MiB free, a backup needs %d MiB: %s and the low-water mark of the data directory", b.cfg.Folder, free>>20, needed>>20+1, why)
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"cadastre/cluster/seed"
+	"cadastre/store"
 )
 
 // TestDailyBackups: one a day at the hour, what was missed is caught up, and only as many are kept
@@ -76,6 +77,40 @@ func TestDailyBackups(t *testing.T) {
 	left, err := os.ReadDir(b.cfg.Folder)
 	if err != nil || len(left) != 4 {
 		t.Errorf("the folder has %v, want two backups and two files of others (%v)", left, err)
+	}
+}
+
+// TestIncrementalDailyBackups begins with a backup of one file, in the format of the first release.
+func TestIncrementalDailyBackups(t *testing.T) {
+	released, stateDir := filepath.Join("..", "testdata", "upgrade", "afb50ce", "registry.backup"), filepath.Join(t.TempDir(), "state")
+	want, err := seed.UnpackBackup(released, stateDir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	now := time.Date(2026, 12, 20, 3, 0, 0, 0, time.UTC)
+	b := &backups{
+		cfg: BackupConfig{Folder: t.TempDir(), Hour: 3, Keep: 2}, nodeID: "n1", stateDir: stateDir, log: slog.New(slog.DiscardHandler),
+		now: func() time.Time { return now }, lowWater: func() uint64 { return 0 },
+		writeTo: func(_ context.Context, w io.Writer) error {
+			_, err := w.Write(testArchive(t))
+			return err
+		},
+		inspect: func(fn func(*store.ReadTx) error) error {
+			return store.InspectCheckpoint(filepath.Join(stateDir, seed.StateFolder), fn)
+		},
+	}
+	for range 4 {
+		if _, err := b.runOnce(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		now, b.cfg.Incremental = now.AddDate(0, 0, 1), true
+	}
+	if left, err := os.ReadDir(b.cfg.Folder); err != nil || len(left) != 2 {
+		t.Errorf("the directory has %v, want two backups (%v)", left, err)
+	}
+	found, err := VerifyBackup(t.Context(), b.state().GetFile(), t.TempDir())
+	if err != nil || !found.RestoreTried || found.StateHash != want.StateHash || len(found.Files) != 3 || b.state().GetBytes() != uint64(found.ArchiveBytes) {
+		t.Errorf("the last backup is %+v, want three parts with state hash %s: %v", found, want.StateHash, err)
 	}
 }
 

@@ -44,7 +44,7 @@ func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.
 		return nil, nil, fmt.Errorf("%s is a backup of cluster %s, but this node's certificate is of cluster %s: use certificates of the CA that the backup's cluster had",
 			from, info.ClusterID, n.creds.ClusterID())
 	}
-	if n.erasures, err = readErasureLists(info.ClusterID, erasureList, filepath.Dir(from), cfg.Backup.Folder); err != nil {
+	if n.erasures, err = readErasureLists(info.ClusterID, erasureList, seed.BesideBackup(from), cfg.Backup.Folder); err != nil {
 		return nil, nil, err
 	}
 	if err := clearForRestore(cfg); err != nil {

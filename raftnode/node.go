@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"cadastre/internal/rounds"
+	"cadastre/store"
 )
 
 // raftStopTimeout bounds waiting for raft's goroutines when the node stops; past it a disk
@@ -293,6 +294,20 @@ func (n *Node) Subscribe() *Subscription { return n.signals.subscribe() }
 // reads, and returns the index that it is at. It needs no leader and no running node.
 func (n *Node) WriteCheckpoint(ctx context.Context, w io.Writer) (index uint64, err error) {
 	return n.checkpoints.writeTo(ctx, w)
+}
+
+// InspectCheckpoint runs fn over a checkpoint of the node's state. Unlike a view, that may take hours:
+// it has a cache of its own, and holds up no merge or scrub.
+func (n *Node) InspectCheckpoint(fn func(tx *store.ReadTx) error) (err error) {
+	cp, err := n.checkpoints.reserve()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, cp.Close()) }()
+	if err := n.cfg.Store.Checkpoint(cp.dir); err != nil {
+		return err
+	}
+	return store.InspectCheckpoint(cp.dir, fn)
 }
 
 // openHeld opens the checkpoint that is held for peers behind the log and keeps the log

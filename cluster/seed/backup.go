@@ -57,6 +57,8 @@ type BackupInfo struct {
 	StateHash    string                    `json:"state_hash"`
 	ArchiveBytes int64                     `json:"archive_bytes"`
 	Files        []raftnode.CheckpointFile `json:"files"`
+	// Increment is set for an incremental backup, whose Files are its parts.
+	Increment *Increment `json:"increment,omitempty"`
 }
 
 // SaveBackupConfig says what to save and where.
@@ -191,6 +193,13 @@ func appendFooter(manifest []byte) []byte {
 // ReadBackupInfo reads what the backup says about itself. It checks the manifest, not what
 // that speaks of; see UnpackBackup.
 func ReadBackupInfo(path string) (*BackupInfo, error) {
+	if isDirectory(path) {
+		info, err := readIncrementInfo(path)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+		return info, nil
+	}
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("open the backup: %w", err)
@@ -211,40 +220,52 @@ func readBackupFile(f *os.File) (*BackupInfo, error) {
 	return readBackup(f, size)
 }
 
-// readBackup reads the manifest at the end of a file of the size.
+// readBackup reads the manifest of a backup file of the size.
 func readBackup(f io.ReaderAt, size int64) (*BackupInfo, error) {
-	footer := make([]byte, backupFooterBytes)
-	if size < backupFooterBytes {
-		return nil, fmt.Errorf("%w: it has only %d bytes", ErrBadBackup, size)
-	}
-	if _, err := f.ReadAt(footer, size-backupFooterBytes); err != nil {
+	info, at, err := readManifest(f, size, backupFormat)
+	if err != nil {
 		return nil, err
 	}
+	if info.ArchiveBytes != at {
+		return nil, fmt.Errorf("%w: its archive has %d bytes, the manifest says %d", ErrBadBackup, at, info.ArchiveBytes)
+	}
+	return info, nil
+}
+
+// readManifest reads the manifest at the end of a file of the size, and returns where it begins.
+func readManifest(f io.ReaderAt, size int64, format int) (*BackupInfo, int64, error) {
+	footer := make([]byte, backupFooterBytes)
+	if size < backupFooterBytes {
+		return nil, 0, fmt.Errorf("%w: it has only %d bytes", ErrBadBackup, size)
+	}
+	if _, err := f.ReadAt(footer, size-backupFooterBytes); err != nil {
+		return nil, 0, err
+	}
 	if string(footer[sha256.Size+4:]) != backupMagic {
-		return nil, fmt.Errorf("%w: it does not end as a backup does; it is cut short or something else", ErrBadBackup)
+		return nil, 0, fmt.Errorf("%w: it does not end as a backup does; it is cut short or something else", ErrBadBackup)
 	}
 	length := int64(binary.BigEndian.Uint32(footer[sha256.Size:]))
 	if length > min(maxBackupManifestBytes, size-backupFooterBytes) {
-		return nil, fmt.Errorf("%w: its manifest cannot have %d bytes", ErrBadBackup, length)
+		return nil, 0, fmt.Errorf("%w: its manifest cannot have %d bytes", ErrBadBackup, length)
 	}
 	body := make([]byte, length)
 	if _, err := f.ReadAt(body, size-backupFooterBytes-length); err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	if sum := sha256.Sum256(body); !bytes.Equal(sum[:], footer[:sha256.Size]) {
-		return nil, fmt.Errorf("%w: its manifest does not match its SHA-256", ErrBadBackup)
+		return nil, 0, fmt.Errorf("%w: its manifest does not match its SHA-256", ErrBadBackup)
 	}
 	var info BackupInfo
 	if err := json.Unmarshal(body, &info); err != nil {
-		return nil, fmt.Errorf("%w: its manifest: %w", ErrBadBackup, err)
+		return nil, 0, fmt.Errorf("%w: its manifest: %w", ErrBadBackup, err)
 	}
-	if info.FormatVersion != backupFormat {
-		return nil, fmt.Errorf("%w: it has format version %d, this program reads version %d", ErrBadBackup, info.FormatVersion, backupFormat)
+	if info.FormatVersion == incrementalFormat && format != incrementalFormat {
+		return nil, 0, fmt.Errorf("%w: it is the manifest of an incremental backup: give its directory", ErrBadBackup)
 	}
-	if info.ArchiveBytes != size-backupFooterBytes-length {
-		return nil, fmt.Errorf("%w: its archive has %d bytes, the manifest says %d", ErrBadBackup, size-backupFooterBytes-length, info.ArchiveBytes)
+	if info.FormatVersion != format {
+		return nil, 0, fmt.Errorf("%w: it has format version %d, this program reads version %d", ErrBadBackup, info.FormatVersion, format)
 	}
-	return &info, nil
+	return &info, size - backupFooterBytes - length, nil
 }
 
 // UnpackBackup checks a backup completely and leaves its state in dir, which must not
@@ -259,6 +280,9 @@ func UnpackBackup(path, dir string) (*BackupInfo, error) {
 }
 
 func unpackBackup(path, dir string) (*BackupInfo, error) {
+	if isDirectory(path) {
+		return unpackIncrement(path, dir)
+	}
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err

@@ -98,7 +98,7 @@ func checkBackup(ctx context.Context, file, temp string, printer *checkPrinter) 
 	if _, err := seed.ReadBackupInfo(file); err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp(cmp.Or(temp, filepath.Dir(file)), "cadastre-check-")
+	dir, err := os.MkdirTemp(cmp.Or(temp, seed.BesideBackup(file)), "cadastre-check-")
 	if err != nil {
 		return fmt.Errorf("create a temporary directory (see --temp-dir): %w", err)
 	}

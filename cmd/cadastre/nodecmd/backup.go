@@ -101,7 +101,7 @@ not tried. The directory is beside the file unless --temp-dir names another.`,
 		Example: "  cadastre backup verify monday.backup\n  cadastre backup verify /mnt/archive/monday.backup --temp-dir /var/tmp",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			found, err := node.VerifyBackup(cmd.Context(), args[0], cmp.Or(temp, filepath.Dir(args[0])))
+			found, err := node.VerifyBackup(cmd.Context(), args[0], cmp.Or(temp, seed.BesideBackup(args[0])))
 			if err != nil {
 				return err
 			}
@@ -134,7 +134,7 @@ func newBackupInspectCommand(a *cli.App) *cobra.Command {
 }
 
 func backupText(info *seed.BackupInfo) string {
-	return cli.FormatTable([][]string{
+	rows := [][]string{
 		{"cluster", info.ClusterID},
 		{"taken at", info.TakenAt.Format(time.RFC3339)},
 		{"applied index", strconv.FormatUint(info.AppliedIndex, 10)},
@@ -142,7 +142,11 @@ func backupText(info *seed.BackupInfo) string {
 		{"state hash", info.StateHash},
 		{"program", info.ProgramVersion},
 		{"archive", fmt.Sprintf("%s in %d files", sizeText(float64(info.ArchiveBytes)), len(info.Files))},
-	})
+	}
+	if info.Increment != nil {
+		rows = append(rows, []string{"new in it", sizeText(float64(info.Increment.WrittenBytes))})
+	}
+	return cli.FormatTable(rows)
 }
 
 // sizeText writes a number of bytes with about three digits, such as 114 kB or 1.5 GB.

@@ -2,7 +2,6 @@ package nodecmd
 
 import (
 	"fmt"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -54,7 +53,7 @@ newer than the backup, the zones are signed with those before the command ends.`
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
-	cmd.Flags().StringVar(&from, "from", "", "the backup")
+	cmd.Flags().StringVar(&from, "from", "", "the backup: a file, or the directory of an incremental one")
 	cmd.Flags().StringVar(&erasures, "erasures", "", "list of erasures to repeat, besides the one beside the backup")
 	cmd.Flags().BoolVar(&newCluster, "new-cluster", false, "confirm that no node of the old cluster runs or will run on its old data")
 	return cmd
@@ -68,5 +67,5 @@ func unknownErasuresText(backup, clusterID string, report *node.RecoveryReport) 
 			strings.Join(report.ErasureLists, " or "))
 	}
 	return fmt.Sprintf("There is no list of erasures (%s). If personal data was erased after the backup, it is back: restore again with --erasures, or repeat those erasures.\n",
-		seed.ErasureListPath(filepath.Dir(backup), clusterID))
+		seed.ErasureListPath(seed.BesideBackup(backup), clusterID))
 }

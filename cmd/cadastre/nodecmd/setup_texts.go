@@ -32,7 +32,7 @@ func (s *setup) config(seeds []string) string {
 			"[console]\nlisten = %q\ncert_listen = \":%d\" # for logins with a certificate\nbase_url = %q\n", ":"+s.console.Port(), s.consoleCertificatePort(), s.console)
 	}
 	if s.backupDir != "" {
-		text += fmt.Sprintf("\n[backup]\nfolder = %q\nhour = 0 # UTC\nkeep = 14\n", s.backupDir)
+		text += fmt.Sprintf("\n[backup]\nfolder = %q\nhour = 0 # UTC\nkeep = 14\nincremental = true\n", s.backupDir)
 	}
 	return text
 }

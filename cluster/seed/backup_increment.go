@@ -1,0 +1,281 @@
+package seed
+
+import (
+	"bytes"
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"cadastre/internal/durable"
+	"cadastre/internal/evenwrite"
+	"cadastre/raftnode"
+	"cadastre/store"
+)
+
+// An incremental backup is a directory. Its first part has all rows of some day, and each further
+// part the rows that differ from those of the parts before it. All parts but the last are hard links
+// to those of the previous backup. So each directory is complete, and can be copied, restored or
+// deleted without regard to any other.
+//
+// Rows are compared, and not the files of the database: changes all over a table make it write most
+// of them anew.
+const (
+	incrementalFormat = 2
+	// manifestName is the file with what ends a backup of one file.
+	manifestName = "manifest"
+	// maxParts has all rows written anew after four weeks, so that no file is relied on for ever.
+	maxParts = 28
+)
+
+// Increment is what the manifest of an incremental backup has beside the rest.
+type Increment struct {
+	// Rows and RowBytes count the rows of the state, with their keys and values.
+	Rows     int64 `json:"rows"`
+	RowBytes int64 `json:"row_bytes"`
+	// WrittenBytes is the size of the last part, which no earlier backup has.
+	WrittenBytes int64 `json:"written_bytes"`
+	// ScrubbedIndex is the entry up to which erased data is in none of the parts.
+	ScrubbedIndex uint64 `json:"scrubbed_index"`
+	// RestoreIndex is the entry of the state's last restore or recovery, 0 if there was none.
+	RestoreIndex uint64 `json:"restore_index"`
+}
+
+// UnpackedBytes returns about how much room the state takes at most when it is unpacked.
+func (b *BackupInfo) UnpackedBytes() int64 {
+	if b.Increment != nil {
+		return b.Increment.RowBytes
+	}
+	return b.ArchiveBytes
+}
+
+// BesideBackup returns the directory in which a backup lies, also if its name ends with a slash.
+func BesideBackup(path string) string { return filepath.Join(path, "..") }
+
+// SaveIncrementConfig says where to save an incremental backup.
+type SaveIncrementConfig struct {
+	// Path is the directory to make, and Previous an incremental backup beside it, or "".
+	Path, Previous string
+	ProgramVersion string
+	TakenAt        time.Time
+	// Unusable is told why Previous could not be built on, such as that it is damaged or that the file
+	// system has no hard links. All rows are written then.
+	Unusable func(error)
+}
+
+// SaveIncrement writes an incremental backup of a view, reads all of it back and checks it. The
+// directory gets its name only when that went well.
+func SaveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig) (*BackupInfo, error) {
+	if cfg.Previous != "" {
+		previous, err := readIncrementInfo(cfg.Previous)
+		if err == nil && !canBuildOn(tx, previous) {
+			return saveIncrement(ctx, tx, cfg, nil)
+		}
+		var info *BackupInfo
+		if err == nil {
+			info, err = saveIncrement(ctx, tx, cfg, previous)
+		}
+		if err == nil || ctx.Err() != nil {
+			return info, err
+		}
+		cfg.Unusable(fmt.Errorf("build on %s: %w", cfg.Previous, err))
+	}
+	return saveIncrement(ctx, tx, cfg, nil)
+}
+
+// canBuildOn reports whether the parts of a backup are to be taken over. They hold all that the state
+// held since the first was written, so they are given up when the files of the database must have been
+// scrubbed. After a restore the state does not know what was erased in the time that it lost.
+func canBuildOn(tx *store.ReadTx, previous *BackupInfo) bool {
+	index, _ := tx.Applied()
+	isSamePast := previous.ClusterID == tx.ClusterID() && previous.AppliedIndex <= index && previous.Increment.RestoreIndex == lastRestore(tx)
+	isWorthIt := len(previous.Files) < maxParts && previous.ArchiveBytes < 2*previous.Files[0].Bytes
+	return isSamePast && isWorthIt && !tx.ScrubNeed(previous.Increment.ScrubbedIndex).IsOverdue
+}
+
+func lastRestore(tx *store.ReadTx) (index uint64) {
+	for _, restore := range tx.Restores() {
+		index = restore.Index
+	}
+	return index
+}
+
+func partName(number int) string { return fmt.Sprintf("part-%02d.zst", number) }
+
+// saveIncrement writes all rows if previous is nil.
+func saveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig, previous *BackupInfo) (_ *BackupInfo, err error) {
+	info := &BackupInfo{
+		FormatVersion: incrementalFormat, ClusterID: tx.ClusterID(), TakenAt: cfg.TakenAt.UTC(), ProgramVersion: cfg.ProgramVersion,
+		StateHash: hex.EncodeToString(tx.StateHash()), Increment: &Increment{ScrubbedIndex: tx.ScrubNeed(0).Through, RestoreIndex: lastRestore(tx)},
+	}
+	info.AppliedIndex, info.AppliedTerm = tx.Applied()
+	if previous != nil {
+		info.Files, info.ArchiveBytes, info.Increment.ScrubbedIndex = slices.Clone(previous.Files), previous.ArchiveBytes, previous.Increment.ScrubbedIndex
+	}
+	partial := cfg.Path + ".partial"
+	if err := os.Mkdir(partial, 0o700); err != nil {
+		return nil, fmt.Errorf("make the backup's directory: %w", err)
+	}
+	defer func() { err = errors.Join(err, evenwrite.RemoveAll(partial)) }() // it is gone if all went well
+	for _, part := range info.Files {
+		if err := os.Link(filepath.Join(cfg.Previous, part.Name), filepath.Join(partial, part.Name)); err != nil {
+			return nil, err
+		}
+	}
+	if err := addPart(ctx, tx, partial, info); err != nil {
+		return nil, fmt.Errorf("write the backup: %w", err)
+	}
+	manifest, err := json.Marshal(info)
+	if err == nil {
+		err = durable.WriteFile(filepath.Join(partial, manifestName), appendFooter(manifest), 0o600)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("write the backup's manifest: %w", err)
+	}
+	if info, err = readIncrementInfo(partial); err == nil {
+		err = eachRowOfIncrement(partial, info, func(_, _ []byte) bool { return ctx.Err() == nil })
+	}
+	if err = errors.Join(ctx.Err(), err); err != nil {
+		return nil, fmt.Errorf("read the backup back: %w", err)
+	}
+	if err := errors.Join(os.Rename(partial, cfg.Path), durable.SyncDir(BesideBackup(cfg.Path))); err != nil {
+		return nil, fmt.Errorf("name the finished backup: %w", err)
+	}
+	return info, nil
+}
+
+// addPart writes the rows in which the view differs from the parts that info has so far.
+func addPart(ctx context.Context, tx *store.ReadTx, dir string, info *BackupInfo) error {
+	old, err := openLayers(dir, info.Files)
+	if err != nil {
+		return err
+	}
+	out, err := createPart(filepath.Join(dir, partName(len(info.Files))))
+	if err != nil {
+		return errors.Join(err, old.close())
+	}
+	hasOld := old.next()
+	err = store.CatchFault(func() {
+		tx.EachStoredRow(func(key, value []byte) bool {
+			for ; hasOld && bytes.Compare(old.key, key) < 0; hasOld = old.next() {
+				out.put(old.key, nil, true)
+			}
+			wasThere := hasOld && bytes.Equal(old.key, key)
+			if !wasThere || !bytes.Equal(old.value, value) {
+				out.put(key, value, false)
+			}
+			if wasThere {
+				hasOld = old.next()
+			}
+			info.Increment.Rows++
+			info.Increment.RowBytes += int64(len(key) + len(value))
+			return out.err == nil && ctx.Err() == nil
+		})
+	})
+	for ; hasOld && err == nil && out.err == nil && ctx.Err() == nil; hasOld = old.next() {
+		out.put(old.key, nil, true)
+	}
+	part, closeErr := out.close()
+	info.Files, info.ArchiveBytes, info.Increment.WrittenBytes = append(info.Files, part), info.ArchiveBytes+part.Bytes, part.Bytes
+	return errors.Join(err, closeErr, old.close(), ctx.Err())
+}
+
+// readIncrementInfo reads the manifest of an incremental backup.
+func readIncrementInfo(dir string) (*BackupInfo, error) {
+	content, err := os.ReadFile(filepath.Join(dir, manifestName))
+	if err != nil {
+		return nil, fmt.Errorf("%w: it is a directory, but not that of an incremental backup: %w", ErrBadBackup, err)
+	}
+	info, _, err := readManifest(bytes.NewReader(content), int64(len(content)), incrementalFormat)
+	if err != nil {
+		return nil, err
+	}
+	isNamedRight := len(info.Files) > 0 && len(info.Files) <= maxParts
+	for number, part := range info.Files {
+		isNamedRight = isNamedRight && part.Name == partName(number)
+	}
+	if !isNamedRight || info.Increment == nil {
+		return nil, fmt.Errorf("%w: its manifest is not that of an incremental backup", ErrBadBackup)
+	}
+	return info, nil
+}
+
+// eachRowOfIncrement calls fn for the rows of the state, and compares them with the manifest. It is
+// an error if fn stops it.
+func eachRowOfIncrement(dir string, info *BackupInfo, fn func(key, value []byte) bool) error {
+	rows, err := openLayers(dir, info.Files)
+	if err != nil {
+		return err
+	}
+	var hash store.StateHash
+	var count, size int64
+	for rows.next() && fn(rows.key, rows.value) {
+		hash.AddStored(rows.key, rows.value)
+		count, size = count+1, size+int64(len(rows.key)+len(rows.value))
+	}
+	if err := rows.close(); err != nil {
+		return err
+	}
+	if found := hex.EncodeToString(hash.Bytes()); found != info.StateHash || count != info.Increment.Rows || size != info.Increment.RowBytes {
+		return fmt.Errorf("%w: the manifest has %d rows with state hash %s, the parts %d with %s", ErrBadBackup, info.Increment.Rows, info.StateHash, count, found)
+	}
+	return nil
+}
+
+// verifyParts compares the parts with their checksums, so that no damaged row gets into a database.
+func verifyParts(dir string, parts []raftnode.CheckpointFile) error {
+	for _, part := range parts {
+		sum, err := hashOfFile(filepath.Join(dir, part.Name))
+		if err != nil {
+			return fmt.Errorf("%w: %w", ErrBadBackup, err)
+		}
+		if hex.EncodeToString(sum) != part.SHA256 {
+			return fmt.Errorf("%w: part %s does not match its SHA-256", ErrBadBackup, part.Name)
+		}
+	}
+	return nil
+}
+
+// unpackIncrement is UnpackBackup for an incremental backup.
+func unpackIncrement(path, dir string) (_ *BackupInfo, err error) {
+	info, err := readIncrementInfo(path)
+	if err != nil {
+		return nil, err
+	}
+	if err := verifyParts(path, info.Files); err != nil {
+		return nil, err
+	}
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return nil, fmt.Errorf("unpack the backup: %w", err)
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, os.RemoveAll(dir))
+		}
+	}()
+	var readErr error
+	if err := store.Build(dir, func(yield func(key, value []byte) bool) { readErr = eachRowOfIncrement(path, info, yield) }); err != nil {
+		return nil, err
+	}
+	if readErr != nil {
+		return nil, readErr
+	}
+	found, err := VerifyState(dir)
+	if err != nil {
+		return nil, err
+	}
+	return info, info.compare(&BackupInfo{
+		ClusterID: found.ClusterID, AppliedIndex: found.AppliedIndex, AppliedTerm: found.AppliedTerm, StateHash: hex.EncodeToString(found.StateHash), Files: info.Files,
+	})
+}
+
+// isDirectory leaves it to the opening of a file to say what is wrong with a path.
+func isDirectory(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}

@@ -1,0 +1,212 @@
+package seed
+
+import (
+	"bufio"
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/klauspost/compress/zstd"
+
+	"cadastre/internal/evenwrite"
+	"cadastre/raftnode"
+)
+
+// A part of an incremental backup is a Zstandard stream of rows in the order of their keys. Each is
+// the length of its key, the key, the length of its value plus one, and the value. The lengths are
+// varints, and 0 in the place of the second says that the row was deleted.
+const (
+	// partWindowBytes is what a decoder keeps, and a restore has one for each part.
+	partWindowBytes = 1 << 20
+	// maxRowBytes bounds what a damaged length can make this program allocate.
+	maxRowBytes = 256 << 20
+)
+
+// partWriter writes a part. Its first error stays, and close returns it.
+type partWriter struct {
+	file    *os.File
+	sum     hash.Hash
+	encoder *zstd.Encoder
+	out     *bufio.Writer
+	err     error
+}
+
+func createPart(path string) (*partWriter, error) {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	w := &partWriter{file: file, sum: sha256.New()}
+	w.encoder, err = zstd.NewWriter(io.MultiWriter(evenwrite.New(file, 0), w.sum),
+		zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(partWindowBytes))
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	w.out = bufio.NewWriterSize(w.encoder, copyBytes)
+	return w, nil
+}
+
+func (w *partWriter) put(key, value []byte, isDeleted bool) {
+	length := uint64(len(value)) + 1
+	if isDeleted {
+		length = 0
+	}
+	head := append(binary.AppendUvarint(w.out.AvailableBuffer(), uint64(len(key))), key...)
+	_, _ = w.out.Write(binary.AppendUvarint(head, length)) // the next write returns its error too
+	_, w.err = w.out.Write(value)
+}
+
+// close makes the part durable.
+func (w *partWriter) close() (raftnode.CheckpointFile, error) {
+	err := errors.Join(w.out.Flush(), w.encoder.Close(), w.file.Sync())
+	size, seekErr := w.file.Seek(0, io.SeekEnd)
+	written := raftnode.CheckpointFile{Name: filepath.Base(w.file.Name()), Bytes: size, SHA256: hex.EncodeToString(w.sum.Sum(nil))}
+	return written, errors.Join(err, seekErr, w.file.Close())
+}
+
+// partRow is where a reader stands. Its key is empty behind the last row, and after an error.
+type partRow struct {
+	key, value []byte
+	isDeleted  bool
+}
+
+// partReader reads a part, and compares it with its checksum when it comes to the end.
+type partReader struct {
+	partRow
+	want    raftnode.CheckpointFile
+	file    *os.File
+	sum     hash.Hash
+	decoder *zstd.Decoder
+	in      *bufio.Reader
+	err     error
+}
+
+func openPart(dir string, want raftnode.CheckpointFile) (*partReader, error) {
+	file, err := os.Open(filepath.Join(dir, want.Name))
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrBadBackup, err)
+	}
+	r := &partReader{want: want, file: file, sum: sha256.New()}
+	r.decoder, err = zstd.NewReader(bufio.NewReaderSize(io.TeeReader(file, r.sum), copyBytes), zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(partWindowBytes))
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	r.in = bufio.NewReader(r.decoder)
+	return r, nil
+}
+
+func (r *partReader) close() {
+	r.decoder.Close()
+	_ = r.file.Close() // only read
+}
+
+func (r *partReader) next() {
+	length, err := binary.ReadUvarint(r.in)
+	switch {
+	case errors.Is(err, io.EOF):
+		if r.key, err = nil, nil; hex.EncodeToString(r.sum.Sum(nil)) != r.want.SHA256 {
+			err = errors.New("it does not match its SHA-256")
+		}
+	case err == nil:
+		err = r.readRow(length)
+	}
+	if err != nil {
+		r.key, r.err = nil, fmt.Errorf("%w: part %s: %w", ErrBadBackup, r.want.Name, err)
+	}
+}
+
+func (r *partReader) readRow(keyBytes uint64) (err error) {
+	if keyBytes == 0 {
+		return errors.New("a row has no key")
+	}
+	if r.key, err = r.read(r.key, keyBytes); err != nil {
+		return err
+	}
+	length, err := binary.ReadUvarint(r.in)
+	if r.isDeleted = length == 0; err != nil || r.isDeleted {
+		return err
+	}
+	r.value, err = r.read(r.value, length-1)
+	return err
+}
+
+func (r *partReader) read(into []byte, length uint64) ([]byte, error) {
+	if length > maxRowBytes {
+		return nil, fmt.Errorf("a row cannot have %d bytes", length)
+	}
+	into = slices.Grow(into[:0], int(length))[:length]
+	_, err := io.ReadFull(r.in, into)
+	return into, err
+}
+
+// layer merges a part with the parts after it, whose rows replace its own. The oldest part, which has
+// nearly all rows, is the outermost, so that most rows cost one comparison however many parts there are.
+type layer struct {
+	partRow
+	part  *partReader
+	newer *layer // nil for the last part
+	// order says which of the two gave the present row: below 0 the part, above 0 newer, 0 both.
+	order int
+}
+
+// openLayers returns the merged parts, before their first row. Without parts that is nil.
+func openLayers(dir string, parts []raftnode.CheckpointFile) (merged *layer, err error) {
+	for _, file := range slices.Backward(parts) {
+		part, err := openPart(dir, file)
+		if err != nil {
+			return nil, errors.Join(err, merged.close())
+		}
+		merged = &layer{part: part, newer: merged}
+	}
+	return merged, nil
+}
+
+// close returns what went wrong in reading. Only parts that were read to their end are known to be
+// whole.
+func (l *layer) close() (err error) {
+	for ; l != nil; l = l.newer {
+		l.part.close()
+		err = errors.Join(err, l.part.err)
+	}
+	return err
+}
+
+func (l *layer) advance() {
+	if l.order <= 0 {
+		l.part.next()
+	}
+	if l.order >= 0 && l.newer != nil {
+		l.newer.advance()
+	}
+	switch {
+	case l.newer == nil || len(l.newer.key) == 0:
+		l.order = -1
+	case len(l.part.key) == 0:
+		l.order = 1
+	default:
+		l.order = bytes.Compare(l.part.key, l.newer.key)
+	}
+	if l.partRow = l.part.partRow; l.order >= 0 {
+		l.partRow = l.newer.partRow
+	}
+}
+
+// next goes to the next row that is not deleted, and reports whether there is one. It must not be
+// called again once there was none.
+func (l *layer) next() bool {
+	if l == nil {
+		return false
+	}
+	for l.advance(); len(l.key) > 0 && l.isDeleted; {
+		l.advance()
+	}
+	return len(l.key) > 0
+}
