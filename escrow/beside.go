@@ -36,15 +36,11 @@ func (c *content) countVersions(roid registry.ROID, counts func(*store.Version) 
 	return count
 }
 
-// countHistory counts the versions of a written object before the one that the deposit holds.
-func (c *content) countHistory(roid registry.ROID) {
-	if !c.countsBeside() {
-		return
-	}
-	hasMore := false // most objects have only the first, which is costly to read
-	if c.tx.HistoryBack(roid, func(*store.Version) bool { hasMore = true; return false }); hasMore {
-		versions := c.countVersions(roid, func(*store.Version) bool { return true })
-		c.notHeld.add("earlier versions in the history of these objects", max(versions, 1)-1)
+// countHistory counts a written object that has versions before the one that the deposit holds. To
+// count those would take longer each year.
+func (c *content) countHistory(p *registry.Provenance) {
+	if c.countsBeside() {
+		c.notHeld.count("histories of objects that were updated or transferred", !p.UpdatedAt.IsZero() || !p.TransferredAt.IsZero())
 	}
 }
 
@@ -79,36 +75,41 @@ func (c *content) countBeside() {
 
 // countAccounts counts for the deposit's registrars, whose accounts are for all their TLDs.
 func (c *content) countAccounts() {
-	type account struct {
-		owner    store.Account
-		currency string
-	}
-	held, balances := map[store.Account]bool{}, map[account]int64{}
+	held := map[store.Account]bool{}
 	for id, r := range c.registrars {
 		if c.holdsRegistrar(r) {
 			held[store.RegistrarAccount(id)] = true
 			c.notHeld.count("registrars' credentials", r.PasswordHash != "" || len(r.CertificateSHA256) > 0)
+			c.tx.AccountRowsAfter(store.RegistrarAccount(id), 0, func(first *store.LedgerRow) bool {
+				c.notHeld.count("registrars' accounts in the ledger", c.hasHappened(first.At))
+				return false
+			})
 		}
 	}
-	var rows uint64
-	c.tx.LedgerAfter(0, func(row *store.LedgerRow) bool {
-		pays, gets := held[row.From], held[row.To]
-		if (pays || gets) && c.hasHappened(row.At) {
-			if rows++; pays {
-				balances[account{row.From, row.Currency}] -= row.AmountMinor
-			}
-			if gets {
-				balances[account{row.To, row.Currency}] += row.AmountMinor
-			}
-		}
-		return c.canContinue()
-	})
-	c.notHeld.add("rows of the ledger", rows)
 	c.tx.InvoicesBack("", func(i *store.Invoice) bool {
 		c.notHeld.count("invoices and credit notes", held[store.RegistrarAccount(i.Registrar)] && c.hasHappened(i.IssuedAt))
 		return c.canContinue()
 	})
-	for _, balance := range balances {
-		c.notHeld.count("registrars' balances", balance != 0)
-	}
+	c.tx.EachBalance(func(account store.Account, currency string, minor int64) {
+		if held[account] {
+			c.notHeld.count("registrars' balances", minor != c.changeSince(account, currency))
+		}
+	})
+}
+
+// changeSince returns by how much the balance of an account has grown since the watermark.
+func (c *content) changeSince(account store.Account, currency string) (minor int64) {
+	c.tx.AccountRowsBefore(account, c.tx.LedgerLength()+1, func(row *store.LedgerRow) bool {
+		switch {
+		case c.hasHappened(row.At):
+			return false
+		case row.Currency != currency:
+		case row.From == account:
+			minor -= row.AmountMinor
+		default:
+			minor += row.AmountMinor
+		}
+		return c.canContinue()
+	})
+	return minor
 }

@@ -29,7 +29,7 @@ func (c *content) eachHost(emit func(key string) bool) {
 			}
 			return true
 		}
-		c.countHistory(h.ROID)
+		c.countHistory(&h.Provenance)
 		c.notHeld.count(organisationLinks, len(h.Orgs) > 0)
 		w := &c.w
 		w.open("host")

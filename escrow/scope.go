@@ -91,7 +91,7 @@ func (c *content) countDomain(d *registry.Domain) {
 	isOfCase := func(s registry.Status) bool {
 		return (!d.HasRegistryLock || !registry.CaseLocks().Has(s)) && (s != registry.StatusServerHold || !d.Verification.Holds())
 	}
-	c.countHistory(d.ROID)
+	c.countHistory(&d.Provenance)
 	c.notHeld.count(transferCodes, d.AuthInfo.IsSet(c.watermark))
 	c.notHeld.count(organisationLinks, len(d.Orgs) > 0)
 	c.notHeld.count("names' rights to a refund in a grace period", slices.ContainsFunc(d.Graces, isRefundable))
@@ -103,7 +103,7 @@ func (c *content) countDomain(d *registry.Domain) {
 }
 
 func (c *content) countContact(contact *registry.Contact) {
-	c.countHistory(contact.ROID)
+	c.countHistory(&contact.Provenance)
 	c.notHeld.count(transferCodes, contact.AuthInfo.IsSet(c.watermark))
 	c.notHeld.count(organisationLinks, len(contact.Orgs) > 0)
 	c.notHeld.count("contacts' rights to skip manual review", !contact.Verified.Until.IsZero())

@@ -42,8 +42,12 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 	if !r.has(registry.LevelRemovedNames) && c.GetLevel() >= registry.LevelRemovedNames {
 		r.tx.BeginRemovedNames()
 	}
+	beginsRegistrarIndex := !r.has(registry.LevelRegistrarIndex) && c.GetLevel() >= registry.LevelRegistrarIndex
 	r.party = byRegistry
 	r.setLevel(c.GetLevel())
+	if beginsRegistrarIndex {
+		r.tx.BeginOfRegistrar()
+	}
 	if beginsGate {
 		r.beginGate()
 	}

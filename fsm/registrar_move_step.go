@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	// moveStep bounds the objects that one tick hands over, and moveWindow those at which it looks:
-	// with five ticks a second a million names of others are passed in little more than two
-	// minutes.
+	// moveStep bounds the objects that one tick hands over, and moveWindow those at which it looks
+	// where no index leads to a registrar's: with five ticks a second a million of others are passed in
+	// little more than two minutes.
 	moveStep, moveWindow = 100, 1500
 	// maxMoveUsers bounds the users of a contact, host or organisation at which a move of one TLD
 	// looks to see whether other names need it. One with more stays, and is copied.
@@ -27,17 +27,24 @@ func (r *applier) carryOnMoves() {
 	defer r.actAs(&move.Cause)()
 	before := move.Part
 	isDone := true
-	switch move.Part {
-	case registry.MoveOrgs:
+	isIndexed := r.tx.FindsByRegistrar(move.Cursor)
+	switch part := move.Part; {
+	case part == registry.MoveDomains && isIndexed:
+		isDone = moveIndexed(move, r.tx.EachDomainOf, r.moveDomain)
+	case part == registry.MoveHosts && isIndexed:
+		isDone = moveIndexed(move, r.tx.EachHostOf, r.moveHost)
+	case part == registry.MoveContacts && isIndexed:
+		isDone = move.TLD != "" || moveIndexed(move, r.tx.EachContactOf, r.moveContact)
+	case part == registry.MoveOrgs:
 		isDone = movePart(move, r.tx.EachOrgAfter, func(o *registry.Org) string { return o.ID.Key() }, r.moveOrg)
-	case registry.MoveDomains:
+	case part == registry.MoveDomains:
 		isDone = movePart(move, r.tx.EachDomainAfter, func(d *registry.Domain) string { return string(d.Name) }, r.moveDomain)
-	case registry.MoveHosts:
+	case part == registry.MoveHosts:
 		isDone = movePart(move, r.tx.EachHostAfter, func(h *registry.Host) string { return string(h.Name) }, r.moveHost)
-	case registry.MoveContacts:
+	case part == registry.MoveContacts:
 		each := func(after string, fn func(*registry.Contact) bool) { r.tx.EachContactFrom("", after, fn) }
 		isDone = movePart(move, each, func(c *registry.Contact) string { return c.ID.Key() }, r.moveContact)
-	case registry.MoveApplications:
+	case part == registry.MoveApplications:
 		isDone = movePart(move, r.tx.EachApplicationAfter, func(a *registry.Application) string { return a.ID }, r.moveApplication)
 	}
 	if isDone {
@@ -48,6 +55,19 @@ func (r *applier) carryOnMoves() {
 		return
 	}
 	r.tx.PutRegistrarMove(move)
+}
+
+// moveIndexed is movePart for the objects that each finds of the registrar.
+func moveIndexed[T any](move *store.RegistrarMove, each func(registry.RegistrarID, string, func(string, *T) bool), hand func(*store.RegistrarMove, *T) bool) bool {
+	var objects []*T // what is written is not to disturb the scan
+	each(move.From, move.Cursor, func(place string, object *T) bool {
+		objects, move.Cursor = append(objects, object), place
+		return len(objects) < moveStep
+	})
+	for _, object := range objects {
+		hand(move, object)
+	}
+	return len(objects) < moveStep
 }
 
 // movePart looks at the objects of a kind after the cursor. hand reports whether it handed one

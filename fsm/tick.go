@@ -78,6 +78,8 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	r.carryOnErasures()
 	r.carryOnRetention()
 	r.continueRegistrantCounts()
+	r.tx.CarryOnOfRegistrar()
+	r.tx.CarryOnArchive()
 	more = r.forgetDSChanges() || more
 	more = r.lapseProposals() || more
 	more = r.forget() || more

@@ -118,6 +118,12 @@ const (
 	// LevelDrops lets a create purge a name whose time has come, indexes deleted domains, has auctions
 	// and drop fees, and counts a registrar's creates over all nodes.
 	LevelDrops uint32 = 6
+	// LevelArchive moves the rows of the past into compressed blocks, and indexes by time the names
+	// that objects lose.
+	LevelArchive uint32 = 6
+	// LevelRegistrarIndex indexes hosts and requested transfers by registrar, and has the move of a
+	// registrar go by the indexes.
+	LevelRegistrarIndex uint32 = 6
 	// LevelLongPlaces names a copied contact by a hash where its place in the log is too long for an
 	// id, as it can be after a restore.
 	LevelLongPlaces uint32 = 6

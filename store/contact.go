@@ -45,6 +45,7 @@ func (tx *Tx) PutContact(old, c *registry.Contact) {
 		tx.noteName(registry.KindContact, c.ID.Key(), c.ROID)
 	}
 	tx.moveContactDue(old, c)
+	tx.moveOfRegistrar(requestedContactKeys(old), requestedContactKeys(c))
 	tx.moveIdentityCounts(old, c)
 	tx.moveIndexes(contactOrgKeys(old), contactOrgKeys(c))
 	tx.moveSearchRows(tx.contactSearchKeys(old), tx.contactSearchKeys(c))
@@ -58,6 +59,8 @@ func (tx *Tx) DeleteContact(c *registry.Contact) {
 	tx.del(tableUnusedNotice.key().tail(c.ID.Key()))
 	tx.forgetNoticesOf(registry.ContactRecipient(c.ID))
 	tx.moveContactDue(c, nil)
+	tx.moveOfRegistrar(requestedContactKeys(c), nil)
+	tx.noteEnded(registry.KindContact, c.ID.Key(), c.ROID)
 	tx.moveIndexes(contactOrgKeys(c), nil)
 	tx.moveSearchRows(tx.contactSearchKeys(c), nil)
 	tx.endPortalSessions(c, nil)

@@ -2,6 +2,7 @@ package store
 
 import (
 	"iter"
+	"slices"
 	"time"
 
 	"cadastre/registry"
@@ -12,17 +13,18 @@ import (
 type Life = iter.Seq2[time.Time, *registry.Domain]
 
 // EachDomainVersions calls fn, until it returns false, for every domain of the TLD that was there
-// at the instant or at any time since.
+// at the instant or at any time since. A life leaves out versions that have no bearing on the time
+// from the instant on.
 func (p *Past) EachDomainVersions(tld registry.DomainName, fn func(Life) bool) {
 	more := true
 	p.tx.EachDomain(func(d *registry.Domain) bool {
 		if d.TLD != tld {
 			return true
 		}
-		if v, isPresent := p.version(d.ROID); v == nil && isPresent { // it never changed, and first versions are slow to find
+		if p.isOnlyVersion(d) {
 			more = fn(func(yield func(time.Time, *registry.Domain) bool) { yield(time.Time{}, d) })
 		} else {
-			more = fn(p.tx.domainVersions(d.ROID))
+			more = fn(p.domainVersions(d.ROID))
 		}
 		return more
 	})
@@ -31,15 +33,15 @@ func (p *Past) EachDomainVersions(tld registry.DomainName, fn func(Life) bool) {
 			return
 		}
 		if name.Parent() == tld {
-			more = fn(p.tx.domainVersions(roid))
+			more = fn(p.domainVersions(roid))
 		}
 	}
 }
 
-func (tx *ReadTx) domainVersions(roid registry.ROID) Life {
+func (p *Past) domainVersions(roid registry.ROID) Life {
 	return func(yield func(time.Time, *registry.Domain) bool) {
 		var since, due time.Time
-		tx.History(roid, func(v *Version) bool {
+		p.tx.versionsFrom(roid, p.lastSettled(roid), func(v *Version) bool {
 			at := v.At
 			if !due.IsZero() && due.Before(at) {
 				at = due
@@ -55,4 +57,32 @@ func (tx *ReadTx) domainVersions(roid registry.ROID) Life {
 			return yield(since, d)
 		})
 	}
+}
+
+// isOnlyVersion reports whether the life of a domain needs no version but the present one.
+func (p *Past) isOnlyVersion(d *registry.Domain) bool {
+	if p.isSettled(d) && p.isUnchanged(d.ROID) {
+		return true
+	}
+	v, isPresent := p.version(d.ROID)
+	return v == nil && isPresent // it never changed, and first versions are slow to find
+}
+
+// isSettled reports whether a domain is not being deleted, and its grace periods all end before the
+// instant.
+func (p *Past) isSettled(d *registry.Domain) bool {
+	return d.Phase == registry.PhaseNone && !slices.ContainsFunc(d.Graces, func(g registry.Grace) bool { return !g.EndsAt.Before(p.before) })
+}
+
+// lastSettled returns the place of a domain's latest settled version from before the instant. It is
+// zero if only the first version can be that.
+func (p *Past) lastSettled(roid registry.ROID) (at registry.LogPlace) {
+	p.tx.HistoryBack(roid, func(v *Version) bool {
+		if v.Deleted || !v.At.Before(p.before) || !p.isSettled(v.Domain()) {
+			return true
+		}
+		at = v.Place()
+		return false
+	})
+	return at
 }

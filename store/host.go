@@ -103,6 +103,7 @@ func (tx *Tx) PutHost(old, h *registry.Host) {
 	}
 	tx.moveIndexes(hostOrgKeys(old), hostOrgKeys(h))
 	tx.moveExternalHost(old, h)
+	tx.moveOfRegistrar(sponsoredHostKeys(old), sponsoredHostKeys(h))
 	tx.moveSearchRows(hostSearchKeys(old), hostSearchKeys(h))
 	tx.addHistory(registry.KindHost, h.ROID, string(h.Name), row)
 }
@@ -110,6 +111,8 @@ func (tx *Tx) PutHost(old, h *registry.Host) {
 // DeleteHost removes h with its indexes; its history stays.
 func (tx *Tx) DeleteHost(h *registry.Host) {
 	tx.del(tableHost.key().tail(string(h.Name)))
+	tx.moveOfRegistrar(sponsoredHostKeys(h), nil)
+	tx.noteEnded(registry.KindHost, string(h.Name), h.ROID)
 	if h.Superordinate != "" {
 		tx.del(tableSubordinate.key().str(string(h.Superordinate)).tail(string(h.Name)))
 	}

@@ -152,13 +152,22 @@ func (tx *ReadTx) StateHashAt(index uint64) ([]byte, bool) {
 // VerifyStateHash recomputes the hash from every row and returns it; a full scan.
 func (tx *ReadTx) VerifyStateHash() []byte {
 	var h StateHash
-	tx.EachRow(func(key string, value []byte) { h.add(key, value) })
+	for t := tableMeta; t <= lastTable; t++ {
+		tx.scanStored(nil, t.key(), prefixEnd(t.key()), func(k, value []byte) bool {
+			h.add(string(k), value)
+			return true
+		})
+	}
 	return h.Bytes()
 }
 
-// EachRow calls fn with every row that the state hash covers.
+// EachRow calls fn with every row that the state hash covers. In the place of the archive's blocks
+// it gives the rows in them.
 func (tx *ReadTx) EachRow(fn func(key string, value []byte)) {
 	for t := tableMeta; t <= lastTable; t++ {
+		if t == tableArchive {
+			continue
+		}
 		tx.scan(t.key(), nil, func(rest, value []byte) bool {
 			fn(string(append(t.key(), rest...)), value)
 			return true

@@ -39,6 +39,8 @@ func movedHostsFields(f *fields, names *[]registry.DomainName) { texts(f, 1, nam
 // ForgetHostName removes the row of a host under a name that it no longer has.
 func (tx *Tx) ForgetHostName(h *registry.Host) {
 	tx.del(tableHost.key().tail(string(h.Name)))
+	tx.moveOfRegistrar(sponsoredHostKeys(h), nil)
+	tx.noteEnded(registry.KindHost, string(h.Name), h.ROID)
 	if h.Superordinate != "" {
 		tx.del(tableSubordinate.key().str(string(h.Superordinate)).tail(string(h.Name)))
 	}

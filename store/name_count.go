@@ -13,6 +13,18 @@ func (tx *ReadTx) NamesOf(tld registry.DomainName, registrar registry.RegistrarI
 	return tx.counted(nameCountKey(tld, registrar))
 }
 
+// ShareOfNames is NamesOf under all TLDs, beside that number for all registrars together.
+func (tx *ReadTx) ShareOfNames(id registry.RegistrarID) (own, all uint64) {
+	tx.scan(tableNameCount.key(), nil, func(rest, value []byte) bool {
+		count := decodeUint("count of names", value)
+		if all += count; string(afterSeparator(rest)) == string(id) {
+			own += count
+		}
+		return true
+	})
+	return own, all
+}
+
 // IsAppliedFor reports whether an application for the name of the key, or for a variant of it, is
 // not decided. Variants of a label have the key in common; that of a plain one is the label.
 func (tx *ReadTx) IsAppliedFor(tld registry.DomainName, common string) bool {

@@ -135,6 +135,14 @@ func (p *Past) EachDomain(fn func(*registry.Domain) bool) {
 
 // deletedDomains yields, by name, the domains that may have been deleted since.
 func (p *Past) deletedDomains(yield func(registry.DomainName, registry.ROID) bool) {
+	if ended, isKnown := p.endedNames(registry.KindDomain); isKnown {
+		for _, h := range ended {
+			if !yield(registry.DomainName(h.name), h.roid) {
+				return
+			}
+		}
+		return
+	}
 	p.eachNamed(registry.KindDomain, func(name string, index uint64, roid registry.ROID) bool {
 		return index <= p.sure || yield(registry.DomainName(name), roid)
 	})
@@ -199,10 +207,10 @@ func (p *Past) EachContact(fn func(*registry.Contact) bool) {
 	})
 }
 
-// eachHolder calls fn once for each object that ever got a name, by name.
+// eachHolder calls fn once for each host or contact that may have had a name then, by name.
 func (p *Past) eachHolder(kind registry.ObjectKind, fn func(name string, roid registry.ROID) bool) {
 	last, seen := "", []registry.ROID(nil)
-	p.eachNamed(kind, func(name string, _ uint64, roid registry.ROID) bool {
+	p.eachPossibleHolder(kind, func(name string, roid registry.ROID) bool {
 		if name != last {
 			last, seen = name, seen[:0]
 		}

@@ -203,7 +203,7 @@ func (s *Store) mergeAll(ctx context.Context, files []pebble.SSTableInfo) error 
 var largeTables = []table{
 	tableContact, tableHost, tableDomain, tableContactUse, tableHostUse, tableDue, tableHistory, tableNameROID, tableZone, tableJournal,
 	tablePollMessage, tableFormerUse, tableZoneChain, tableResign, tableResignOf, tableVersions, tablePostings, tablePostingsByAcc,
-	tableChanges, tableSponsored,
+	tableChanges, tableSponsored, tableArchive,
 }
 
 // sliceBounds returns where the slices of the files begin. These keys are written to new files, so

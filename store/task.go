@@ -90,6 +90,9 @@ func (tx *ReadTx) HasWork() bool {
 	if _, found := tx.FirstRegistrarMove(); found {
 		return true
 	}
+	if _, found := tx.Task(TaskOfRegistrar, ""); found || tx.IsArchiving() {
+		return true
+	}
 	return tx.HasWalk(TaskOldApplications, tx.Now()) || tx.HasWalk(TaskOldTokens, tx.Now()) || tx.HasWalk(TaskOldReleases, tx.Now())
 }
 

@@ -62,6 +62,15 @@ func newReadTx(src source) *ReadTx { return &ReadTx{source: src} }
 
 // get returns the row's value, which must not be changed, and whether the row is there.
 func (tx *ReadTx) get(k key) ([]byte, bool) {
+	value, found := tx.getStored(k)
+	if !found && isArchived(table(k[0])) {
+		return tx.getArchived(string(k))
+	}
+	return value, found
+}
+
+// getStored is get without the rows in blocks of the archive.
+func (tx *ReadTx) getStored(k key) ([]byte, bool) {
 	tx.recordRead()
 	if w := tx.staged.find(k); w != nil {
 		return w.value, !w.deleted
@@ -122,7 +131,16 @@ func (tx *ReadTx) scanBack(prefix, end key, fn func(rest, value []byte) bool) {
 	if end != nil {
 		upper = end
 	}
-	iter, err := tx.source.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upper})
+	if isArchived(table(prefix[0])) {
+		tx.scanArchivedBack(prefix, upper, fn)
+		return
+	}
+	tx.scanStoredBack(prefix, prefix, upper, fn)
+}
+
+// scanStoredBack is scanStored from the last row to the first. What fn gets is good until it returns.
+func (tx *ReadTx) scanStoredBack(prefix, lower, upper key, fn func(rest, value []byte) bool) {
+	iter, err := tx.source.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
 	if err != nil {
 		panic(fault("scan", err))
 	}
@@ -132,10 +150,7 @@ func (tx *ReadTx) scanBack(prefix, end key, fn func(rest, value []byte) bool) {
 		}
 	}()
 	valid := iter.Last()
-	for _, k := range slices.Backward(tx.unwrittenIn(prefix, prefix)) {
-		if k >= string(upper) {
-			continue
-		}
+	for _, k := range slices.Backward(tx.unwrittenIn(lower, upper)) {
 		for ; valid && string(iter.Key()) >= k; valid = iter.Prev() {
 			if string(iter.Key()) == k {
 				continue // the unwritten row replaces it
@@ -145,7 +160,7 @@ func (tx *ReadTx) scanBack(prefix, end key, fn func(rest, value []byte) bool) {
 				return
 			}
 		}
-		if value, found := tx.get(key(k)); found && !fn([]byte(k)[len(prefix):], value) {
+		if value, found := tx.getStored(key(k)); found && !fn([]byte(k)[len(prefix):], value) {
 			return
 		}
 	}
@@ -167,7 +182,15 @@ func (tx *ReadTx) scan(prefix, start key, fn func(rest, value []byte) bool) {
 	if start != nil {
 		lower = start
 	}
-	upper := prefixEnd(prefix)
+	if len(prefix) > 0 && isArchived(table(prefix[0])) {
+		tx.scanArchived(prefix, lower, prefixEnd(prefix), fn)
+		return
+	}
+	tx.scanStored(prefix, lower, prefixEnd(prefix), fn)
+}
+
+// scanStored is scan for the rows from lower on and before upper, without those in blocks of the archive.
+func (tx *ReadTx) scanStored(prefix, lower, upper key, fn func(rest, value []byte) bool) {
 	iter, err := tx.source.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
 	if err != nil {
 		panic(fault("scan", err))
@@ -180,7 +203,7 @@ func (tx *ReadTx) scan(prefix, start key, fn func(rest, value []byte) bool) {
 			panic(fault("scan", err))
 		}
 	}()
-	unwritten := tx.unwrittenIn(lower, prefix)
+	unwritten := tx.unwrittenIn(lower, upper)
 	valid := iter.First()
 	for valid || len(unwritten) > 0 {
 		tx.recordRead()
@@ -191,7 +214,7 @@ func (tx *ReadTx) scan(prefix, start key, fn func(rest, value []byte) bool) {
 				valid = iter.Next()
 			}
 			k = []byte(unwritten[0])
-			value, found := tx.get(k)
+			value, found := tx.getStored(k)
 			unwritten = unwritten[1:]
 			if !found {
 				continue
@@ -210,22 +233,22 @@ func (tx *ReadTx) scan(prefix, start key, fn func(rest, value []byte) bool) {
 	}
 }
 
-// unwrittenIn returns the keys from lower on that begin with prefix and were written by this
-// transaction, sorted.
-func (tx *ReadTx) unwrittenIn(lower, prefix []byte) []string {
+// unwrittenIn returns the keys from lower on and before upper that were written by this
+// transaction, sorted. They are those of one table.
+func (tx *ReadTx) unwrittenIn(lower, upper []byte) []string {
 	if tx.cache == nil {
 		return nil
 	}
 	var keys []string
 	add := func(k string) {
-		if k >= string(lower) && strings.HasPrefix(k, string(prefix)) {
+		if k >= string(lower) && k < string(upper) {
 			keys = append(keys, k)
 		}
 	}
 	for i := range tx.staged.writes {
 		add(tx.staged.writes[i].key)
 	}
-	for _, at := range tx.cache.byTable[prefix[0]] {
+	for _, at := range tx.cache.byTable[lower[0]] {
 		add(tx.cache.rows[at].key)
 	}
 	slices.Sort(keys)
@@ -263,6 +286,9 @@ func (tx *Tx) release() {
 
 // set writes a row.
 func (tx *Tx) set(k key, value []byte) {
+	if isArchived(table(k[0])) && tx.changeArchived(string(k), value, false) {
+		return
+	}
 	tx.cache.floors.lower(k)
 	tx.staged.put(k, value, stagedWrite{})
 }
@@ -275,7 +301,11 @@ func (tx *Tx) insert(k key, value []byte) {
 }
 
 // del removes a row; removing an absent one does nothing.
-func (tx *Tx) del(k key) { tx.staged.put(k, nil, stagedWrite{deleted: true}) }
+func (tx *Tx) del(k key) {
+	if !isArchived(table(k[0])) || !tx.changeArchived(string(k), nil, true) {
+		tx.staged.put(k, nil, stagedWrite{deleted: true})
+	}
+}
 
 // Keep makes what the current command staged part of the transaction.
 func (tx *Tx) Keep() {

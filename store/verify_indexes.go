@@ -109,6 +109,7 @@ func indexes() []index {
 			to, _, _ := bytes.Cut(skipBytes(rest, 1+8), []byte{separator})
 			return kindNotice, string(to)
 		}},
+		{tableOfRegistrar, "hosts and requested transfers by registrar", objectOfRegistrarRow},
 		{tableAddress, "name servers by address", objectOfAddressRow},
 		{tableOrgUse, "objects by organisation", func(rest []byte) (registry.ObjectKind, string) {
 			if rest = afterSeparator(afterSeparator(rest)); len(rest) > 0 {
@@ -149,12 +150,12 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 	return []indexedTable{
 		{tableDomain, registry.KindDomain, func(_, value []byte) []key {
 			d := decodeDomain(value)
-			keys := slices.Concat(domainIndexKeys(d), domainSearchKeys(d), gateIndexKeys(d), []key{sponsoredKey(d)})
+			keys := slices.Concat(domainIndexKeys(d), domainSearchKeys(d), gateIndexKeys(d), requestedDomainKeys(d), []key{sponsoredKey(d)})
 			return slices.DeleteFunc(keys, func(k key) bool { return table(k[0]) == tableDue && tx.awaitsThaw(k, Due{Domain: d.Name}) })
 		}},
 		{tableHost, registry.KindHost, func(_, value []byte) []key {
 			h := decodeHost(value)
-			keys := slices.Concat(hostOrgKeys(h), hostSearchKeys(h), externalHostKeys(h))
+			keys := slices.Concat(hostOrgKeys(h), hostSearchKeys(h), externalHostKeys(h), sponsoredHostKeys(h))
 			if h.Superordinate != "" {
 				keys = append(keys, tableSubordinate.key().str(string(h.Superordinate)).tail(string(h.Name)))
 			}
@@ -162,7 +163,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		}},
 		{tableContact, registry.KindContact, func(_, value []byte) []key {
 			c := decodeContact(value)
-			keys := append(contactOrgKeys(c), tx.contactSearchKeys(c)...)
+			keys := slices.Concat(contactOrgKeys(c), tx.contactSearchKeys(c), requestedContactKeys(c))
 			if at := c.NextDueAt(); !at.IsZero() && !tx.awaitsThaw(dueContactKey(at, c.ID), Due{Contact: c.ID}) {
 				keys = append(keys, dueContactKey(at, c.ID))
 			}
@@ -236,6 +237,8 @@ func (tx *ReadTx) isComplete(t table) bool {
 	switch t {
 	case tableSponsored:
 		return tx.HasNamesByRegistrar()
+	case tableOfRegistrar:
+		return tx.hasOfRegistrar()
 	case tableLockedUse, tableAttributeAbove, tableDeletedDomain:
 		return tx.hasGateIndexes()
 	case tableExternalHost:

@@ -147,7 +147,8 @@ func TestWhatLiesBesideTheObjectsIsCountedAsOfMidnight(t *testing.T) {
 		old.do("operator", "premium_remove", `"tld": "example", "labels": ["%s-two"]`, label)
 		old.do("operator", "note_add", `"name": "one.example", "text": "a call"`)
 		old.do("operator", "registrar_update", `"id": "acme", "deposit_minor": 700`)
-		old.do("acme", "domain_update", `"name": "one.example", "add_statuses": [%q]`, status)
+		old.do("acme", "host_create", `"name": "ns.%s.test", "roid": "x"`, label)
+		old.do("acme", "host_update", `"name": "ns.%s.test", "add_statuses": [%q]`, label, status)
 		old.do("operator", "allocation_token_create", `"tld": "example", "token_sha256": %q`, base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%32s", label)))
 		old.setPolicy(func(p *registry.TLDPolicy) { p.RedemptionDays++ })
 	}
@@ -156,17 +157,17 @@ func TestWhatLiesBesideTheObjectsIsCountedAsOfMidnight(t *testing.T) {
 	midnight := old.now().Truncate(24*time.Hour).AddDate(0, 0, 1)
 	old.pass(midnight)
 	then := string(must(os.ReadFile(old.deposit(escrow.Full, midnight))))
-	day("silver", "clientRenewProhibited")
+	day("silver", "clientUpdateProhibited")
 	sameLines(t, "the deposits of one midnight", then, string(must(os.ReadFile(old.deposit(escrow.Full, midnight)))))
 	atMidnight, now := counts(midnight), counts(time.Time{})
 	for what, daily := range map[string]uint64{
-		"entries of the list of premium names": 2, "notes of staff": 1, "rows of the ledger": 1, "allocation tokens": 1,
-		"earlier versions in the history of these objects": 1, "versions of the policy, the present one included": 1,
+		"entries of the list of premium names": 2, "notes of staff": 1, "registrars' accounts in the ledger": 0, "allocation tokens": 1,
+		"histories of objects that were updated or transferred": 1, "versions of the policy, the present one included": 1,
 	} {
 		if atMidnight[what] != first[what]+daily || now[what] != first[what]+2*daily {
 			t.Errorf("%s: %d at first, %d at midnight and %d now, want %d more each day", what, first[what], atMidnight[what], now[what], daily)
 		}
 	}
 	s := newWorld(t, old.now()).take(deposits(old.deposit(escrow.Full, midnight)), migration.Options{})
-	wantAll(t, s.Text(""), "2 entries of the list of premium names", "1 notes of staff", "1 allocation tokens", "2 registrars' balances", " rows of the ledger")
+	wantAll(t, s.Text(""), "2 entries of the list of premium names", "1 notes of staff", "1 allocation tokens", "2 registrars' balances", "2 registrars' accounts in the ledger")
 }

@@ -106,4 +106,5 @@ func (c *checker) hash() {
 	if !c.tx.MatchesStateHash(c.next) {
 		c.problem(WrongStateHash, "state", "the rows do not give the stored state hash")
 	}
+	c.tx.VerifyArchive(c.next)
 }

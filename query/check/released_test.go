@@ -50,7 +50,9 @@ func raiseHistory(t *testing.T, h *keptlog.History) {
 		}
 	}
 	w.view(func(tx *store.ReadTx) { w.now = tx.LeaderNow() })
+	past, _ := w.rowsOfThePast()
 	w.raise()
+	w.expectArchived(t, h.Name, past)
 	for _, p := range w.problems(check.PartZones) {
 		t.Errorf("%s, at level %d: %s", h.Name, registry.MaxFeatureLevel, p)
 	}

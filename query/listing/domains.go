@@ -37,11 +37,40 @@ func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domai
 		tx.EachNameOf(f.registrar, w.After, func(place string, name registry.DomainName) bool {
 			return w.comesTo(place) && (f.tld != "" && name.Parent() != f.tld || lookUp(name))
 		})
+	case f.hasSmallShare(tx, w.Part):
+		for _, name := range f.sortedNames(tx, w.Start()) {
+			if !named(name) {
+				return
+			}
+		}
 	case f.namePart != nil:
 		f.namePart.eachName(tx, w, named)
 	default:
 		tx.EachDomainAfter(w.Start(), func(d *registry.Domain) bool { return w.comesToName(string(d.Name)) && visit(d) })
 	}
+}
+
+// hasSmallShare reports whether the part is of a registrar whose names are faster looked up than
+// found among all. Either way the work is at most lookUpRows rows for each name that it has. A page
+// with a bound on its rows is never read like that, as each would sort all names again.
+func (f *Filter) hasSmallShare(tx *store.ReadTx, part *Part) bool {
+	if f.registrar == "" || part.MaxRead > 0 || !tx.HasNamesByRegistrar() || !tx.HasNameCounts() {
+		return false
+	}
+	own, all := tx.ShareOfNames(f.registrar)
+	return own*lookUpRows < all
+}
+
+// sortedNames returns the registrar's names after the given one.
+func (f *Filter) sortedNames(tx *store.ReadTx, after string) (names []registry.DomainName) {
+	tx.EachNameOf(f.registrar, "", func(_ string, name registry.DomainName) bool {
+		if string(name) > after && (f.tld == "" || name.Parent() == f.tld) {
+			names = append(names, name)
+		}
+		return true
+	})
+	slices.Sort(names)
+	return names
 }
 
 // IsCreationOrder reports whether the part has a registrar's domains in the order of their

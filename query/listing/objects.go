@@ -8,6 +8,15 @@ import (
 	"cadastre/store"
 )
 
+// eachHost calls fn for at least the hosts that pass and come after a name, until it returns false.
+func (f *Filter) eachHost(tx *store.ReadTx, after string, fn func(*registry.Host) bool) {
+	if f.registrar == "" || !tx.FindsByRegistrar("") {
+		tx.EachHostAfter(after, fn)
+		return
+	}
+	tx.EachHostOf(f.registrar, after, func(_ string, h *registry.Host) bool { return fn(h) })
+}
+
 func hostCells(tx *store.ReadTx, h *registry.Host) []string {
 	addresses := make([]string, 0, len(h.Addresses))
 	for _, addr := range h.Addresses {

@@ -74,7 +74,7 @@ func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn fu
 			return emit(append(domainCells(tx, d, statuses), f.deadlineCells(d.Verification)...))
 		})
 	case f.kind == registry.KindHost:
-		tx.EachHostAfter(w.Start(), func(h *registry.Host) bool {
+		f.eachHost(tx, w.Start(), func(h *registry.Host) bool {
 			return w.comesToName(string(h.Name)) && (!f.passes(&h.Provenance) || !w.isWithin(h.Superordinate.Parent()) || emit(hostCells(tx, h)))
 		})
 	case len(part.TLDs) > 0: // the others are in no TLD

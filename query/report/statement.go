@@ -51,10 +51,10 @@ func ContinueStatement(ctx context.Context, tx *store.ReadTx, id registry.Regist
 	}
 	account := store.RegistrarAccount(id)
 	s.Currency, s.BalanceMinor = terms.Currency, tx.BalanceMinor(account, terms.Currency)
-	if after.Number == 0 { // the last month that was closed before the statement has the balance up to its last row
-		closed, _ := tx.ClosedMonth(min(tx.Books().Closed, MonthOf(from).Add(-1)))
-		before, _ := tx.AccountMonth(id, s.Currency, closed.Month)
-		after = Place{Number: closed.LastRow, BalanceMinor: before.ClosingMinor}
+	if after.Number == 0 {
+		if after, err = placeBefore(ctx, tx, registrar, s, from); err != nil {
+			return s, err
+		}
 	}
 	s.OpeningMinor, s.ClosingMinor = after.BalanceMinor, after.BalanceMinor
 	tx.AccountRowsAfter(account, after.Number, func(row *store.LedgerRow) bool {
@@ -77,6 +77,35 @@ func ContinueStatement(ctx context.Context, tx *store.ReadTx, id registry.Regist
 		return err == nil
 	})
 	return s, err
+}
+
+// placeBefore returns a place of an account at or before the last entry that precedes an instant. It
+// takes the end of the last month that was closed by then, unless the present is nearer: from there
+// it goes back, so that an account whose months are not closed is not read from its first day.
+func placeBefore(ctx context.Context, tx *store.ReadTx, registrar *registry.Registrar, s Statement, at time.Time) (Place, error) {
+	closed, isClosed := tx.ClosedMonth(min(tx.Books().Closed, MonthOf(at).Add(-1)))
+	known := registrar.CreatedAt
+	if isClosed {
+		known = closed.Month.End()
+	}
+	if at.Sub(known) <= max(0, tx.Now().Sub(at)) {
+		before, _ := tx.AccountMonth(registrar.ID, s.Currency, closed.Month)
+		return Place{Number: closed.LastRow, BalanceMinor: before.ClosingMinor}, nil
+	}
+	account, place := store.RegistrarAccount(registrar.ID), Place{BalanceMinor: s.BalanceMinor}
+	tx.AccountRowsBefore(account, tx.LedgerLength()+1, func(row *store.LedgerRow) bool {
+		switch {
+		case row.At.Before(at):
+			place.Number = row.Number
+		case row.Currency != s.Currency:
+		case row.From == account:
+			place.BalanceMinor += row.AmountMinor
+		default:
+			place.BalanceMinor -= row.AmountMinor
+		}
+		return place.Number == 0 && ctx.Err() == nil
+	})
+	return place, ctx.Err()
 }
 
 // timeLayout is RFC 3339 with the precision of registry time.

@@ -1,0 +1,177 @@
+package store
+
+import (
+	"bytes"
+	"slices"
+)
+
+// The tables of the past only grow, and their rows differ little from their neighbours: a version
+// from the one before it, a posting from the last. From registry.LevelArchive on, ticks move them into
+// compressed blocks (archive_pass.go). A row is either stored by itself or in one block.
+//
+// get, set, del, scan and scanBack find a row wherever it is, so that no other code knows of blocks.
+const tableArchive table = 0x15 // key of the last row of a block → the block
+
+// archivedTables are in the order of their keys.
+var archivedTables = []table{tableHistory, tableVersions, tablePostings, tablePostingsByAcc, tableChanges}
+
+// isArchived reports whether the table is one of archivedTables. Every read and write asks.
+func isArchived(t table) bool { return t == tableHistory || tableVersions <= t && t <= tableChanges }
+
+// blockBytes is about the most that the rows of a block have before they are compressed. Larger
+// blocks take less room, and more time for each row that is read or added.
+const blockBytes = 16 << 10
+
+func blockKey(last []byte) key { return tableArchive.key().bytes(last) }
+
+// keyAfter returns the first key after k.
+func keyAfter(k []byte) key { return append(slices.Clip(k), 0) }
+
+// blockFrom returns the rows of the first block of a table that ends at or after a key of it.
+func (tx *ReadTx) blockFrom(t table, from []byte) (rows []storedRow) {
+	prefix := blockKey(t.key())
+	tx.scanStored(prefix[:1], blockKey(from), prefixEnd(prefix), func(last, block []byte) bool {
+		rows = decodeBlock(last, block)
+		return false
+	})
+	return rows
+}
+
+// blockBefore returns the last block of a table that ends before a key, under the key of its last
+// row. That is nil if there is none.
+func (tx *ReadTx) blockBefore(t table, before []byte) (found storedRow) {
+	prefix := blockKey(t.key())
+	tx.scanStoredBack(prefix[:1], prefix, blockKey(before), func(last, block []byte) bool {
+		found = storedRow{key: bytes.Clone(last), value: bytes.Clone(block)}
+		return false
+	})
+	return found
+}
+
+// placeOfRow returns where a key is or belongs among rows.
+func placeOfRow(rows []storedRow, k []byte) (at int, found bool) {
+	return slices.BinarySearchFunc(rows, k, func(row storedRow, k []byte) int { return bytes.Compare(row.key, k) })
+}
+
+func rowsBetween(rows []storedRow, lower, upper []byte) []storedRow {
+	from, _ := placeOfRow(rows, lower)
+	to, _ := placeOfRow(rows, upper)
+	return rows[from:max(from, to)]
+}
+
+// getArchived takes its key as a string, like changeArchived, so that those of get and set stay on
+// the stack.
+func (tx *ReadTx) getArchived(k string) ([]byte, bool) {
+	rows := tx.blockFrom(table(k[0]), []byte(k))
+	if at, found := placeOfRow(rows, []byte(k)); found {
+		return rows[at].value, true
+	}
+	return nil, false
+}
+
+// changeArchived replaces or removes a row in its block, and reports whether it was in one.
+func (tx *Tx) changeArchived(k string, value []byte, isDeleted bool) bool {
+	rows := tx.blockFrom(table(k[0]), []byte(k))
+	at, found := placeOfRow(rows, []byte(k))
+	if !found {
+		return false
+	}
+	tx.del(blockKey(rows[len(rows)-1].key))
+	if rows[at].value = value; isDeleted {
+		rows = slices.Delete(rows, at, at+1)
+	}
+	tx.putBlocks(rows)
+	return true
+}
+
+// putBlocks writes rows as few blocks of about equal size.
+func (tx *Tx) putBlocks(rows []storedRow) {
+	for left := sizeOfRows(rows); len(rows) > 0; {
+		share := left / ((left + blockBytes - 1) / blockBytes)
+		count, size := 0, 0
+		for ; size < share; count++ {
+			size += rows[count].size()
+		}
+		tx.set(blockKey(rows[count-1].key), encodeBlock(rows[:count]))
+		rows, left = rows[count:], left-size
+	}
+}
+
+// scanArchived is scan for one of archivedTables. It takes the keys of one block at a time: the rows
+// that went into blocks are deleted, and a look for the next row that is stored by itself would step
+// over all of them.
+func (tx *ReadTx) scanArchived(prefix, lower, upper key, fn func(rest, value []byte) bool) {
+	for goesOn := true; goesOn && bytes.Compare(lower, upper) < 0; {
+		rows, end := tx.blockFrom(table(prefix[0]), lower), upper
+		if len(rows) > 0 && bytes.Compare(rows[len(rows)-1].key, upper) < 0 {
+			end = keyAfter(rows[len(rows)-1].key)
+		}
+		rows = rowsBetween(rows, lower, end)
+		tx.scanStored(prefix, lower, end, func(rest, value []byte) bool {
+			for ; goesOn && len(rows) > 0 && bytes.Compare(rows[0].key[len(prefix):], rest) < 0; rows = rows[1:] {
+				goesOn = tx.yieldArchived(prefix, rows[0], fn)
+			}
+			goesOn = goesOn && fn(rest, value)
+			return goesOn
+		})
+		for ; goesOn && len(rows) > 0; rows = rows[1:] {
+			goesOn = tx.yieldArchived(prefix, rows[0], fn)
+		}
+		lower = end
+	}
+}
+
+// scanArchivedBack is scanArchived from the last row to the first.
+func (tx *ReadTx) scanArchivedBack(prefix, upper key, fn func(rest, value []byte) bool) {
+	t := table(prefix[0])
+	rows, before := tx.blockFrom(t, upper), upper
+	for goesOn := true; ; {
+		previous, lower := tx.blockBefore(t, before), prefix
+		hasMore := bytes.Compare(previous.key, prefix) >= 0
+		if hasMore {
+			lower = keyAfter(previous.key)
+		}
+		rows = rowsBetween(rows, lower, upper)
+		slices.Reverse(rows)
+		tx.scanStoredBack(prefix, lower, upper, func(rest, value []byte) bool {
+			for ; goesOn && len(rows) > 0 && bytes.Compare(rows[0].key[len(prefix):], rest) > 0; rows = rows[1:] {
+				goesOn = tx.yieldArchived(prefix, rows[0], fn)
+			}
+			goesOn = goesOn && fn(rest, value)
+			return goesOn
+		})
+		for ; goesOn && len(rows) > 0; rows = rows[1:] {
+			goesOn = tx.yieldArchived(prefix, rows[0], fn)
+		}
+		if !goesOn || !hasMore {
+			return
+		}
+		rows, upper, before = decodeBlock(previous.key, previous.value), lower, previous.key
+	}
+}
+
+func (tx *ReadTx) yieldArchived(prefix key, row storedRow, fn func(rest, value []byte) bool) bool {
+	tx.recordRead()
+	return fn(row.key[len(prefix):], row.value)
+}
+
+// VerifyArchive reads every block, and panics with a *Fault if one is damaged, overlaps another or
+// has a row that is also stored by itself. It calls next for each row, and stops when that returns
+// false.
+func (tx *ReadTx) VerifyArchive(next func() bool) {
+	var previous []byte
+	tx.scan(tableArchive.key(), nil, func(last, block []byte) bool {
+		rows := decodeBlock(last, block)
+		if bytes.Compare(rows[0].key, previous) <= 0 || rows[0].key[0] != last[0] || !isArchived(table(last[0])) {
+			corrupt("block of the archive", errRow)
+		}
+		previous = last
+		tx.scanStored(last[:1], rows[0].key, keyAfter(last), func(rest, _ []byte) bool {
+			if _, isTwice := placeOfRow(rows, table(last[0]).key().bytes(rest)); isTwice {
+				corrupt("block of the archive", errRow)
+			}
+			return true
+		})
+		return !slices.ContainsFunc(rows, func(storedRow) bool { return !next() })
+	})
+}

@@ -1,0 +1,188 @@
+package store
+
+import (
+	"bytes"
+	"encoding/binary"
+	"math/bits"
+)
+
+// A block of the archive holds consecutive rows of one table. Each is written as the length of its
+// key, the key, the length of its value and the value. That text is then compressed:
+//
+//	its length
+//	in turn: a count and so many bytes as they are; a repetition of bytes that came before
+//
+// A repetition is twice its length, plus one if a distance follows. Without one it has the distance of
+// the repetition before, which is how a version goes on after a field in which it differs from the
+// last. All numbers are varints.
+//
+// Blocks are part of the state hash, so every program must make the same bytes of the same rows. No
+// library promises that, and a change of compress needs a feature level.
+const (
+	// matchBytes are hashed to find repetitions, into 1<<matchHashBits lists, of which the latest
+	// matchTries places are tried.
+	matchBytes, matchHashBits, matchTries = 4, 13, 12
+	// repeatCost and distanceCost are about the bytes that a repetition and its distance take.
+	repeatCost, distanceCost = 2, 2
+	// maxBlockText bounds what a damaged length can make this program allocate. No entry of the log
+	// makes a row of that size.
+	maxBlockText = 1 << 30
+)
+
+// storedRow is a row with its whole key.
+type storedRow struct{ key, value []byte }
+
+func (r storedRow) size() int { return len(r.key) + len(r.value) }
+
+// encodeBlock returns the block of rows that are in the order of their keys.
+func encodeBlock(rows []storedRow) []byte {
+	text := make([]byte, 0, sizeOfRows(rows)+4*len(rows))
+	for _, row := range rows {
+		text = append(binary.AppendUvarint(text, uint64(len(row.key))), row.key...)
+		text = append(binary.AppendUvarint(text, uint64(len(row.value))), row.value...)
+	}
+	block := compress(text)
+	if back, ok := expand(block); !ok || !bytes.Equal(back, text) { // the rows are about to be deleted
+		corrupt("new block of the archive", errRow)
+	}
+	return block
+}
+
+// decodeBlock returns the rows of a block whose last row has the key.
+func decodeBlock(last, block []byte) (rows []storedRow) {
+	text, ok := expand(block)
+	for ok && len(text) > 0 {
+		var row storedRow
+		if row.key, text, ok = cutCounted(text); ok {
+			row.value, text, ok = cutCounted(text)
+		}
+		ok = ok && (len(rows) == 0 || bytes.Compare(rows[len(rows)-1].key, row.key) < 0)
+		rows = append(rows, row)
+	}
+	if !ok || len(rows) == 0 || !bytes.Equal(rows[len(rows)-1].key, last) {
+		corrupt("block of the archive", errRow)
+	}
+	return rows
+}
+
+func sizeOfRows(rows []storedRow) (size int) {
+	for _, row := range rows {
+		size += row.size()
+	}
+	return size
+}
+
+// cutCounted cuts off a count and so many bytes.
+func cutCounted(b []byte) (counted, rest []byte, ok bool) {
+	count, n := binary.Uvarint(b)
+	if n <= 0 || count > uint64(len(b)-n) {
+		return nil, nil, false
+	}
+	end := n + int(count)
+	return b[n:end:end], b[end:], true
+}
+
+// matcher finds where the bytes at a place of a text stood before. Its lists hold places plus one.
+type matcher struct {
+	text    []byte
+	latest  [1 << matchHashBits]int32
+	earlier []int32
+	// known is the first place that is in no list yet.
+	known int
+}
+
+// longest returns the longest repetition that it finds at a place; its length is 0 if there is none.
+func (m *matcher) longest(at int) (length, distance int) {
+	if at+matchBytes > len(m.text) {
+		return 0, 0
+	}
+	var list uint32
+	for ; m.known <= at; m.known++ {
+		b := m.text[m.known : m.known+matchBytes]
+		list = (uint32(b[0]) | uint32(b[1])<<8 | uint32(b[2])<<16 | uint32(b[3])<<24) * 2654435761 >> (32 - matchHashBits)
+		m.earlier[m.known], m.latest[list] = m.latest[list], int32(m.known+1)
+	}
+	for place, tries := int(m.earlier[at]), 0; place > 0 && tries < matchTries; place, tries = int(m.earlier[place-1]), tries+1 {
+		if at+length == len(m.text) {
+			break
+		}
+		if m.text[place-1+length] != m.text[at+length] {
+			continue
+		}
+		if n := commonBytes(m.text[place-1:], m.text[at:]); n > length {
+			length, distance = n, at-(place-1)
+		}
+	}
+	return length, distance
+}
+
+// commonBytes returns the length of the beginning that a has in common with b, which is not longer.
+func commonBytes(a, b []byte) (n int) {
+	for ; n+8 <= len(b); n += 8 {
+		if differing := binary.LittleEndian.Uint64(a[n:]) ^ binary.LittleEndian.Uint64(b[n:]); differing != 0 {
+			return n + bits.TrailingZeros64(differing)/8
+		}
+	}
+	for n < len(b) && a[n] == b[n] {
+		n++
+	}
+	return n
+}
+
+func compress(text []byte) []byte {
+	m := &matcher{text: text, earlier: make([]int32, len(text))}
+	out := binary.AppendUvarint(make([]byte, 0, len(text)/4), uint64(len(text)))
+	written, distance := 0, 0
+	for at := 0; at < len(text); {
+		length := 0
+		if distance > 0 && text[at-distance] == text[at] {
+			length = commonBytes(text[at-distance:], text[at:])
+		}
+		other, otherDistance := m.longest(at)
+		isOther := other > max(length, repeatCost)+distanceCost
+		if !isOther && length <= repeatCost {
+			at++
+			continue
+		}
+		out = append(binary.AppendUvarint(out, uint64(at-written)), text[written:at]...)
+		if isOther {
+			length, distance = other, otherDistance
+			out = binary.AppendUvarint(binary.AppendUvarint(out, uint64(2*length+1)), uint64(distance))
+		} else {
+			out = binary.AppendUvarint(out, uint64(2*length))
+		}
+		at += length
+		written = at
+	}
+	return append(binary.AppendUvarint(out, uint64(len(text)-written)), text[written:]...)
+}
+
+// expand is the reverse of compress. It reports false for what compress cannot have made.
+func expand(block []byte) (text []byte, ok bool) {
+	size, n := binary.Uvarint(block)
+	if n <= 0 || size > maxBlockText {
+		return nil, false
+	}
+	text, block = make([]byte, 0, size), block[n:]
+	for distance := uint64(0); ; {
+		var literal []byte
+		if literal, block, ok = cutCounted(block); !ok || len(literal) > cap(text)-len(text) {
+			return nil, false
+		}
+		if text = append(text, literal...); len(block) == 0 {
+			return text, uint64(len(text)) == size
+		}
+		length, n := binary.Uvarint(block)
+		if n > 0 && length%2 == 1 {
+			block = block[n:]
+			distance, n = binary.Uvarint(block)
+		}
+		if length /= 2; n <= 0 || distance == 0 || distance > uint64(len(text)) || length > uint64(cap(text)-len(text)) {
+			return nil, false
+		}
+		block = block[n:]
+		for from, end := len(text)-int(distance), len(text)+int(length); len(text) < end; { // it may repeat its own beginning
+			text = append(text, text[from:min(len(text), from+end-len(text))]...)
+		}
+	}
+}

@@ -1,0 +1,158 @@
+package store
+
+import (
+	"strings"
+
+	"cadastre/registry"
+)
+
+// tableOfRegistrar has, from registry.LevelRegistrarIndex on, what concerns a registrar and is in no
+// other index by registrar: its hosts, and the domains and contacts whose transfer it has requested.
+const tableOfRegistrar table = 0x17 // registrar, kind, name or id
+
+// TaskOfRegistrar adds the objects from before that level. Its cursor is the key of the next one.
+const TaskOfRegistrar TaskKind = 182
+
+// ofRegistrarStep bounds the objects that one tick looks at for that.
+const ofRegistrarStep = 1000
+
+// The places of EachDomainOf and EachContactOf begin with one of these, as no name or id does.
+const (
+	placeRequested = "\x01"
+	placeSponsored = "\x02"
+)
+
+func ofRegistrarPrefix(id registry.RegistrarID, kind registry.ObjectKind) key {
+	return append(tableOfRegistrar.key().str(string(id)), byte(kind))
+}
+
+func requestedDomainKeys(d *registry.Domain) []key {
+	if d == nil || !d.Transfer.IsPending() {
+		return nil
+	}
+	return []key{ofRegistrarPrefix(d.Transfer.Requester, registry.KindDomain).tail(string(d.Name))}
+}
+
+func requestedContactKeys(c *registry.Contact) []key {
+	if c == nil || !c.Transfer.IsPending() {
+		return nil
+	}
+	return []key{ofRegistrarPrefix(c.Transfer.Requester, registry.KindContact).tail(c.ID.Key())}
+}
+
+func sponsoredHostKeys(h *registry.Host) []key {
+	if h == nil {
+		return nil
+	}
+	return []key{ofRegistrarPrefix(h.Sponsor, registry.KindHost).tail(string(h.Name))}
+}
+
+func objectOfRegistrarRow(rest []byte) (registry.ObjectKind, string) {
+	if rest = afterSeparator(rest); len(rest) > 0 {
+		return registry.ObjectKind(rest[0]), string(rest[1:])
+	}
+	return registry.KindHost, ""
+}
+
+func (tx *Tx) moveOfRegistrar(before, after []key) {
+	if len(before)+len(after) > 0 && tx.FeatureLevel() >= registry.LevelRegistrarIndex {
+		tx.moveSearchRows(before, after)
+	}
+}
+
+// BeginOfRegistrar has the objects that are there when the level is raised indexed. In a small
+// registry that is done at once.
+func (tx *Tx) BeginOfRegistrar() {
+	tx.PutTask(TaskOfRegistrar, "", string(tableContact.key()))
+	tx.CarryOnOfRegistrar()
+}
+
+// CarryOnOfRegistrar indexes further ones. Those that changed meanwhile get the same row again.
+func (tx *Tx) CarryOnOfRegistrar() {
+	cursor, found := tx.Task(TaskOfRegistrar, "")
+	if !found {
+		return
+	}
+	var rows []key // what is written is not to disturb the scan
+	left, next := ofRegistrarStep, ""
+	for t := table(cursor[0]); t <= tableDomain && next == ""; t++ { // contacts, hosts, domains
+		tx.scan(t.key(), key(max(cursor, string(t.key()))), func(rest, value []byte) bool {
+			switch left--; {
+			case left < 0:
+				next = string(t.key().bytes(rest))
+			case t == tableContact:
+				rows = append(rows, requestedContactKeys(decodeContact(value))...)
+			case t == tableHost:
+				rows = append(rows, sponsoredHostKeys(decodeHost(value))...)
+			default:
+				rows = append(rows, requestedDomainKeys(decodeDomain(value))...)
+			}
+			return next == ""
+		})
+	}
+	tx.moveIndexes(nil, rows)
+	if next == "" {
+		tx.EndTask(TaskOfRegistrar, "")
+		return
+	}
+	tx.PutTask(TaskOfRegistrar, "", next)
+}
+
+func (tx *ReadTx) hasOfRegistrar() bool {
+	_, isUnderway := tx.Task(TaskOfRegistrar, "")
+	return tx.FeatureLevel() >= registry.LevelRegistrarIndex && !isUnderway
+}
+
+// FindsByRegistrar reports whether EachDomainOf, EachHostOf and EachContactOf can go on from a place.
+// They cannot before their indexes are complete, or from a place of a walk over all objects.
+func (tx *ReadTx) FindsByRegistrar(after string) bool {
+	isOwnPlace := after == "" || strings.HasPrefix(after, placeRequested) || strings.HasPrefix(after, placeSponsored)
+	return isOwnPlace && tx.hasOfRegistrar() && tx.HasNamesByRegistrar()
+}
+
+// EachDomainOf calls fn for the domains whose transfer a registrar has requested, and then for those
+// that it sponsors, until it returns false. It begins after a place that fn was given.
+func (tx *ReadTx) EachDomainOf(id registry.RegistrarID, after string, fn func(place string, d *registry.Domain) bool) {
+	visit := func(place string, name registry.DomainName) bool {
+		d, found := tx.Domain(name)
+		return !found || fn(place, d)
+	}
+	if from, goesOn := tx.eachRequested(id, registry.KindDomain, after, visit); goesOn {
+		tx.EachNameOf(id, from, func(place string, name registry.DomainName) bool { return visit(placeSponsored+place, name) })
+	}
+}
+
+// EachContactOf is EachDomainOf for contacts.
+func (tx *ReadTx) EachContactOf(id registry.RegistrarID, after string, fn func(place string, c *registry.Contact) bool) {
+	visit := func(place string, contactID registry.DomainName) bool {
+		c, found := tx.Contact(registry.ContactID(contactID))
+		return !found || fn(place, c)
+	}
+	if from, goesOn := tx.eachRequested(id, registry.KindContact, after, visit); goesOn {
+		tx.EachContactNamed(IDsSponsoredBy(id), "", from, func(place string, contactID registry.ContactID) bool {
+			return visit(placeSponsored+place, registry.DomainName(contactID))
+		})
+	}
+}
+
+// eachRequested does the first half of such a walk, and returns where the second begins.
+func (tx *ReadTx) eachRequested(id registry.RegistrarID, kind registry.ObjectKind, after string, fn func(place string, name registry.DomainName) bool) (from string, goesOn bool) {
+	if from, isPast := strings.CutPrefix(after, placeSponsored); isPast {
+		return from, true
+	}
+	goesOn = true
+	tx.eachNameIn(ofRegistrarPrefix(id, kind), strings.TrimPrefix(after, placeRequested), func(name registry.DomainName) bool {
+		goesOn = fn(placeRequested+string(name), name)
+		return goesOn
+	})
+	return "", goesOn
+}
+
+// EachHostOf is EachDomainOf for hosts, which nobody requests. They come by name, and a name will do
+// for a place.
+func (tx *ReadTx) EachHostOf(id registry.RegistrarID, after string, fn func(place string, h *registry.Host) bool) {
+	tx.eachNameIn(ofRegistrarPrefix(id, registry.KindHost), strings.TrimPrefix(after, placeSponsored), func(name registry.DomainName) bool {
+		h, found := tx.Host(name)
+		return !found || fn(placeSponsored+string(name), h)
+	})
+}
