@@ -28,12 +28,23 @@ type chain struct {
 	records int
 	// octets of all pages, and of those made since they were last moved together
 	octets, loose int
+	// turn counts the groups that were moved together.
+	turn int
+}
+
+// put replaces a directory of a chain that nobody reads yet.
+func (c *chain) put(at int, d *chainDir) {
+	if old := c.dirs[at]; old != nil {
+		c.records, c.octets, c.loose = c.records-old.records, c.octets-old.octets(), c.loose-old.loose
+	}
+	c.dirs[at], c.records, c.octets, c.loose = d, c.records+d.records, c.octets+d.octets(), c.loose+d.loose
 }
 
 // chainDir holds the pages of all hashes with the same first bits; their number is a power of two.
 type chainDir struct {
 	pages   []chainPage
 	records int
+	loose   int // about the octets of the pages that were made since they were last moved together
 }
 
 func (d *chainDir) octets() (n int) {

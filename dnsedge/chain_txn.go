@@ -2,20 +2,17 @@ package dnsedge
 
 import (
 	"bytes"
-	"encoding/base32"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
+	"sync"
 )
 
 const (
 	// maxChainClasses bounds the kinds of NSEC3 records: lists of types times keys times TTLs. A zone loaded anew
 	// begins again.
 	maxChainClasses = 1 << 14
-	// maxChainPageOctets is about the most that one change makes anew.
-	maxChainPageOctets = 2 * chainPageMean * 128
 	// nsec3Params are the octets of an NSEC3 RDATA before its next hash: SHA-1, flags, no iterations, no salt, length.
 	nsec3Params = 6
 )
@@ -32,14 +29,35 @@ type chainTxn struct {
 	classes []*chainClass
 	byKey   map[string]int // classes by their content; nil until one is looked for
 	changes []chainChange
+	// shared has the classes instead, if this is one of several parts of a chain that is loaded.
+	shared *sharedClasses
+	// class and classKey are those of the record at hand; bodies has room for those to come.
+	class    chainClass
+	classKey []byte
+	bodies   []byte
+}
+
+// bodiesOctets is how much room for bodies is allocated at a time.
+const bodiesOctets = 4 << 10
+
+// sharedClasses numbers the classes of a chain that several goroutines load.
+type sharedClasses struct {
+	mu  sync.Mutex
+	txn chainTxn
+}
+
+func (s *sharedClasses) number(k *chainClass) (uint16, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.txn.number(k)
 }
 
 func newChainTxn(base *chain) *chainTxn {
 	return &chainTxn{base: base, classes: base.classes}
 }
 
-func (k *chainClass) key() string {
-	b := binary.BigEndian.AppendUint32(nil, k.ttl)
+func (k *chainClass) appendKey(b []byte) []byte {
+	b = binary.BigEndian.AppendUint32(b, k.ttl)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(k.tail)))
 	b = append(append(b, k.head...), k.tail...)
 	for i := range k.sigs {
@@ -48,13 +66,27 @@ func (k *chainClass) key() string {
 		b = append(append(b, s.head[:]...), s.tag[:]...)
 		b = binary.BigEndian.AppendUint16(b, uint16(s.bytes))
 	}
-	return string(b)
+	return b
 }
 
-// parseHashLabel reads the first label of an NSEC3 owner name.
-func parseHashLabel(label string) (hash nameHash, err error) {
-	n, err := base32.HexEncoding.WithPadding(base32.NoPadding).Decode(hash[:], []byte(strings.ToUpper(label)))
-	if err != nil || n != hashOctets {
+// parseHashLabel reads the first label of an NSEC3 owner name, in lower case.
+func parseHashLabel(label []byte) (hash nameHash, err error) {
+	const digitBits = 5
+	isHash := len(label)*digitBits == hashOctets*8
+	var pending, bits, at uint
+	for i := 0; isHash && i < len(label); i++ {
+		digit := label[i] - '0'
+		if digit > 9 {
+			digit = label[i] - 'a' + 10
+			isHash = 'a' <= label[i] && label[i] <= 'v'
+		}
+		if pending, bits = pending<<digitBits|uint(digit), bits+digitBits; bits >= 8 {
+			bits -= 8
+			hash[at] = byte(pending >> bits)
+			at++
+		}
+	}
+	if !isHash {
 		return hash, fmt.Errorf("%q is no SHA-1 hash in base32hex (RFC 5155 section 3)", label)
 	}
 	return hash, nil
@@ -65,7 +97,7 @@ func (x *chainTxn) setLabel(key []byte, rrs records) error {
 	if len(key) == 0 || len(key) != 1+int(key[0]) {
 		return errors.New("an NSEC3 record is not right below the apex (RFC 5155 section 3)")
 	}
-	hash, err := parseHashLabel(string(key[1:]))
+	hash, err := parseHashLabel(key[1:])
 	if err != nil {
 		return err
 	}
@@ -79,18 +111,23 @@ func (x *chainTxn) set(hash nameHash, rrs records) error {
 		x.changes = append(x.changes, chainChange{hash: hash})
 		return nil
 	}
-	k := &chainClass{}
-	var next, sigs []byte
+	k := &x.class // it aliases rrs until the next call
+	k.sigs = k.sigs[:0]
+	if cap(x.bodies) < chainBodyHead+len(rrs) {
+		x.bodies = make([]byte, 0, max(bodiesOctets, chainBodyHead+len(rrs)))
+	}
+	body := x.bodies[:chainBodyHead]
+	var next []byte
 	for len(rrs) > 0 {
 		rtype, ttl, rdata, rest := rrs.next()
 		switch {
 		case rtype == typeNSEC3 && next == nil:
 			k.ttl, next = ttl, rdata[nsec3Params:nsec3Params+hashOctets]
-			k.head, k.tail = slices.Clone(rdata[:nsec3Params]), slices.Clone(rdata[nsec3Params+hashOctets:])
+			k.head, k.tail = rdata[:nsec3Params], rdata[nsec3Params+hashOctets:]
 		case rtype == typeRRSIG && covers(rdata, typeNSEC3):
 			s := chainSig{ttl: ttl, head: [8]byte(rdata), tag: [2]byte(rdata[sigHead-2:]), bytes: len(rdata) - sigHead}
 			k.sigs = append(k.sigs, s)
-			sigs = append(append(sigs, rdata[8:8+sigTimes]...), rdata[sigHead:]...)
+			body = append(append(body, rdata[8:8+sigTimes]...), rdata[sigHead:]...)
 		default:
 			return fmt.Errorf("a record of type %d in the NSEC3 chain, or a second one", rtype)
 		}
@@ -99,33 +136,41 @@ func (x *chainTxn) set(hash nameHash, rrs records) error {
 	if next == nil {
 		return errors.New("signatures in the NSEC3 chain without their record")
 	}
-	class, err := x.class(k)
+	class, err := x.number(k)
 	if err != nil {
 		return err
 	}
-	body := make([]byte, 0, chainBodyHead+len(sigs))
-	body = binary.BigEndian.AppendUint16(body, class)
-	body = append(append(body, next...), sigs...)
-	x.changes = append(x.changes, chainChange{hash: hash, body: body})
+	binary.BigEndian.PutUint16(body, class)
+	copy(body[2:], next)
+	x.changes, x.bodies = append(x.changes, chainChange{hash: hash, body: body}), body[len(body):]
 	return nil
 }
 
-func (x *chainTxn) class(k *chainClass) (uint16, error) {
+// number returns the number of a class, of which it keeps a copy if it is new.
+func (x *chainTxn) number(k *chainClass) (uint16, error) {
 	if x.byKey == nil {
 		x.byKey = make(map[string]int, len(x.classes))
 		for i, k := range x.classes {
-			x.byKey[k.key()] = i
+			x.byKey[string(k.appendKey(nil))] = i
 		}
 	}
-	key := k.key()
-	i, known := x.byKey[key]
-	if !known {
-		if i = len(x.classes); i == maxChainClasses {
-			return 0, fmt.Errorf("more than %d kinds of NSEC3 records", maxChainClasses)
-		}
-		x.classes = append(slices.Clip(x.classes), k)
-		x.byKey[key] = i
+	x.classKey = k.appendKey(x.classKey[:0])
+	if i, known := x.byKey[string(x.classKey)]; known {
+		return uint16(i), nil
 	}
+	if x.shared != nil {
+		i, err := x.shared.number(k)
+		if err == nil {
+			x.byKey[string(x.classKey)] = int(i)
+		}
+		return i, err
+	}
+	i := len(x.classes)
+	if i == maxChainClasses {
+		return 0, fmt.Errorf("more than %d kinds of NSEC3 records", maxChainClasses)
+	}
+	x.classes = append(slices.Clip(x.classes), &chainClass{ttl: k.ttl, head: slices.Clone(k.head), tail: slices.Clone(k.tail), sigs: slices.Clone(k.sigs)})
+	x.byKey[string(x.classKey)] = i
 	return uint16(i), nil
 }
 
@@ -134,8 +179,11 @@ func (x *chainTxn) commit() *chain {
 	if len(x.changes) == 0 {
 		return x.base
 	}
-	slices.SortStableFunc(x.changes, func(a, b chainChange) int { return bytes.Compare(a.hash[:], b.hash[:]) })
-	next := &chain{dirs: x.base.dirs, classes: x.classes, records: x.base.records, octets: x.base.octets, loose: x.base.loose}
+	if byHash := func(a, b chainChange) int { return bytes.Compare(a.hash[:], b.hash[:]) }; !slices.IsSortedFunc(x.changes, byHash) {
+		slices.SortStableFunc(x.changes, byHash)
+	}
+	next := new(*x.base)
+	next.classes = x.classes
 	for rest := x.changes; len(rest) > 0; {
 		at, n := chainDirOf(&rest[0].hash), 1
 		for n < len(rest) && chainDirOf(&rest[n].hash) == at {
@@ -145,11 +193,7 @@ func (x *chainTxn) commit() *chain {
 		if old == nil {
 			old = &chainDir{pages: make([]chainPage, 1)}
 		}
-		next.dirs[at] = old.with(rest[:n])
-		next.records += next.dirs[at].records - old.records
-		octets := next.dirs[at].octets()
-		next.octets += octets - old.octets()
-		next.loose += min(octets, n*maxChainPageOctets)
+		next.put(at, old.with(rest[:n]))
 		rest = rest[n:]
 	}
 	return next
@@ -157,7 +201,7 @@ func (x *chainTxn) commit() *chain {
 
 // with returns the directory after the changes, which are sorted.
 func (d *chainDir) with(changes []chainChange) *chainDir {
-	next := &chainDir{pages: slices.Clone(d.pages), records: d.records}
+	next := &chainDir{pages: slices.Clone(d.pages), records: d.records, loose: d.loose}
 	var merged []chainChange
 	for rest := changes; len(rest) > 0; {
 		at, n := d.page(&rest[0].hash), 1
@@ -167,20 +211,29 @@ func (d *chainDir) with(changes []chainChange) *chainDir {
 		merged = d.pages[at].merge(merged[:0], rest[:n])
 		next.pages[at] = makeChainPage(merged)
 		next.records += len(merged) - d.pages[at].count()
+		next.loose += len(next.pages[at])
 		rest = rest[n:]
 	}
 	if pages := len(next.pages); next.records > 2*chainPageMean*pages {
 		next.split()
+		next.loose = next.octets()
 	}
+	next.loose = min(next.loose, next.octets())
 	return next
+}
+
+// all returns the records in the order of their hashes.
+func (d *chainDir) all() []chainChange {
+	all := make([]chainChange, 0, d.records)
+	for _, p := range d.pages {
+		all = p.merge(all, nil)
+	}
+	return all
 }
 
 // split spreads the records over as many pages as they should have.
 func (d *chainDir) split() {
-	var all []chainChange
-	for _, p := range d.pages {
-		all = p.merge(all, nil)
-	}
+	all := d.all()
 	pages := len(d.pages)
 	for pages*chainPageMean < d.records {
 		pages *= 2

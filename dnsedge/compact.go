@@ -2,17 +2,36 @@ package dnsedge
 
 import "bytes"
 
-// Pages are made one by one, each its own object of the heap. Once a zone is loaded they are moved together into large
+// Pages are made one by one, each its own object of the heap. Those of a zone that is loaded lie together in large
 // blocks that the kernel maps with huge pages: random look-ups then seldom miss the processor's address cache. Pages
-// that updates make later lie on their own again, until there are so many of them that all are moved anew. A block stays
-// as long as a page in it is in use, so that a zone takes up at most compactLoose more than its content.
+// that updates make later lie on their own again, and a block stays as long as a page in it is in use. So pages are
+// moved together anew when there are many on their own, one group at a time: a large zone then takes about a quarter
+// more than its content, and no update copies all of it.
 const (
 	compactBlock = 64 << 20 // octets of a block
-	compactLoose = 2        // pages are moved when one part in so many lies on its own
+	// groupOctets is the least size of a group, so that little of its block is left without huge pages.
+	groupOctets = 32 << 20
+	maxGroups   = 64
 	// Smaller tables stay in the caches wherever they lie. One that is being updated is not moved before it is larger: of a
 	// small one each publication makes half the pages anew.
 	compactLoaded, compactUpdated = 1 << 20, 16 << 20
 )
+
+// groupsOf returns into how many groups of at least so many octets the pages or directories of a
+// table are divided: a power of two.
+func groupsOf(octets, pages, groupOctets int) int {
+	groups := 1
+	for 2*groups <= min(maxGroups, pages, octets/groupOctets) {
+		groups *= 2
+	}
+	return groups
+}
+
+// isTooLoose reports whether the next group is to be moved. The groups take turns, so that by then
+// about half of its pages lie on their own, and fewer of the others'.
+func isTooLoose(loose, octets, groups int) bool {
+	return octets >= compactUpdated && 4*groups*loose > (groups+1)*octets
+}
 
 // blocks hands out memory from large blocks for a known number of octets in all.
 type blocks struct {
@@ -59,31 +78,31 @@ func together(pages [][]byte) {
 	}
 }
 
-// compact returns the same table with its pages moved together.
-func (t *table) compact() *table {
-	next := *t
-	next.loose = 0
-	next.dirs = make([]*dir, len(t.dirs))
-	pages := make([][]byte, t.pages)
-	for i := range pages {
-		pages[i] = t.page(i)
+// compactGroup moves together the pages whose numbers end in the bits of the group. Nobody reads the
+// table yet, but it may share directories with others.
+func (t *table) compactGroup(group, groups int) {
+	var pages [][]byte
+	for i := group; i < t.pages; i += groups {
+		pages = append(pages, t.page(i))
+		t.loose -= t.page(i).loose()
 	}
 	together(pages)
-	for i := range next.dirs {
-		next.dirs[i] = new(dir)
+	dirs := make([]*dir, len(t.dirs))
+	for i, d := range t.dirs {
+		dirs[i] = new(*d)
 	}
-	for i, p := range pages {
-		next.dirs[i/pagesPerDir][i%pagesPerDir] = p
+	for j, p := range pages {
+		i := group + j*groups
+		dirs[i/pagesPerDir][i%pagesPerDir] = p
 	}
-	return &next
+	t.dirs = dirs
 }
 
-// compact returns the same chain with its pages moved together.
-func (c *chain) compact() *chain {
-	next := *c
-	next.loose = 0
+// compactGroup moves together the pages of a range of directories. Nobody reads the chain yet.
+func (c *chain) compactGroup(group, groups int) {
+	dirs := c.dirs[group*chainDirs/groups : (group+1)*chainDirs/groups]
 	var pages [][]byte
-	for _, d := range c.dirs {
+	for _, d := range dirs {
 		if d != nil {
 			for _, p := range d.pages {
 				pages = append(pages, p)
@@ -91,7 +110,7 @@ func (c *chain) compact() *chain {
 		}
 	}
 	together(pages)
-	for i, d := range c.dirs {
+	for i, d := range dirs {
 		if d == nil {
 			continue
 		}
@@ -99,18 +118,21 @@ func (c *chain) compact() *chain {
 		for j := range moved.pages {
 			moved.pages[j] = pages[j]
 		}
-		next.dirs[i], pages = moved, pages[len(d.pages):]
+		c.loose -= d.loose
+		dirs[i], pages = moved, pages[len(d.pages):]
 	}
-	return &next
 }
 
-// compact moves the pages of a zone that nobody reads yet, where enough of them lie on their own in a table of at least
-// so many octets.
-func (z *Zone) compact(least int) {
-	if z.names.octets >= least && z.names.loose > z.names.octets/compactLoose {
-		z.names = z.names.compact()
+// compact moves the next group of pages of a zone that nobody reads yet, where too many lie on their own.
+func (z *Zone) compact() {
+	if groups := groupsOf(z.names.octets, z.names.pages, groupOctets); isTooLoose(z.names.loose, z.names.octets, groups) {
+		z.names = new(*z.names)
+		z.names.compactGroup(z.names.turn%groups, groups)
+		z.names.turn++
 	}
-	if z.chain.octets >= least && z.chain.loose > z.chain.octets/compactLoose {
-		z.chain = z.chain.compact()
+	if groups := groupsOf(z.chain.octets, chainDirs, groupOctets); isTooLoose(z.chain.loose, z.chain.octets, groups) {
+		z.chain = new(*z.chain)
+		z.chain.compactGroup(z.chain.turn%groups, groups)
+		z.chain.turn++
 	}
 }

@@ -11,9 +11,25 @@ import (
 // what they get for a while.
 const expiryMargin = time.Hour
 
+// StillLoading is the reason that health checks give while IsLoading.
+const StillLoading = "the name server is still loading its zones"
+
+// IsLoading reports whether the server has not yet begun to answer after its start.
+func (s *Server) IsLoading() bool {
+	select {
+	case <-s.loaded:
+		return false
+	default:
+		return true
+	}
+}
+
 // Unfit lists why resolvers should be led to another server, nothing if they need not: what steers anycast asks this. The
 // server answers all the same.
 func (s *Server) Unfit(now time.Time) []string {
+	if s.IsLoading() {
+		return []string{StillLoading}
+	}
 	view := s.view.Load()
 	if view == nil || len(view.zones) == 0 {
 		return []string{"no zone is served"}
@@ -30,6 +46,9 @@ func (s *Server) Unfit(now time.Time) []string {
 
 // UnfitFor is Unfit for one zone: problems of the others do not count.
 func (s *Server) UnfitFor(tld string, now time.Time) []string {
+	if s.IsLoading() {
+		return []string{StillLoading}
+	}
 	view := s.view.Load()
 	if view == nil || view.Zone(tld) == nil {
 		return []string{fmt.Sprintf("the zone %s is not served", tld)}

@@ -217,11 +217,14 @@ func (s *Server) Run(ctx context.Context) error {
 		return errors.New("dns: run without listen")
 	}
 	s.view.Store(NewView())
+	began := time.Now()
+	s.log.Info("loading the zones; queries are not answered until then")
 	retry := s.refresh(ctx, 0)
 	close(s.loaded)
 	if ctx.Err() != nil {
 		return nil
 	}
+	s.log.Info("zones loaded", "zones", len(s.view.Load().zones), "took", time.Since(began).Round(time.Millisecond))
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { s.followSource(ctx, retry); return nil })
 	if s.primary != nil {

@@ -90,7 +90,8 @@ func (s *memSource) Zones(context.Context) ([]ZoneState, error) {
 	return out, s.broken
 }
 
-func (s *memSource) Load(_ context.Context, tld string, fn func(Owner) error) (uint32, error) {
+func (s *memSource) Load(_ context.Context, tld string, newPart func() func(Owner) error) (uint32, error) {
+	fn := newPart()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.loads++

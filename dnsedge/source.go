@@ -25,11 +25,12 @@ type Publication struct {
 type Source interface {
 	// Zones lists the zones that are published now.
 	Zones(ctx context.Context) ([]ZoneState, error)
-	// Load calls fn for every owner of a zone, stops at its first error and returns it, and returns the serial that
-	// the owners belong to. The owner's RRs are valid only during the call.
-	Load(ctx context.Context, tld string, fn func(Owner) error) (serial uint32, err error)
-	// Changes returns the publications after the given serial in order. It returns false if the journal does not reach
-	// back that far.
+	// Load adds every owner of a zone to a part, stops at the first error and returns it, and returns the serial that
+	// the owners belong to. Each goroutine that reads owners gets its own part from newPart. The owner's RRs are valid
+	// only during the call.
+	Load(ctx context.Context, tld string, newPart func() (add func(Owner) error)) (serial uint32, err error)
+	// Changes returns the publications after the given serial in order, or the first of them if they are very many. It
+	// returns false if the journal does not reach back that far.
 	Changes(ctx context.Context, tld string, from uint32) (changes []Publication, ok bool, err error)
 	// FirstExpiry returns when the first of a zone's signatures ends, of whatever record; zero: it has none.
 	FirstExpiry(tld string) (time.Time, error)
@@ -59,7 +60,7 @@ func refresh(ctx context.Context, source Source, view *View) (*View, error) {
 		if zone != nil && zone.serial == state.Serial {
 			continue
 		}
-		next, err := follow(ctx, source, zone, state.TLD)
+		next, err := follow(ctx, source, zone, state)
 		if err != nil {
 			behind.tlds, behind.err = append(behind.tlds, state.TLD), errors.Join(behind.err, err)
 			continue
@@ -78,17 +79,17 @@ func refresh(ctx context.Context, source Source, view *View) (*View, error) {
 }
 
 // follow brings one zone up to date: by the journal if that reaches and fits, else by loading it anew.
-func follow(ctx context.Context, source Source, zone *Zone, tld string) (*Zone, error) {
+func follow(ctx context.Context, source Source, zone *Zone, state ZoneState) (*Zone, error) {
 	var journalErr error
-	if zone != nil {
-		var next *Zone
-		if next, journalErr = applyJournal(ctx, source, zone); next != nil {
-			return next, nil
+	for zone != nil {
+		if zone, journalErr = applyJournal(ctx, source, zone); zone != nil && int32(zone.serial-state.Serial) >= 0 {
+			return zone, nil
 		}
 	}
 	var serial uint32
-	next, err := BuildZone(tld, func(add func(Owner) error) (err error) {
-		serial, err = source.Load(ctx, tld, add)
+	tld := state.TLD
+	next, err := buildZoneInParts(tld, func(newPart func() func(Owner) error) (err error) {
+		serial, err = source.Load(ctx, tld, newPart)
 		return err
 	})
 	if err == nil && next.serial != serial {

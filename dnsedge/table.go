@@ -23,6 +23,8 @@ type table struct {
 	nodes int
 	// octets of all pages, and of those that lie on their own
 	octets, loose int
+	// turn counts the groups that were moved together.
+	turn int
 }
 
 func newTable() *table {

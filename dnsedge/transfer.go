@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	defaultTransfers          = 8                // each may hold maxDiffOctets and keep old versions of rows on disk
-	defaultTransfersPerClient = 4                // a secondary fetches several zones at a time
-	defaultTransferTimeout    = 30 * time.Minute // ten million names over 20 Mbit/s
+	defaultTransfers          = 8             // each holds a step of its changes, and keeps old versions of rows on disk
+	defaultTransfersPerClient = 4             // a secondary fetches several zones at a time
+	defaultTransferTimeout    = 2 * time.Hour // ten million signed names over 3 Mbit/s
 	maxTransfers              = 1 << 10
 )
 
@@ -35,7 +35,7 @@ type TransferConfig struct {
 	MaxTransfers int
 	// MaxTransfersPerClient bounds those of one IPv4 address or IPv6 /64; default 4.
 	MaxTransfersPerClient int
-	// Timeout bounds one transfer; default 30 minutes.
+	// Timeout bounds one transfer; default two hours.
 	Timeout time.Duration
 }
 
@@ -313,30 +313,31 @@ func (p *primary) send(run *transferRun, z Snapshot) error {
 		p.stats.unchanged.Add(1)
 		return s.soaOnly(z)
 	}
-	limit := maxDiffOctets
+	limit := smallDiffOctets
 	if run.query.transport == UDP {
 		limit = uncompressedFactor * maxUDPOctets
 	}
-	d, ok, err := newDiff(z, run.from.Serial, limit)
+	d, err := smallDiff(z, run.from.Serial, limit)
 	if err != nil {
 		return err
 	}
 	if run.query.transport == UDP {
 		return p.sendDatagram(run, z, d)
 	}
-	if ok {
-		isLarge, err := d.isLarge(z)
+	steps := d.alone
+	if d == nil { // the journal is read twice, so that it need not be held in memory
+		isWorth, err := isWorthSending(z, run.from.Serial)
 		if err != nil {
 			return err
 		}
-		ok = !isLarge
-	}
-	if !ok {
-		p.stats.fallbacks.Add(1)
-		return p.sendWhole(run, z)
+		if !isWorth {
+			p.stats.fallbacks.Add(1)
+			return p.sendWhole(run, z)
+		}
+		steps = func(fn func(*diff) error) error { return eachDiff(z, run.from.Serial, stepOctets, fn) }
 	}
 	run.kind = kindDiff
-	if err := s.difference(z, d); err != nil {
+	if err := s.differences(z, steps); err != nil {
 		return err
 	}
 	p.stats.ixfr.Add(1)
@@ -360,10 +361,10 @@ func (p *primary) sendDatagram(run *transferRun, z Snapshot, d *diff) error {
 	if d != nil {
 		var reply []byte
 		probe := &recordStream{ctx: s.ctx, request: s.request, session: &tsigSession{}, send: func(b []byte) error { reply = b; return nil }}
-		if err := probe.difference(z, d); err == nil && probe.messages == 1 && len(reply) <= limit {
+		if err := probe.differences(z, d.alone); err == nil && probe.messages == 1 && len(reply) <= limit {
 			run.kind = kindDiff
 			p.stats.ixfr.Add(1)
-			return s.difference(z, d)
+			return s.differences(z, d.alone)
 		}
 	}
 	run.kind = kindTooLong

@@ -7,14 +7,14 @@ import (
 )
 
 const (
-	// maxDiffOctets bounds what the changes of one incremental transfer may take up; more goes as a whole zone.
-	maxDiffOctets = 32 << 20
+	// stepOctets is about how much memory the changes take that an incremental transfer condenses into one step.
+	stepOctets = 4 << 20
 	// smallDiffOctets is up to where changes are always sent as such: that much of a zone is copied at once.
 	smallDiffOctets = 512 << 10
 	// maxDiffShare is how much of the zone larger changes may make up, as one part of so many. Beyond it the whole zone is less work for
 	// the other side (RFC 1995 section 2 leaves the choice); Knot DNS before 3.2.9 can crash at such a difference.
 	maxDiffShare = 4
-	// diffEntryOctets is what an entry takes besides its records and key.
+	// diffEntryOctets is what an entry takes besides its records and key, and what its owner counts for beside them.
 	diffEntryOctets = 128
 	// uncompressedFactor is how much longer records may be in a snapshot than in a compressed message.
 	uncompressedFactor = 4
@@ -26,47 +26,87 @@ var (
 	errOldJournal   = errors.New("the journal does not say what was published before")
 )
 
-// diff is the net difference between two serials.
+// diff is the net difference between two serials (RFC 1995 section 5).
 type diff struct {
-	oldSOA  []byte
-	entries []*diffEntry
-	byKey   map[string]*diffEntry
-	octets  int
-	limit   int
+	oldSOA, newSOA []byte
+	entries        []*diffEntry
+	byKey          map[string]*diffEntry
+	octets         int
 }
 
 type diffEntry struct{ before, after []byte }
 
-// newDiff condenses all changes since a serial (RFC 1995 section 5). It returns false if the journal does not reach
-// back that far or too much has changed.
-func newDiff(z Snapshot, from uint32, limit int) (*diff, bool, error) {
-	d := &diff{byKey: make(map[string]*diffEntry), limit: limit}
-	reaches, err := z.Changes(from, d.add)
-	if errors.Is(err, errDiffTooLarge) || errors.Is(err, errOldJournal) {
-		return nil, false, nil
+// eachDiff calls fn for the steps from a serial to the snapshot's. A step ends with the publication that makes it larger than
+// limit. It returns errOldJournal if the journal does not reach back that far.
+func eachDiff(z Snapshot, from uint32, limit int, fn func(*diff) error) error {
+	var d *diff
+	end := func() error {
+		step := d
+		if d = nil; step.oldSOA == nil {
+			return errOldJournal
+		}
+		return fn(step)
 	}
-	if err != nil || !reaches || d.oldSOA == nil {
-		return nil, false, err
+	reaches, err := z.Changes(from, func(c Change) error {
+		if d == nil {
+			d = &diff{byKey: make(map[string]*diffEntry)}
+		}
+		if err := d.add(c); err != nil || !c.IsLast || d.octets <= limit {
+			return err
+		}
+		return end()
+	})
+	switch {
+	case err != nil:
+		return err
+	case !reaches:
+		return errOldJournal
+	case d != nil:
+		return end()
 	}
-	return d, true, nil
+	return nil
 }
 
-// isLarge says whether the changes make up so much of the zone that it is better sent whole.
-func (d *diff) isLarge(z Snapshot) (bool, error) {
-	if d.octets <= smallDiffOctets {
-		return false, nil
+// smallDiff returns all changes since a serial as one step, nil if they are larger than limit or not known.
+func smallDiff(z Snapshot, from uint32, limit int) (only *diff, err error) {
+	err = eachDiff(z, from, limit, func(d *diff) error {
+		if d.octets > limit {
+			return errDiffTooLarge
+		}
+		only = d
+		return nil
+	})
+	if errors.Is(err, errDiffTooLarge) || errors.Is(err, errOldJournal) {
+		return nil, nil
 	}
-	left := d.octets * maxDiffShare
-	err := z.EachOwner(func(rrs []byte) error {
+	return only, err
+}
+
+// isWorthSending reports whether the changes since a serial are known, and so few that the zone is not better sent whole.
+func isWorthSending(z Snapshot, from uint32) (bool, error) {
+	octets := 0
+	count := func(rr []byte) error { octets += len(rr); return nil }
+	err := eachDiff(z, from, stepOctets, func(d *diff) error {
+		octets += diffEntryOctets * len(d.entries)
+		return errors.Join(d.removed(count), d.added(count))
+	})
+	switch {
+	case errors.Is(err, errOldJournal):
+		return false, nil
+	case err != nil || octets <= smallDiffOctets:
+		return octets > 0, err
+	}
+	left := octets * maxDiffShare
+	err = z.EachOwner(func(rrs []byte) error {
 		if left -= len(rrs); left < 0 {
 			return errZoneIsLarger
 		}
 		return nil
 	})
 	if errors.Is(err, errZoneIsLarger) {
-		return false, nil
+		return true, nil
 	}
-	return err == nil, err
+	return false, err
 }
 
 func (d *diff) add(c Change) error {
@@ -79,6 +119,7 @@ func (d *diff) add(c Change) error {
 		if d.oldSOA == nil {
 			d.oldSOA = before
 		}
+		d.newSOA = soa
 	}
 	e := d.byKey[c.Key]
 	if e == nil {
@@ -89,13 +130,13 @@ func (d *diff) add(c Change) error {
 	}
 	d.octets += len(c.After) - len(e.after)
 	e.after = c.After
-	if d.octets > d.limit {
-		return errDiffTooLarge
-	}
 	return nil
 }
 
-// each calls fn for the records of an entry that are in a and not in b, but for the SOA.
+// alone calls fn for the difference as the only step.
+func (d *diff) alone(fn func(*diff) error) error { return fn(d) }
+
+// eachOnlyIn calls fn for the records of an entry that are in a and not in b, but for the SOA.
 func eachOnlyIn(a, b []byte, fn func(rr []byte) error) error {
 	for len(a) > 0 {
 		rr, rest := splitRecord(a)

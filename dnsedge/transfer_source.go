@@ -33,4 +33,6 @@ type Snapshot interface {
 type Change struct {
 	Key           string // one for each owner, of whatever form
 	Before, After []byte
+	// IsLast marks the last change of a publication.
+	IsLast bool
 }

@@ -116,27 +116,32 @@ func (s *recordStream) wholeZone(z Snapshot) error {
 	return s.flush()
 }
 
-// difference sends one difference sequence (RFC 1995 section 4).
-func (s *recordStream) difference(z Snapshot, d *diff) error {
+// differences sends a difference sequence for each of the steps (RFC 1995 section 4).
+func (s *recordStream) differences(z Snapshot, steps func(fn func(*diff) error) error) error {
 	soa := soaOf(z.Apex())
-	for _, rr := range [][]byte{soa, d.oldSOA} {
-		if err := s.add(rr); err != nil {
-			return err
-		}
-	}
-	if err := d.removed(s.add); err != nil {
-		return err
-	}
 	if err := s.add(soa); err != nil {
 		return err
 	}
-	if err := d.added(s.add); err != nil {
+	if err := steps(s.difference); err != nil {
 		return err
 	}
 	if err := s.add(soa); err != nil {
 		return err
 	}
 	return s.flush()
+}
+
+func (s *recordStream) difference(d *diff) error {
+	if err := s.add(d.oldSOA); err != nil {
+		return err
+	}
+	if err := d.removed(s.add); err != nil {
+		return err
+	}
+	if err := s.add(d.newSOA); err != nil {
+		return err
+	}
+	return d.added(s.add)
 }
 
 // soaOnly says what the serial is: that nothing has changed, or, over UDP, that the answer needs TCP.

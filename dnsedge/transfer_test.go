@@ -54,6 +54,7 @@ func (z *transferZone) step(t testing.TB, text string, gone ...string) {
 			delete(z.owners, o.Name)
 		}
 	}
+	z.history[len(z.history)-1].IsLast = true
 	z.steps[z.serial] = len(z.history)
 	z.publish("example", z.serial, owners)
 }

@@ -86,7 +86,7 @@ func (w work) change() int { return int(w & splitPage) }
 // commit builds the next table.
 func (x *txn) commit() *table {
 	base := x.base
-	next := &table{seed: base.seed, nodes: base.nodes, pages: base.pages, octets: base.octets, loose: base.loose}
+	next := &table{seed: base.seed, nodes: base.nodes, pages: base.pages, octets: base.octets, loose: base.loose, turn: base.turn}
 	todo := make([]work, 0, len(x.all)+len(x.all)/nodesPerPage+1)
 	for i, p := range x.all {
 		todo = append(todo, work(address(p.hash, base.pages))<<32|work(i))

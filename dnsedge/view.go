@@ -54,13 +54,18 @@ const (
 // BuildZone makes a zone from all its owners: load must call add once per owner and pass its error on. It fails on
 // malformed records, on owners outside the zone and when the apex has no SOA or no NS. Owner.RRs is not retained.
 func BuildZone(tld string, load func(add func(Owner) error) error) (*Zone, error) {
+	return buildZoneInParts(tld, func(newPart func() func(Owner) error) error { return load(newPart()) })
+}
+
+// buildZoneInParts is BuildZone for several goroutines, each of which adds owners to a part of its own.
+func buildZoneInParts(tld string, load func(newPart func() func(Owner) error) error) (*Zone, error) {
 	apex, err := dnswire.Name(tld)
 	if err != nil {
 		return nil, fmt.Errorf("build zone %s: %w", tld, err)
 	}
 	z := &Zone{tld: tld, apex: apex, labels: dnswire.CountLabels(apex), names: newTable(), chain: new(chain), order: new(order)}
-	l := newZoneLoad(z)
-	if err = load(l.add); err == nil {
+	l := &zoneLoad{zone: z}
+	if err = load(l.newPart); err == nil {
 		err = l.finish()
 	}
 	if err != nil {
@@ -90,7 +95,7 @@ func (z *Zone) Apply(owners []Owner) (*Zone, error) {
 	}
 	next := &Zone{tld: z.tld, apex: z.apex, labels: z.labels}
 	x.commit(next)
-	next.compact(compactUpdated)
+	next.compact()
 	if err := next.readApex(); err != nil {
 		return nil, fmt.Errorf("apply changes to zone %s at serial %d: %w", z.tld, z.serial, err)
 	}

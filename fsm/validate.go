@@ -272,7 +272,9 @@ func (k *checker) zonePublish(c *fsmpb.ZonePublish) {
 	k.name("tld", c.GetTld())
 	k.count("changes", len(c.GetChanges()), maxPublicationOwners)
 	for _, change := range c.GetChanges() {
-		k.owner("owner", change.GetOwner())
+		if !change.GetNsec3() || len(change.GetSignatures()) == 0 {
+			k.owner("owner", change.GetOwner())
+		}
 		k.count("chain_key", len(change.GetChainKey()), maxChainKeyOctets)
 	}
 }

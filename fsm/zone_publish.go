@@ -33,18 +33,9 @@ func (r *applier) zonePublish(c *fsmpb.ZonePublish) (*fsmpb.Result, error) {
 	}
 	owners := make([]store.OwnerRecords, 0, len(c.GetChanges()))
 	for _, change := range c.GetChanges() {
-		owner := registry.DomainName(change.GetOwner())
-		if owner != tld.Name && !owner.IsBelow(tld.Name) {
-			return nil, refuse(registry.CodeParameterPolicy, "owner", change.GetOwner(), "the name lies outside the zone %s", tld.Name)
-		}
-		if change.GetNsec3() && len(change.GetChainKey()) == 0 {
-			return nil, refuse(registry.CodeParameterPolicy, "chain_key", "", "the NSEC3 record at %s has no place in the chain", owner)
-		}
-		records := store.OwnerRecords{
-			Owner: owner, RRs: change.GetRrs(), ChainKey: change.GetChainKey(), NSEC3: change.GetNsec3(), Unchain: change.GetUnchain(),
-		}
-		if change.GetResignAtMs() != 0 {
-			records.ResignAt = time.UnixMilli(change.GetResignAtMs()).UTC()
+		records, err := r.ownerRecords(tld.Name, change)
+		if err != nil {
+			return nil, err
 		}
 		owners = append(owners, records)
 	}
@@ -57,6 +48,26 @@ func (r *applier) zonePublish(c *fsmpb.ZonePublish) (*fsmpb.Result, error) {
 	result := ok()
 	result.Serial = c.GetSerial()
 	return result, nil
+}
+
+// ownerRecords returns what a change publishes.
+func (r *applier) ownerRecords(tld registry.DomainName, change *fsmpb.OwnerChange) (records store.OwnerRecords, err error) {
+	records = store.OwnerRecords{
+		Owner: registry.DomainName(change.GetOwner()), RRs: change.GetRrs(), ChainKey: change.GetChainKey(), NSEC3: change.GetNsec3(), Unchain: change.GetUnchain(),
+	}
+	if len(change.GetSignatures()) > 0 && !store.Resign(r.tx, tld, &records, change.GetSignatures()) {
+		return records, refuse(registry.CodeParameterPolicy, "signatures", string(records.Owner), "the signatures do not fit the records that are published there")
+	}
+	if records.Owner != tld && !records.Owner.IsBelow(tld) {
+		return records, refuse(registry.CodeParameterPolicy, "owner", change.GetOwner(), "the name lies outside the zone %s", tld)
+	}
+	if records.NSEC3 && len(records.ChainKey) == 0 {
+		return records, refuse(registry.CodeParameterPolicy, "chain_key", "", "the NSEC3 record at %s has no place in the chain", records.Owner)
+	}
+	if change.GetResignAtMs() != 0 {
+		records.ResignAt = time.UnixMilli(change.GetResignAtMs()).UTC()
+	}
+	return records, nil
 }
 
 func (r *applier) cleanDirty(tld *registry.TLD, c *fsmpb.ZonePublish) {

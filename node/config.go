@@ -28,6 +28,8 @@ type Config struct {
 	DataDir string `toml:"data_dir" is:"file" required:"yes" doc:"This directory holds the database and the Raft log. It must be on a single file system and belong to this node alone."`
 	Site    string `toml:"site,omitempty" reload:"yes" doc:"This names the place where the node runs, such as \"Frankfurt\". The command line and the console show it. It has no other effect."`
 
+	MemoryMB uint32 `toml:"memory_mb,omitempty" omitted:"half of the memory of the machine or control group" range:"at least 512" doc:"The node sizes its caches and paces its garbage collector to stay within this many MiB. If its zones need more, it takes more and logs a warning."`
+
 	TLS       TLSConfig       `toml:"tls" doc:"These files identify the node to the rest of the cluster. \"cadastre setup\" or \"cadastre ca node\" creates them. Renewed files are used from the next connection on, without a reload."`
 	Raft      RaftConfig      `toml:"raft" doc:"Nodes replicate the log to each other with Raft."`
 	GRPC      GRPCConfig      `toml:"grpc" doc:"The admin port serves the command line and calls between nodes."`
@@ -100,6 +102,8 @@ func (c SeedConfig) receiveBytes() int64 { return int64(c.ReceiveMBPerSecond) <<
 type KeysConfig struct {
 	SealFile string       `toml:"seal_file" is:"file" doc:"This file has the seal key, the key-encryption key that protects DNSSEC keys on this node's disk. Create it with \"cadastre key new-seal\", outside the data directory. If the setting is empty or the node may not read the file, the node uses the systemd credential cadastre-seal-key. Without either, it holds no keys and cannot sign."`
 	PKCS11   PKCS11Config `toml:"pkcs11" doc:"With a hardware security module (HSM), new keys are created in the HSM and never leave it. All voters need an HSM with the same keys. Set all three settings or none."`
+
+	ResignKBPerSecond uint32 `toml:"resign_kb_per_second,omitempty" zero:"128" doc:"While the node leads, renewals of signatures and planned key rollovers publish about this many KiB of records a second in each zone at most. Changes by registrars, emergency rollovers and renewals that are six hours late do not wait."`
 }
 
 // PKCS11Config names a token behind PKCS #11, such as a hardware security module. All voters need
@@ -235,7 +239,7 @@ func (c *Config) validate() error {
 	if c.Gossip.Listen != "" && c.Gossip.KeyFile == "" {
 		return errors.New(`key "gossip.key_file" is required while "gossip.listen" is set`)
 	}
-	if err := errors.Join(c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate(), c.Mail.validate(), c.Webhooks.validate()); err != nil {
+	if err := errors.Join(c.validateMemory(), c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate(), c.Mail.validate(), c.Webhooks.validate()); err != nil {
 		return err
 	}
 	for _, a := range []addressKey{{"raft.advertise", c.advertisedRaft()}, {"grpc.advertise", c.advertisedGRPC()}} {

@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"cadastre/dnsedge"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -441,6 +442,9 @@ func (n *node) unreadiness() []string {
 		return []string{err.Error()}
 	}
 	var reasons []string
+	if n.dns != nil && n.dns.IsLoading() {
+		reasons = append(reasons, dnsedge.StillLoading)
+	}
 	if disk := n.raft.Disk(); disk.IsLow {
 		reasons = append(reasons, fmt.Sprintf("%d MiB are free on the disk, the low-water mark is %d MiB", disk.FreeBytes>>20, disk.LowWaterBytes>>20))
 	}

@@ -64,7 +64,7 @@ func makeDataDir(dir string) error {
 
 // openStore opens the state. It says so if another process has it open.
 func openStore(cfg *Config) (*store.Store, error) {
-	st, err := store.Open(cfg.storeDir())
+	st, err := store.OpenSized(cfg.storeDir(), store.SizesFor(cfg.memoryBytes()))
 	if store.IsDamage(err) {
 		return nil, fmt.Errorf("the state in the data directory %s is damaged: %w: rebuild the node from its peers with `cadastre node rebuild`", cfg.DataDir, err)
 	}

@@ -31,6 +31,7 @@ func (n *node) run(ctx context.Context) error {
 	raft.start(n.raft.Run)
 	base.start(n.forwarder.Run)
 	base.start(n.fillFilter)
+	base.start(n.watchMemory)
 	base.start(n.scrubStore)
 	base.start(n.scrubLog)
 	base.start(n.meter.Run)
@@ -207,6 +208,7 @@ func (n *node) lead(ctx context.Context) error {
 			p := publisher.New(n.raft, n.store, publisher.NewKeyring(n.keys), n.logger.With("part", "publisher"))
 			p.ReportTo(&n.alarms)
 			p.GuardWith(n.panics)
+			p.PaceAt(int64(n.cfg.Keys.ResignKBPerSecond) << 10)
 			_ = p.Run(ctx, signals.Dirty) // ends with ctx only
 		})
 		keepAt("keys", func(ctx context.Context) { _ = n.newKeeper().Run(ctx) }) // ends with ctx only

@@ -2,13 +2,20 @@ package node
 
 import (
 	"context"
+	"encoding/base32"
+	"runtime"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"cadastre/dnsedge"
+	"cadastre/internal/panics"
 	"cadastre/registry"
 	"cadastre/store"
-	"cadastre/zone"
 )
+
+// maxLoadParts bounds the goroutines that load a zone; each keeps up to 16 MB of partly filled buffers.
+const maxLoadParts = 16
 
 // zoneSource shows the published zones of the state to the DNS edge. What it returns is on disk, so that a node
 // that crashed begins with a zone no older than the one that it served.
@@ -31,21 +38,34 @@ func (s *zoneSource) Zones(context.Context) ([]dnsedge.ZoneState, error) {
 	return zones, err
 }
 
-// Load calls fn for every owner of the zone and every record of its NSEC3 chain.
-func (s *zoneSource) Load(ctx context.Context, tld string, fn func(dnsedge.Owner) error) (serial uint32, err error) {
+// Load adds every owner of the zone and every record of its NSEC3 chain, on all processors.
+func (s *zoneSource) Load(ctx context.Context, tld string, newPart func() func(dnsedge.Owner) error) (serial uint32, err error) {
+	name := registry.DomainName(tld)
+	ranges, err := s.store.ZoneRanges(name)
+	if err != nil {
+		return 0, err
+	}
+	todo := make(chan store.ZoneRange, len(ranges))
+	for _, r := range ranges {
+		todo <- r
+	}
+	close(todo)
 	err = s.store.View(func(tx *store.ReadTx) error {
-		serial = tx.ZoneState(registry.DomainName(tld)).Serial
-		var failed error
-		tx.EachPublished(registry.DomainName(tld), func(o store.OwnerRecords) bool {
-			if failed = ctx.Err(); failed == nil {
-				failed = fn(dnsedge.Owner{Name: string(o.Owner), RRs: o.RRs})
-			}
-			return failed == nil
-		})
-		if failed == nil {
-			failed = loadChain(ctx, tx, registry.DomainName(tld), fn)
+		serial = tx.ZoneState(name).Serial
+		group, ctx := errgroup.WithContext(ctx)
+		for range min(runtime.GOMAXPROCS(0), maxLoadParts) {
+			add := newPart()
+			group.Go(func() (err error) {
+				defer panics.Return(&err)
+				for r := range todo {
+					if err := loadRange(ctx, tx, name, r, add); err != nil {
+						return err
+					}
+				}
+				return nil
+			})
 		}
-		return failed
+		return group.Wait()
 	})
 	if err == nil {
 		err = s.store.SettleZones()
@@ -53,25 +73,26 @@ func (s *zoneSource) Load(ctx context.Context, tld string, fn func(dnsedge.Owner
 	return serial, err
 }
 
+// loadRange adds the owners of a range. Rows of an NSEC chain are in none: they only name owners that have their records already.
+func loadRange(ctx context.Context, tx *store.ReadTx, tld registry.DomainName, r store.ZoneRange, add func(dnsedge.Owner) error) error {
+	hashes := base32.NewEncoding("0123456789abcdefghijklmnopqrstuv").WithPadding(base32.NoPadding) // RFC 5155 section 3.3
+	var name []byte
+	return tx.EachInRange(r, func(owner, rrs []byte) error {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if r.NSEC3 {
+			name = append(append(hashes.AppendEncode(name[:0], owner), '.'), tld...)
+			owner = name
+		}
+		return add(dnsedge.Owner{Name: string(owner), RRs: rrs, NSEC3: r.NSEC3})
+	})
+}
+
 // FirstExpiry returns when the first signature of the zone ends.
 func (s *zoneSource) FirstExpiry(tld string) (at time.Time, err error) {
 	err = s.store.View(func(tx *store.ReadTx) error { at = tx.FirstExpiry(registry.DomainName(tld)); return nil })
 	return at, err
-}
-
-// loadChain calls fn for the NSEC3 records. Rows of an NSEC chain only name owners that have their records already.
-func loadChain(ctx context.Context, tx *store.ReadTx, tld registry.DomainName, fn func(dnsedge.Owner) error) error {
-	var failed error
-	tx.EachChainRow(tld, []byte{byte(registry.DenialNSEC3)}, func(key, row []byte) bool {
-		if key[0] != byte(registry.DenialNSEC3) {
-			return false
-		}
-		if failed = ctx.Err(); failed == nil {
-			failed = fn(dnsedge.Owner{Name: string(zone.NSEC3Owner(tld, key[1:])), RRs: row, NSEC3: true})
-		}
-		return failed == nil
-	})
-	return failed
 }
 
 // Changes returns the publications after the serial from.

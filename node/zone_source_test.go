@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -38,6 +40,18 @@ func publish(t *testing.T, st *store.Store, serials ...uint32) {
 	}
 }
 
+// oneAtATime makes parts that all add to fn.
+func oneAtATime(fn func(dnsedge.Owner) error) func() func(dnsedge.Owner) error {
+	var mu sync.Mutex
+	return func() func(dnsedge.Owner) error {
+		return func(o dnsedge.Owner) error {
+			mu.Lock()
+			defer mu.Unlock()
+			return fn(o)
+		}
+	}
+}
+
 func TestZoneSource(t *testing.T) {
 	st, err := store.Open(t.TempDir())
 	if err != nil {
@@ -57,10 +71,11 @@ func TestZoneSource(t *testing.T) {
 		t.Errorf("Zones: %v\n%s", err, diff)
 	}
 	var owners []string
-	serial, err := source.Load(ctx, "example", func(o dnsedge.Owner) error {
+	serial, err := source.Load(ctx, "example", oneAtATime(func(o dnsedge.Owner) error {
 		owners = append(owners, o.Name)
 		return nil
-	})
+	}))
+	slices.Sort(owners)
 	if diff := cmp.Diff([]string{"example", "n0.example", "n1.example", "n2.example", "n3.example"}, owners); err != nil || serial != 1 || diff != "" {
 		t.Errorf("Load: serial %d, %v\n%s", serial, err, diff)
 	}
@@ -125,7 +140,7 @@ func TestZoneSourceChain(t *testing.T) {
 		got[key] = o.RRs[0]
 		return nil
 	}
-	if _, err := source.Load(context.Background(), "example", note); err != nil {
+	if _, err := source.Load(context.Background(), "example", oneAtATime(note)); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -66,7 +66,7 @@ func (z *zoneSnapshot) Changes(from uint32, fn func(dnsedge.Change) error) (bool
 	reaches := z.tx.EachPublication(z.tld, number, func(p store.Publication) bool {
 		for i := range p.Owners {
 			o := &p.Owners[i]
-			c := dnsedge.Change{Key: string(o.Owner), Before: o.Before, After: o.RRs}
+			c := dnsedge.Change{Key: string(o.Owner), Before: o.Before, After: o.RRs, IsLast: i == len(p.Owners)-1}
 			if o.NSEC3 {
 				c.Key = "\x00" + string(o.ChainKey) // no name begins like that
 			}

@@ -3,6 +3,8 @@ package store
 import (
 	"strings"
 	"sync"
+
+	"cadastre/registry"
 )
 
 // staleOrderSlack is how many keys of clean names may stay in the order beyond as many as
@@ -11,15 +13,24 @@ const staleOrderSlack = 1024
 
 // dirtyNames holds the rows of tableDirty in memory. The table is a queue: its rows come
 // and go, and what is deleted lies in the way of every scan until it is compacted. It is as
-// long as what was changed since the last publication, of which twenty a second take a
-// thousand names each.
+// long as what was changed since the last publication; see maxDirtyInMemory for a long one.
 type dirtyNames struct {
 	mu    sync.RWMutex
 	since map[string]uint64 // row key → the index since which the name is dirty
 	order []string          // the keys, oldest first; may hold some that are clean by now
+	// cleaned is the owner that left each zone's backlog last; a hint that a restart forgets.
+	cleaned map[registry.DomainName]registry.DomainName
 }
 
-func newDirtyNames() *dirtyNames { return &dirtyNames{since: map[string]uint64{}} }
+func newDirtyNames() *dirtyNames {
+	return &dirtyNames{since: map[string]uint64{}, cleaned: map[registry.DomainName]registry.DomainName{}}
+}
+
+func (d *dirtyNames) lastCleaned(tld registry.DomainName) registry.DomainName {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	return d.cleaned[tld]
+}
 
 // get returns the row.
 func (d *dirtyNames) get(k []byte) ([]byte, bool) {
@@ -68,6 +79,10 @@ func (d *dirtyNames) committed(rows []keptRow) {
 	defer d.mu.Unlock()
 	for i := range rows {
 		row := &rows[i]
+		if table(row.key[0]) == tableBacklog && row.deleted {
+			tld, owner, _ := strings.Cut(row.key[1:], string(rune(separator)))
+			d.cleaned[registry.DomainName(tld)] = registry.DomainName(owner)
+		}
 		if table(row.key[0]) != tableDirty {
 			continue
 		}

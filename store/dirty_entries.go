@@ -29,10 +29,12 @@ func (tx *Tx) foldDirty() {
 				gone[since] = map[string]bool{}
 			}
 			gone[since][name] = true
+			m.dirtyCount--
 		}
 		row.hashed, row.before, row.isChanged = !row.deleted, row.value, false
 		if !row.deleted {
 			come = append(come, name)
+			m.dirtyCount++
 		}
 	}
 	m.changedDirty = m.changedDirty[:0]

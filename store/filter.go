@@ -34,6 +34,9 @@ type keyFilter struct {
 	// features that the registry does not use.
 	hasKeys [256]atomic.Bool
 	mu      sync.Mutex // guards adding
+	// maxBytes bounds the parts. Beyond it the last one gets more keys than it is made for, and
+	// excludes fewer.
+	maxBytes int64
 }
 
 type filterPart struct {
@@ -43,8 +46,10 @@ type filterPart struct {
 
 type filterBlock [8]atomic.Uint64
 
-func newKeyFilter() *keyFilter {
-	f := &keyFilter{seed: maphash.MakeSeed()}
+const filterBlockBytes = 64
+
+func newKeyFilter(maxBytes int64) *keyFilter {
+	f := &keyFilter{seed: maphash.MakeSeed(), maxBytes: maxBytes}
 	f.parts.Store(&[]*filterPart{newFilterPart(firstFilterKeys)})
 	return f
 }
@@ -105,7 +110,7 @@ func (f *keyFilter) addOne(k string) {
 		}
 	}
 	last := parts[len(parts)-1]
-	if last.room == 0 {
+	if last.room == 0 && 4*int64(len(last.blocks))*filterBlockBytes <= f.maxBytes { // all parts together
 		last = newFilterPart(2 * filterKeysPerBlock * len(last.blocks))
 		grown := append(append([]*filterPart{}, parts...), last)
 		f.parts.Store(&grown)

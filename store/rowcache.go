@@ -11,9 +11,6 @@ import (
 )
 
 const (
-	// rowCacheBytes bounds the objects in memory, as they are stored: those of a million domains fit. It is not
-	// part of the garbage collector's heap, and is taken as it fills.
-	rowCacheBytes = 320 << 20
 	// versionOctets stand before each row.
 	versionOctets = 8
 	// rowStripes is in how many parts changes are told apart.
@@ -41,8 +38,8 @@ type rowCache struct {
 	changed [rowStripes]uint64
 }
 
-func newRowCache() *rowCache {
-	c := &rowCache{rows: fastcache.New(rowCacheBytes), seed: maphash.MakeSeed()}
+func newRowCache(bytes int64) *rowCache {
+	c := &rowCache{rows: fastcache.New(int(bytes)), seed: maphash.MakeSeed()}
 	c.version.Store(2)
 	return c
 }

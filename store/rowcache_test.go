@@ -108,7 +108,7 @@ func writeSome(t *testing.T, s *Store, random *rand.Rand, n uint64, names int, c
 }
 
 func TestRowsThatDoNotFitAreNotKept(t *testing.T) {
-	c := newRowCache()
+	c := newRowCache(32 << 20)
 	defer c.reset()
 	k := tableContact.key().tail("c1")
 	c.keep(k, []byte("small"), 2)
@@ -130,7 +130,7 @@ func TestRowsThatDoNotFitAreNotKept(t *testing.T) {
 
 // TestNoMemoryForRows: whoever reads learns of it as of a disk that fails, so that the node stops instead of hanging.
 func TestNoMemoryForRows(t *testing.T) {
-	c := newRowCache()
+	c := newRowCache(32 << 20)
 	c.rows = nil // as good as memory that the kernel refuses
 	err := catchFault(func() error {
 		c.keep([]byte("k"), []byte("v"), 2)

@@ -23,9 +23,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Sizes of Pebble's parts, for nodes of a few gigabytes.
+// Sizes of Pebble's parts; see also Sizes.
 const (
-	blockCacheBytes    = 128 << 20
 	memTableBytes      = 64 << 20
 	memTableStopWrites = 4
 	// walBytesPerSync has the write-ahead log, which nobody waits for, go to the disk all the
@@ -88,6 +87,7 @@ func fault(op string, err error) *Fault { return &Fault{Op: op, Err: located(err
 // for the one goroutine that applies the log.
 type Store struct {
 	baseDir string
+	sizes   Sizes
 	faults  faultReporter
 
 	// dbMu is held for reading by everyone who uses db and for writing while Restore
@@ -125,7 +125,10 @@ type Store struct {
 const InMemory = "\x00memory"
 
 // Open opens or creates the state in baseDir and finishes a restore that a crash cut off.
-func Open(baseDir string) (*Store, error) {
+func Open(baseDir string) (*Store, error) { return OpenSized(baseDir, SizesFor(defaultMemoryBytes)) }
+
+// OpenSized is Open with other sizes of the parts in memory.
+func OpenSized(baseDir string, sizes Sizes) (*Store, error) {
 	if baseDir != InMemory {
 		if err := os.MkdirAll(baseDir, 0o700); err != nil {
 			return nil, fmt.Errorf("create state folder: %w", err)
@@ -134,7 +137,7 @@ func Open(baseDir string) (*Store, error) {
 			return nil, fmt.Errorf("finish an interrupted restore in %s: %w", baseDir, err)
 		}
 	}
-	s := &Store{baseDir: baseDir, rows: newRowCache()}
+	s := &Store{baseDir: baseDir, sizes: sizes, rows: newRowCache(sizes.Rows)}
 	if err := s.openDB(); err != nil {
 		return nil, err
 	}
@@ -147,12 +150,12 @@ func (s *Store) openDB() error {
 		return fmt.Errorf("open state in %s: %w", s.baseDir, err)
 	}
 	// Pebble takes the room of its memory tables out of the cache, and keeps a second one for the next turn.
-	cache := pebble.NewCache(blockCacheBytes + 2*memTableBytes)
+	cache := pebble.NewCache(s.sizes.Blocks + 2*s.sizes.MemTable)
 	defer cache.Unref()
 	opts := &pebble.Options{
 		FS:                          &notedFS{FS: vfs.Default, dir: dir, faults: &s.faults, isScrubbing: &s.isScrubbing},
 		Cache:                       cache,
-		MemTableSize:                memTableBytes,
+		MemTableSize:                uint64(s.sizes.MemTable),
 		MemTableStopWritesThreshold: memTableStopWrites,
 		WALBytesPerSync:             walBytesPerSync,
 		L0CompactionThreshold:       l0CompactionThreshold,
@@ -209,7 +212,7 @@ func (s *Store) prepare() error {
 	}
 	s.hash = tx.storedHash()
 	names, entries := loadDirty(tx)
-	s.dirty, s.requests, s.filter = names, &requestIndex{}, newKeyFilter()
+	s.dirty, s.requests, s.filter = names, &requestIndex{}, newKeyFilter(s.sizes.Filter)
 	s.rows.reset()
 	s.txCache = newTxCache(s.db, names, s.filter, s.rows)
 	if s.replaced != nil {

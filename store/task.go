@@ -121,7 +121,11 @@ func (tx *ReadTx) PublishedAfter(tld registry.DomainName, after string, limit in
 
 // IsDirty says whether what is published at owner may be outdated.
 func (tx *ReadTx) IsDirty(tld, owner registry.DomainName) bool {
-	return tx.has(tableDirty.key().str(string(tld)).tail(string(owner)))
+	if tx.has(tableDirty.key().str(string(tld)).tail(string(owner))) {
+		return true
+	}
+	_, found := tx.backlogged(tld, owner)
+	return found
 }
 
 // PurgeAddGraceMonths removes what was counted for the limit of refunds in months before the

@@ -29,17 +29,22 @@ func (tx *Tx) RemoveTLD(t *registry.TLD) {
 	for _, part := range []table{tableZone, tableZoneChain, tableResign, tableResignOf, tableJournal, tableForeignKey} {
 		tx.delSome(part.key().str(string(t.Name)), journalWindow)
 	}
+	tx.del(tableJournalSpan.key().tail(string(t.Name)))
 	state := tx.ZoneState(t.Name)
 	state.SignedAs = ""
 	tx.putZoneState(t.Name, &state)
 	tx.PutZoneGuard(t.Name, &ZoneGuard{})
 }
 
-// ForgetLists deletes up to limit rows of the lists of labels of a TLD that is gone, and reports
-// whether there are more.
+// ForgetLists deletes up to limit rows of the lists of labels of a TLD that is gone, and some of
+// what is left of a long journal. It reports whether there are more.
 func (tx *Tx) ForgetLists(tld registry.DomainName, limit int) (more bool) {
 	for _, list := range []table{tablePremium, tablePremiumChanges, tableReserved, tableReservedWas} {
 		more = tx.delSome(list.key().str(string(tld)), limit) == limit || more
+	}
+	if tx.FeatureLevel() >= registry.LevelLargeZones {
+		const rows = 100 // of up to 400 kB each
+		more = tx.delSome(tableJournal.key().str(string(tld)), rows) == rows || more
 	}
 	return more
 }

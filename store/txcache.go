@@ -29,7 +29,7 @@ type hotRows map[string][]byte
 // isHot says whether the table's rows are few, or some of them, and read all the time.
 func isHot(t table) bool {
 	switch t {
-	case tableMeta, tableRegistrar, tableTLD, tableBalance, tableHost, tableAddGrace, tableZoneState, tablePollQueue, tableDirtyEntry, tableTask, tableNameCount:
+	case tableMeta, tableRegistrar, tableTLD, tableBalance, tableHost, tableAddGrace, tableZoneState, tablePollQueue, tableDirtyEntry, tableBacklogCount, tableJournalSpan, tableTask, tableNameCount:
 		return true
 	}
 	return false
@@ -41,7 +41,7 @@ const appliedKey = string(rune(tableLocal)) + localApplied
 // isMissed says whether rows of the hot table are looked for though they are seldom there.
 // Names of hosts are not among them: there is no end of those that do not exist.
 func isMissed(t table) bool {
-	return t == tablePollQueue || t == tableAddGrace || t == tableMeta || t == tableTask
+	return t == tablePollQueue || t == tableAddGrace || t == tableMeta || t == tableTask || t == tableBacklogCount
 }
 
 // txCache is what a transaction knows without asking the disk: its own writes, what the
@@ -63,6 +63,7 @@ type txCache struct {
 	// dirtyEntries changes as entries are applied, ahead of the commit: a transaction that is
 	// not committed makes it anew.
 	dirtyEntries dirtyEntries
+	dirtyCount   int   // names in dirtyEntries, as of the end of the last entry
 	changedDirty []int // rows of tableDirty that the entry has changed
 	packed       packed
 	floors       dueFloors
@@ -105,6 +106,10 @@ func newTxCache(db *pebble.DB, dirty *dirtyNames, filter *keyFilter, objects *ro
 // load makes anew what is ahead of the commit.
 func (m *txCache) load(entries dirtyEntries) {
 	m.dirtyEntries, m.floors, m.tlds = entries, dueFloors{}, nil
+	m.dirtyCount = 0
+	for _, names := range entries {
+		m.dirtyCount += len(names)
+	}
 }
 
 // begin makes the cache ready for a transaction.

@@ -33,6 +33,9 @@ func (tx *ReadTx) AwaitingPublication() func(tld, owner registry.DomainName) boo
 	names, _ := loadDirty(tx)
 	return func(tld, owner registry.DomainName) bool {
 		_, found := names.get(tableDirty.key().str(string(tld)).tail(string(owner)))
+		if !found {
+			_, found = tx.backlogged(tld, owner)
+		}
 		return found
 	}
 }

@@ -8,10 +8,6 @@ import (
 	"cadastre/registry"
 )
 
-// journalWindow is how many publications a zone's journal keeps; a reader that is further
-// behind loads the zone anew.
-const journalWindow = 8192
-
 // OwnerRecords is the published content of one owner name: complete uncompressed resource
 // records one after another, none if the owner is gone.
 type OwnerRecords struct {
@@ -58,24 +54,25 @@ func cutKey(what string, rest []byte) (head, tail string) {
 
 // MarkDirty notes that what is published at owner may be outdated as of the current entry.
 func (tx *Tx) MarkDirty(tld, owner registry.DomainName) {
-	tx.set(tableDirty.key().str(string(tld)).tail(string(owner)), uintRow(tx.at.Index))
+	if k := tableDirty.key().str(string(tld)).tail(string(owner)); !tx.markInBacklog(tld, owner, k) {
+		tx.set(k, uintRow(tx.at.Index))
+	}
 }
 
-// Dirty returns up to limit owners of the zone whose publication may be outdated, by
-// name; if there are more, those that have waited longest. It may know of some that became so after the view.
+// Dirty returns up to limit owners of the zone whose publication may be outdated, by name, and
+// behind them those of a backlog; if there are more, those that have waited longest. It may know of some that became so after the view.
 func (tx *ReadTx) Dirty(tld registry.DomainName, limit int) []registry.DomainName {
 	prefix := string(tableDirty.key().str(string(tld)))
 	var owners []registry.DomainName
 	for _, k := range tx.dirty.list(prefix, limit) {
 		owners = append(owners, registry.DomainName(k[len(prefix):]))
 	}
-	slices.Sort(owners)
-	return owners
+	return tx.withBacklog(tld, owners, limit)
 }
 
 // CountDirty returns how many owners of the zone wait for their publication.
 func (tx *ReadTx) CountDirty(tld registry.DomainName) uint64 {
-	return tx.dirty.count(string(tableDirty.key().str(string(tld))))
+	return tx.dirty.count(string(tableDirty.key().str(string(tld)))) + tx.countBacklog(tld)
 }
 
 // HasDirty says whether any zone has something to publish.
@@ -86,7 +83,9 @@ func (tx *ReadTx) HasDirty() bool {
 // Clean forgets that owner is dirty unless it became so after readIndex.
 func (tx *Tx) Clean(tld, owner registry.DomainName, readIndex uint64) {
 	k := tableDirty.key().str(string(tld)).tail(string(owner))
-	if value, ok := tx.get(k); ok && decodeUint("dirty name", value) <= readIndex {
+	if value, ok := tx.get(k); !ok {
+		tx.cleanBacklog(tld, owner, readIndex)
+	} else if decodeUint("dirty name", value) <= readIndex {
 		tx.del(k)
 	}
 }
@@ -153,10 +152,7 @@ func (tx *Tx) Publish(tld registry.DomainName, serial uint32, signedAs string, o
 			tx.set(k, o.RRs)
 		}
 	}
-	tx.insert(tableJournal.key().str(string(tld)).uint(z.Publications), row.out.b)
-	if z.Publications > journalWindow {
-		tx.del(tableJournal.key().str(string(tld)).uint(z.Publications - journalWindow))
-	}
+	tx.appendJournal(tld, z.Publications, row.out.b)
 	tx.putZoneState(tld, &z)
 	return added, removed
 }
@@ -169,26 +165,6 @@ func ownerRecordsFields(f *fields, o *OwnerRecords) {
 	if o.NSEC3 {
 		f.bytes(5, &o.ChainKey)
 	}
-}
-
-// Journal returns the publications after number after, oldest first, and whether the
-// journal reaches back that far.
-func (tx *ReadTx) Journal(tld registry.DomainName, after uint64) ([]Publication, bool) {
-	want := after + 1
-	var pubs []Publication
-	prefix := tableJournal.key().str(string(tld))
-	start := tableJournal.key().str(string(tld)).uint(want)
-	tx.scan(prefix, start, func(rest, value []byte) bool {
-		p := decodePublication(value)
-		p.Number = decodeUint("journal", rest)
-		if p.Number != want {
-			return false
-		}
-		want++
-		pubs = append(pubs, p)
-		return true
-	})
-	return pubs, want-1 == tx.ZoneState(tld).Publications
 }
 
 func decodePublication(value []byte) Publication {

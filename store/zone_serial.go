@@ -70,8 +70,8 @@ func (tx *ReadTx) PublicationOf(tld registry.DomainName, serial uint32) (number 
 			return z.Publications - behind, true
 		}
 	}
-	stored := min(z.Publications, journalWindow)
-	first := z.Publications - stored + 1
+	first := tx.journalSpan(tld, z.Publications).first
+	stored := z.Publications + 1 - first
 	at := sort.Search(int(stored), func(i int) bool {
 		known, _ := serialOf(first + uint64(i))
 		return uint64(z.Serial-known) <= behind

@@ -160,6 +160,30 @@ func (tx *ReadTx) ResignAt(tld, owner registry.DomainName, chainKey []byte) time
 	return time.UnixMilli(int64(decodeUint("renewal", value))).UTC()
 }
 
+// PublishedZones is the part of a state that Resign reads.
+type PublishedZones interface {
+	Published(tld, owner registry.DomainName) ([]byte, bool)
+	ChainRow(tld registry.DomainName, key []byte) ([]byte, bool)
+}
+
+// Resign gives an owner without records those that are published at it, with the signatures that
+// dnswire.Signatures describes. An NSEC3 record also gets its name. It reports whether they fit.
+func Resign(tx PublishedZones, tld registry.DomainName, o *OwnerRecords, signatures []byte) (fits bool) {
+	if len(o.RRs) > 0 {
+		return false
+	}
+	if !o.NSEC3 {
+		published, _ := tx.Published(tld, o.Owner)
+		o.RRs, fits = dnswire.WithSignatures(published, signatures)
+		return fits
+	}
+	published, _ := tx.ChainRow(tld, o.ChainKey)
+	if o.RRs, fits = dnswire.WithSignatures(published, signatures); fits {
+		o.Owner = registry.DomainName(published[1:1+int(published[0])]) + "." + tld // the first label of the first record
+	}
+	return fits
+}
+
 // putChain brings the denial chain and the renewals in step with an owner of a publication.
 func (tx *Tx) putChain(tld registry.DomainName, o *OwnerRecords) {
 	if len(o.ChainKey) > 0 {

@@ -94,7 +94,7 @@ func (r *run) Propose(_ context.Context, c *fsmpb.Command) (*fsmpb.Result, error
 	z := r.zone(registry.DomainName(p.GetTld()))
 	var sampled []*fsmpb.OwnerChange
 	if z != nil {
-		sampled = z.pick(p)
+		r.view(func(tx *store.ReadTx) { sampled = z.pick(tx, p) })
 	}
 	result, err := r.apply(c)
 	if r.err != nil {
@@ -108,9 +108,10 @@ func (r *run) Propose(_ context.Context, c *fsmpb.Command) (*fsmpb.Result, error
 
 // pick returns the changes of a publication that belong to the sample. The others are taken out of
 // the routine re-signing.
-func (z *zoneWatch) pick(p *fsmpb.ZonePublish) (sampled []*fsmpb.OwnerChange) {
+func (z *zoneWatch) pick(tx *store.ReadTx, p *fsmpb.ZonePublish) (sampled []*fsmpb.OwnerChange) {
 	added := map[bool]int{}
-	for _, c := range p.GetChanges() {
+	for _, change := range p.GetChanges() {
+		c := withRecords(tx, z.name, change)
 		owners := z.sample.Owners
 		if c.GetNsec3() {
 			owners = z.sample.Hashed
@@ -127,9 +128,18 @@ func (z *zoneWatch) pick(p *fsmpb.ZonePublish) (sampled []*fsmpb.OwnerChange) {
 			added[c.GetNsec3()]++
 			continue
 		}
-		c.ResignAtMs = 0
+		change.ResignAtMs = 0
 	}
 	return sampled
+}
+
+// withRecords returns the owner and records of a change, which may carry only new signatures.
+func withRecords(tx *store.ReadTx, tld registry.DomainName, c *fsmpb.OwnerChange) *fsmpb.OwnerChange {
+	o := store.OwnerRecords{Owner: registry.DomainName(c.GetOwner()), ChainKey: c.GetChainKey(), NSEC3: c.GetNsec3()}
+	if len(c.GetSignatures()) == 0 || !store.Resign(tx, tld, &o, c.GetSignatures()) {
+		return c
+	}
+	return &fsmpb.OwnerChange{Owner: string(o.Owner), Rrs: o.RRs, Nsec3: o.NSEC3}
 }
 
 func (r *run) published(z *zoneWatch, sampled []*fsmpb.OwnerChange) {

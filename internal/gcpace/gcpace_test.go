@@ -24,11 +24,33 @@ func TestStartYieldsToGOGCAndStopRestoresTheSetting(t *testing.T) {
 	}
 	for variable, want := range map[string]uint64{"150": own, "": maxPercent} {
 		t.Setenv("GOGC", variable)
-		stop := Start()
+		stop := Start(1 << 30)
 		during := setting()
 		stop()
 		if after := setting(); during != want || after != own {
 			t.Errorf("with GOGC=%q the setting was %d and then %d, want %d and %d", variable, during, after, want, own)
+		}
+	}
+}
+
+func TestLimitGivesWayToWhatIsInUse(t *testing.T) {
+	for live, want := range map[uint64]int64{0: 1024, 800: 1024, 1024: 1024 + 128 + 96, 8192: 8192 + 1024 + 96} {
+		if got := limitFor(live<<20, 1<<30); got != want<<20 {
+			t.Errorf("with %d MB in use the limit is %d MB, want %d", live, got>>20, want)
+		}
+	}
+}
+
+func TestStartYieldsToGOMEMLIMITAndStopRestoresTheLimit(t *testing.T) {
+	const own, given = 3 << 30, 1 << 30
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(own))
+	for variable, want := range map[string]int64{"3GiB": own, "": given} {
+		t.Setenv("GOMEMLIMIT", variable)
+		stop := Start(given)
+		during := debug.SetMemoryLimit(-1)
+		stop()
+		if after := debug.SetMemoryLimit(-1); during != want || after != own {
+			t.Errorf("with GOMEMLIMIT=%q the limit was %d and then %d, want %d and %d", variable, during, after, want, own)
 		}
 	}
 }

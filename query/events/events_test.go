@@ -301,6 +301,13 @@ func TestChangesOfAZone(t *testing.T) {
 		t.Errorf("a zone's cursor in the registry's feed: %v", err)
 	}
 	publish(8192)
+	if page, err := read(events.ZoneQuery{Serial: new(uint32(103)), Limit: 1}); err != nil || !cmp.Equal(page.Events, got[3:]) {
+		t.Errorf("after serial 103, on the same day: %+v, %v", page, err)
+	}
+	if err := w.Store.Update(func(tx *store.Tx) error { tx.SetNow(tx.Now().AddDate(0, 0, 1)); tx.Keep(); return nil }); err != nil {
+		t.Fatal(err)
+	}
+	publish(1)
 	for _, q := range []events.ZoneQuery{{After: got[2].Cursor}, {Serial: new(uint32(101))}} {
 		if _, err := read(q); events.Gone(err) != "cursor_too_old" {
 			t.Errorf("%+v: %v", q, err)

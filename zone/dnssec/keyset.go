@@ -55,6 +55,10 @@ func (s *KeySet) isAway(sig *dns.RRSIG) bool {
 // awayMark follows a key in a fingerprint that has not signed what changed lately, since it is out of reach.
 const awayMark = "?"
 
+// LacksSignatures reports whether a fingerprint has a key that has not signed everything, because it
+// was out of reach.
+func LacksSignatures(signedAs string) bool { return strings.Contains(signedAs, awayMark) }
+
 // IsShort says whether a zone that is signed as the first fingerprint is signed as the second from now on, without
 // anything signed anew: keys have gone out of reach.
 func IsShort(signedAs, want string) bool {

@@ -1,9 +1,11 @@
 package publisher
 
 import (
+	"bytes"
 	"context"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/dnswire"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -33,6 +35,10 @@ type computation struct {
 	current store.ZoneState
 	command *fsmpb.ZonePublish
 	request dnssec.Request
+	// paced counts the owners of the request that the budget pays for.
+	paced int
+	// waits is set if a sweep waits for the budget.
+	waits bool
 }
 
 // compute returns the publication that brings the zone up to date, nil if it is; with keepContent, one that signs what
@@ -54,7 +60,7 @@ func compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD, keys *dns
 	}
 	c.request.Apex = c.request.Apex || current.Beyond != 0 && current.Publications > 0
 	c.resign(sweeps)
-	more = sweeps.of[tld.Name] != nil
+	more = sweeps.of[tld.Name] != nil && !c.waits
 	if c.idle() {
 		return nil, more, nil
 	}
@@ -74,8 +80,9 @@ func compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD, keys *dns
 		}
 	}
 	for i := range changes {
-		c.command.Changes = append(c.command.Changes, ownerChange(&changes[i]))
+		c.command.Changes = append(c.command.Changes, c.ownerChange(&changes[i]))
 	}
+	sweeps.budget.spend(tld.Name, c.pacedBytes(changes))
 	return c.command, more, nil
 }
 
@@ -136,7 +143,10 @@ func (c *computation) expectedOctets(domain *registry.Domain) int {
 // resign asks for the owners whose signatures are to be made anew: those that near their end, and, while
 // the zone is not signed as it should be, the next ones of the sweep.
 func (c *computation) resign(sweeps *sweeps) {
-	owners, chainKeys := c.tx.ResignDue(c.tld.Name, c.tx.Now(), maxRenewals)
+	owners, chainKeys := c.tx.ResignDue(c.tld.Name, c.renewUntil(sweeps.budget), maxRenewals)
+	if !sweeps.budget.isSpent(c.tld.Name) { // what cannot wait runs up no debt, which would delay all else
+		c.paced = len(owners) + len(chainKeys)
+	}
 	for _, owner := range owners {
 		c.request.Apex = c.request.Apex || owner == c.tld.Name
 	}
@@ -165,7 +175,15 @@ func (c *computation) resign(sweeps *sweeps) {
 		sweeps.of[c.tld.Name] = s
 	}
 	c.command.SignedAs = p.meanwhile
-	if s.step(c, &sweeps.bounds) {
+	mayWait, before := c.mayWait(&p), c.requested()
+	if c.waits = mayWait && sweeps.budget.isSpent(c.tld.Name); c.waits {
+		return
+	}
+	done := s.step(c, &sweeps.bounds)
+	if mayWait {
+		c.paced += c.requested() - before
+	}
+	if done {
 		c.command.SignedAs, c.request.Apex = p.goal, true
 		c.request.Announce = p.goal != ""
 		if p.swap { // both chains are complete with this publication: from now on the other one proves
@@ -174,10 +192,23 @@ func (c *computation) resign(sweeps *sweeps) {
 	}
 }
 
-func ownerChange(c *dnssec.Change) *fsmpb.OwnerChange {
-	out := &fsmpb.OwnerChange{Owner: string(c.Owner), Rrs: c.RRs, ChainKey: c.ChainKey, Nsec3: c.NSEC3, Unchain: c.Unchain}
-	if !c.ResignAt.IsZero() {
-		out.ResignAtMs = c.ResignAt.UnixMilli()
+// ownerChange returns a change as the log has it: with only the signatures if nothing else changes.
+func (c *computation) ownerChange(change *dnssec.Change) *fsmpb.OwnerChange {
+	out := &fsmpb.OwnerChange{Owner: string(change.Owner), Rrs: change.RRs, ChainKey: change.ChainKey, Nsec3: change.NSEC3, Unchain: change.Unchain}
+	if change.ResignAt.IsZero() {
+		return out
+	}
+	out.ResignAtMs = change.ResignAt.UnixMilli()
+	if c.tx.FeatureLevel() < registry.LevelLargeZones {
+		return out
+	}
+	signatures := dnswire.Signatures(change.RRs)
+	short := store.OwnerRecords{Owner: change.Owner, ChainKey: change.ChainKey, NSEC3: change.NSEC3}
+	if store.Resign(c.tx, c.tld.Name, &short, signatures) && short.Owner == change.Owner && bytes.Equal(short.RRs, change.RRs) {
+		out.Rrs, out.Signatures = nil, signatures
+		if change.NSEC3 {
+			out.Owner = ""
+		}
 	}
 	return out
 }

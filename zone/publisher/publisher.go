@@ -42,6 +42,8 @@ type Publisher struct {
 	sweeps   *sweeps
 	alarms   *Alarms
 	panics   *panics.Guard
+	// bytesPerSecond is the budget of each zone; 0: DefaultBudget.
+	bytesPerSecond int64
 }
 
 // New returns a publisher over this node's proposer, state and keys.
@@ -54,6 +56,9 @@ func (p *Publisher) ReportTo(alarms *Alarms) { p.alarms = alarms }
 
 // GuardWith has panics logged and counted there.
 func (p *Publisher) GuardWith(guard *panics.Guard) { p.panics = guard }
+
+// PaceAt gives Run another budget than DefaultBudget. Settle has none.
+func (p *Publisher) PaceAt(bytesPerSecond int64) { p.bytesPerSecond = bytesPerSecond }
 
 // Settle publishes until nothing is left to publish, one zone after the other. It is for a caller
 // that has the node to itself.
@@ -88,6 +93,7 @@ type step struct {
 	hold        *fsmpb.ZoneHold    // nil: none
 	publication *fsmpb.ZonePublish // nil: none; beside a hold or an error, it keeps the last good content signed
 	more        bool               // another step may be needed at once
+	isBehind    bool               // so many names wait that the next step follows without a pause
 
 	// Set by propose.
 	isLost bool // the publication is not known to be in force
@@ -106,6 +112,7 @@ func (p *Publisher) prepare(ctx context.Context, picks func(registry.DomainName)
 			publication, more, err := p.publicationOf(ctx, tx, tld)
 			p.report(tld.Name, err)
 			s := &step{tld: tld.Name, publication: publication, more: more}
+			s.isBehind = len(publication.GetCleaned()) > 0 && tx.HasBacklog(tld.Name)
 			if held, is := errors.AsType[*heldError](err); is {
 				s.hold = held.hold // an operator decides
 			} else if err != nil && !errors.Is(err, errNoKeyYet) { // a key is on its way

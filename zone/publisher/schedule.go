@@ -10,7 +10,7 @@ import (
 
 const (
 	// minInterval spaces the publications of a zone, and the searches through all zones, under
-	// load. An idle publisher publishes at once.
+	// load. An idle publisher publishes at once, and so does one with a backlog.
 	minInterval = 50 * time.Millisecond
 	// recheckInterval is how often dirty names are looked for without a signal.
 	recheckInterval = time.Second
@@ -43,6 +43,8 @@ func (p *Publisher) Run(ctx context.Context, dirty <-chan struct{}) error {
 		underWay: make(map[registry.DomainName]time.Time), followUps: make(map[registry.DomainName]time.Time),
 		slots: make(chan struct{}, maxProposedSteps), landed: make(chan *step),
 	}
+	p.sweeps.budget = newBudget(p.bytesPerSecond, time.Now)
+	defer func() { p.sweeps.budget = nil }()
 	defer p.alarms.reset()
 	defer s.proposers.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -127,6 +129,9 @@ func (s *schedule) land(ctx context.Context, done *step) {
 	s.warn(ctx, s.conclude(done))
 	if done.publication != nil || done.err == nil { // a hold that failed is left to the next search
 		s.followUps[done.tld] = s.underWay[done.tld].Add(minInterval)
+	}
+	if done.isBehind && !done.isLost {
+		s.followUps[done.tld] = time.Now()
 	}
 	delete(s.underWay, done.tld)
 }

@@ -14,6 +14,8 @@ import (
 type sweeps struct {
 	of     map[registry.DomainName]*sweep
 	bounds sweepBounds
+	// budget paces them and renewals while Run runs.
+	budget *budget
 	// repaired are the zones that are known to hold no record that other name servers cannot read.
 	repaired map[registry.DomainName]bool
 }

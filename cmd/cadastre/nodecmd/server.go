@@ -44,7 +44,7 @@ cluster, it is being rebuilt, or it stopped because its data differs from the ot
 			if err != nil {
 				return err
 			}
-			defer gcpace.Start()()
+			defer gcpace.Start(cfg.HeapBytes())()
 			err = node.Run(cmd.Context(), cfg, a.Stderr, a.BeforeCommand)
 			if _, staysDown := errors.AsType[*node.StayDownError](err); staysDown {
 				a.Printf("cadastre: %s\n", cli.OneLine(err))

@@ -20,7 +20,7 @@ import (
 // It tells changes of a few percent apart on a machine that is busy with other things.
 func respond(ctx context.Context, rounds int, source *benchSource, delegations int, profile string) error {
 	zone, err := dnsedge.BuildZone(apex, func(add func(dnsedge.Owner) error) error {
-		_, err := source.Load(ctx, apex, add)
+		_, err := source.Load(ctx, apex, func() func(dnsedge.Owner) error { return add })
 		return err
 	})
 	if err != nil {

@@ -42,7 +42,8 @@ func (s *benchSource) Zones(context.Context) ([]dnsedge.ZoneState, error) {
 }
 
 // Load reads the owners as writeOwners wrote them. It is called once: later serials come as changes.
-func (s *benchSource) Load(_ context.Context, _ string, fn func(dnsedge.Owner) error) (uint32, error) {
+func (s *benchSource) Load(_ context.Context, _ string, newPart func() func(dnsedge.Owner) error) (uint32, error) {
+	fn := newPart()
 	f, err := os.Open(s.file)
 	if err != nil {
 		return 0, err

@@ -27,7 +27,8 @@ func (s *source) Zones(context.Context) (list []dnsedge.ZoneState, err error) {
 	return list, err
 }
 
-func (s *source) Load(_ context.Context, tld string, fn func(dnsedge.Owner) error) (serial uint32, err error) {
+func (s *source) Load(_ context.Context, tld string, newPart func() func(dnsedge.Owner) error) (serial uint32, err error) {
+	fn := newPart()
 	failed := s.w.state.View(func(tx *store.ReadTx) error {
 		name := registry.DomainName(tld)
 		serial = tx.ZoneState(name).Serial

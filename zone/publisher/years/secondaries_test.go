@@ -119,12 +119,12 @@ func (s *snapshot) Changes(from uint32, fn func(dnsedge.Change) error) (reaches 
 		return false, nil
 	}
 	reaches = s.tx.EachPublication(s.tld, number, func(p store.Publication) bool {
-		for _, o := range p.Owners {
+		for i, o := range p.Owners {
 			key := string(o.Owner)
 			if o.NSEC3 {
 				key = "\x00" + string(o.ChainKey)
 			}
-			if err = fn(dnsedge.Change{Key: key, Before: o.Before, After: o.RRs}); err != nil {
+			if err = fn(dnsedge.Change{Key: key, Before: o.Before, After: o.RRs, IsLast: i == len(p.Owners)-1}); err != nil {
 				return false
 			}
 		}

@@ -80,9 +80,17 @@ func (z *zone) apex() string { return string(z.name) + "." }
 // published takes up a publication.
 func (z *zone) published(p *fsmpb.ZonePublish) {
 	changes := make([]dnsedge.Owner, 0, len(p.GetChanges()))
-	for _, c := range p.GetChanges() {
-		changes = append(changes, dnsedge.Owner{Name: c.GetOwner(), RRs: c.GetRrs(), NSEC3: c.GetNsec3()})
-		if err := z.Put(c.GetOwner()+".", c.GetNsec3(), c.GetRrs()); err != nil {
+	var journal []store.Publication // has the records where the publication has only their signatures
+	failed := z.w.state.View(func(tx *store.ReadTx) error {
+		journal, _ = tx.Journal(z.name, tx.ZoneState(z.name).Publications-1)
+		return nil
+	})
+	if failed != nil || len(journal) != 1 || journal[0].Serial != p.GetSerial() {
+		z.w.fail("read serial %d of %s from the journal: %v", p.GetSerial(), z.name, failed)
+	}
+	for _, o := range journal[0].Owners {
+		changes = append(changes, dnsedge.Owner{Name: string(o.Owner), RRs: o.RRs, NSEC3: o.NSEC3})
+		if err := z.Put(string(o.Owner)+".", o.NSEC3, o.RRs); err != nil {
 			z.w.fail("%v", err)
 		}
 	}

@@ -1,0 +1,71 @@
+package dnsedge
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/miekg/dns"
+)
+
+// TestDifferencesInSteps sends the same changes in one step, in several, and in one for each publication.
+func TestDifferencesInSteps(t *testing.T) {
+	z := newTransferZone()
+	z.step(t, manyDelegations(20))
+	s := serveTransfers(t, z, TransferConfig{Allow: []TransferRule{fromLoopback()}}, nil)
+	whole := func() []string {
+		rrs, err := fetch(t, s, axfr(), &dns.Transfer{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return slices.Sorted(slices.Values(rrs[1:]))
+	}
+	old, from := whole(), z.serial
+	for i := range 12 {
+		z.step(t, fmt.Sprintf("name-%05d.example. 60 IN NS ns%d.net.\n", i%3, i%2), fmt.Sprintf("name-%05d.example", 3+i))
+	}
+	for limit, want := range map[int][2]int{1: {12, 12}, 2000: {2, 6}, 1 << 20: {1, 1}} {
+		var answer []string
+		stream := &recordStream{ctx: t.Context(), request: ixfr(from), session: &tsigSession{}, send: func(message []byte) error {
+			m := new(dns.Msg)
+			err := m.Unpack(message)
+			for _, rr := range m.Answer {
+				answer = append(answer, strings.Join(strings.Fields(rr.String()), " "))
+			}
+			return err
+		}}
+		steps := 0
+		err := z.Snapshot(t.Context(), "example", func(_ context.Context, state Snapshot) error {
+			return stream.differences(state, func(fn func(*diff) error) error {
+				return eachDiff(state, from, limit, func(d *diff) error { steps++; return fn(d) })
+			})
+		})
+		if got := zoneAfter(t, old, answer); err != nil || !slices.Equal(got, whole()) || steps < want[0] || steps > want[1] {
+			t.Errorf("steps of %d octets: %d, want %v; they lead to %v, %v", limit, steps, want, got, err)
+		}
+	}
+}
+
+// TestLongTransferIsStreamed has more change than one step holds, in a way that leaves little to send.
+func TestLongTransferIsStreamed(t *testing.T) {
+	z := newTransferZone()
+	text := func(i, version int) string {
+		return fmt.Sprintf("t%d.example. 60 IN TXT%s\nt%d.example. 60 IN A 192.0.2.%d\n", i, strings.Repeat(" "+strings.Repeat("x", 250), 200), i, version)
+	}
+	const names = 60
+	for i := range names {
+		z.step(t, text(i, 1))
+	}
+	from := z.serial
+	for i := range names {
+		z.step(t, text(i, 2))
+	}
+	s := serveTransfers(t, z, TransferConfig{Allow: []TransferRule{fromLoopback()}}, nil)
+	answer, err := fetch(t, s, ixfr(from), &dns.Transfer{})
+	// 6 MB make two steps. Each has two SOA records, and so has the whole.
+	if want := 2*names + 2*2 + 2; err != nil || len(answer) != want {
+		t.Errorf("%d records, want %d: %v", len(answer), want, err)
+	}
+}

@@ -1,0 +1,117 @@
+package store
+
+import (
+	"slices"
+
+	"cadastre/registry"
+)
+
+// Names that wait for publication are kept in memory (dirtyNames) up to maxDirtyInMemory. Further
+// ones, such as those of an import, are the backlog: a row each on disk. A name is in one of the
+// two, and stays there until it is clean.
+const (
+	tableBacklog      table = 0x1b // zone, owner → the index since which it is dirty
+	tableBacklogCount table = 0x1c // zone → its rows in tableBacklog, if it has any
+)
+
+// maxDirtyInMemory is what registrars change in some seconds at full load, and takes about 10 MB.
+// It is part of the rules of the state: it decides which rows are written.
+const maxDirtyInMemory = 50_000
+
+func backlogKey(tld, owner registry.DomainName) key {
+	return tableBacklog.key().str(string(tld)).tail(string(owner))
+}
+
+func (tx *ReadTx) countBacklog(tld registry.DomainName) uint64 {
+	value, found := tx.get(tableBacklogCount.key().tail(string(tld)))
+	if !found {
+		return 0
+	}
+	return decodeUint("size of a backlog", value)
+}
+
+// HasBacklog reports whether so many names of the zone wait for publication that some wait on disk.
+func (tx *ReadTx) HasBacklog(tld registry.DomainName) bool { return tx.countBacklog(tld) > 0 }
+
+func (tx *Tx) setBacklogCount(tld registry.DomainName, count uint64) {
+	if k := tableBacklogCount.key().tail(string(tld)); count == 0 {
+		tx.del(k)
+	} else {
+		tx.set(k, uintRow(count))
+	}
+}
+
+// backlogged returns the index since which an owner in the backlog is dirty.
+func (tx *ReadTx) backlogged(tld, owner registry.DomainName) (since uint64, found bool) {
+	if tx.countBacklog(tld) == 0 {
+		return 0, false
+	}
+	value, found := tx.get(backlogKey(tld, owner))
+	if !found {
+		return 0, false
+	}
+	return decodeUint("backlog", value), true
+}
+
+// markInBacklog marks an owner as dirty in the backlog if it belongs there, and reports whether it
+// does. inMemory is its key in tableDirty.
+func (tx *Tx) markInBacklog(tld, owner registry.DomainName, inMemory key) bool {
+	if _, found := tx.backlogged(tld, owner); found {
+		tx.set(backlogKey(tld, owner), uintRow(tx.at.Index))
+		return true
+	}
+	if tx.cache.dirtyCount < maxDirtyInMemory || tx.FeatureLevel() < registry.LevelLargeZones || tx.has(inMemory) {
+		return false
+	}
+	tx.set(backlogKey(tld, owner), uintRow(tx.at.Index))
+	tx.setBacklogCount(tld, tx.countBacklog(tld)+1)
+	return true
+}
+
+// cleanBacklog takes an owner out of the backlog unless it became dirty after readIndex.
+func (tx *Tx) cleanBacklog(tld, owner registry.DomainName, readIndex uint64) {
+	if since, found := tx.backlogged(tld, owner); found && since <= readIndex {
+		tx.del(backlogKey(tld, owner))
+		tx.setBacklogCount(tld, tx.countBacklog(tld)-1)
+	}
+}
+
+// backlog returns up to limit owners of the backlog. It goes round, beginning behind the one that
+// was cleaned last: each gets its turn, and the deleted rows before that need not be passed.
+func (tx *ReadTx) backlog(tld registry.DomainName, limit int) (owners []registry.DomainName) {
+	limit = int(min(uint64(limit), tx.countBacklog(tld)))
+	if limit == 0 {
+		return nil
+	}
+	prefix, last := tableBacklog.key().str(string(tld)), tx.dirty.lastCleaned(tld)
+	tx.scan(prefix, backlogKey(tld, last), func(rest, _ []byte) bool {
+		owners = append(owners, registry.DomainName(rest))
+		return len(owners) < limit
+	})
+	if len(owners) < limit {
+		tx.scan(prefix, nil, func(rest, _ []byte) bool {
+			if string(rest) < string(last) {
+				owners = append(owners, registry.DomainName(rest))
+			}
+			return string(rest) < string(last) && len(owners) < limit
+		})
+	}
+	return owners
+}
+
+// withBacklog sorts a list of dirty owners from memory and fills it up to limit with those of the
+// backlog, which get at least half of the places.
+func (tx *ReadTx) withBacklog(tld registry.DomainName, owners []registry.DomainName, limit int) []registry.DomainName {
+	more := tx.backlog(tld, max(limit-len(owners), limit/2))
+	owners = owners[:min(len(owners), limit-len(more))]
+	slices.Sort(owners)
+	if len(more) == 0 {
+		return owners
+	}
+	// Memory may be newer than the view, in which the same name is still in the backlog.
+	more = slices.DeleteFunc(more, func(owner registry.DomainName) bool {
+		_, found := slices.BinarySearch(owners, owner)
+		return found
+	})
+	return append(owners, more...)
+}

@@ -1,0 +1,33 @@
+package store
+
+// defaultMemoryBytes is the memory that Open sizes the caches for.
+const defaultMemoryBytes = 4 << 30
+
+// Sizes are those of the store's parts in memory, in bytes. Each is taken as it fills.
+type Sizes struct {
+	// Rows holds domains, hosts and contacts as they are stored. A million domains take 320 MB.
+	Rows int64
+	// Blocks holds blocks of the database's files, and MemTable is each of its two write buffers.
+	Blocks, MemTable int64
+	// Filter bounds the filter of keys, which takes about 8 bytes for each domain.
+	Filter int64
+}
+
+// SizesFor shares out the memory of a node. From 2 GB on, the store takes less than a quarter.
+func SizesFor(memoryBytes int64) Sizes {
+	const mb = 1 << 20
+	return Sizes{
+		Rows:     max(32*mb, memoryBytes/12), // the row cache has no smaller size
+		Blocks:   max(8*mb, memoryBytes/32),
+		MemTable: min(memTableBytes, max(8*mb, memoryBytes/32)),
+		Filter:   memoryBytes / 32,
+	}
+}
+
+// OutsideHeap returns how much of it the garbage collector does not see.
+func (s Sizes) OutsideHeap() int64 {
+	if !isPebbleOutsideHeap {
+		return s.Rows
+	}
+	return s.Rows + s.Blocks + 2*s.MemTable
+}

@@ -1,0 +1,107 @@
+package publisher
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/zone/dnssec"
+)
+
+const (
+	// DefaultBudget is how many bytes of records a second are signed again in one zone. That is about
+	// 400 signatures, twenty times what ten million names need for their renewals.
+	DefaultBudget = 128 << 10
+	// budgetBurst is for how long an unused budget is saved up.
+	budgetBurst = 10 * time.Second
+	// The budget delays a renewal by at most maxRenewalDelay, and by at most one part in
+	// renewalDelayShare of the time that its signature still has when it is due.
+	maxRenewalDelay   = 6 * time.Hour
+	renewalDelayShare = 16
+)
+
+// budget paces the renewals and sweeps of each zone, so that replicas and secondaries behind slow
+// links keep up. What registrars change never waits for it. The nil budget paces nothing.
+type budget struct {
+	bytesPerSecond int64
+	now            func() time.Time
+	// paidAt is when the budget will have paid for what a zone has published.
+	paidAt map[registry.DomainName]time.Time
+}
+
+func newBudget(bytesPerSecond int64, now func() time.Time) *budget {
+	return &budget{bytesPerSecond: cmp.Or(bytesPerSecond, DefaultBudget), now: now, paidAt: make(map[registry.DomainName]time.Time)}
+}
+
+// isSpent reports whether the zone has to wait.
+func (b *budget) isSpent(tld registry.DomainName) bool {
+	return b != nil && b.now().Before(b.paidAt[tld])
+}
+
+// spend notes bytes that the zone publishes.
+func (b *budget) spend(tld registry.DomainName, bytes int) {
+	if b == nil || bytes == 0 {
+		return
+	}
+	from := b.now().Add(-budgetBurst)
+	if paid := b.paidAt[tld]; paid.After(from) {
+		from = paid
+	}
+	b.paidAt[tld] = from.Add(time.Duration(bytes) * time.Second / time.Duration(b.bytesPerSecond))
+}
+
+// renewUntil returns the time up to which due signatures are renewed now.
+func (c *computation) renewUntil(b *budget) time.Time {
+	if !b.isSpent(c.tld.Name) {
+		return c.tx.Now()
+	}
+	return c.tx.Now().Add(-min(maxRenewalDelay, policy.SignatureRefresh(c.tld)/renewalDelayShare))
+}
+
+// mayWait reports whether a sweep may take its time: the zone validates meanwhile, and no key is
+// distrusted or out of reach. A change of opt-out does not, because the state has no record of how
+// far it has come.
+func (c *computation) mayWait(p *signingPlan) bool {
+	current := c.current.SignedAs
+	if !isWhole(current) || c.keys == nil || len(c.keys.Away) > 0 || dnssec.LacksSignatures(current) {
+		return false
+	}
+	had, _, _, signers := chainsOf(current)
+	shown := 0
+	for _, key := range c.keys.Published {
+		if dnssec.SignsAs(current, key) {
+			shown++
+		}
+	}
+	if shown < len(strings.Fields(signers)) {
+		return false
+	}
+	gets, _, _, _ := chainsOf(p.goal)
+	if had != gets && kindOf(had) == kindOf(gets) {
+		return false
+	}
+	keys := c.tx.ZoneKeys(c.tld.Name)
+	return !slices.ContainsFunc(keys, func(k registry.ZoneKey) bool {
+		return k.Emergency && k.State != registry.KeyRemoved && slices.ContainsFunc(keys, func(old registry.ZoneKey) bool {
+			return old.ID == k.Replaces && old.State != registry.KeyRemoved
+		})
+	})
+}
+
+// pacedBytes returns the share of the changes that renewals and sweeps which wait have asked for.
+func (c *computation) pacedBytes(changes []dnssec.Change) int {
+	if c.paced == 0 {
+		return 0
+	}
+	bytes := 0
+	for i := range changes {
+		bytes += len(changes[i].RRs)
+	}
+	return bytes * c.paced / c.requested()
+}
+
+// requested counts the owners that the publication is to look at.
+func (c *computation) requested() int { return len(c.request.Owners) + len(c.request.ChainKeys) }
