@@ -79,6 +79,10 @@ func applicationMessage(tx *store.ReadTx, a *registry.Application) *clusterpb.Ap
 	if row, found := tx.LedgerRow(a.ReservedRow); found {
 		out.PriceMinor = row.AmountMinor
 	}
+	out.SignedMarkId = a.Domain.Trademark.SignedMarkID()
+	if mark, found := tx.MarkContent(a.ID); found {
+		out.MarkName, out.Marks = mark.Name, 1
+	}
 	for i := range a.Codes {
 		code := &a.Codes[i]
 		if code.Code != "" {

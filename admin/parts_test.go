@@ -131,6 +131,8 @@ func smallLists() map[protoreflect.Name]string {
 		"Execute": oneCommand, "CreateToken": oneCommand, "DecideProposal": oneCommand,
 		"KeyList": oneZone, "KeyRoll": oneZone, "KeyImport": oneZone,
 		"ZoneImport":      "a result for each command of the request",
+		"TmchStatus":      "four lists, and some lines for each TLD in its launch",
+		"TmchEntries":     "one page of short entries",
 		"CountMisfits":    "a row for each setting",
 		"ZoneSecondaries": "the secondaries in the node's configuration file",
 		"ReadObject":      "the facts of one object",

@@ -135,6 +135,8 @@ var operatorMethods = []string{
 	clusterpb.Admin_ZoneSecondaries_FullMethodName,
 	clusterpb.Admin_ZoneStatus_FullMethodName,
 	clusterpb.Admin_EscrowStatus_FullMethodName,
+	clusterpb.Admin_TmchStatus_FullMethodName,
+	clusterpb.Admin_TmchEntries_FullMethodName,
 	clusterpb.Admin_ExplainName_FullMethodName,
 	clusterpb.Admin_TestDelegation_FullMethodName,
 	clusterpb.Admin_ZoneHealth_FullMethodName,
@@ -294,6 +296,9 @@ func mayPropose(command *fsmpb.Command) error {
 		return nil
 	case fsmpb.ActorKind_ACTOR_KIND_SYSTEM:
 		if command.GetOutboxLease() != nil || command.GetWebhookProgress() != nil {
+			return nil
+		}
+		if command.GetTmchLoad() != nil || command.GetLordnStep() != nil || command.GetReportSent().GetLease() != nil {
 			return nil
 		}
 		if command.GetMailStep() != nil || command.GetMailConfirm() != nil || command.GetRegistrarTestPass() != nil {

@@ -57,6 +57,7 @@ var listMethods = []string{
 	clusterpb.Admin_MaintenanceList_FullMethodName,
 	clusterpb.Admin_MaintenanceShow_FullMethodName,
 	clusterpb.Admin_Overview_FullMethodName,
+	clusterpb.Admin_TmchStatus_FullMethodName,
 	clusterpb.Admin_Webhooks_FullMethodName,
 	clusterpb.Admin_ReadObject_FullMethodName,
 	clusterpb.Admin_ZoneSecondaries_FullMethodName,

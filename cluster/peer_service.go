@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -217,6 +218,9 @@ func requireOwnSteps(nodeID string, commands []*fsmpb.Command) error {
 		}
 		if node := command.GetOutboxLease().GetNode() + command.GetWebhookProgress().GetNode(); node != "" && node != nodeID {
 			return Refuse(registry.CodeAuthorization, "node", node, "a node can speak for itself only")
+		}
+		if lease := cmp.Or(command.GetTmchLoad().GetLease(), command.GetLordnStep().GetLease(), command.GetReportSent().GetLease()); lease != nil && lease.GetNode() != nodeID {
+			return Refuse(registry.CodeAuthorization, "node", lease.GetNode(), "a node can speak for itself only")
 		}
 		if step := command.GetEscrowStep(); step != nil && step.GetNode() != nodeID {
 			return Refuse(registry.CodeAuthorization, "node", step.GetNode(), "a node can speak for itself only")

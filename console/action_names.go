@@ -47,6 +47,7 @@ func newActionNames() actionNames {
 		"escrow_send": "Deposit ordered", "escrow_step": "Deposit under way", "report_sent": "Report sent to ICANN", "freeze": "Registrars' changes frozen or unfrozen",
 		"cluster_init": "Cluster created", "clock_set": "Clock set", "trust_put": "Trusted CAs changed", "operator_revoke": "Certificate revoked", "node_role": "Node's role changed",
 		"host_return": "Name given back", "keyrelay_create": "Keys relayed", "auth_info_failure": "Wrong transfer code given", "poll_ack": "Message acknowledged",
+		"tmch_authority": "Clearinghouse's CA set", "tmch_load": "Trademark list loaded", "lordn_step": "Clearinghouse told", "lordn_decide": "Rejected reports decided",
 		"webhook_set": "Webhook set", "webhook_remove": "Webhook removed", "webhook_test": "Webhook tested", "webhook_progress": "Webhooks delivered",
 		"outbox_hold": "Webhooks and mail stopped or resumed", "outbox_lease": "Sending node chosen",
 		"session_open": "Logged in", "session_use": "Login used", "login_refuse": "Login refused",

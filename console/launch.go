@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/epp/eppxml"
 	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
@@ -28,6 +29,7 @@ func launchRoutes() []route {
 	listed.Registrar = []registry.PersonRole{registry.TechnicalRole}
 	return []route{
 		{Path: "/launch", Access: listed, List: listApplications},
+		{Path: "/clearinghouse", Access: access{Staff: registry.ViewerRole}, List: listClearinghouse},
 		{Path: "/launch/{name}", Access: staffOfTLD(registry.ViewerRole), Page: showCompetitors},
 		{Path: "/launch/decide/{verb}", Access: staffOfTLD(registry.PolicyRole), Change: decideApplications},
 	}
@@ -86,6 +88,9 @@ func listApplications(req *request) (*list, error) {
 	l := &list{Head: head{Title: "Launch"}, Filters: []field{{Name: "q", Label: "Begins with"}, states}, Empty: "No such application waits.",
 		Columns: []column{{Name: "name", Label: "Name"}, {Name: "registrar", Label: "Registrar"}, {Name: "phase", Label: "Phase"},
 			{Name: "status", Label: "State"}, {Name: "created_at", Label: "Applied"}, {Name: "id", Label: "Application"}}}
+	if req.may("/clearinghouse") {
+		l.Head.Actions = []link{{Text: "Trademark Clearinghouse", URL: "/clearinghouse"}}
+	}
 	for _, d := range launchDecisions {
 		l.Bulk = append(l.Bulk, link{Text: upperFirst(d.verb), URL: pathTo("launch", "decide", d.verb)})
 	}
@@ -129,6 +134,7 @@ type competitor struct {
 	*registry.Application
 	State    cell
 	SetAside string
+	Marks    []eppxml.MarkRight
 	Actions  []link
 }
 
@@ -141,7 +147,7 @@ func showCompetitors(req *request) error {
 			if !req.seesTLD(a.Domain.TLD) {
 				return false
 			}
-			r := competitor{Application: a, State: applicationState(a.Status, a.StatusName)}
+			r := competitor{Application: a, State: applicationState(a.Status, a.StatusName), Marks: marksOf(tx, a)}
 			if price, found := tx.LedgerRow(a.ReservedRow); found {
 				r.SetAside = formatAmount(price.AmountMinor) + " " + price.Currency
 			}

@@ -205,6 +205,8 @@ func extensionOf(element string) string {
 		return eppxml.NSIDN
 	case "fee", "currency", "command":
 		return eppxml.NSFee
+	case "signedMark":
+		return eppxml.NSSignedMark
 	case "phase", "applicationID", "codeMark", "notice", "noticeID", "notAfter", "acceptedDate":
 		return eppxml.NSLaunch
 	case "kind", "identity", "check", "field", "method", "reference":

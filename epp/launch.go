@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"cadastre/epp/eppxml"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -42,13 +43,17 @@ const maxShownOctets = 255
 // client says or, if it does not, as the phase is (RFC 8334 section 3.3).
 func (c *call) launchCreate(ctx context.Context, q *eppxml.DomainCreate) (*commandResult, error) {
 	given := c.extensions.launchCreate
-	if len(given.Signed) > 0 {
-		return nil, &refusal{code: codeParameterPolicy, value: eppxml.Value{NS: eppxml.NSLaunch, Name: "create"},
-			reason: "signed marks are not validated here; give a code or an unsigned mark with an application, where the phase takes them"}
-	}
 	command, err := c.domainCreateCommand(q)
 	if err != nil {
 		return nil, err
+	}
+	mark, err := c.verifiedMark(ctx, given.Signed)
+	if err != nil {
+		return nil, err
+	}
+	var content registry.MarkContent // a registration keeps none of it, so it stays out of the log
+	if mark != nil {
+		command.SignedMark, content = fsm.SignedMarkToProto(mark), mark.Content
 	}
 	command.LaunchPhase = phaseName(given.Phase)
 	for i := range given.Notices {
@@ -64,7 +69,7 @@ func (c *call) launchCreate(ctx context.Context, q *eppxml.DomainCreate) (*comma
 		}
 	}
 	if applies {
-		return c.launchApplicationCreate(ctx, command)
+		return c.launchApplicationCreate(ctx, command, content)
 	}
 	if len(given.Codes) > 0 {
 		return nil, refuse(registry.CodeParameterPolicy, "codeMark", "", "codes and marks come with applications, not with registrations")

@@ -10,9 +10,9 @@ import (
 )
 
 // launchApplicationCreate applies for a name.
-func (c *call) launchApplicationCreate(ctx context.Context, domain *fsmpb.DomainCreate) (*commandResult, error) {
+func (c *call) launchApplicationCreate(ctx context.Context, domain *fsmpb.DomainCreate, signed registry.MarkContent) (*commandResult, error) {
 	given := c.extensions.launchCreate
-	command := &fsmpb.LaunchApplicationCreate{Domain: domain}
+	command := &fsmpb.LaunchApplicationCreate{Domain: domain, MarkName: signed.Name, Mark: signed.Document}
 	for i := range given.Codes {
 		code := &given.Codes[i]
 		command.Codes = append(command.Codes, &fsmpb.LaunchCode{Code: code.Code, ValidatorId: code.ValidatorID, Mark: code.Mark})
@@ -65,7 +65,7 @@ func (c *call) launchApplicationInfo(ctx context.Context, q *eppxml.DomainInfo) 
 		info := publicDomainInfo(tx, domain, eppxml.HostsDelegated)
 		addFullDomainInfo(info, domain)
 		a.data = eppxml.AppendDomainInfData(nil, info)
-		a.extensions = append(shownSecurity(domain), shownApplication(application, asked.IncludeMark))
+		a.extensions = append(shownSecurity(domain), shownApplication(tx, application, asked.IncludeMark))
 		if tld, found := tx.TLD(domain.TLD); found {
 			a.extensions = append(a.extensions, c.shownTTLs(tld, registry.KindDomain, domain.TTLs)...)
 		}
@@ -74,10 +74,13 @@ func (c *call) launchApplicationInfo(ctx context.Context, q *eppxml.DomainInfo) 
 	return a, err
 }
 
-func shownApplication(application *registry.Application, includeMark bool) extensionData {
+func shownApplication(tx *store.ReadTx, application *registry.Application, includeMark bool) extensionData {
 	data := &eppxml.LaunchInfData{
 		Phase: eppxml.LaunchPhase(application.Phase), ApplicationID: application.ID,
 		Status: application.Status.String(), StatusName: application.StatusName,
+	}
+	if signed, found := tx.MarkContent(application.ID); found && includeMark {
+		data.Marks = append(data.Marks, signed.Document)
 	}
 	for i := range application.Codes {
 		if mark := application.Codes[i].Mark; includeMark && len(mark) > 0 {

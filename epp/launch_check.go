@@ -10,7 +10,6 @@ import (
 )
 
 // launchClaimsCheck answers a claims or trademark check (RFC 8334 sections 3.1.1 and 3.1.3).
-// No list of claims is loaded, so that there are none to any name.
 func (c *call) launchClaimsCheck(ctx context.Context, q *eppxml.DomainCheck) (*commandResult, error) {
 	if err := checkCount(len(q.Names)); err != nil {
 		return nil, err
@@ -25,10 +24,11 @@ func (c *call) launchClaimsCheck(ctx context.Context, q *eppxml.DomainCheck) (*c
 		return nil, refuse(registry.CodeParameterMissing, "phase", "", "a claims check must name a phase (RFC 8334 section 3.1.1)")
 	}
 	data := &eppxml.LaunchChkData{Phase: asked.Phase}
-	for _, name := range q.Names {
-		data.Names = append(data.Names, eppxml.LaunchClaim{Name: name})
-	}
 	err := c.view(ctx, func(tx *store.ReadTx) error {
+		for _, name := range q.Names {
+			key := claimKey(tx, name)
+			data.Names = append(data.Names, eppxml.LaunchClaim{Name: name, Exists: key != "", Key: key})
+		}
 		if asked.Phase == nil {
 			return nil
 		}

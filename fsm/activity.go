@@ -66,6 +66,9 @@ func (k *checker) reportSent(c *fsmpb.ReportSent) {
 
 // reportSent notes that ICANN has accepted a monthly report.
 func (r *applier) reportSent(c *fsmpb.ReportSent) (*fsmpb.Result, error) {
+	if err := r.requireSender(c.GetLease()); err != nil {
+		return nil, err
+	}
 	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
 		return nil, err

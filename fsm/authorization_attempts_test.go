@@ -6,7 +6,7 @@ import (
 
 // authorizationAttempts are the rows of the table of authorisations.
 func authorizationAttempts() []attempt {
-	given := slices.Concat(clusterAttempts(), operatorAttempts(), contactAttempts(), hostAttempts(), domainAttempts(), transferAttempts(), orgAttempts(), listAttempts(), webhookAttempts(), launchAttempts(), keyAttempts(), importAttempts())
+	given := slices.Concat(clusterAttempts(), operatorAttempts(), contactAttempts(), hostAttempts(), domainAttempts(), transferAttempts(), orgAttempts(), listAttempts(), webhookAttempts(), launchAttempts(), trademarkAttempts(), keyAttempts(), importAttempts())
 	return append(given, relationAttempts(given)...)
 }
 

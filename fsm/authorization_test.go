@@ -250,6 +250,8 @@ func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 		"cluster_init":     true, // in court, once in the life of a cluster
 		"erasure_repeat":   true, // in TestErasureRepeatedInAnOlderState
 		"host_return":      true, // in testdata/sacrificial.txt, years after a purge
+		"lordn_step":       true, // in the tests of outbox/tmch
+		"lordn_decide":     true, // there too
 		"numbers_raise":    true, // in TestNumbersJump
 		"webhook_progress": true, // in the tests of outbox/webhook
 		"zone_keys_adopt":  true, // in TestKeysAreAdopted

@@ -121,7 +121,7 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"call_end":            row(6, fromOperatorCall|forAnyStaff, (*checker).callEnd, (*applier).callEnd),
 	"freeze":              row(5, fromOperator, (*checker).freeze, (*applier).freeze),
 	"tick":                row(4, fromCluster, (*checker).tick, (*applier).tick),
-	"report_sent":         row(5, fromOperatorCall, (*checker).reportSent, (*applier).reportSent),
+	"report_sent":         row(5, fromOperatorCall|fromCluster, (*checker).reportSent, (*applier).reportSent),
 	"clock_set":           row(4, fromOperator, (*checker).clockSet, (*applier).clockSet),
 
 	// Registrars and what they may know.
@@ -210,6 +210,12 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"servers_follow":          row(6, fromCluster, (*checker).serversFollow, (*applier).serversFollow),
 	"delegation_report":       row(6, fromCluster, (*checker).delegationReport, (*applier).delegationReport),
 	"keyrelay_create":         row(4, fromRegistrar, (*checker).keyrelayCreate, (*applier).keyrelayCreate),
+
+	// The Trademark Clearinghouse.
+	"tmch_authority": row(6, fromOperator, (*checker).tmchAuthority, (*applier).tmchAuthority),
+	"tmch_load":      row(6, fromOperator|fromCluster, (*checker).tmchLoad, (*applier).tmchLoad),
+	"lordn_step":     row(6, fromCluster, (*checker).lordnStep, (*applier).lordnStep),
+	"lordn_decide":   row(6, fromOperator, (*checker).lordnDecide, (*applier).lordnDecide),
 
 	// Webhooks, and what they share with mail.
 	"outbox_lease":     row(6, fromCluster, (*checker).outboxLease, (*applier).outboxLease),

@@ -258,6 +258,10 @@ func redactMessage(m protoreflect.Message, r *store.Redaction) {
 			}
 		case field.Message() != nil:
 			redactMessage(m.Get(field).Message(), r)
+		case m.Descriptor().Name() == "ClaimsNotice" && field.Kind() == protoreflect.StringKind:
+			text := m.Get(field).String()
+			r.Whole(&text)
+			m.Set(field, protoreflect.ValueOfString(text))
 		case field.Name() == "mark":
 			mark := m.Get(field).Bytes()
 			r.Document(&mark)

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"slices"
+	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -30,6 +31,7 @@ func (r *applier) domainCreate(c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
 	domain.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
 	r.chargeDropFee(tld, domain, o.dropFee)
 	r.countAdd(domain)
+	r.queueLordn(domain, time.Time{})
 	r.spendToken(o.token, domain.Name)
 	r.setDelegation(nil, domain)
 	if tld.Policy.SacrificialDomain != "" {

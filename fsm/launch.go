@@ -27,14 +27,17 @@ func (r *applier) requireRegistrationPhase(o *offer, c *fsmpb.DomainCreate) erro
 	return r.noteNotices(o, phase, c)
 }
 
-// noteNotices checks the claims notices of a create and keeps them with the domain.
+// noteNotices checks the claims notices and the signed mark of a create and keeps them with the domain.
 func (r *applier) noteNotices(o *offer, phase *registry.LaunchPhase, c *fsmpb.DomainCreate) error {
 	for _, n := range c.GetClaimsNotices() {
 		o.domain.ClaimsNotices = append(o.domain.ClaimsNotices, registry.ClaimsNotice{
 			ID: n.GetId(), ValidatorID: n.GetValidatorId(), NotAfter: optionalInstant(n.GetNotAfterMs()), AcceptedAt: optionalInstant(n.GetAcceptedAtMs()),
 		})
 	}
-	return policy.CheckNotices(phase, o.domain.ClaimsNotices, r.now)
+	if err := policy.CheckNotices(phase, o.domain.ClaimsNotices, r.now); err != nil {
+		return err
+	}
+	return r.noteTrademark(o, phase, c)
 }
 
 // ownApplication returns an application of the acting registrar that is not decided, given
@@ -74,6 +77,7 @@ func launchPhasesFromProto(phases []*fsmpb.LaunchPhase) []registry.LaunchPhase {
 		out = append(out, registry.LaunchPhase{
 			Phase: phaseFromProto(p.GetPhase()), StartsAt: optionalInstant(p.GetStartsAtMs()), EndsAt: optionalInstant(p.GetEndsAtMs()),
 			Applications: p.GetApplications(), NoticeRequired: p.GetNoticeRequired(),
+			IsFirstComeSunrise: p.GetFirstComeSunrise(), IsQualifiedLaunch: p.GetQualifiedLaunch(), NoticeHours: p.GetNoticeHours(),
 		})
 	}
 	return out
@@ -85,6 +89,7 @@ func launchPhasesToProto(phases []registry.LaunchPhase) []*fsmpb.LaunchPhase {
 		p := &phases[i]
 		message := &fsmpb.LaunchPhase{
 			Phase: &fsmpb.LaunchPhaseName{Type: p.Type, Name: p.Name}, Applications: p.Applications, NoticeRequired: p.NoticeRequired,
+			FirstComeSunrise: p.IsFirstComeSunrise, QualifiedLaunch: p.IsQualifiedLaunch, NoticeHours: p.NoticeHours,
 		}
 		if !p.StartsAt.IsZero() {
 			message.StartsAtMs = p.StartsAt.UnixMilli()

@@ -24,7 +24,8 @@ func (r *applier) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 	if !phase.Applications {
 		return nil, refuse(registry.CodeParameterPolicy, "phase", phase.Type, "the phase %s takes registrations, not applications", phase.Phase)
 	}
-	if err := policy.CheckCodes(phase, len(c.GetCodes())); err != nil {
+	isSigned := c.GetDomain().GetSignedMark() != nil
+	if err := policy.CheckCodes(phase, len(c.GetCodes())); err != nil && !isSigned {
 		return nil, err
 	}
 	if err := r.noteNotices(o, phase, c.GetDomain()); err != nil {
@@ -57,6 +58,9 @@ func (r *applier) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 	a.Links = r.linksOf(a, &a.Domain, namedBy(&a.Domain))
 	r.spendToken(o.token, o.domain.Name)
 	r.tx.PutApplication(a)
+	if isSigned {
+		r.tx.PutMarkContent(a.ID, &registry.MarkContent{Name: c.GetMarkName(), Document: c.GetMark()})
+	}
 	result := r.createdResult(o.domain.ROID)
 	result.Code, result.ApplicationId = uint32(registry.CodeOKPending), a.ID
 	r.settled(result, o.tld, o.price, o.years)
@@ -165,6 +169,7 @@ func (r *applier) allocate(a *registry.Application) error {
 	domain.CreatedAt, domain.ExpiresAt = r.now, policy.AddYears(r.now, a.PeriodYears)
 	domain.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
 	r.countAdd(&domain)
+	r.queueLordn(&domain, a.Domain.CreatedAt)
 	r.setDelegation(nil, &domain)
 	if tld.Policy.SacrificialDomain != "" {
 		r.returnHosts(&domain)

@@ -36,6 +36,8 @@ func baseVersion(tx *store.ReadTx, command *fsmpb.Command) string {
 		return tx.PersonDigest(registry.RegistrarID(c.ApiTokenCreate.GetRegistrar()), subject)
 	case *fsmpb.Command_ApprovalRules:
 		return tx.ApprovalRulesDigest()
+	case *fsmpb.Command_TmchAuthority:
+		return versionOfAuthority(tx)
 	case *fsmpb.Command_RetentionSet:
 		return versionOfRetention(tx)
 	case *fsmpb.Command_ContactErase:

@@ -133,6 +133,7 @@ func (r *applier) grantCreate(tld *registry.TLD, d *registry.Domain) {
 	next.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
 	r.chargeDropFee(tld, &next, d.Pending.DropFeeMinor)
 	r.countAdd(&next)
+	r.queueLordn(&next, d.CreatedAt)
 	r.setDelegation(d, &next)
 	r.adoptHosts(&next)
 	r.tellDecision(d, true)

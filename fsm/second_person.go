@@ -186,7 +186,7 @@ func otherApprovalGroup(command *fsmpb.Command, rules *registry.ApprovalRules) r
 		return 0
 	case *fsmpb.Command_CaseClose, *fsmpb.Command_CaseRelease:
 		return registry.ApproveUnlock
-	case *fsmpb.Command_TldPut, *fsmpb.Command_TldRemove:
+	case *fsmpb.Command_TldPut, *fsmpb.Command_TldRemove, *fsmpb.Command_TmchAuthority:
 		return registry.ApproveTLD
 	case *fsmpb.Command_PremiumLoad:
 		rows = len(c.PremiumLoad.GetNames())

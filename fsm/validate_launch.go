@@ -22,6 +22,8 @@ func (k *checker) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) {
 	k.domainCreate(c.GetDomain())
 	k.roid(c.GetApplicationRoid())
 	k.launchCodes(c.GetCodes())
+	k.require(c.GetDomain().GetSignedMark() == nil || len(c.GetCodes()) == 0, "codeMark", "", "an application brings codes or a signed mark, not both")
+	k.require(len(c.GetMark()) <= maxMarkOctets && len(c.GetMarkName()) <= maxMarkOctets, "signedMark", "", "a mark is longer than %d bytes", maxMarkOctets)
 }
 
 func (k *checker) launchApplicationUpdate(c *fsmpb.LaunchApplicationUpdate) {

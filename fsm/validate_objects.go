@@ -135,6 +135,7 @@ func (k *checker) domainCreate(c *fsmpb.DomainCreate) {
 	k.presentedToken(c.GetAllocationTokenSha256())
 	k.launchPhase(c.GetLaunchPhase())
 	k.claimsNotices(c.GetClaimsNotices())
+	k.signedMark(c.GetSignedMark())
 }
 
 func (k *checker) domainUpdate(c *fsmpb.DomainUpdate) {

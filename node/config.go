@@ -39,6 +39,7 @@ type Config struct {
 	Backup    BackupConfig    `toml:"backup,omitempty" doc:"A node can save a backup of the registry once a day."`
 	Rehearsal RehearsalConfig `toml:"rehearsal,omitempty" doc:"A node can run a copy of the registry forward, to find trouble before its day."`
 	Escrow    EscrowConfig    `toml:"escrow,omitempty" doc:"A node needs these secrets to send escrow deposits and ICANN reports. A node without them sends none."`
+	TMCH      TMCHConfig      `toml:"tmch,omitempty" doc:"One node at a time fetches the lists of the Trademark Clearinghouse and reports registrations to it. A node without these settings never contacts it."`
 	Webhooks  WebhooksConfig  `toml:"webhooks,omitempty" doc:"One node at a time delivers events to the webhooks of staff and registrars."`
 	Keys      KeysConfig      `toml:"keys" doc:"These settings protect the private DNSSEC keys. Only voters hold such keys."`
 	Autopilot AutopilotConfig `toml:"autopilot" doc:"The leader promotes a node that joined as a voter once that node is healthy."`
@@ -239,7 +240,7 @@ func (c *Config) validate() error {
 	if c.Gossip.Listen != "" && c.Gossip.KeyFile == "" {
 		return errors.New(`key "gossip.key_file" is required while "gossip.listen" is set`)
 	}
-	if err := errors.Join(c.validateMemory(), c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate(), c.Mail.validate(), c.Webhooks.validate()); err != nil {
+	if err := errors.Join(c.validateMemory(), c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate(), c.TMCH.validate(), c.Mail.validate(), c.Webhooks.validate()); err != nil {
 		return err
 	}
 	for _, a := range []addressKey{{"raft.advertise", c.advertisedRaft()}, {"grpc.advertise", c.advertisedGRPC()}} {

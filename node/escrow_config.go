@@ -14,6 +14,7 @@ type EscrowConfig struct {
 	SSHKeyFile       string `toml:"ssh_key_file" is:"file" doc:"This file has the SSH private key with which the node logs in to SFTP servers. It needs pgp_key_file."`
 	ICANNURL         string `toml:"icann_url" doc:"The node sends reports to this address of ICANN. If it is empty, the node sends no reports."`
 	ICANNPasswordDir string `toml:"icann_password_dir" is:"file" doc:"This directory has one file for each TLD, named after the TLD, with its password at ICANN. It is required if icann_url is set."`
+	ManualReports    bool   `toml:"manual_reports" doc:"If true, this node sends monthly reports only when \"cadastre report send\" asks for it. Otherwise it sends those of each TLD that has a password, a day after the month."`
 }
 
 func (c *EscrowConfig) validate() error {

@@ -41,6 +41,7 @@ type nodeCollector struct {
 	storage   *storageDescs
 	backup    *backupDescs
 	escrow    *escrowDescs
+	tmch      *tmchDescs
 	outbox    *outboxDescs
 	prober    *proberDescs
 	mail      *mailDescs
@@ -75,6 +76,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		node:    n,
 		storage: newStorageDescs(desc), backup: newBackupDescs(desc), escrow: newEscrowDescs(desc), prober: newProberDescs(desc),
 		work:               newRaftDescs(desc),
+		tmch:               newTMCHDescs(desc),
 		outbox:             newOutboxDescs(desc),
 		transfers:          newTransferDescs(desc),
 		dnsVolume:          newDNSDescs(desc),
@@ -140,6 +142,7 @@ func (c *nodeCollector) Collect(out chan<- prometheus.Metric) {
 	c.collectPart(out, "storage", func(out chan<- prometheus.Metric) { c.storage.collect(out, n) })
 	c.collectPart(out, "backup", func(out chan<- prometheus.Metric) { c.backup.collect(out, n) })
 	c.collectPart(out, "escrow", func(out chan<- prometheus.Metric) { c.escrow.collect(out, n) })
+	c.collectPart(out, "tmch", func(out chan<- prometheus.Metric) { c.tmch.collect(out, n) })
 	c.collectPart(out, "outbox", func(out chan<- prometheus.Metric) { c.outbox.collect(out, n) })
 	c.collectPart(out, "prober", func(out chan<- prometheus.Metric) { c.prober.collect(out, n) })
 	c.collectPart(out, "mail", func(out chan<- prometheus.Metric) { c.mail.collect(out, n) })

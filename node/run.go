@@ -64,6 +64,7 @@ func (n *node) run(ctx context.Context) error {
 	lead.start(n.lead)
 	n.startEdges(edges)
 	n.startMail(edges, service)
+	n.startReports(edges, service)
 	base.start(n.followSystemd)
 	if n.metrics != nil {
 		base.start(n.serveMetrics)
@@ -90,6 +91,7 @@ func (n *node) run(ctx context.Context) error {
 func (n *node) startEdges(edges *stage) {
 	n.startCourier(edges)
 	n.startWebhooks(edges)
+	n.startClearinghouse(edges)
 	n.startProber(edges)
 	if n.epp != nil {
 		edges.start(n.epp.Run)

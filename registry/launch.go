@@ -36,6 +36,14 @@ type LaunchPhase struct {
 	Applications bool
 	// NoticeRequired says that names are given only to those who accepted a claims notice.
 	NoticeRequired bool
+	// IsFirstComeSunrise is set for a sunrise without applications. Releases without signed marks
+	// refuse such a phase, and this field keeps it from them.
+	IsFirstComeSunrise bool
+	// IsQualifiedLaunch gives names under the rules of ICANN's qualified launch program.
+	IsQualifiedLaunch bool
+	// NoticeHours is how long before a create its claims notice may have been accepted; 0 for the
+	// default.
+	NoticeHours uint32
 }
 
 // ClaimsNotice is a notice of trademark claims that a registrant accepted.
@@ -44,6 +52,11 @@ type ClaimsNotice struct {
 	ValidatorID string // "" for the Trademark Clearinghouse
 	NotAfter    time.Time
 	AcceptedAt  time.Time
+}
+
+// IsOfClearinghouse reports whether the Trademark Clearinghouse issued the notice.
+func (n *ClaimsNotice) IsOfClearinghouse() bool {
+	return n.ValidatorID == "" || n.ValidatorID == "tmch"
 }
 
 // LaunchCode is what an applicant gives as proof of a right to the name.

@@ -184,6 +184,9 @@ type Domain struct {
 	// ClaimsNotices are what was accepted for it.
 	LaunchPhase   Phase
 	ClaimsNotices []ClaimsNotice
+	// Trademark is the mark or notice of the Trademark Clearinghouse on which the name was given, nil
+	// for none.
+	Trademark *TrademarkProof
 	// CaseStatuses are those of Statuses that open cases lay over the domain, OwnUnderCase those of them that an operator has set as well.
 	CaseStatuses, OwnUnderCase Statuses
 	// HasRegistryLock says that the name is under registry lock, and UnlockedUntil until when that is lifted; zero: it is not.

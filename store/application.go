@@ -43,6 +43,7 @@ func (tx *Tx) PutApplication(a *registry.Application) {
 func (tx *Tx) DeleteApplication(a *registry.Application) {
 	tx.countApplication(a.ID, nil)
 	tx.del(tableApplication.key().tail(a.ID))
+	tx.del(tableMarkContent.key().tail(a.ID))
 	tx.del(tableApplicationName.key().str(string(a.Domain.Name)).tail(a.ID))
 	tx.addHistory(registry.KindApplication, registry.ROID(a.ID), string(a.Domain.Name), nil)
 }

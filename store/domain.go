@@ -157,6 +157,7 @@ func domainFields(f *fields, d *registry.Domain) {
 		f.time(3, &n.NotAfter)
 		f.time(4, &n.AcceptedAt)
 	})
+	optional(f, 1070, &d.Trademark, trademarkProofFields)
 	texts(f, 140, &d.CaseStatuses)
 	texts(f, 141, &d.OwnUnderCase)
 	optional(f, 142, &d.Redirect, redirectFields)

@@ -60,12 +60,12 @@ func newFilterPart(keys int) *filterPart {
 
 // filteredTables are those whose keys the filter knows: rows that are looked for when they
 // are about to be made, and tasks and reserved labels, since every create asks whether hosts wait
-// for its name and whether it is reserved.
-var filteredTables = [...]table{tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask, tableReserved}
+// for its name and whether it is reserved. During a claims phase, it asks the claims list too.
+var filteredTables = [...]table{tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask, tableReserved, tableTrademarkEntry}
 
 func isFiltered(t table) bool {
 	switch t {
-	case tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask, tableReserved:
+	case tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask, tableReserved, tableTrademarkEntry:
 		return true
 	}
 	return false

@@ -59,8 +59,8 @@ func (r *Redaction) Whole(text *string) {
 
 // Document removes a document that has a personal value.
 func (r *Redaction) Document(document *[]byte) {
-	if text := string(*document); r.values.Redact(text) != text {
-		r.texts, *document = append(r.texts, text), nil
+	if text := string(*document); r.quotesInXML(text) {
+		r.texts, *document = append(r.texts, withoutEntities(text)), nil
 	}
 }
 
@@ -231,7 +231,7 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 // partsOfObject covers the versions of an object that is related to the contact, and the reasons
 // and notes under its name and its ROID.
 func (s *search) partsOfObject(name string, roid registry.ROID) []searchPart {
-	parts := s.partsOfVersions(roid, func() bool { return true })
+	parts := append(s.partsOfVersions(roid, func() bool { return true }), once(func() { s.noticesOf(name, roid) }))
 	for _, subject := range []string{name, string(roid)} {
 		parts = append(parts,
 			s.rows(tableReasonOf.key().str(unicode15.Lower(subject)), s.indexedReasons),

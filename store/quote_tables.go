@@ -19,6 +19,7 @@ var textTables = []struct {
 	{tableDisclosure, (*search).disclosure},
 	{tableDataRequest, (*search).dataRequest},
 	{tableReasonOf, (*search).indexedReasons},
+	{tableMarkContent, (*search).markContent},
 }
 
 func (s *search) note(k key, value []byte) {
@@ -162,8 +163,10 @@ func (s *search) version(roid registry.ROID, v *Version, isRelated func() bool) 
 		r.caseFile(file)
 		kind, v.row = QuoteCase, writeRow(file, caseFields)
 	case v.Kind == registry.KindDomain:
-		if d := v.Domain(); d.Pending != nil {
-			r.Whole(&d.Pending.Action.CLTRID)
+		if d := v.Domain(); d.Pending != nil || len(d.ClaimsNotices) > 0 {
+			if r.notices(d); d.Pending != nil {
+				r.Whole(&d.Pending.Action.CLTRID)
+			}
 			v.row = encodeDomain(d)
 		}
 	}
@@ -202,6 +205,7 @@ func (s *search) application(id string) {
 	if !found {
 		return
 	}
+	s.markOf(id)
 	r := s.redaction()
 	r.application(a)
 	if s.takes(r, Quote{Kind: QuoteApplication, Subject: string(a.Domain.Name), At: a.StatusAt, By: string(a.Domain.Sponsor)}, s.about(id)) {
@@ -229,6 +233,7 @@ func (r *Redaction) report(report *registry.RestoreReport) {
 
 func (r *Redaction) application(a *registry.Application) {
 	r.Whole(&a.Action.CLTRID)
+	r.notices(&a.Domain)
 	for i := range a.Codes {
 		r.Document(&a.Codes[i].Mark)
 	}

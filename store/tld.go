@@ -234,6 +234,9 @@ func launchPhaseFields(f *fields, p *registry.LaunchPhase) {
 	f.time(3, &p.EndsAt)
 	f.flag(4, &p.Applications)
 	f.flag(5, &p.NoticeRequired)
+	f.flag(1070, &p.IsFirstComeSunrise)
+	f.flag(1071, &p.IsQualifiedLaunch)
+	number(f, 1072, &p.NoticeHours)
 }
 
 func premiumNameFields(f *fields, p *registry.PremiumName) {

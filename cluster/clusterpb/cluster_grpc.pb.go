@@ -1383,6 +1383,8 @@ const (
 	Admin_TestDelegation_FullMethodName     = "/cadastre.cluster.v1.Admin/TestDelegation"
 	Admin_ZoneHealth_FullMethodName         = "/cadastre.cluster.v1.Admin/ZoneHealth"
 	Admin_EscrowStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/EscrowStatus"
+	Admin_TmchStatus_FullMethodName         = "/cadastre.cluster.v1.Admin/TmchStatus"
+	Admin_TmchEntries_FullMethodName        = "/cadastre.cluster.v1.Admin/TmchEntries"
 	Admin_EscrowWrite_FullMethodName        = "/cadastre.cluster.v1.Admin/EscrowWrite"
 	Admin_Check_FullMethodName              = "/cadastre.cluster.v1.Admin/Check"
 	Admin_ErasurePlan_FullMethodName        = "/cadastre.cluster.v1.Admin/ErasurePlan"
@@ -1548,6 +1550,10 @@ type AdminClient interface {
 	ZoneHealth(ctx context.Context, in *ZoneHealthRequest, opts ...grpc.CallOption) (*ZoneHealthResponse, error)
 	// EscrowStatus says how the deposits for the recipients go.
 	EscrowStatus(ctx context.Context, in *EscrowStatusRequest, opts ...grpc.CallOption) (*EscrowStatusResponse, error)
+	// TmchStatus describes the lists of the Trademark Clearinghouse and the reports to it.
+	TmchStatus(ctx context.Context, in *TmchStatusRequest, opts ...grpc.CallOption) (*TmchStatusResponse, error)
+	// TmchEntries returns a page of one of those lists.
+	TmchEntries(ctx context.Context, in *TmchEntriesRequest, opts ...grpc.CallOption) (*TmchEntriesResponse, error)
 	// EscrowWrite sends a deposit of a TLD.
 	EscrowWrite(ctx context.Context, in *EscrowWriteRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[EscrowWriteChunk], error)
 	// Check checks one state of this node, and sends its progress and the problems that it finds.
@@ -2422,6 +2428,26 @@ func (c *adminClient) EscrowStatus(ctx context.Context, in *EscrowStatusRequest,
 	return out, nil
 }
 
+func (c *adminClient) TmchStatus(ctx context.Context, in *TmchStatusRequest, opts ...grpc.CallOption) (*TmchStatusResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TmchStatusResponse)
+	err := c.cc.Invoke(ctx, Admin_TmchStatus_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) TmchEntries(ctx context.Context, in *TmchEntriesRequest, opts ...grpc.CallOption) (*TmchEntriesResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TmchEntriesResponse)
+	err := c.cc.Invoke(ctx, Admin_TmchEntries_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *adminClient) EscrowWrite(ctx context.Context, in *EscrowWriteRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[EscrowWriteChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[9], Admin_EscrowWrite_FullMethodName, cOpts...)
@@ -2666,6 +2692,10 @@ type AdminServer interface {
 	ZoneHealth(context.Context, *ZoneHealthRequest) (*ZoneHealthResponse, error)
 	// EscrowStatus says how the deposits for the recipients go.
 	EscrowStatus(context.Context, *EscrowStatusRequest) (*EscrowStatusResponse, error)
+	// TmchStatus describes the lists of the Trademark Clearinghouse and the reports to it.
+	TmchStatus(context.Context, *TmchStatusRequest) (*TmchStatusResponse, error)
+	// TmchEntries returns a page of one of those lists.
+	TmchEntries(context.Context, *TmchEntriesRequest) (*TmchEntriesResponse, error)
 	// EscrowWrite sends a deposit of a TLD.
 	EscrowWrite(*EscrowWriteRequest, grpc.ServerStreamingServer[EscrowWriteChunk]) error
 	// Check checks one state of this node, and sends its progress and the problems that it finds.
@@ -2919,6 +2949,12 @@ func (UnimplementedAdminServer) ZoneHealth(context.Context, *ZoneHealthRequest) 
 }
 func (UnimplementedAdminServer) EscrowStatus(context.Context, *EscrowStatusRequest) (*EscrowStatusResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method EscrowStatus not implemented")
+}
+func (UnimplementedAdminServer) TmchStatus(context.Context, *TmchStatusRequest) (*TmchStatusResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method TmchStatus not implemented")
+}
+func (UnimplementedAdminServer) TmchEntries(context.Context, *TmchEntriesRequest) (*TmchEntriesResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method TmchEntries not implemented")
 }
 func (UnimplementedAdminServer) EscrowWrite(*EscrowWriteRequest, grpc.ServerStreamingServer[EscrowWriteChunk]) error {
 	return status.Error(codes.Unimplemented, "method EscrowWrite not implemented")
@@ -4282,6 +4318,42 @@ func _Admin_EscrowStatus_Handler(srv interface{}, ctx context.Context, dec func(
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Admin_TmchStatus_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TmchStatusRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).TmchStatus(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_TmchStatus_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).TmchStatus(ctx, req.(*TmchStatusRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_TmchEntries_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TmchEntriesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).TmchEntries(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_TmchEntries_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).TmchEntries(ctx, req.(*TmchEntriesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Admin_EscrowWrite_Handler(srv interface{}, stream grpc.ServerStream) error {
 	m := new(EscrowWriteRequest)
 	if err := stream.RecvMsg(m); err != nil {
@@ -4647,6 +4719,14 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "EscrowStatus",
 			Handler:    _Admin_EscrowStatus_Handler,
+		},
+		{
+			MethodName: "TmchStatus",
+			Handler:    _Admin_TmchStatus_Handler,
+		},
+		{
+			MethodName: "TmchEntries",
+			Handler:    _Admin_TmchEntries_Handler,
 		},
 		{
 			MethodName: "ErasurePlan",

@@ -76,6 +76,16 @@ var metricRules = []metricRule{
 	{alert: "CadastreMailFailed", urgency: Note, series: []string{`cadastre_mail_messages_total{result="failed"}`}, measure: increase, window: 6 * time.Hour, op: ">", limit: 0,
 		text: "mails that failed for good in six hours: {value}", command: "cadastre mail list --state failed"},
 
+	// The Trademark Clearinghouse and ICANN.
+	{alert: "CadastreTrademarkListStale", urgency: Soon, series: []string{"cadastre_tmch_list_stale"}, by: []string{"list"}, op: "==", limit: 1,
+		about: "cluster", text: "the trademark list {list} is missing or stale, and a running phase needs it", command: "cadastre tmch status"},
+	{alert: "CadastreTrademarkReportsLate", urgency: Soon, series: []string{"cadastre_tmch_report_waited_seconds"}, op: ">", limit: 21600,
+		about: "cluster", text: "the Trademark Clearinghouse has not taken the report of a registration after six hours, of 26 allowed", command: "cadastre tmch status"},
+	{alert: "CadastreTrademarkReportsRejected", urgency: Now, series: []string{"cadastre_tmch_rejected_reports"}, op: ">", limit: 0,
+		about: "cluster", text: "registrations whose report to the Trademark Clearinghouse is rejected: {value}", command: "cadastre tmch status shows the lines at fault"},
+	{alert: "CadastreMonthlyReportsUnsent", urgency: Soon, series: []string{"cadastre_icann_reports_unsent"}, op: ">", limit: 0, hold: 6 * time.Hour,
+		about: "cluster", text: "monthly reports that ICANN has not accepted: {value}", command: "cadastre report send --tld TLD shows why"},
+
 	// Billing.
 	{alert: "CadastreClosingWaits", urgency: Soon, series: []string{"cadastre_billing_closing_waits"}, op: "==", limit: 1,
 		about: "cluster", text: "the closing of a month waits for the billing details of a registrar", command: "cadastre billing status"},

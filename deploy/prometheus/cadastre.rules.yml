@@ -433,6 +433,35 @@ groups:
           summary: "the closing of a month waits for the billing details of a registrar"
           description: "The remaining registrars get no invoices until then. Run `cadastre billing status` to see what is missing. See docs/staff/invoices.md, \"Close the month\"."
 
+      - alert: CadastreTrademarkListStale
+        expr: max by (job, list) (cadastre_tmch_list_stale) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "the trademark list {{ $labels.list }} is missing or stale"
+          description: "A running launch phase needs it. `cadastre tmch status` shows why the last download failed. See docs/operators/clearinghouse.md, \"Keep the lists current\"."
+
+      - alert: CadastreTrademarkReportsLate
+        expr: max by (job) (cadastre_tmch_report_waited_seconds) > 21600
+        labels: {severity: warning}
+        annotations:
+          summary: "the Trademark Clearinghouse has not taken the report of a registration after six hours"
+          description: "The deadline is 26 hours. Run `cadastre tmch status`. See docs/operators/clearinghouse.md, \"Reports of registrations\"."
+
+      - alert: CadastreTrademarkReportsRejected
+        expr: max by (job) (cadastre_tmch_rejected_reports) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "the reports of {{ $value }} registrations to the Trademark Clearinghouse are rejected"
+          description: "`cadastre tmch status` shows the lines at fault. See docs/operators/clearinghouse.md, \"A report is rejected\"."
+
+      - alert: CadastreMonthlyReportsUnsent
+        expr: max by (job) (cadastre_icann_reports_unsent) > 0
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "ICANN has not accepted {{ $value }} monthly reports"
+          description: "They are due 20 days after the month. `cadastre report send --tld TLD` tries at once and shows the error."
+
       - alert: CadastreInvoicesHeld
         expr: max by (job) (cadastre_billing_invoices_held) == 1
         labels: {severity: warning}

@@ -16,6 +16,9 @@ type Element struct {
 	TextAfter int
 	// Offset is the byte of the start tag in the frame.
 	Offset int
+	// Source is the text of a <smd:signedMark> as it came, which its signature covers. Such an element
+	// is written as this text. It is empty for all others.
+	Source string
 }
 
 // Attr is an attribute of an Element. NS is empty for an attribute without a prefix.
@@ -54,7 +57,7 @@ func (e *Element) cutTextBefore(rest *string) string {
 // element copies node n and what is below it into generic form. MaxDepth bounds the recursion.
 func (t *tree) element(n int32) Element {
 	nd := &t.nodes[n]
-	e := Element{NS: nd.ns, Name: nd.name, Offset: int(nd.offset)}
+	e := Element{NS: nd.ns, Name: nd.name, Offset: int(nd.offset), Source: t.sources[n]}
 	if nd.solidText || nd.mixed || nd.first == noNode {
 		e.Text = nd.text
 	}
@@ -90,6 +93,9 @@ func (t *tree) elements(n int32) []Element {
 // addElement is the inverse of element: it lets the schema cursors of this package read a generic element.
 func (t *tree) addElement(parent int32, e *Element) int32 {
 	n := t.add(parent, e.Offset)
+	if e.Source != "" {
+		t.setSource(n, e.Source)
+	}
 	nd := &t.nodes[n]
 	nd.ns, nd.name = intern(e.NS), e.Name
 	nd.attrs = int32(len(t.attrs))
@@ -118,6 +124,9 @@ func decodeElement(e *Element, decode func(d *decoder, n int32)) *Error {
 // AppendElement appends a generic element with the namespace declarations that it needs. scope is the default namespace
 // at that point. An element or attribute whose name is not a legal XML name is left out.
 func AppendElement(dst []byte, e *Element, scope string) []byte {
+	if e.Source != "" {
+		return append(dst, e.Source...)
+	}
 	if !isNCName(e.Name) {
 		return dst
 	}

@@ -63,7 +63,7 @@ type LaunchCreate struct {
 	// Type is application or registration, empty if the client leaves it to the server.
 	Type  string
 	Codes []LaunchCode
-	// Signed are signed marks, encoded or not, as XML elements. That they are there is all that is checked of them.
+	// Signed are signed marks, encoded or not, as XML elements. Their signatures are not checked here.
 	Signed  [][]byte
 	Notices []LaunchNotice
 }

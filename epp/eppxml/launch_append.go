@@ -11,6 +11,8 @@ type LaunchChkData struct {
 type LaunchClaim struct {
 	Name   string
 	Exists bool
+	// Key is that of the claims notice at the Trademark Clearinghouse; it may be empty.
+	Key string
 }
 
 // LaunchInfData is <launch:infData>: how an application stands, or in which phase a name was registered.
@@ -109,7 +111,11 @@ func AppendLaunchChkData(dst []byte, data *LaunchChkData) []byte {
 	}
 	for _, claim := range data.Names {
 		dst = append(appendBool(append(dst, "<launch:cd><launch:name"...), "exists", claim.Exists), '>')
-		dst = append(appendText(dst, claim.Name), "</launch:name></launch:cd>"...)
+		dst = append(appendText(dst, claim.Name), "</launch:name>"...)
+		if claim.Key != "" {
+			dst = appendValidated(dst, "launch:claimKey", claim.Key, "tmch")
+		}
+		dst = appendClose(dst, "launch:cd")
 	}
 	return appendClose(dst, "launch:chkData")
 }

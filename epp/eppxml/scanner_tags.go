@@ -107,6 +107,9 @@ func (s *scanner) startTag() *Error {
 func (s *scanner) closeTag() {
 	top := s.open[len(s.open)-1]
 	s.open = s.open[:len(s.open)-1]
+	if s.tree.nodes[top.node].name == "signedMark" && s.isOutermostSignedMark(top) {
+		s.keepSource(top)
+	}
 	s.bindings = s.bindings[:top.bindings]
 	s.tree.closeNode(top.node)
 }

@@ -32,6 +32,8 @@ type tree struct {
 	nodes []node
 	attrs []attr
 	long  [][]byte
+	// sources has the text of the nodes that are signed marks.
+	sources map[int32]string
 }
 
 // initialNodes and initialAttrs fit an ordinary domain:create, so that growing is rare.

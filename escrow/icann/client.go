@@ -93,6 +93,12 @@ func (c *Client) Put(ctx context.Context, kind Report, tld registry.DomainName, 
 	return verdict(response.StatusCode, answer)
 }
 
+// HasPassword reports whether the TLD has a file with a password, and so reports to ICANN.
+func (c *Client) HasPassword(tld registry.DomainName) bool {
+	_, err := c.password(tld)
+	return !errors.Is(err, ErrNoPassword)
+}
+
 func (c *Client) password(tld registry.DomainName) (string, error) {
 	if _, err := registry.ParseDomainName(string(tld)); err != nil { // it becomes the name of a file
 		return "", err

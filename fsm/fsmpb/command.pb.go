@@ -260,6 +260,124 @@ func (EscrowStep_Kind) EnumDescriptor() ([]byte, []int) {
 	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103, 0}
 }
 
+type TmchLoad_Step int32
+
+const (
+	TmchLoad_STEP_UNSPECIFIED TmchLoad_Step = 0
+	TmchLoad_BEGIN            TmchLoad_Step = 1
+	TmchLoad_CHANGE           TmchLoad_Step = 2
+	TmchLoad_END              TmchLoad_Step = 3
+	// A download has failed.
+	TmchLoad_FAILED TmchLoad_Step = 4
+)
+
+// Enum value maps for TmchLoad_Step.
+var (
+	TmchLoad_Step_name = map[int32]string{
+		0: "STEP_UNSPECIFIED",
+		1: "BEGIN",
+		2: "CHANGE",
+		3: "END",
+		4: "FAILED",
+	}
+	TmchLoad_Step_value = map[string]int32{
+		"STEP_UNSPECIFIED": 0,
+		"BEGIN":            1,
+		"CHANGE":           2,
+		"END":              3,
+		"FAILED":           4,
+	}
+)
+
+func (x TmchLoad_Step) Enum() *TmchLoad_Step {
+	p := new(TmchLoad_Step)
+	*p = x
+	return p
+}
+
+func (x TmchLoad_Step) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (TmchLoad_Step) Descriptor() protoreflect.EnumDescriptor {
+	return file_fsm_fsmpb_command_proto_enumTypes[4].Descriptor()
+}
+
+func (TmchLoad_Step) Type() protoreflect.EnumType {
+	return &file_fsm_fsmpb_command_proto_enumTypes[4]
+}
+
+func (x TmchLoad_Step) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use TmchLoad_Step.Descriptor instead.
+func (TmchLoad_Step) EnumDescriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220, 0}
+}
+
+type LordnStep_Step int32
+
+const (
+	LordnStep_STEP_UNSPECIFIED LordnStep_Step = 0
+	// The lines that wait become a file.
+	LordnStep_OPEN     LordnStep_Step = 1
+	LordnStep_SENT     LordnStep_Step = 2
+	LordnStep_NO_LOG   LordnStep_Step = 3
+	LordnStep_ACCEPTED LordnStep_Step = 4
+	LordnStep_REJECTED LordnStep_Step = 5
+	LordnStep_FAILED   LordnStep_Step = 6
+)
+
+// Enum value maps for LordnStep_Step.
+var (
+	LordnStep_Step_name = map[int32]string{
+		0: "STEP_UNSPECIFIED",
+		1: "OPEN",
+		2: "SENT",
+		3: "NO_LOG",
+		4: "ACCEPTED",
+		5: "REJECTED",
+		6: "FAILED",
+	}
+	LordnStep_Step_value = map[string]int32{
+		"STEP_UNSPECIFIED": 0,
+		"OPEN":             1,
+		"SENT":             2,
+		"NO_LOG":           3,
+		"ACCEPTED":         4,
+		"REJECTED":         5,
+		"FAILED":           6,
+	}
+)
+
+func (x LordnStep_Step) Enum() *LordnStep_Step {
+	p := new(LordnStep_Step)
+	*p = x
+	return p
+}
+
+func (x LordnStep_Step) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (LordnStep_Step) Descriptor() protoreflect.EnumDescriptor {
+	return file_fsm_fsmpb_command_proto_enumTypes[5].Descriptor()
+}
+
+func (LordnStep_Step) Type() protoreflect.EnumType {
+	return &file_fsm_fsmpb_command_proto_enumTypes[5]
+}
+
+func (x LordnStep_Step) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use LordnStep_Step.Descriptor instead.
+func (LordnStep_Step) EnumDescriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221, 0}
+}
+
 // Envelope is the content of one Raft log entry.
 type Envelope struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -625,6 +743,10 @@ type Command struct {
 	//	*Command_WebhookRemove
 	//	*Command_WebhookTest
 	//	*Command_WebhookProgress
+	//	*Command_TmchAuthority
+	//	*Command_TmchLoad
+	//	*Command_LordnStep
+	//	*Command_LordnDecide
 	//	*Command_ContactVerify
 	//	*Command_DelegationReport
 	//	*Command_ContactErase
@@ -1808,6 +1930,42 @@ func (x *Command) GetWebhookProgress() *WebhookProgress {
 	return nil
 }
 
+func (x *Command) GetTmchAuthority() *TmchAuthority {
+	if x != nil {
+		if x, ok := x.Body.(*Command_TmchAuthority); ok {
+			return x.TmchAuthority
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetTmchLoad() *TmchLoad {
+	if x != nil {
+		if x, ok := x.Body.(*Command_TmchLoad); ok {
+			return x.TmchLoad
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetLordnStep() *LordnStep {
+	if x != nil {
+		if x, ok := x.Body.(*Command_LordnStep); ok {
+			return x.LordnStep
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetLordnDecide() *LordnDecide {
+	if x != nil {
+		if x, ok := x.Body.(*Command_LordnDecide); ok {
+			return x.LordnDecide
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetContactVerify() *ContactVerify {
 	if x != nil {
 		if x, ok := x.Body.(*Command_ContactVerify); ok {
@@ -2568,6 +2726,22 @@ type Command_WebhookProgress struct {
 	WebhookProgress *WebhookProgress `protobuf:"bytes,785,opt,name=webhook_progress,json=webhookProgress,proto3,oneof"`
 }
 
+type Command_TmchAuthority struct {
+	TmchAuthority *TmchAuthority `protobuf:"bytes,1070,opt,name=tmch_authority,json=tmchAuthority,proto3,oneof"`
+}
+
+type Command_TmchLoad struct {
+	TmchLoad *TmchLoad `protobuf:"bytes,1071,opt,name=tmch_load,json=tmchLoad,proto3,oneof"`
+}
+
+type Command_LordnStep struct {
+	LordnStep *LordnStep `protobuf:"bytes,1072,opt,name=lordn_step,json=lordnStep,proto3,oneof"`
+}
+
+type Command_LordnDecide struct {
+	LordnDecide *LordnDecide `protobuf:"bytes,1073,opt,name=lordn_decide,json=lordnDecide,proto3,oneof"`
+}
+
 type Command_ContactVerify struct {
 	ContactVerify *ContactVerify `protobuf:"bytes,278,opt,name=contact_verify,json=contactVerify,proto3,oneof"`
 }
@@ -2929,6 +3103,14 @@ func (*Command_WebhookRemove) isCommand_Body() {}
 func (*Command_WebhookTest) isCommand_Body() {}
 
 func (*Command_WebhookProgress) isCommand_Body() {}
+
+func (*Command_TmchAuthority) isCommand_Body() {}
+
+func (*Command_TmchLoad) isCommand_Body() {}
+
+func (*Command_LordnStep) isCommand_Body() {}
+
+func (*Command_LordnDecide) isCommand_Body() {}
 
 func (*Command_ContactVerify) isCommand_Body() {}
 
@@ -6301,8 +6483,10 @@ type ReportSent struct {
 	Tld     string                 `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
 	MonthMs int64                  `protobuf:"varint,2,opt,name=month_ms,json=monthMs,proto3" json:"month_ms,omitempty"`
 	// A registry.ReportKind.
-	Kind          uint32 `protobuf:"varint,3,opt,name=kind,proto3" json:"kind,omitempty"`
-	Sha256        []byte `protobuf:"bytes,4,opt,name=sha256,proto3" json:"sha256,omitempty"`
+	Kind   uint32 `protobuf:"varint,3,opt,name=kind,proto3" json:"kind,omitempty"`
+	Sha256 []byte `protobuf:"bytes,4,opt,name=sha256,proto3" json:"sha256,omitempty"`
+	// Of a node that has sent the report by itself.
+	Lease         *OutboxLease `protobuf:"bytes,1070,opt,name=lease,proto3" json:"lease,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6361,6 +6545,13 @@ func (x *ReportSent) GetKind() uint32 {
 func (x *ReportSent) GetSha256() []byte {
 	if x != nil {
 		return x.Sha256
+	}
+	return nil
+}
+
+func (x *ReportSent) GetLease() *OutboxLease {
+	if x != nil {
+		return x.Lease
 	}
 	return nil
 }
@@ -15452,6 +15643,8 @@ type DomainCreate struct {
 	// The phase of the launch that the client names; not present: none.
 	LaunchPhase   *LaunchPhaseName `protobuf:"bytes,111,opt,name=launch_phase,json=launchPhase,proto3" json:"launch_phase,omitempty"`
 	ClaimsNotices []*ClaimsNotice  `protobuf:"bytes,112,rep,name=claims_notices,json=claimsNotices,proto3" json:"claims_notices,omitempty"`
+	// Not present: none came.
+	SignedMark    *SignedMark `protobuf:"bytes,1070,opt,name=signed_mark,json=signedMark,proto3" json:"signed_mark,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -15615,6 +15808,13 @@ func (x *DomainCreate) GetLaunchPhase() *LaunchPhaseName {
 func (x *DomainCreate) GetClaimsNotices() []*ClaimsNotice {
 	if x != nil {
 		return x.ClaimsNotices
+	}
+	return nil
+}
+
+func (x *DomainCreate) GetSignedMark() *SignedMark {
+	if x != nil {
+		return x.SignedMark
 	}
 	return nil
 }
@@ -19135,10 +19335,13 @@ type LaunchPhase struct {
 	StartsAtMs int64                  `protobuf:"varint,2,opt,name=starts_at_ms,json=startsAtMs,proto3" json:"starts_at_ms,omitempty"`
 	EndsAtMs   int64                  `protobuf:"varint,3,opt,name=ends_at_ms,json=endsAtMs,proto3" json:"ends_at_ms,omitempty"`
 	// It takes applications, which operators decide; otherwise the first to come gets the name.
-	Applications   bool `protobuf:"varint,4,opt,name=applications,proto3" json:"applications,omitempty"`
-	NoticeRequired bool `protobuf:"varint,5,opt,name=notice_required,json=noticeRequired,proto3" json:"notice_required,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	Applications     bool   `protobuf:"varint,4,opt,name=applications,proto3" json:"applications,omitempty"`
+	NoticeRequired   bool   `protobuf:"varint,5,opt,name=notice_required,json=noticeRequired,proto3" json:"notice_required,omitempty"`
+	FirstComeSunrise bool   `protobuf:"varint,1070,opt,name=first_come_sunrise,json=firstComeSunrise,proto3" json:"first_come_sunrise,omitempty"`
+	QualifiedLaunch  bool   `protobuf:"varint,1071,opt,name=qualified_launch,json=qualifiedLaunch,proto3" json:"qualified_launch,omitempty"`
+	NoticeHours      uint32 `protobuf:"varint,1072,opt,name=notice_hours,json=noticeHours,proto3" json:"notice_hours,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *LaunchPhase) Reset() {
@@ -19204,6 +19407,27 @@ func (x *LaunchPhase) GetNoticeRequired() bool {
 		return x.NoticeRequired
 	}
 	return false
+}
+
+func (x *LaunchPhase) GetFirstComeSunrise() bool {
+	if x != nil {
+		return x.FirstComeSunrise
+	}
+	return false
+}
+
+func (x *LaunchPhase) GetQualifiedLaunch() bool {
+	if x != nil {
+		return x.QualifiedLaunch
+	}
+	return false
+}
+
+func (x *LaunchPhase) GetNoticeHours() uint32 {
+	if x != nil {
+		return x.NoticeHours
+	}
+	return 0
 }
 
 // ClaimsNotice is a notice of trademark claims that a registrant accepted.
@@ -19337,6 +19561,512 @@ func (x *LaunchCode) GetMark() []byte {
 	return nil
 }
 
+// SignedMark is a registry.SignedMark. The node that took the command has verified its signature
+// and its certificate's; all else is judged where it is applied.
+type SignedMark struct {
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	Id                string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	NotBeforeMs       int64                  `protobuf:"varint,2,opt,name=not_before_ms,json=notBeforeMs,proto3" json:"not_before_ms,omitempty"`
+	NotAfterMs        int64                  `protobuf:"varint,3,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
+	Labels            []string               `protobuf:"bytes,4,rep,name=labels,proto3" json:"labels,omitempty"`
+	SignerSerial      string                 `protobuf:"bytes,5,opt,name=signer_serial,json=signerSerial,proto3" json:"signer_serial,omitempty"`
+	SignerNotBeforeMs int64                  `protobuf:"varint,6,opt,name=signer_not_before_ms,json=signerNotBeforeMs,proto3" json:"signer_not_before_ms,omitempty"`
+	SignerNotAfterMs  int64                  `protobuf:"varint,7,opt,name=signer_not_after_ms,json=signerNotAfterMs,proto3" json:"signer_not_after_ms,omitempty"`
+	AuthoritySha256   []byte                 `protobuf:"bytes,8,opt,name=authority_sha256,json=authoritySha256,proto3" json:"authority_sha256,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *SignedMark) Reset() {
+	*x = SignedMark{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SignedMark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SignedMark) ProtoMessage() {}
+
+func (x *SignedMark) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SignedMark.ProtoReflect.Descriptor instead.
+func (*SignedMark) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
+}
+
+func (x *SignedMark) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *SignedMark) GetNotBeforeMs() int64 {
+	if x != nil {
+		return x.NotBeforeMs
+	}
+	return 0
+}
+
+func (x *SignedMark) GetNotAfterMs() int64 {
+	if x != nil {
+		return x.NotAfterMs
+	}
+	return 0
+}
+
+func (x *SignedMark) GetLabels() []string {
+	if x != nil {
+		return x.Labels
+	}
+	return nil
+}
+
+func (x *SignedMark) GetSignerSerial() string {
+	if x != nil {
+		return x.SignerSerial
+	}
+	return ""
+}
+
+func (x *SignedMark) GetSignerNotBeforeMs() int64 {
+	if x != nil {
+		return x.SignerNotBeforeMs
+	}
+	return 0
+}
+
+func (x *SignedMark) GetSignerNotAfterMs() int64 {
+	if x != nil {
+		return x.SignerNotAfterMs
+	}
+	return 0
+}
+
+func (x *SignedMark) GetAuthoritySha256() []byte {
+	if x != nil {
+		return x.AuthoritySha256
+	}
+	return nil
+}
+
+// TmchAuthority sets the CA of the Trademark Clearinghouse.
+type TmchAuthority struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In DER.
+	Certificate   []byte `protobuf:"bytes,1,opt,name=certificate,proto3" json:"certificate,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TmchAuthority) Reset() {
+	*x = TmchAuthority{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TmchAuthority) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TmchAuthority) ProtoMessage() {}
+
+func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TmchAuthority.ProtoReflect.Descriptor instead.
+func (*TmchAuthority) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
+}
+
+func (x *TmchAuthority) GetCertificate() []byte {
+	if x != nil {
+		return x.Certificate
+	}
+	return nil
+}
+
+// TmchEntry is a registry.TrademarkEntry.
+type TmchEntry struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           string                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	LookupKey     string                 `protobuf:"bytes,2,opt,name=lookup_key,json=lookupKey,proto3" json:"lookup_key,omitempty"`
+	ListedAtMs    int64                  `protobuf:"varint,3,opt,name=listed_at_ms,json=listedAtMs,proto3" json:"listed_at_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TmchEntry) Reset() {
+	*x = TmchEntry{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TmchEntry) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TmchEntry) ProtoMessage() {}
+
+func (x *TmchEntry) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TmchEntry.ProtoReflect.Descriptor instead.
+func (*TmchEntry) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
+}
+
+func (x *TmchEntry) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *TmchEntry) GetLookupKey() string {
+	if x != nil {
+		return x.LookupKey
+	}
+	return ""
+}
+
+func (x *TmchEntry) GetListedAtMs() int64 {
+	if x != nil {
+		return x.ListedAtMs
+	}
+	return 0
+}
+
+// TmchLoad is a step by which a list of the clearinghouse becomes equal to a file.
+type TmchLoad struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A registry.TrademarkList.
+	List string        `protobuf:"bytes,1,opt,name=list,proto3" json:"list,omitempty"`
+	Step TmchLoad_Step `protobuf:"varint,2,opt,name=step,proto3,enum=cadastre.fsm.v1.TmchLoad_Step" json:"step,omitempty"`
+	// The index of the entry with BEGIN.
+	Load uint64 `protobuf:"varint,3,opt,name=load,proto3" json:"load,omitempty"`
+	// With BEGIN and END: what the file is like.
+	CreatedAtMs int64  `protobuf:"varint,4,opt,name=created_at_ms,json=createdAtMs,proto3" json:"created_at_ms,omitempty"`
+	Entries     uint64 `protobuf:"varint,5,opt,name=entries,proto3" json:"entries,omitempty"`
+	Signed      bool   `protobuf:"varint,6,opt,name=signed,proto3" json:"signed,omitempty"`
+	// An operator accepts a file that is older or much shorter.
+	Force  bool         `protobuf:"varint,7,opt,name=force,proto3" json:"force,omitempty"`
+	Put    []*TmchEntry `protobuf:"bytes,8,rep,name=put,proto3" json:"put,omitempty"`
+	Remove []string     `protobuf:"bytes,9,rep,name=remove,proto3" json:"remove,omitempty"`
+	// A registry.ClearinghouseProblem.
+	Problem uint32 `protobuf:"varint,10,opt,name=problem,proto3" json:"problem,omitempty"`
+	// Of a node that fetches the list.
+	Lease         *OutboxLease `protobuf:"bytes,11,opt,name=lease,proto3" json:"lease,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TmchLoad) Reset() {
+	*x = TmchLoad{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TmchLoad) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TmchLoad) ProtoMessage() {}
+
+func (x *TmchLoad) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TmchLoad.ProtoReflect.Descriptor instead.
+func (*TmchLoad) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
+}
+
+func (x *TmchLoad) GetList() string {
+	if x != nil {
+		return x.List
+	}
+	return ""
+}
+
+func (x *TmchLoad) GetStep() TmchLoad_Step {
+	if x != nil {
+		return x.Step
+	}
+	return TmchLoad_STEP_UNSPECIFIED
+}
+
+func (x *TmchLoad) GetLoad() uint64 {
+	if x != nil {
+		return x.Load
+	}
+	return 0
+}
+
+func (x *TmchLoad) GetCreatedAtMs() int64 {
+	if x != nil {
+		return x.CreatedAtMs
+	}
+	return 0
+}
+
+func (x *TmchLoad) GetEntries() uint64 {
+	if x != nil {
+		return x.Entries
+	}
+	return 0
+}
+
+func (x *TmchLoad) GetSigned() bool {
+	if x != nil {
+		return x.Signed
+	}
+	return false
+}
+
+func (x *TmchLoad) GetForce() bool {
+	if x != nil {
+		return x.Force
+	}
+	return false
+}
+
+func (x *TmchLoad) GetPut() []*TmchEntry {
+	if x != nil {
+		return x.Put
+	}
+	return nil
+}
+
+func (x *TmchLoad) GetRemove() []string {
+	if x != nil {
+		return x.Remove
+	}
+	return nil
+}
+
+func (x *TmchLoad) GetProblem() uint32 {
+	if x != nil {
+		return x.Problem
+	}
+	return 0
+}
+
+func (x *TmchLoad) GetLease() *OutboxLease {
+	if x != nil {
+		return x.Lease
+	}
+	return nil
+}
+
+// LordnStep is how far a node has come with reporting registrations to the clearinghouse.
+type LordnStep struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Tld   string                 `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
+	// A registry.LordnKind.
+	Kind     string         `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	Step     LordnStep_Step `protobuf:"varint,3,opt,name=step,proto3,enum=cadastre.fsm.v1.LordnStep_Step" json:"step,omitempty"`
+	FileAtMs int64          `protobuf:"varint,4,opt,name=file_at_ms,json=fileAtMs,proto3" json:"file_at_ms,omitempty"`
+	LogPath  string         `protobuf:"bytes,5,opt,name=log_path,json=logPath,proto3" json:"log_path,omitempty"`
+	// The warnings and faults in the log.
+	Results []*LordnStep_Result `protobuf:"bytes,6,rep,name=results,proto3" json:"results,omitempty"`
+	// A registry.ClearinghouseProblem.
+	Problem       uint32       `protobuf:"varint,7,opt,name=problem,proto3" json:"problem,omitempty"`
+	Lease         *OutboxLease `protobuf:"bytes,8,opt,name=lease,proto3" json:"lease,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LordnStep) Reset() {
+	*x = LordnStep{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LordnStep) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LordnStep) ProtoMessage() {}
+
+func (x *LordnStep) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LordnStep.ProtoReflect.Descriptor instead.
+func (*LordnStep) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
+}
+
+func (x *LordnStep) GetTld() string {
+	if x != nil {
+		return x.Tld
+	}
+	return ""
+}
+
+func (x *LordnStep) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *LordnStep) GetStep() LordnStep_Step {
+	if x != nil {
+		return x.Step
+	}
+	return LordnStep_STEP_UNSPECIFIED
+}
+
+func (x *LordnStep) GetFileAtMs() int64 {
+	if x != nil {
+		return x.FileAtMs
+	}
+	return 0
+}
+
+func (x *LordnStep) GetLogPath() string {
+	if x != nil {
+		return x.LogPath
+	}
+	return ""
+}
+
+func (x *LordnStep) GetResults() []*LordnStep_Result {
+	if x != nil {
+		return x.Results
+	}
+	return nil
+}
+
+func (x *LordnStep) GetProblem() uint32 {
+	if x != nil {
+		return x.Problem
+	}
+	return 0
+}
+
+func (x *LordnStep) GetLease() *OutboxLease {
+	if x != nil {
+		return x.Lease
+	}
+	return nil
+}
+
+// LordnDecide has lines that the clearinghouse rejected sent again, or gives them up.
+type LordnDecide struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Tld   string                 `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
+	// None: all, as many as one command may move.
+	Names         []string `protobuf:"bytes,2,rep,name=names,proto3" json:"names,omitempty"`
+	Dismiss       bool     `protobuf:"varint,3,opt,name=dismiss,proto3" json:"dismiss,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LordnDecide) Reset() {
+	*x = LordnDecide{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LordnDecide) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LordnDecide) ProtoMessage() {}
+
+func (x *LordnDecide) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LordnDecide.ProtoReflect.Descriptor instead.
+func (*LordnDecide) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
+}
+
+func (x *LordnDecide) GetTld() string {
+	if x != nil {
+		return x.Tld
+	}
+	return ""
+}
+
+func (x *LordnDecide) GetNames() []string {
+	if x != nil {
+		return x.Names
+	}
+	return nil
+}
+
+func (x *LordnDecide) GetDismiss() bool {
+	if x != nil {
+		return x.Dismiss
+	}
+	return false
+}
+
 type LaunchApplicationCreate struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// What is applied for, with the phase. Its roid is that of the domain if it is allocated.
@@ -19344,13 +20074,16 @@ type LaunchApplicationCreate struct {
 	// The part of the identifier of the application before the hyphen.
 	ApplicationRoid string        `protobuf:"bytes,2,opt,name=application_roid,json=applicationRoid,proto3" json:"application_roid,omitempty"`
 	Codes           []*LaunchCode `protobuf:"bytes,3,rep,name=codes,proto3" json:"codes,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// The name and the mark element within the domain's signed mark.
+	MarkName      string `protobuf:"bytes,1070,opt,name=mark_name,json=markName,proto3" json:"mark_name,omitempty"`
+	Mark          []byte `protobuf:"bytes,1071,opt,name=mark,proto3" json:"mark,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LaunchApplicationCreate) Reset() {
 	*x = LaunchApplicationCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19362,7 +20095,7 @@ func (x *LaunchApplicationCreate) String() string {
 func (*LaunchApplicationCreate) ProtoMessage() {}
 
 func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19375,7 +20108,7 @@ func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationCreate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *LaunchApplicationCreate) GetDomain() *DomainCreate {
@@ -19399,6 +20132,20 @@ func (x *LaunchApplicationCreate) GetCodes() []*LaunchCode {
 	return nil
 }
 
+func (x *LaunchApplicationCreate) GetMarkName() string {
+	if x != nil {
+		return x.MarkName
+	}
+	return ""
+}
+
+func (x *LaunchApplicationCreate) GetMark() []byte {
+	if x != nil {
+		return x.Mark
+	}
+	return nil
+}
+
 type LaunchApplicationUpdate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	ApplicationId string                 `protobuf:"bytes,1,opt,name=application_id,json=applicationId,proto3" json:"application_id,omitempty"`
@@ -19410,7 +20157,7 @@ type LaunchApplicationUpdate struct {
 
 func (x *LaunchApplicationUpdate) Reset() {
 	*x = LaunchApplicationUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19422,7 +20169,7 @@ func (x *LaunchApplicationUpdate) String() string {
 func (*LaunchApplicationUpdate) ProtoMessage() {}
 
 func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19435,7 +20182,7 @@ func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationUpdate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *LaunchApplicationUpdate) GetApplicationId() string {
@@ -19470,7 +20217,7 @@ type LaunchApplicationDelete struct {
 
 func (x *LaunchApplicationDelete) Reset() {
 	*x = LaunchApplicationDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19482,7 +20229,7 @@ func (x *LaunchApplicationDelete) String() string {
 func (*LaunchApplicationDelete) ProtoMessage() {}
 
 func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19495,7 +20242,7 @@ func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDelete.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *LaunchApplicationDelete) GetApplicationId() string {
@@ -19535,7 +20282,7 @@ type LaunchApplicationDecide struct {
 
 func (x *LaunchApplicationDecide) Reset() {
 	*x = LaunchApplicationDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19547,7 +20294,7 @@ func (x *LaunchApplicationDecide) String() string {
 func (*LaunchApplicationDecide) ProtoMessage() {}
 
 func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19560,7 +20307,7 @@ func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDecide.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *LaunchApplicationDecide) GetApplicationId() string {
@@ -19622,7 +20369,7 @@ type AllocationTokenCreate struct {
 
 func (x *AllocationTokenCreate) Reset() {
 	*x = AllocationTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19634,7 +20381,7 @@ func (x *AllocationTokenCreate) String() string {
 func (*AllocationTokenCreate) ProtoMessage() {}
 
 func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19647,7 +20394,7 @@ func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenCreate.ProtoReflect.Descriptor instead.
 func (*AllocationTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *AllocationTokenCreate) GetTokenSha256() []byte {
@@ -19743,7 +20490,7 @@ type AllocationTokenRevoke struct {
 
 func (x *AllocationTokenRevoke) Reset() {
 	*x = AllocationTokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19755,7 +20502,7 @@ func (x *AllocationTokenRevoke) String() string {
 func (*AllocationTokenRevoke) ProtoMessage() {}
 
 func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19768,7 +20515,7 @@ func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenRevoke.ProtoReflect.Descriptor instead.
 func (*AllocationTokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *AllocationTokenRevoke) GetTokenSha256() []byte {
@@ -19790,7 +20537,7 @@ type HostImport struct {
 
 func (x *HostImport) Reset() {
 	*x = HostImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19802,7 +20549,7 @@ func (x *HostImport) String() string {
 func (*HostImport) ProtoMessage() {}
 
 func (x *HostImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19815,7 +20562,7 @@ func (x *HostImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostImport.ProtoReflect.Descriptor instead.
 func (*HostImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *HostImport) GetRegistrar() string {
@@ -19849,7 +20596,7 @@ type ObjectImport struct {
 
 func (x *ObjectImport) Reset() {
 	*x = ObjectImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19861,7 +20608,7 @@ func (x *ObjectImport) String() string {
 func (*ObjectImport) ProtoMessage() {}
 
 func (x *ObjectImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19874,7 +20621,7 @@ func (x *ObjectImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectImport.ProtoReflect.Descriptor instead.
 func (*ObjectImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *ObjectImport) GetObjects() []*ImportedObject {
@@ -19937,7 +20684,7 @@ type ImportedObject struct {
 
 func (x *ImportedObject) Reset() {
 	*x = ImportedObject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19949,7 +20696,7 @@ func (x *ImportedObject) String() string {
 func (*ImportedObject) ProtoMessage() {}
 
 func (x *ImportedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19962,7 +20709,7 @@ func (x *ImportedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedObject.ProtoReflect.Descriptor instead.
 func (*ImportedObject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *ImportedObject) GetKind() uint32 {
@@ -20184,7 +20931,7 @@ type ImportedCheck struct {
 
 func (x *ImportedCheck) Reset() {
 	*x = ImportedCheck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20196,7 +20943,7 @@ func (x *ImportedCheck) String() string {
 func (*ImportedCheck) ProtoMessage() {}
 
 func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20209,7 +20956,7 @@ func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedCheck.ProtoReflect.Descriptor instead.
 func (*ImportedCheck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *ImportedCheck) GetField() string {
@@ -20279,7 +21026,7 @@ type ImportedDeadline struct {
 
 func (x *ImportedDeadline) Reset() {
 	*x = ImportedDeadline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20291,7 +21038,7 @@ func (x *ImportedDeadline) String() string {
 func (*ImportedDeadline) ProtoMessage() {}
 
 func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20304,7 +21051,7 @@ func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedDeadline.ProtoReflect.Descriptor instead.
 func (*ImportedDeadline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *ImportedDeadline) GetFields() []string {
@@ -20375,7 +21122,7 @@ type ImportedPeriod struct {
 
 func (x *ImportedPeriod) Reset() {
 	*x = ImportedPeriod{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20387,7 +21134,7 @@ func (x *ImportedPeriod) String() string {
 func (*ImportedPeriod) ProtoMessage() {}
 
 func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20400,7 +21147,7 @@ func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPeriod.ProtoReflect.Descriptor instead.
 func (*ImportedPeriod) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *ImportedPeriod) GetStatus() string {
@@ -20429,7 +21176,7 @@ type ImportedPrices struct {
 
 func (x *ImportedPrices) Reset() {
 	*x = ImportedPrices{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20441,7 +21188,7 @@ func (x *ImportedPrices) String() string {
 func (*ImportedPrices) ProtoMessage() {}
 
 func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20454,7 +21201,7 @@ func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPrices.ProtoReflect.Descriptor instead.
 func (*ImportedPrices) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *ImportedPrices) GetRenewMinor() int64 {
@@ -20507,7 +21254,7 @@ type DomainImport struct {
 
 func (x *DomainImport) Reset() {
 	*x = DomainImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20519,7 +21266,7 @@ func (x *DomainImport) String() string {
 func (*DomainImport) ProtoMessage() {}
 
 func (x *DomainImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20532,7 +21279,7 @@ func (x *DomainImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainImport.ProtoReflect.Descriptor instead.
 func (*DomainImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *DomainImport) GetRegistrar() string {
@@ -20630,7 +21377,7 @@ type ImportedHost struct {
 
 func (x *ImportedHost) Reset() {
 	*x = ImportedHost{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20642,7 +21389,7 @@ func (x *ImportedHost) String() string {
 func (*ImportedHost) ProtoMessage() {}
 
 func (x *ImportedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20655,7 +21402,7 @@ func (x *ImportedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedHost.ProtoReflect.Descriptor instead.
 func (*ImportedHost) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *ImportedHost) GetName() string {
@@ -20700,7 +21447,7 @@ type WebhookProgress_Report struct {
 
 func (x *WebhookProgress_Report) Reset() {
 	*x = WebhookProgress_Report{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20712,7 +21459,7 @@ func (x *WebhookProgress_Report) String() string {
 func (*WebhookProgress_Report) ProtoMessage() {}
 
 func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20815,7 +21562,7 @@ type EscrowStep_Count struct {
 
 func (x *EscrowStep_Count) Reset() {
 	*x = EscrowStep_Count{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20827,7 +21574,7 @@ func (x *EscrowStep_Count) String() string {
 func (*EscrowStep_Count) ProtoMessage() {}
 
 func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20857,6 +21604,58 @@ func (x *EscrowStep_Count) GetObjects() uint64 {
 	return 0
 }
 
+type LordnStep_Result struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Roid          string                 `protobuf:"bytes,1,opt,name=roid,proto3" json:"roid,omitempty"`
+	Code          uint32                 `protobuf:"varint,2,opt,name=code,proto3" json:"code,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LordnStep_Result) Reset() {
+	*x = LordnStep_Result{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LordnStep_Result) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LordnStep_Result) ProtoMessage() {}
+
+func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LordnStep_Result.ProtoReflect.Descriptor instead.
+func (*LordnStep_Result) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221, 0}
+}
+
+func (x *LordnStep_Result) GetRoid() string {
+	if x != nil {
+		return x.Roid
+	}
+	return ""
+}
+
+func (x *LordnStep_Result) GetCode() uint32 {
+	if x != nil {
+		return x.Code
+	}
+	return 0
+}
+
 var File_fsm_fsmpb_command_proto protoreflect.FileDescriptor
 
 const file_fsm_fsmpb_command_proto_rawDesc = "" +
@@ -20880,7 +21679,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"boot_epoch\x18\x02 \x01(\x04R\tbootEpoch\x12\x18\n" +
 	"\acounter\x18\x03 \x01(\x04R\acounter\x12\x19\n" +
 	"\bvia_node\x18\x04 \x01(\tR\aviaNode\x12\x17\n" +
-	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\xbfY\n" +
+	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\xc6[\n" +
 	"\aCommand\x12,\n" +
 	"\x05actor\x18\x01 \x01(\v2\x16.cadastre.fsm.v1.ActorR\x05actor\x129\n" +
 	"\n" +
@@ -21032,6 +21831,11 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x0ewebhook_remove\x18\x8f\x06 \x01(\v2\x1c.cadastre.fsm.v1.WebhookNameH\x00R\rwebhookRemove\x12B\n" +
 	"\fwebhook_test\x18\x90\x06 \x01(\v2\x1c.cadastre.fsm.v1.WebhookNameH\x00R\vwebhookTest\x12N\n" +
 	"\x10webhook_progress\x18\x91\x06 \x01(\v2 .cadastre.fsm.v1.WebhookProgressH\x00R\x0fwebhookProgress\x12H\n" +
+	"\x0etmch_authority\x18\xae\b \x01(\v2\x1e.cadastre.fsm.v1.TmchAuthorityH\x00R\rtmchAuthority\x129\n" +
+	"\ttmch_load\x18\xaf\b \x01(\v2\x19.cadastre.fsm.v1.TmchLoadH\x00R\btmchLoad\x12<\n" +
+	"\n" +
+	"lordn_step\x18\xb0\b \x01(\v2\x1a.cadastre.fsm.v1.LordnStepH\x00R\tlordnStep\x12B\n" +
+	"\flordn_decide\x18\xb1\b \x01(\v2\x1c.cadastre.fsm.v1.LordnDecideH\x00R\vlordnDecide\x12H\n" +
 	"\x0econtact_verify\x18\x96\x02 \x01(\v2\x1e.cadastre.fsm.v1.ContactVerifyH\x00R\rcontactVerify\x12Q\n" +
 	"\x11delegation_report\x18\xa8\x05 \x01(\v2!.cadastre.fsm.v1.DelegationReportH\x00R\x10delegationReport\x12E\n" +
 	"\rcontact_erase\x18\xec\x04 \x01(\v2\x1d.cadastre.fsm.v1.ContactEraseH\x00R\fcontactErase\x12H\n" +
@@ -21347,13 +22151,14 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x03tld\x18\x02 \x01(\tR\x03tld\x12\x1a\n" +
 	"\bactivity\x18\x03 \x01(\rR\bactivity\x12\x1c\n" +
 	"\tregistrar\x18\x04 \x01(\tR\tregistrar\x12\x14\n" +
-	"\x05count\x18\x05 \x01(\x04R\x05count\"e\n" +
+	"\x05count\x18\x05 \x01(\x04R\x05count\"\x9a\x01\n" +
 	"\n" +
 	"ReportSent\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x19\n" +
 	"\bmonth_ms\x18\x02 \x01(\x03R\amonthMs\x12\x12\n" +
 	"\x04kind\x18\x03 \x01(\rR\x04kind\x12\x16\n" +
-	"\x06sha256\x18\x04 \x01(\fR\x06sha256\"#\n" +
+	"\x06sha256\x18\x04 \x01(\fR\x06sha256\x123\n" +
+	"\x05lease\x18\xae\b \x01(\v2\x1c.cadastre.fsm.v1.OutboxLeaseR\x05lease\"#\n" +
 	"\bClockSet\x12\x17\n" +
 	"\atime_ms\x18\x01 \x01(\x03R\x06timeMs\"\xda\x05\n" +
 	"\x0fRegistrarCreate\x12\x0e\n" +
@@ -22210,7 +23015,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04data\x18\x04 \x01(\fR\x04data\"A\n" +
 	"\rHostAttribute\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1c\n" +
-	"\taddresses\x18\x02 \x03(\fR\taddresses\"\xeb\x06\n" +
+	"\taddresses\x18\x02 \x03(\fR\taddresses\"\xaa\a\n" +
 	"\fDomainCreate\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x12!\n" +
@@ -22232,7 +23037,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\tidn_uname\x18e \x01(\tR\bidnUname\x126\n" +
 	"\x17allocation_token_sha256\x18n \x01(\fR\x15allocationTokenSha256\x12C\n" +
 	"\flaunch_phase\x18o \x01(\v2 .cadastre.fsm.v1.LaunchPhaseNameR\vlaunchPhase\x12D\n" +
-	"\x0eclaims_notices\x18p \x03(\v2\x1d.cadastre.fsm.v1.ClaimsNoticeR\rclaimsNotices\"\xfe\b\n" +
+	"\x0eclaims_notices\x18p \x03(\v2\x1d.cadastre.fsm.v1.ClaimsNoticeR\rclaimsNotices\x12=\n" +
+	"\vsigned_mark\x18\xae\b \x01(\v2\x1b.cadastre.fsm.v1.SignedMarkR\n" +
+	"signedMark\"\xfe\b\n" +
 	"\fDomainUpdate\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12(\n" +
 	"\x10add_name_servers\x18\x02 \x03(\tR\x0eaddNameServers\x12.\n" +
@@ -22523,7 +23330,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\"9\n" +
 	"\x0fLaunchPhaseName\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\"\xd2\x01\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"\xd1\x02\n" +
 	"\vLaunchPhase\x126\n" +
 	"\x05phase\x18\x01 \x01(\v2 .cadastre.fsm.v1.LaunchPhaseNameR\x05phase\x12 \n" +
 	"\fstarts_at_ms\x18\x02 \x01(\x03R\n" +
@@ -22531,7 +23338,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\n" +
 	"ends_at_ms\x18\x03 \x01(\x03R\bendsAtMs\x12\"\n" +
 	"\fapplications\x18\x04 \x01(\bR\fapplications\x12'\n" +
-	"\x0fnotice_required\x18\x05 \x01(\bR\x0enoticeRequired\"\x89\x01\n" +
+	"\x0fnotice_required\x18\x05 \x01(\bR\x0enoticeRequired\x12-\n" +
+	"\x12first_come_sunrise\x18\xae\b \x01(\bR\x10firstComeSunrise\x12*\n" +
+	"\x10qualified_launch\x18\xaf\b \x01(\bR\x0fqualifiedLaunch\x12\"\n" +
+	"\fnotice_hours\x18\xb0\b \x01(\rR\vnoticeHours\"\x89\x01\n" +
 	"\fClaimsNotice\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12!\n" +
 	"\fvalidator_id\x18\x02 \x01(\tR\vvalidatorId\x12 \n" +
@@ -22542,11 +23352,80 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"LaunchCode\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12!\n" +
 	"\fvalidator_id\x18\x02 \x01(\tR\vvalidatorId\x12\x12\n" +
-	"\x04mark\x18\x03 \x01(\fR\x04mark\"\xae\x01\n" +
+	"\x04mark\x18\x03 \x01(\fR\x04mark\"\xaa\x02\n" +
+	"\n" +
+	"SignedMark\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\"\n" +
+	"\rnot_before_ms\x18\x02 \x01(\x03R\vnotBeforeMs\x12 \n" +
+	"\fnot_after_ms\x18\x03 \x01(\x03R\n" +
+	"notAfterMs\x12\x16\n" +
+	"\x06labels\x18\x04 \x03(\tR\x06labels\x12#\n" +
+	"\rsigner_serial\x18\x05 \x01(\tR\fsignerSerial\x12/\n" +
+	"\x14signer_not_before_ms\x18\x06 \x01(\x03R\x11signerNotBeforeMs\x12-\n" +
+	"\x13signer_not_after_ms\x18\a \x01(\x03R\x10signerNotAfterMs\x12)\n" +
+	"\x10authority_sha256\x18\b \x01(\fR\x0fauthoritySha256\"1\n" +
+	"\rTmchAuthority\x12 \n" +
+	"\vcertificate\x18\x01 \x01(\fR\vcertificate\"^\n" +
+	"\tTmchEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x1d\n" +
+	"\n" +
+	"lookup_key\x18\x02 \x01(\tR\tlookupKey\x12 \n" +
+	"\flisted_at_ms\x18\x03 \x01(\x03R\n" +
+	"listedAtMs\"\xb0\x03\n" +
+	"\bTmchLoad\x12\x12\n" +
+	"\x04list\x18\x01 \x01(\tR\x04list\x122\n" +
+	"\x04step\x18\x02 \x01(\x0e2\x1e.cadastre.fsm.v1.TmchLoad.StepR\x04step\x12\x12\n" +
+	"\x04load\x18\x03 \x01(\x04R\x04load\x12\"\n" +
+	"\rcreated_at_ms\x18\x04 \x01(\x03R\vcreatedAtMs\x12\x18\n" +
+	"\aentries\x18\x05 \x01(\x04R\aentries\x12\x16\n" +
+	"\x06signed\x18\x06 \x01(\bR\x06signed\x12\x14\n" +
+	"\x05force\x18\a \x01(\bR\x05force\x12,\n" +
+	"\x03put\x18\b \x03(\v2\x1a.cadastre.fsm.v1.TmchEntryR\x03put\x12\x16\n" +
+	"\x06remove\x18\t \x03(\tR\x06remove\x12\x18\n" +
+	"\aproblem\x18\n" +
+	" \x01(\rR\aproblem\x122\n" +
+	"\x05lease\x18\v \x01(\v2\x1c.cadastre.fsm.v1.OutboxLeaseR\x05lease\"H\n" +
+	"\x04Step\x12\x14\n" +
+	"\x10STEP_UNSPECIFIED\x10\x00\x12\t\n" +
+	"\x05BEGIN\x10\x01\x12\n" +
+	"\n" +
+	"\x06CHANGE\x10\x02\x12\a\n" +
+	"\x03END\x10\x03\x12\n" +
+	"\n" +
+	"\x06FAILED\x10\x04\"\xc2\x03\n" +
+	"\tLordnStep\x12\x10\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x12\n" +
+	"\x04kind\x18\x02 \x01(\tR\x04kind\x123\n" +
+	"\x04step\x18\x03 \x01(\x0e2\x1f.cadastre.fsm.v1.LordnStep.StepR\x04step\x12\x1c\n" +
+	"\n" +
+	"file_at_ms\x18\x04 \x01(\x03R\bfileAtMs\x12\x19\n" +
+	"\blog_path\x18\x05 \x01(\tR\alogPath\x12;\n" +
+	"\aresults\x18\x06 \x03(\v2!.cadastre.fsm.v1.LordnStep.ResultR\aresults\x12\x18\n" +
+	"\aproblem\x18\a \x01(\rR\aproblem\x122\n" +
+	"\x05lease\x18\b \x01(\v2\x1c.cadastre.fsm.v1.OutboxLeaseR\x05lease\x1a0\n" +
+	"\x06Result\x12\x12\n" +
+	"\x04roid\x18\x01 \x01(\tR\x04roid\x12\x12\n" +
+	"\x04code\x18\x02 \x01(\rR\x04code\"d\n" +
+	"\x04Step\x12\x14\n" +
+	"\x10STEP_UNSPECIFIED\x10\x00\x12\b\n" +
+	"\x04OPEN\x10\x01\x12\b\n" +
+	"\x04SENT\x10\x02\x12\n" +
+	"\n" +
+	"\x06NO_LOG\x10\x03\x12\f\n" +
+	"\bACCEPTED\x10\x04\x12\f\n" +
+	"\bREJECTED\x10\x05\x12\n" +
+	"\n" +
+	"\x06FAILED\x10\x06\"O\n" +
+	"\vLordnDecide\x12\x10\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x14\n" +
+	"\x05names\x18\x02 \x03(\tR\x05names\x12\x18\n" +
+	"\adismiss\x18\x03 \x01(\bR\adismiss\"\xe1\x01\n" +
 	"\x17LaunchApplicationCreate\x125\n" +
 	"\x06domain\x18\x01 \x01(\v2\x1d.cadastre.fsm.v1.DomainCreateR\x06domain\x12)\n" +
 	"\x10application_roid\x18\x02 \x01(\tR\x0fapplicationRoid\x121\n" +
-	"\x05codes\x18\x03 \x03(\v2\x1b.cadastre.fsm.v1.LaunchCodeR\x05codes\"\xbc\x01\n" +
+	"\x05codes\x18\x03 \x03(\v2\x1b.cadastre.fsm.v1.LaunchCodeR\x05codes\x12\x1c\n" +
+	"\tmark_name\x18\xae\b \x01(\tR\bmarkName\x12\x13\n" +
+	"\x04mark\x18\xaf\b \x01(\fR\x04mark\"\xbc\x01\n" +
 	"\x17LaunchApplicationUpdate\x12%\n" +
 	"\x0eapplication_id\x18\x01 \x01(\tR\rapplicationId\x12C\n" +
 	"\flaunch_phase\x18\x02 \x01(\v2 .cadastre.fsm.v1.LaunchPhaseNameR\vlaunchPhase\x125\n" +
@@ -22687,585 +23566,606 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 	return file_fsm_fsmpb_command_proto_rawDescData
 }
 
-var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 234)
+var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 241)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(ActorKind)(0),                     // 0: cadastre.fsm.v1.ActorKind
 	(MailStep_Step)(0),                 // 1: cadastre.fsm.v1.MailStep.Step
 	(PortalDecide_Decision)(0),         // 2: cadastre.fsm.v1.PortalDecide.Decision
 	(EscrowStep_Kind)(0),               // 3: cadastre.fsm.v1.EscrowStep.Kind
-	(*Envelope)(nil),                   // 4: cadastre.fsm.v1.Envelope
-	(*Actor)(nil),                      // 5: cadastre.fsm.v1.Actor
-	(*RequestID)(nil),                  // 6: cadastre.fsm.v1.RequestID
-	(*Command)(nil),                    // 7: cadastre.fsm.v1.Command
-	(*FieldError)(nil),                 // 8: cadastre.fsm.v1.FieldError
-	(*Result)(nil),                     // 9: cadastre.fsm.v1.Result
-	(*Account)(nil),                    // 10: cadastre.fsm.v1.Account
-	(*Seen)(nil),                       // 11: cadastre.fsm.v1.Seen
-	(*BillingBook)(nil),                // 12: cadastre.fsm.v1.BillingBook
-	(*BillingParty)(nil),               // 13: cadastre.fsm.v1.BillingParty
-	(*BillingTax)(nil),                 // 14: cadastre.fsm.v1.BillingTax
-	(*BillingDetails)(nil),             // 15: cadastre.fsm.v1.BillingDetails
-	(*BillingBankAccount)(nil),         // 16: cadastre.fsm.v1.BillingBankAccount
-	(*BillingSettings)(nil),            // 17: cadastre.fsm.v1.BillingSettings
-	(*BillingClose)(nil),               // 18: cadastre.fsm.v1.BillingClose
-	(*BillingImport)(nil),              // 19: cadastre.fsm.v1.BillingImport
-	(*BankPayment)(nil),                // 20: cadastre.fsm.v1.BankPayment
-	(*BillingDecide)(nil),              // 21: cadastre.fsm.v1.BillingDecide
-	(*BillingResume)(nil),              // 22: cadastre.fsm.v1.BillingResume
-	(*RecoveredInvoice)(nil),           // 23: cadastre.fsm.v1.RecoveredInvoice
-	(*ContactErase)(nil),               // 24: cadastre.fsm.v1.ContactErase
-	(*ErasureRepeat)(nil),              // 25: cadastre.fsm.v1.ErasureRepeat
-	(*Erasure)(nil),                    // 26: cadastre.fsm.v1.Erasure
-	(*ErasedField)(nil),                // 27: cadastre.fsm.v1.ErasedField
-	(*RetentionSet)(nil),               // 28: cadastre.fsm.v1.RetentionSet
-	(*SessionOpen)(nil),                // 29: cadastre.fsm.v1.SessionOpen
-	(*SessionUse)(nil),                 // 30: cadastre.fsm.v1.SessionUse
-	(*LoginEnd)(nil),                   // 31: cadastre.fsm.v1.LoginEnd
-	(*LoginRefuse)(nil),                // 32: cadastre.fsm.v1.LoginRefuse
-	(*PasskeyAdd)(nil),                 // 33: cadastre.fsm.v1.PasskeyAdd
-	(*APITokenCreate)(nil),             // 34: cadastre.fsm.v1.APITokenCreate
-	(*APITokenRevoke)(nil),             // 35: cadastre.fsm.v1.APITokenRevoke
-	(*APITokensResume)(nil),            // 36: cadastre.fsm.v1.APITokensResume
-	(*ClusterInit)(nil),                // 37: cadastre.fsm.v1.ClusterInit
-	(*Node)(nil),                       // 38: cadastre.fsm.v1.Node
-	(*JoinTokenCreate)(nil),            // 39: cadastre.fsm.v1.JoinTokenCreate
-	(*NodeJoin)(nil),                   // 40: cadastre.fsm.v1.NodeJoin
-	(*NodeRemove)(nil),                 // 41: cadastre.fsm.v1.NodeRemove
-	(*NodeUpdate)(nil),                 // 42: cadastre.fsm.v1.NodeUpdate
-	(*NodeRole)(nil),                   // 43: cadastre.fsm.v1.NodeRole
-	(*NodeDeed)(nil),                   // 44: cadastre.fsm.v1.NodeDeed
-	(*TrustPut)(nil),                   // 45: cadastre.fsm.v1.TrustPut
-	(*OperatorRevoke)(nil),             // 46: cadastre.fsm.v1.OperatorRevoke
-	(*FeatureLevelRaise)(nil),          // 47: cadastre.fsm.v1.FeatureLevelRaise
-	(*Tick)(nil),                       // 48: cadastre.fsm.v1.Tick
-	(*ActivityBatch)(nil),              // 49: cadastre.fsm.v1.ActivityBatch
-	(*ActivityCount)(nil),              // 50: cadastre.fsm.v1.ActivityCount
-	(*ReportSent)(nil),                 // 51: cadastre.fsm.v1.ReportSent
-	(*ClockSet)(nil),                   // 52: cadastre.fsm.v1.ClockSet
-	(*RegistrarCreate)(nil),            // 53: cadastre.fsm.v1.RegistrarCreate
-	(*PinnedCertificate)(nil),          // 54: cadastre.fsm.v1.PinnedCertificate
-	(*RegistrarTestPass)(nil),          // 55: cadastre.fsm.v1.RegistrarTestPass
-	(*RegistrarPublic)(nil),            // 56: cadastre.fsm.v1.RegistrarPublic
-	(*RegistrarUpdate)(nil),            // 57: cadastre.fsm.v1.RegistrarUpdate
-	(*RegistrarPassword)(nil),          // 58: cadastre.fsm.v1.RegistrarPassword
-	(*TLDPut)(nil),                     // 59: cadastre.fsm.v1.TLDPut
-	(*PersonSet)(nil),                  // 60: cadastre.fsm.v1.PersonSet
-	(*Invitation)(nil),                 // 61: cadastre.fsm.v1.Invitation
-	(*CaseOpen)(nil),                   // 62: cadastre.fsm.v1.CaseOpen
-	(*CaseAct)(nil),                    // 63: cadastre.fsm.v1.CaseAct
-	(*DomainLock)(nil),                 // 64: cadastre.fsm.v1.DomainLock
-	(*DomainUnlock)(nil),               // 65: cadastre.fsm.v1.DomainUnlock
-	(*Freeze)(nil),                     // 66: cadastre.fsm.v1.Freeze
-	(*ContactDisclose)(nil),            // 67: cadastre.fsm.v1.ContactDisclose
-	(*NoteAdd)(nil),                    // 68: cadastre.fsm.v1.NoteAdd
-	(*ContactVerify)(nil),              // 69: cadastre.fsm.v1.ContactVerify
-	(*CheckReport)(nil),                // 70: cadastre.fsm.v1.CheckReport
-	(*ContactVerificationRequest)(nil), // 71: cadastre.fsm.v1.ContactVerificationRequest
-	(*MailStep)(nil),                   // 72: cadastre.fsm.v1.MailStep
-	(*NoticeRef)(nil),                  // 73: cadastre.fsm.v1.NoticeRef
-	(*MailSet)(nil),                    // 74: cadastre.fsm.v1.MailSet
-	(*MailDecide)(nil),                 // 75: cadastre.fsm.v1.MailDecide
-	(*MailConfirm)(nil),                // 76: cadastre.fsm.v1.MailConfirm
-	(*PortalLink)(nil),                 // 77: cadastre.fsm.v1.PortalLink
-	(*PortalLogin)(nil),                // 78: cadastre.fsm.v1.PortalLogin
-	(*PortalLogout)(nil),               // 79: cadastre.fsm.v1.PortalLogout
-	(*PortalVerify)(nil),               // 80: cadastre.fsm.v1.PortalVerify
-	(*PortalHolder)(nil),               // 81: cadastre.fsm.v1.PortalHolder
-	(*PortalRequest)(nil),              // 82: cadastre.fsm.v1.PortalRequest
-	(*PortalConfirm)(nil),              // 83: cadastre.fsm.v1.PortalConfirm
-	(*PortalWithdraw)(nil),             // 84: cadastre.fsm.v1.PortalWithdraw
-	(*PortalDecide)(nil),               // 85: cadastre.fsm.v1.PortalDecide
-	(*DataRequestAdd)(nil),             // 86: cadastre.fsm.v1.DataRequestAdd
-	(*DataRequestAnswer)(nil),          // 87: cadastre.fsm.v1.DataRequestAnswer
-	(*CaseClose)(nil),                  // 88: cadastre.fsm.v1.CaseClose
-	(*CaseRelease)(nil),                // 89: cadastre.fsm.v1.CaseRelease
-	(*ApprovalRules)(nil),              // 90: cadastre.fsm.v1.ApprovalRules
-	(*ApprovalDecide)(nil),             // 91: cadastre.fsm.v1.ApprovalDecide
-	(*CallEnd)(nil),                    // 92: cadastre.fsm.v1.CallEnd
-	(*CallPropose)(nil),                // 93: cadastre.fsm.v1.CallPropose
-	(*PersonRemove)(nil),               // 94: cadastre.fsm.v1.PersonRemove
-	(*TLDRemove)(nil),                  // 95: cadastre.fsm.v1.TLDRemove
-	(*TLDPolicy)(nil),                  // 96: cadastre.fsm.v1.TLDPolicy
-	(*EscrowRecipient)(nil),            // 97: cadastre.fsm.v1.EscrowRecipient
-	(*EscrowSend)(nil),                 // 98: cadastre.fsm.v1.EscrowSend
-	(*OutboxLease)(nil),                // 99: cadastre.fsm.v1.OutboxLease
-	(*OutboxHold)(nil),                 // 100: cadastre.fsm.v1.OutboxHold
-	(*EventPlace)(nil),                 // 101: cadastre.fsm.v1.EventPlace
-	(*EventTypes)(nil),                 // 102: cadastre.fsm.v1.EventTypes
-	(*WebhookSet)(nil),                 // 103: cadastre.fsm.v1.WebhookSet
-	(*WebhookName)(nil),                // 104: cadastre.fsm.v1.WebhookName
-	(*WebhookProgress)(nil),            // 105: cadastre.fsm.v1.WebhookProgress
-	(*WebhookAttempt)(nil),             // 106: cadastre.fsm.v1.WebhookAttempt
-	(*EscrowStep)(nil),                 // 107: cadastre.fsm.v1.EscrowStep
-	(*StaffApproval)(nil),              // 108: cadastre.fsm.v1.StaffApproval
-	(*DropFee)(nil),                    // 109: cadastre.fsm.v1.DropFee
-	(*Promotion)(nil),                  // 110: cadastre.fsm.v1.Promotion
-	(*PriceChange)(nil),                // 111: cadastre.fsm.v1.PriceChange
-	(*Automation)(nil),                 // 112: cadastre.fsm.v1.Automation
-	(*DelegationFinding)(nil),          // 113: cadastre.fsm.v1.DelegationFinding
-	(*DelegationWarning)(nil),          // 114: cadastre.fsm.v1.DelegationWarning
-	(*DelegationReport)(nil),           // 115: cadastre.fsm.v1.DelegationReport
-	(*RDDSPolicy)(nil),                 // 116: cadastre.fsm.v1.RDDSPolicy
-	(*DisclosureGrant)(nil),            // 117: cadastre.fsm.v1.DisclosureGrant
-	(*OpenIDRequester)(nil),            // 118: cadastre.fsm.v1.OpenIDRequester
-	(*DisclosureRevoke)(nil),           // 119: cadastre.fsm.v1.DisclosureRevoke
-	(*DisclosureRecord)(nil),           // 120: cadastre.fsm.v1.DisclosureRecord
-	(*SigningPolicy)(nil),              // 121: cadastre.fsm.v1.SigningPolicy
-	(*ZoneKeyAdd)(nil),                 // 122: cadastre.fsm.v1.ZoneKeyAdd
-	(*ZoneKeyImport)(nil),              // 123: cadastre.fsm.v1.ZoneKeyImport
-	(*ZoneKeysAdopt)(nil),              // 124: cadastre.fsm.v1.ZoneKeysAdopt
-	(*NumbersRaise)(nil),               // 125: cadastre.fsm.v1.NumbersRaise
-	(*ImportedKey)(nil),                // 126: cadastre.fsm.v1.ImportedKey
-	(*ZoneKeyStep)(nil),                // 127: cadastre.fsm.v1.ZoneKeyStep
-	(*ZoneKeyMove)(nil),                // 128: cadastre.fsm.v1.ZoneKeyMove
-	(*ZoneKeyDSSeen)(nil),              // 129: cadastre.fsm.v1.ZoneKeyDSSeen
-	(*ZoneDSMissing)(nil),              // 130: cadastre.fsm.v1.ZoneDSMissing
-	(*ZoneKeyRetire)(nil),              // 131: cadastre.fsm.v1.ZoneKeyRetire
-	(*ZoneHold)(nil),                   // 132: cadastre.fsm.v1.ZoneHold
-	(*ZoneRelease)(nil),                // 133: cadastre.fsm.v1.ZoneRelease
-	(*ZoneSerialRaise)(nil),            // 134: cadastre.fsm.v1.ZoneSerialRaise
-	(*ZoneDSGone)(nil),                 // 135: cadastre.fsm.v1.ZoneDSGone
-	(*PremiumName)(nil),                // 136: cadastre.fsm.v1.PremiumName
-	(*PremiumLoad)(nil),                // 137: cadastre.fsm.v1.PremiumLoad
-	(*PremiumRemove)(nil),              // 138: cadastre.fsm.v1.PremiumRemove
-	(*IdentityNumber)(nil),             // 139: cadastre.fsm.v1.IdentityNumber
-	(*ReservedLoad)(nil),               // 140: cadastre.fsm.v1.ReservedLoad
-	(*ReservedRemove)(nil),             // 141: cadastre.fsm.v1.ReservedRemove
-	(*DSFollow)(nil),                   // 142: cadastre.fsm.v1.DSFollow
-	(*DSRollback)(nil),                 // 143: cadastre.fsm.v1.DSRollback
-	(*ServersFollow)(nil),              // 144: cadastre.fsm.v1.ServersFollow
-	(*OwnRecord)(nil),                  // 145: cadastre.fsm.v1.OwnRecord
-	(*ParkingPolicy)(nil),              // 146: cadastre.fsm.v1.ParkingPolicy
-	(*ApexServer)(nil),                 // 147: cadastre.fsm.v1.ApexServer
-	(*PostalInfo)(nil),                 // 148: cadastre.fsm.v1.PostalInfo
-	(*Phone)(nil),                      // 149: cadastre.fsm.v1.Phone
-	(*Disclose)(nil),                   // 150: cadastre.fsm.v1.Disclose
-	(*AuthInfo)(nil),                   // 151: cadastre.fsm.v1.AuthInfo
-	(*AuthInfoFailure)(nil),            // 152: cadastre.fsm.v1.AuthInfoFailure
-	(*ContactCreate)(nil),              // 153: cadastre.fsm.v1.ContactCreate
-	(*ContactUpdate)(nil),              // 154: cadastre.fsm.v1.ContactUpdate
-	(*PostalInfoChange)(nil),           // 155: cadastre.fsm.v1.PostalInfoChange
-	(*Address)(nil),                    // 156: cadastre.fsm.v1.Address
-	(*ContactDelete)(nil),              // 157: cadastre.fsm.v1.ContactDelete
-	(*HostCreate)(nil),                 // 158: cadastre.fsm.v1.HostCreate
-	(*HostUpdate)(nil),                 // 159: cadastre.fsm.v1.HostUpdate
-	(*HostDelete)(nil),                 // 160: cadastre.fsm.v1.HostDelete
-	(*HostReturn)(nil),                 // 161: cadastre.fsm.v1.HostReturn
-	(*DomainContact)(nil),              // 162: cadastre.fsm.v1.DomainContact
-	(*DelegationSigner)(nil),           // 163: cadastre.fsm.v1.DelegationSigner
-	(*PublicKey)(nil),                  // 164: cadastre.fsm.v1.PublicKey
-	(*HostAttribute)(nil),              // 165: cadastre.fsm.v1.HostAttribute
-	(*DomainCreate)(nil),               // 166: cadastre.fsm.v1.DomainCreate
-	(*DomainUpdate)(nil),               // 167: cadastre.fsm.v1.DomainUpdate
-	(*DomainDelete)(nil),               // 168: cadastre.fsm.v1.DomainDelete
-	(*DomainRenew)(nil),                // 169: cadastre.fsm.v1.DomainRenew
-	(*Fee)(nil),                        // 170: cadastre.fsm.v1.Fee
-	(*DomainRestoreRequest)(nil),       // 171: cadastre.fsm.v1.DomainRestoreRequest
-	(*DomainRestoreReport)(nil),        // 172: cadastre.fsm.v1.DomainRestoreReport
-	(*Case)(nil),                       // 173: cadastre.fsm.v1.Case
-	(*DomainServerUpdate)(nil),         // 174: cadastre.fsm.v1.DomainServerUpdate
-	(*DomainServerTransfer)(nil),       // 175: cadastre.fsm.v1.DomainServerTransfer
-	(*DomainServerDelete)(nil),         // 176: cadastre.fsm.v1.DomainServerDelete
-	(*DomainServerRestore)(nil),        // 177: cadastre.fsm.v1.DomainServerRestore
-	(*DomainServerRenew)(nil),          // 178: cadastre.fsm.v1.DomainServerRenew
-	(*DomainServerSet)(nil),            // 179: cadastre.fsm.v1.DomainServerSet
-	(*NameServerSet)(nil),              // 180: cadastre.fsm.v1.NameServerSet
-	(*DelegationSignerSet)(nil),        // 181: cadastre.fsm.v1.DelegationSignerSet
-	(*RegistrarMove)(nil),              // 182: cadastre.fsm.v1.RegistrarMove
-	(*HostServerUpdate)(nil),           // 183: cadastre.fsm.v1.HostServerUpdate
-	(*ContactServerUpdate)(nil),        // 184: cadastre.fsm.v1.ContactServerUpdate
-	(*TTL)(nil),                        // 185: cadastre.fsm.v1.TTL
-	(*TTLBounds)(nil),                  // 186: cadastre.fsm.v1.TTLBounds
-	(*AdditionalEmail)(nil),            // 187: cadastre.fsm.v1.AdditionalEmail
-	(*AuthProof)(nil),                  // 188: cadastre.fsm.v1.AuthProof
-	(*DomainTransferRequest)(nil),      // 189: cadastre.fsm.v1.DomainTransferRequest
-	(*DomainTransferApprove)(nil),      // 190: cadastre.fsm.v1.DomainTransferApprove
-	(*DomainTransferReject)(nil),       // 191: cadastre.fsm.v1.DomainTransferReject
-	(*DomainTransferCancel)(nil),       // 192: cadastre.fsm.v1.DomainTransferCancel
-	(*ContactTransferRequest)(nil),     // 193: cadastre.fsm.v1.ContactTransferRequest
-	(*ContactTransferApprove)(nil),     // 194: cadastre.fsm.v1.ContactTransferApprove
-	(*ContactTransferReject)(nil),      // 195: cadastre.fsm.v1.ContactTransferReject
-	(*ContactTransferCancel)(nil),      // 196: cadastre.fsm.v1.ContactTransferCancel
-	(*Transfer)(nil),                   // 197: cadastre.fsm.v1.Transfer
-	(*PollAck)(nil),                    // 198: cadastre.fsm.v1.PollAck
-	(*ZonePublish)(nil),                // 199: cadastre.fsm.v1.ZonePublish
-	(*OwnerChange)(nil),                // 200: cadastre.fsm.v1.OwnerChange
-	(*OrgLink)(nil),                    // 201: cadastre.fsm.v1.OrgLink
-	(*OrgRole)(nil),                    // 202: cadastre.fsm.v1.OrgRole
-	(*OrgContact)(nil),                 // 203: cadastre.fsm.v1.OrgContact
-	(*OrgCreate)(nil),                  // 204: cadastre.fsm.v1.OrgCreate
-	(*OrgUpdate)(nil),                  // 205: cadastre.fsm.v1.OrgUpdate
-	(*OrgDelete)(nil),                  // 206: cadastre.fsm.v1.OrgDelete
-	(*OrgServerUpdate)(nil),            // 207: cadastre.fsm.v1.OrgServerUpdate
-	(*KeyrelayCreate)(nil),             // 208: cadastre.fsm.v1.KeyrelayCreate
-	(*RelayedKey)(nil),                 // 209: cadastre.fsm.v1.RelayedKey
-	(*MaintenanceItem)(nil),            // 210: cadastre.fsm.v1.MaintenanceItem
-	(*MaintenanceText)(nil),            // 211: cadastre.fsm.v1.MaintenanceText
-	(*MaintenanceSystem)(nil),          // 212: cadastre.fsm.v1.MaintenanceSystem
-	(*MaintenanceIntervention)(nil),    // 213: cadastre.fsm.v1.MaintenanceIntervention
-	(*MaintenanceCreate)(nil),          // 214: cadastre.fsm.v1.MaintenanceCreate
-	(*MaintenanceUpdate)(nil),          // 215: cadastre.fsm.v1.MaintenanceUpdate
-	(*MaintenanceCancel)(nil),          // 216: cadastre.fsm.v1.MaintenanceCancel
-	(*LaunchPhaseName)(nil),            // 217: cadastre.fsm.v1.LaunchPhaseName
-	(*LaunchPhase)(nil),                // 218: cadastre.fsm.v1.LaunchPhase
-	(*ClaimsNotice)(nil),               // 219: cadastre.fsm.v1.ClaimsNotice
-	(*LaunchCode)(nil),                 // 220: cadastre.fsm.v1.LaunchCode
-	(*LaunchApplicationCreate)(nil),    // 221: cadastre.fsm.v1.LaunchApplicationCreate
-	(*LaunchApplicationUpdate)(nil),    // 222: cadastre.fsm.v1.LaunchApplicationUpdate
-	(*LaunchApplicationDelete)(nil),    // 223: cadastre.fsm.v1.LaunchApplicationDelete
-	(*LaunchApplicationDecide)(nil),    // 224: cadastre.fsm.v1.LaunchApplicationDecide
-	(*AllocationTokenCreate)(nil),      // 225: cadastre.fsm.v1.AllocationTokenCreate
-	(*AllocationTokenRevoke)(nil),      // 226: cadastre.fsm.v1.AllocationTokenRevoke
-	(*HostImport)(nil),                 // 227: cadastre.fsm.v1.HostImport
-	(*ObjectImport)(nil),               // 228: cadastre.fsm.v1.ObjectImport
-	(*ImportedObject)(nil),             // 229: cadastre.fsm.v1.ImportedObject
-	(*ImportedCheck)(nil),              // 230: cadastre.fsm.v1.ImportedCheck
-	(*ImportedDeadline)(nil),           // 231: cadastre.fsm.v1.ImportedDeadline
-	(*ImportedPeriod)(nil),             // 232: cadastre.fsm.v1.ImportedPeriod
-	(*ImportedPrices)(nil),             // 233: cadastre.fsm.v1.ImportedPrices
-	(*DomainImport)(nil),               // 234: cadastre.fsm.v1.DomainImport
-	(*ImportedHost)(nil),               // 235: cadastre.fsm.v1.ImportedHost
-	(*WebhookProgress_Report)(nil),     // 236: cadastre.fsm.v1.WebhookProgress.Report
-	(*EscrowStep_Count)(nil),           // 237: cadastre.fsm.v1.EscrowStep.Count
+	(TmchLoad_Step)(0),                 // 4: cadastre.fsm.v1.TmchLoad.Step
+	(LordnStep_Step)(0),                // 5: cadastre.fsm.v1.LordnStep.Step
+	(*Envelope)(nil),                   // 6: cadastre.fsm.v1.Envelope
+	(*Actor)(nil),                      // 7: cadastre.fsm.v1.Actor
+	(*RequestID)(nil),                  // 8: cadastre.fsm.v1.RequestID
+	(*Command)(nil),                    // 9: cadastre.fsm.v1.Command
+	(*FieldError)(nil),                 // 10: cadastre.fsm.v1.FieldError
+	(*Result)(nil),                     // 11: cadastre.fsm.v1.Result
+	(*Account)(nil),                    // 12: cadastre.fsm.v1.Account
+	(*Seen)(nil),                       // 13: cadastre.fsm.v1.Seen
+	(*BillingBook)(nil),                // 14: cadastre.fsm.v1.BillingBook
+	(*BillingParty)(nil),               // 15: cadastre.fsm.v1.BillingParty
+	(*BillingTax)(nil),                 // 16: cadastre.fsm.v1.BillingTax
+	(*BillingDetails)(nil),             // 17: cadastre.fsm.v1.BillingDetails
+	(*BillingBankAccount)(nil),         // 18: cadastre.fsm.v1.BillingBankAccount
+	(*BillingSettings)(nil),            // 19: cadastre.fsm.v1.BillingSettings
+	(*BillingClose)(nil),               // 20: cadastre.fsm.v1.BillingClose
+	(*BillingImport)(nil),              // 21: cadastre.fsm.v1.BillingImport
+	(*BankPayment)(nil),                // 22: cadastre.fsm.v1.BankPayment
+	(*BillingDecide)(nil),              // 23: cadastre.fsm.v1.BillingDecide
+	(*BillingResume)(nil),              // 24: cadastre.fsm.v1.BillingResume
+	(*RecoveredInvoice)(nil),           // 25: cadastre.fsm.v1.RecoveredInvoice
+	(*ContactErase)(nil),               // 26: cadastre.fsm.v1.ContactErase
+	(*ErasureRepeat)(nil),              // 27: cadastre.fsm.v1.ErasureRepeat
+	(*Erasure)(nil),                    // 28: cadastre.fsm.v1.Erasure
+	(*ErasedField)(nil),                // 29: cadastre.fsm.v1.ErasedField
+	(*RetentionSet)(nil),               // 30: cadastre.fsm.v1.RetentionSet
+	(*SessionOpen)(nil),                // 31: cadastre.fsm.v1.SessionOpen
+	(*SessionUse)(nil),                 // 32: cadastre.fsm.v1.SessionUse
+	(*LoginEnd)(nil),                   // 33: cadastre.fsm.v1.LoginEnd
+	(*LoginRefuse)(nil),                // 34: cadastre.fsm.v1.LoginRefuse
+	(*PasskeyAdd)(nil),                 // 35: cadastre.fsm.v1.PasskeyAdd
+	(*APITokenCreate)(nil),             // 36: cadastre.fsm.v1.APITokenCreate
+	(*APITokenRevoke)(nil),             // 37: cadastre.fsm.v1.APITokenRevoke
+	(*APITokensResume)(nil),            // 38: cadastre.fsm.v1.APITokensResume
+	(*ClusterInit)(nil),                // 39: cadastre.fsm.v1.ClusterInit
+	(*Node)(nil),                       // 40: cadastre.fsm.v1.Node
+	(*JoinTokenCreate)(nil),            // 41: cadastre.fsm.v1.JoinTokenCreate
+	(*NodeJoin)(nil),                   // 42: cadastre.fsm.v1.NodeJoin
+	(*NodeRemove)(nil),                 // 43: cadastre.fsm.v1.NodeRemove
+	(*NodeUpdate)(nil),                 // 44: cadastre.fsm.v1.NodeUpdate
+	(*NodeRole)(nil),                   // 45: cadastre.fsm.v1.NodeRole
+	(*NodeDeed)(nil),                   // 46: cadastre.fsm.v1.NodeDeed
+	(*TrustPut)(nil),                   // 47: cadastre.fsm.v1.TrustPut
+	(*OperatorRevoke)(nil),             // 48: cadastre.fsm.v1.OperatorRevoke
+	(*FeatureLevelRaise)(nil),          // 49: cadastre.fsm.v1.FeatureLevelRaise
+	(*Tick)(nil),                       // 50: cadastre.fsm.v1.Tick
+	(*ActivityBatch)(nil),              // 51: cadastre.fsm.v1.ActivityBatch
+	(*ActivityCount)(nil),              // 52: cadastre.fsm.v1.ActivityCount
+	(*ReportSent)(nil),                 // 53: cadastre.fsm.v1.ReportSent
+	(*ClockSet)(nil),                   // 54: cadastre.fsm.v1.ClockSet
+	(*RegistrarCreate)(nil),            // 55: cadastre.fsm.v1.RegistrarCreate
+	(*PinnedCertificate)(nil),          // 56: cadastre.fsm.v1.PinnedCertificate
+	(*RegistrarTestPass)(nil),          // 57: cadastre.fsm.v1.RegistrarTestPass
+	(*RegistrarPublic)(nil),            // 58: cadastre.fsm.v1.RegistrarPublic
+	(*RegistrarUpdate)(nil),            // 59: cadastre.fsm.v1.RegistrarUpdate
+	(*RegistrarPassword)(nil),          // 60: cadastre.fsm.v1.RegistrarPassword
+	(*TLDPut)(nil),                     // 61: cadastre.fsm.v1.TLDPut
+	(*PersonSet)(nil),                  // 62: cadastre.fsm.v1.PersonSet
+	(*Invitation)(nil),                 // 63: cadastre.fsm.v1.Invitation
+	(*CaseOpen)(nil),                   // 64: cadastre.fsm.v1.CaseOpen
+	(*CaseAct)(nil),                    // 65: cadastre.fsm.v1.CaseAct
+	(*DomainLock)(nil),                 // 66: cadastre.fsm.v1.DomainLock
+	(*DomainUnlock)(nil),               // 67: cadastre.fsm.v1.DomainUnlock
+	(*Freeze)(nil),                     // 68: cadastre.fsm.v1.Freeze
+	(*ContactDisclose)(nil),            // 69: cadastre.fsm.v1.ContactDisclose
+	(*NoteAdd)(nil),                    // 70: cadastre.fsm.v1.NoteAdd
+	(*ContactVerify)(nil),              // 71: cadastre.fsm.v1.ContactVerify
+	(*CheckReport)(nil),                // 72: cadastre.fsm.v1.CheckReport
+	(*ContactVerificationRequest)(nil), // 73: cadastre.fsm.v1.ContactVerificationRequest
+	(*MailStep)(nil),                   // 74: cadastre.fsm.v1.MailStep
+	(*NoticeRef)(nil),                  // 75: cadastre.fsm.v1.NoticeRef
+	(*MailSet)(nil),                    // 76: cadastre.fsm.v1.MailSet
+	(*MailDecide)(nil),                 // 77: cadastre.fsm.v1.MailDecide
+	(*MailConfirm)(nil),                // 78: cadastre.fsm.v1.MailConfirm
+	(*PortalLink)(nil),                 // 79: cadastre.fsm.v1.PortalLink
+	(*PortalLogin)(nil),                // 80: cadastre.fsm.v1.PortalLogin
+	(*PortalLogout)(nil),               // 81: cadastre.fsm.v1.PortalLogout
+	(*PortalVerify)(nil),               // 82: cadastre.fsm.v1.PortalVerify
+	(*PortalHolder)(nil),               // 83: cadastre.fsm.v1.PortalHolder
+	(*PortalRequest)(nil),              // 84: cadastre.fsm.v1.PortalRequest
+	(*PortalConfirm)(nil),              // 85: cadastre.fsm.v1.PortalConfirm
+	(*PortalWithdraw)(nil),             // 86: cadastre.fsm.v1.PortalWithdraw
+	(*PortalDecide)(nil),               // 87: cadastre.fsm.v1.PortalDecide
+	(*DataRequestAdd)(nil),             // 88: cadastre.fsm.v1.DataRequestAdd
+	(*DataRequestAnswer)(nil),          // 89: cadastre.fsm.v1.DataRequestAnswer
+	(*CaseClose)(nil),                  // 90: cadastre.fsm.v1.CaseClose
+	(*CaseRelease)(nil),                // 91: cadastre.fsm.v1.CaseRelease
+	(*ApprovalRules)(nil),              // 92: cadastre.fsm.v1.ApprovalRules
+	(*ApprovalDecide)(nil),             // 93: cadastre.fsm.v1.ApprovalDecide
+	(*CallEnd)(nil),                    // 94: cadastre.fsm.v1.CallEnd
+	(*CallPropose)(nil),                // 95: cadastre.fsm.v1.CallPropose
+	(*PersonRemove)(nil),               // 96: cadastre.fsm.v1.PersonRemove
+	(*TLDRemove)(nil),                  // 97: cadastre.fsm.v1.TLDRemove
+	(*TLDPolicy)(nil),                  // 98: cadastre.fsm.v1.TLDPolicy
+	(*EscrowRecipient)(nil),            // 99: cadastre.fsm.v1.EscrowRecipient
+	(*EscrowSend)(nil),                 // 100: cadastre.fsm.v1.EscrowSend
+	(*OutboxLease)(nil),                // 101: cadastre.fsm.v1.OutboxLease
+	(*OutboxHold)(nil),                 // 102: cadastre.fsm.v1.OutboxHold
+	(*EventPlace)(nil),                 // 103: cadastre.fsm.v1.EventPlace
+	(*EventTypes)(nil),                 // 104: cadastre.fsm.v1.EventTypes
+	(*WebhookSet)(nil),                 // 105: cadastre.fsm.v1.WebhookSet
+	(*WebhookName)(nil),                // 106: cadastre.fsm.v1.WebhookName
+	(*WebhookProgress)(nil),            // 107: cadastre.fsm.v1.WebhookProgress
+	(*WebhookAttempt)(nil),             // 108: cadastre.fsm.v1.WebhookAttempt
+	(*EscrowStep)(nil),                 // 109: cadastre.fsm.v1.EscrowStep
+	(*StaffApproval)(nil),              // 110: cadastre.fsm.v1.StaffApproval
+	(*DropFee)(nil),                    // 111: cadastre.fsm.v1.DropFee
+	(*Promotion)(nil),                  // 112: cadastre.fsm.v1.Promotion
+	(*PriceChange)(nil),                // 113: cadastre.fsm.v1.PriceChange
+	(*Automation)(nil),                 // 114: cadastre.fsm.v1.Automation
+	(*DelegationFinding)(nil),          // 115: cadastre.fsm.v1.DelegationFinding
+	(*DelegationWarning)(nil),          // 116: cadastre.fsm.v1.DelegationWarning
+	(*DelegationReport)(nil),           // 117: cadastre.fsm.v1.DelegationReport
+	(*RDDSPolicy)(nil),                 // 118: cadastre.fsm.v1.RDDSPolicy
+	(*DisclosureGrant)(nil),            // 119: cadastre.fsm.v1.DisclosureGrant
+	(*OpenIDRequester)(nil),            // 120: cadastre.fsm.v1.OpenIDRequester
+	(*DisclosureRevoke)(nil),           // 121: cadastre.fsm.v1.DisclosureRevoke
+	(*DisclosureRecord)(nil),           // 122: cadastre.fsm.v1.DisclosureRecord
+	(*SigningPolicy)(nil),              // 123: cadastre.fsm.v1.SigningPolicy
+	(*ZoneKeyAdd)(nil),                 // 124: cadastre.fsm.v1.ZoneKeyAdd
+	(*ZoneKeyImport)(nil),              // 125: cadastre.fsm.v1.ZoneKeyImport
+	(*ZoneKeysAdopt)(nil),              // 126: cadastre.fsm.v1.ZoneKeysAdopt
+	(*NumbersRaise)(nil),               // 127: cadastre.fsm.v1.NumbersRaise
+	(*ImportedKey)(nil),                // 128: cadastre.fsm.v1.ImportedKey
+	(*ZoneKeyStep)(nil),                // 129: cadastre.fsm.v1.ZoneKeyStep
+	(*ZoneKeyMove)(nil),                // 130: cadastre.fsm.v1.ZoneKeyMove
+	(*ZoneKeyDSSeen)(nil),              // 131: cadastre.fsm.v1.ZoneKeyDSSeen
+	(*ZoneDSMissing)(nil),              // 132: cadastre.fsm.v1.ZoneDSMissing
+	(*ZoneKeyRetire)(nil),              // 133: cadastre.fsm.v1.ZoneKeyRetire
+	(*ZoneHold)(nil),                   // 134: cadastre.fsm.v1.ZoneHold
+	(*ZoneRelease)(nil),                // 135: cadastre.fsm.v1.ZoneRelease
+	(*ZoneSerialRaise)(nil),            // 136: cadastre.fsm.v1.ZoneSerialRaise
+	(*ZoneDSGone)(nil),                 // 137: cadastre.fsm.v1.ZoneDSGone
+	(*PremiumName)(nil),                // 138: cadastre.fsm.v1.PremiumName
+	(*PremiumLoad)(nil),                // 139: cadastre.fsm.v1.PremiumLoad
+	(*PremiumRemove)(nil),              // 140: cadastre.fsm.v1.PremiumRemove
+	(*IdentityNumber)(nil),             // 141: cadastre.fsm.v1.IdentityNumber
+	(*ReservedLoad)(nil),               // 142: cadastre.fsm.v1.ReservedLoad
+	(*ReservedRemove)(nil),             // 143: cadastre.fsm.v1.ReservedRemove
+	(*DSFollow)(nil),                   // 144: cadastre.fsm.v1.DSFollow
+	(*DSRollback)(nil),                 // 145: cadastre.fsm.v1.DSRollback
+	(*ServersFollow)(nil),              // 146: cadastre.fsm.v1.ServersFollow
+	(*OwnRecord)(nil),                  // 147: cadastre.fsm.v1.OwnRecord
+	(*ParkingPolicy)(nil),              // 148: cadastre.fsm.v1.ParkingPolicy
+	(*ApexServer)(nil),                 // 149: cadastre.fsm.v1.ApexServer
+	(*PostalInfo)(nil),                 // 150: cadastre.fsm.v1.PostalInfo
+	(*Phone)(nil),                      // 151: cadastre.fsm.v1.Phone
+	(*Disclose)(nil),                   // 152: cadastre.fsm.v1.Disclose
+	(*AuthInfo)(nil),                   // 153: cadastre.fsm.v1.AuthInfo
+	(*AuthInfoFailure)(nil),            // 154: cadastre.fsm.v1.AuthInfoFailure
+	(*ContactCreate)(nil),              // 155: cadastre.fsm.v1.ContactCreate
+	(*ContactUpdate)(nil),              // 156: cadastre.fsm.v1.ContactUpdate
+	(*PostalInfoChange)(nil),           // 157: cadastre.fsm.v1.PostalInfoChange
+	(*Address)(nil),                    // 158: cadastre.fsm.v1.Address
+	(*ContactDelete)(nil),              // 159: cadastre.fsm.v1.ContactDelete
+	(*HostCreate)(nil),                 // 160: cadastre.fsm.v1.HostCreate
+	(*HostUpdate)(nil),                 // 161: cadastre.fsm.v1.HostUpdate
+	(*HostDelete)(nil),                 // 162: cadastre.fsm.v1.HostDelete
+	(*HostReturn)(nil),                 // 163: cadastre.fsm.v1.HostReturn
+	(*DomainContact)(nil),              // 164: cadastre.fsm.v1.DomainContact
+	(*DelegationSigner)(nil),           // 165: cadastre.fsm.v1.DelegationSigner
+	(*PublicKey)(nil),                  // 166: cadastre.fsm.v1.PublicKey
+	(*HostAttribute)(nil),              // 167: cadastre.fsm.v1.HostAttribute
+	(*DomainCreate)(nil),               // 168: cadastre.fsm.v1.DomainCreate
+	(*DomainUpdate)(nil),               // 169: cadastre.fsm.v1.DomainUpdate
+	(*DomainDelete)(nil),               // 170: cadastre.fsm.v1.DomainDelete
+	(*DomainRenew)(nil),                // 171: cadastre.fsm.v1.DomainRenew
+	(*Fee)(nil),                        // 172: cadastre.fsm.v1.Fee
+	(*DomainRestoreRequest)(nil),       // 173: cadastre.fsm.v1.DomainRestoreRequest
+	(*DomainRestoreReport)(nil),        // 174: cadastre.fsm.v1.DomainRestoreReport
+	(*Case)(nil),                       // 175: cadastre.fsm.v1.Case
+	(*DomainServerUpdate)(nil),         // 176: cadastre.fsm.v1.DomainServerUpdate
+	(*DomainServerTransfer)(nil),       // 177: cadastre.fsm.v1.DomainServerTransfer
+	(*DomainServerDelete)(nil),         // 178: cadastre.fsm.v1.DomainServerDelete
+	(*DomainServerRestore)(nil),        // 179: cadastre.fsm.v1.DomainServerRestore
+	(*DomainServerRenew)(nil),          // 180: cadastre.fsm.v1.DomainServerRenew
+	(*DomainServerSet)(nil),            // 181: cadastre.fsm.v1.DomainServerSet
+	(*NameServerSet)(nil),              // 182: cadastre.fsm.v1.NameServerSet
+	(*DelegationSignerSet)(nil),        // 183: cadastre.fsm.v1.DelegationSignerSet
+	(*RegistrarMove)(nil),              // 184: cadastre.fsm.v1.RegistrarMove
+	(*HostServerUpdate)(nil),           // 185: cadastre.fsm.v1.HostServerUpdate
+	(*ContactServerUpdate)(nil),        // 186: cadastre.fsm.v1.ContactServerUpdate
+	(*TTL)(nil),                        // 187: cadastre.fsm.v1.TTL
+	(*TTLBounds)(nil),                  // 188: cadastre.fsm.v1.TTLBounds
+	(*AdditionalEmail)(nil),            // 189: cadastre.fsm.v1.AdditionalEmail
+	(*AuthProof)(nil),                  // 190: cadastre.fsm.v1.AuthProof
+	(*DomainTransferRequest)(nil),      // 191: cadastre.fsm.v1.DomainTransferRequest
+	(*DomainTransferApprove)(nil),      // 192: cadastre.fsm.v1.DomainTransferApprove
+	(*DomainTransferReject)(nil),       // 193: cadastre.fsm.v1.DomainTransferReject
+	(*DomainTransferCancel)(nil),       // 194: cadastre.fsm.v1.DomainTransferCancel
+	(*ContactTransferRequest)(nil),     // 195: cadastre.fsm.v1.ContactTransferRequest
+	(*ContactTransferApprove)(nil),     // 196: cadastre.fsm.v1.ContactTransferApprove
+	(*ContactTransferReject)(nil),      // 197: cadastre.fsm.v1.ContactTransferReject
+	(*ContactTransferCancel)(nil),      // 198: cadastre.fsm.v1.ContactTransferCancel
+	(*Transfer)(nil),                   // 199: cadastre.fsm.v1.Transfer
+	(*PollAck)(nil),                    // 200: cadastre.fsm.v1.PollAck
+	(*ZonePublish)(nil),                // 201: cadastre.fsm.v1.ZonePublish
+	(*OwnerChange)(nil),                // 202: cadastre.fsm.v1.OwnerChange
+	(*OrgLink)(nil),                    // 203: cadastre.fsm.v1.OrgLink
+	(*OrgRole)(nil),                    // 204: cadastre.fsm.v1.OrgRole
+	(*OrgContact)(nil),                 // 205: cadastre.fsm.v1.OrgContact
+	(*OrgCreate)(nil),                  // 206: cadastre.fsm.v1.OrgCreate
+	(*OrgUpdate)(nil),                  // 207: cadastre.fsm.v1.OrgUpdate
+	(*OrgDelete)(nil),                  // 208: cadastre.fsm.v1.OrgDelete
+	(*OrgServerUpdate)(nil),            // 209: cadastre.fsm.v1.OrgServerUpdate
+	(*KeyrelayCreate)(nil),             // 210: cadastre.fsm.v1.KeyrelayCreate
+	(*RelayedKey)(nil),                 // 211: cadastre.fsm.v1.RelayedKey
+	(*MaintenanceItem)(nil),            // 212: cadastre.fsm.v1.MaintenanceItem
+	(*MaintenanceText)(nil),            // 213: cadastre.fsm.v1.MaintenanceText
+	(*MaintenanceSystem)(nil),          // 214: cadastre.fsm.v1.MaintenanceSystem
+	(*MaintenanceIntervention)(nil),    // 215: cadastre.fsm.v1.MaintenanceIntervention
+	(*MaintenanceCreate)(nil),          // 216: cadastre.fsm.v1.MaintenanceCreate
+	(*MaintenanceUpdate)(nil),          // 217: cadastre.fsm.v1.MaintenanceUpdate
+	(*MaintenanceCancel)(nil),          // 218: cadastre.fsm.v1.MaintenanceCancel
+	(*LaunchPhaseName)(nil),            // 219: cadastre.fsm.v1.LaunchPhaseName
+	(*LaunchPhase)(nil),                // 220: cadastre.fsm.v1.LaunchPhase
+	(*ClaimsNotice)(nil),               // 221: cadastre.fsm.v1.ClaimsNotice
+	(*LaunchCode)(nil),                 // 222: cadastre.fsm.v1.LaunchCode
+	(*SignedMark)(nil),                 // 223: cadastre.fsm.v1.SignedMark
+	(*TmchAuthority)(nil),              // 224: cadastre.fsm.v1.TmchAuthority
+	(*TmchEntry)(nil),                  // 225: cadastre.fsm.v1.TmchEntry
+	(*TmchLoad)(nil),                   // 226: cadastre.fsm.v1.TmchLoad
+	(*LordnStep)(nil),                  // 227: cadastre.fsm.v1.LordnStep
+	(*LordnDecide)(nil),                // 228: cadastre.fsm.v1.LordnDecide
+	(*LaunchApplicationCreate)(nil),    // 229: cadastre.fsm.v1.LaunchApplicationCreate
+	(*LaunchApplicationUpdate)(nil),    // 230: cadastre.fsm.v1.LaunchApplicationUpdate
+	(*LaunchApplicationDelete)(nil),    // 231: cadastre.fsm.v1.LaunchApplicationDelete
+	(*LaunchApplicationDecide)(nil),    // 232: cadastre.fsm.v1.LaunchApplicationDecide
+	(*AllocationTokenCreate)(nil),      // 233: cadastre.fsm.v1.AllocationTokenCreate
+	(*AllocationTokenRevoke)(nil),      // 234: cadastre.fsm.v1.AllocationTokenRevoke
+	(*HostImport)(nil),                 // 235: cadastre.fsm.v1.HostImport
+	(*ObjectImport)(nil),               // 236: cadastre.fsm.v1.ObjectImport
+	(*ImportedObject)(nil),             // 237: cadastre.fsm.v1.ImportedObject
+	(*ImportedCheck)(nil),              // 238: cadastre.fsm.v1.ImportedCheck
+	(*ImportedDeadline)(nil),           // 239: cadastre.fsm.v1.ImportedDeadline
+	(*ImportedPeriod)(nil),             // 240: cadastre.fsm.v1.ImportedPeriod
+	(*ImportedPrices)(nil),             // 241: cadastre.fsm.v1.ImportedPrices
+	(*DomainImport)(nil),               // 242: cadastre.fsm.v1.DomainImport
+	(*ImportedHost)(nil),               // 243: cadastre.fsm.v1.ImportedHost
+	(*WebhookProgress_Report)(nil),     // 244: cadastre.fsm.v1.WebhookProgress.Report
+	(*EscrowStep_Count)(nil),           // 245: cadastre.fsm.v1.EscrowStep.Count
+	(*LordnStep_Result)(nil),           // 246: cadastre.fsm.v1.LordnStep.Result
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
-	7,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
+	9,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
 	0,   // 1: cadastre.fsm.v1.Actor.kind:type_name -> cadastre.fsm.v1.ActorKind
-	5,   // 2: cadastre.fsm.v1.Command.actor:type_name -> cadastre.fsm.v1.Actor
-	6,   // 3: cadastre.fsm.v1.Command.request_id:type_name -> cadastre.fsm.v1.RequestID
-	11,  // 4: cadastre.fsm.v1.Command.seen:type_name -> cadastre.fsm.v1.Seen
-	114, // 5: cadastre.fsm.v1.Command.delegation_warning:type_name -> cadastre.fsm.v1.DelegationWarning
-	37,  // 6: cadastre.fsm.v1.Command.cluster_init:type_name -> cadastre.fsm.v1.ClusterInit
-	39,  // 7: cadastre.fsm.v1.Command.join_token_create:type_name -> cadastre.fsm.v1.JoinTokenCreate
-	40,  // 8: cadastre.fsm.v1.Command.node_join:type_name -> cadastre.fsm.v1.NodeJoin
-	41,  // 9: cadastre.fsm.v1.Command.node_remove:type_name -> cadastre.fsm.v1.NodeRemove
-	48,  // 10: cadastre.fsm.v1.Command.tick:type_name -> cadastre.fsm.v1.Tick
-	52,  // 11: cadastre.fsm.v1.Command.clock_set:type_name -> cadastre.fsm.v1.ClockSet
-	53,  // 12: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
-	57,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
-	55,  // 14: cadastre.fsm.v1.Command.registrar_test_pass:type_name -> cadastre.fsm.v1.RegistrarTestPass
-	59,  // 15: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
-	153, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
-	154, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
-	157, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
-	158, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
-	159, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
-	160, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
-	166, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
-	167, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
-	168, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
-	169, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
-	199, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
-	189, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
-	190, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
-	191, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
-	192, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
-	193, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
-	194, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
-	195, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
-	196, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
-	198, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
-	171, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
-	172, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
-	58,  // 38: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
-	174, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	183, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
-	184, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
-	221, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
-	222, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
-	223, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
-	224, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
-	225, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
-	226, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
-	152, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
-	47,  // 49: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
-	204, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
-	205, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
-	206, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
-	207, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
-	208, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
-	137, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
-	138, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
-	140, // 57: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
-	141, // 58: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
-	161, // 59: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
-	214, // 60: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
-	215, // 61: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
-	216, // 62: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
-	42,  // 63: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
-	43,  // 64: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
-	45,  // 65: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
-	44,  // 66: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
-	44,  // 67: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
-	46,  // 68: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
-	122, // 69: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
-	127, // 70: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
-	129, // 71: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
-	131, // 72: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
-	132, // 73: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
-	133, // 74: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
-	135, // 75: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
-	134, // 76: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
-	123, // 77: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
-	125, // 78: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
-	124, // 79: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
-	51,  // 80: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
-	130, // 81: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
-	117, // 82: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	119, // 83: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
-	120, // 84: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
-	98,  // 85: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
-	107, // 86: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
-	227, // 87: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
-	234, // 88: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
-	228, // 89: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
-	175, // 90: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	176, // 91: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	179, // 92: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	182, // 93: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	95,  // 94: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
-	60,  // 95: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
-	94,  // 96: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
-	29,  // 97: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
-	30,  // 98: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
-	31,  // 99: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
-	32,  // 100: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
-	33,  // 101: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
-	34,  // 102: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
-	35,  // 103: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
-	36,  // 104: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
-	90,  // 105: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	91,  // 106: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
-	93,  // 107: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
-	92,  // 108: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
-	62,  // 109: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
-	63,  // 110: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
-	88,  // 111: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
-	64,  // 112: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	65,  // 113: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
-	67,  // 114: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
-	66,  // 115: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
-	68,  // 116: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
-	99,  // 117: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
-	100, // 118: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
-	103, // 119: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
-	104, // 120: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
-	104, // 121: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
-	105, // 122: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
-	69,  // 123: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
-	115, // 124: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
-	24,  // 125: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
-	25,  // 126: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
-	28,  // 127: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
-	12,  // 128: cadastre.fsm.v1.Command.billing_book:type_name -> cadastre.fsm.v1.BillingBook
-	17,  // 129: cadastre.fsm.v1.Command.billing_settings:type_name -> cadastre.fsm.v1.BillingSettings
-	18,  // 130: cadastre.fsm.v1.Command.billing_close:type_name -> cadastre.fsm.v1.BillingClose
-	22,  // 131: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
-	19,  // 132: cadastre.fsm.v1.Command.billing_import:type_name -> cadastre.fsm.v1.BillingImport
-	21,  // 133: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
-	89,  // 134: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
-	177, // 135: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
-	178, // 136: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
-	71,  // 137: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
-	86,  // 138: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
-	87,  // 139: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
-	142, // 140: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
-	143, // 141: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
-	144, // 142: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
-	72,  // 143: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
-	74,  // 144: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
-	75,  // 145: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
-	76,  // 146: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
-	77,  // 147: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
-	78,  // 148: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
-	79,  // 149: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
-	80,  // 150: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
-	82,  // 151: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
-	83,  // 152: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
-	84,  // 153: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
-	85,  // 154: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
-	8,   // 155: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
-	197, // 156: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
-	10,  // 157: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
-	13,  // 158: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
-	14,  // 159: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
-	13,  // 160: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
-	16,  // 161: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
-	14,  // 162: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
-	20,  // 163: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
-	23,  // 164: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
-	14,  // 165: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
-	26,  // 166: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
-	27,  // 167: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
-	38,  // 168: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
-	38,  // 169: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
-	49,  // 170: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
-	50,  // 171: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
-	56,  // 172: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	54,  // 173: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	15,  // 174: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
-	56,  // 175: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	54,  // 176: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	96,  // 177: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	61,  // 178: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
-	180, // 179: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
-	163, // 180: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	70,  // 181: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
-	1,   // 182: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
-	73,  // 183: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
-	148, // 184: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	149, // 185: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
-	139, // 186: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	81,  // 187: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	81,  // 188: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	2,   // 189: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
-	147, // 190: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
-	136, // 191: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
-	111, // 192: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
-	110, // 193: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
-	109, // 194: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
-	186, // 195: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
-	218, // 196: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
-	121, // 197: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
-	116, // 198: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
-	112, // 199: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
-	108, // 200: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
-	97,  // 201: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
-	145, // 202: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
-	146, // 203: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
-	102, // 204: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
-	101, // 205: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
-	236, // 206: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
-	3,   // 207: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
-	237, // 208: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
-	113, // 209: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	113, // 210: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	118, // 211: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
-	126, // 212: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	126, // 213: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
-	126, // 214: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	128, // 215: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
-	136, // 216: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
-	163, // 217: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	164, // 218: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
-	165, // 219: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	148, // 220: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	149, // 221: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	149, // 222: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	151, // 223: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	150, // 224: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	187, // 225: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	201, // 226: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	139, // 227: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	70,  // 228: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	155, // 229: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	149, // 230: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	149, // 231: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	151, // 232: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	150, // 233: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	187, // 234: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	201, // 235: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	201, // 236: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	201, // 237: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	139, // 238: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	70,  // 239: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	156, // 240: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
-	185, // 241: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	201, // 242: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	185, // 243: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	201, // 244: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	201, // 245: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	201, // 246: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	164, // 247: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
-	162, // 248: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
-	151, // 249: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	163, // 250: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	164, // 251: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
-	170, // 252: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
-	185, // 253: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	201, // 254: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	165, // 255: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	217, // 256: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	219, // 257: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
-	162, // 258: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	162, // 259: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	151, // 260: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	163, // 261: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	164, // 262: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
-	163, // 263: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	164, // 264: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
-	185, // 265: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	201, // 266: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	201, // 267: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	201, // 268: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	165, // 269: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	170, // 270: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
-	170, // 271: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	173, // 272: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	173, // 273: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
-	173, // 274: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
-	173, // 275: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
-	173, // 276: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
-	180, // 277: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
-	181, // 278: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
-	173, // 279: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
-	163, // 280: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
-	173, // 281: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
-	173, // 282: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	173, // 283: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	188, // 284: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	170, // 285: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	188, // 286: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	200, // 287: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
-	202, // 288: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
-	148, // 289: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	149, // 290: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	149, // 291: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	203, // 292: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
-	203, // 293: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	203, // 294: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	202, // 295: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
-	202, // 296: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
-	155, // 297: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	149, // 298: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	149, // 299: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	173, // 300: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	188, // 301: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	209, // 302: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
-	164, // 303: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
-	211, // 304: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
-	212, // 305: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
-	211, // 306: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
-	213, // 307: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
-	210, // 308: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	210, // 309: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	217, // 310: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	166, // 311: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	220, // 312: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
-	217, // 313: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	167, // 314: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
-	217, // 315: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	229, // 316: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
-	197, // 317: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
-	166, // 318: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	158, // 319: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
-	153, // 320: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
-	53,  // 321: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
-	232, // 322: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
-	233, // 323: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
-	230, // 324: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
-	231, // 325: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
-	235, // 326: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
-	163, // 327: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	101, // 328: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
-	101, // 329: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
-	106, // 330: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
-	331, // [331:331] is the sub-list for method output_type
-	331, // [331:331] is the sub-list for method input_type
-	331, // [331:331] is the sub-list for extension type_name
-	331, // [331:331] is the sub-list for extension extendee
-	0,   // [0:331] is the sub-list for field type_name
+	7,   // 2: cadastre.fsm.v1.Command.actor:type_name -> cadastre.fsm.v1.Actor
+	8,   // 3: cadastre.fsm.v1.Command.request_id:type_name -> cadastre.fsm.v1.RequestID
+	13,  // 4: cadastre.fsm.v1.Command.seen:type_name -> cadastre.fsm.v1.Seen
+	116, // 5: cadastre.fsm.v1.Command.delegation_warning:type_name -> cadastre.fsm.v1.DelegationWarning
+	39,  // 6: cadastre.fsm.v1.Command.cluster_init:type_name -> cadastre.fsm.v1.ClusterInit
+	41,  // 7: cadastre.fsm.v1.Command.join_token_create:type_name -> cadastre.fsm.v1.JoinTokenCreate
+	42,  // 8: cadastre.fsm.v1.Command.node_join:type_name -> cadastre.fsm.v1.NodeJoin
+	43,  // 9: cadastre.fsm.v1.Command.node_remove:type_name -> cadastre.fsm.v1.NodeRemove
+	50,  // 10: cadastre.fsm.v1.Command.tick:type_name -> cadastre.fsm.v1.Tick
+	54,  // 11: cadastre.fsm.v1.Command.clock_set:type_name -> cadastre.fsm.v1.ClockSet
+	55,  // 12: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
+	59,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
+	57,  // 14: cadastre.fsm.v1.Command.registrar_test_pass:type_name -> cadastre.fsm.v1.RegistrarTestPass
+	61,  // 15: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
+	155, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
+	156, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
+	159, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
+	160, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
+	161, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
+	162, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
+	168, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
+	169, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
+	170, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
+	171, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
+	201, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
+	191, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
+	192, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
+	193, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
+	194, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
+	195, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
+	196, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
+	197, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
+	198, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
+	200, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
+	173, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
+	174, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
+	60,  // 38: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
+	176, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	185, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
+	186, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
+	229, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
+	230, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
+	231, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
+	232, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
+	233, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
+	234, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
+	154, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
+	49,  // 49: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
+	206, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
+	207, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
+	208, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
+	209, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
+	210, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
+	139, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
+	140, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
+	142, // 57: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
+	143, // 58: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
+	163, // 59: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
+	216, // 60: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
+	217, // 61: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
+	218, // 62: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
+	44,  // 63: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
+	45,  // 64: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
+	47,  // 65: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
+	46,  // 66: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
+	46,  // 67: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
+	48,  // 68: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
+	124, // 69: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
+	129, // 70: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
+	131, // 71: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
+	133, // 72: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
+	134, // 73: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
+	135, // 74: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
+	137, // 75: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
+	136, // 76: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
+	125, // 77: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
+	127, // 78: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
+	126, // 79: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
+	53,  // 80: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
+	132, // 81: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
+	119, // 82: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	121, // 83: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
+	122, // 84: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
+	100, // 85: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
+	109, // 86: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
+	235, // 87: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
+	242, // 88: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
+	236, // 89: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
+	177, // 90: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	178, // 91: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	181, // 92: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	184, // 93: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	97,  // 94: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
+	62,  // 95: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
+	96,  // 96: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
+	31,  // 97: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
+	32,  // 98: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
+	33,  // 99: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
+	34,  // 100: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
+	35,  // 101: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
+	36,  // 102: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
+	37,  // 103: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
+	38,  // 104: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
+	92,  // 105: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	93,  // 106: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
+	95,  // 107: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
+	94,  // 108: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
+	64,  // 109: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
+	65,  // 110: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
+	90,  // 111: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
+	66,  // 112: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	67,  // 113: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
+	69,  // 114: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
+	68,  // 115: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
+	70,  // 116: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
+	101, // 117: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
+	102, // 118: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
+	105, // 119: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
+	106, // 120: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
+	106, // 121: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
+	107, // 122: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
+	224, // 123: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
+	226, // 124: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
+	227, // 125: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
+	228, // 126: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
+	71,  // 127: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
+	117, // 128: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
+	26,  // 129: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
+	27,  // 130: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
+	30,  // 131: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
+	14,  // 132: cadastre.fsm.v1.Command.billing_book:type_name -> cadastre.fsm.v1.BillingBook
+	19,  // 133: cadastre.fsm.v1.Command.billing_settings:type_name -> cadastre.fsm.v1.BillingSettings
+	20,  // 134: cadastre.fsm.v1.Command.billing_close:type_name -> cadastre.fsm.v1.BillingClose
+	24,  // 135: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
+	21,  // 136: cadastre.fsm.v1.Command.billing_import:type_name -> cadastre.fsm.v1.BillingImport
+	23,  // 137: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
+	91,  // 138: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
+	179, // 139: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	180, // 140: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
+	73,  // 141: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
+	88,  // 142: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
+	89,  // 143: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
+	144, // 144: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
+	145, // 145: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
+	146, // 146: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
+	74,  // 147: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
+	76,  // 148: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
+	77,  // 149: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
+	78,  // 150: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
+	79,  // 151: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
+	80,  // 152: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
+	81,  // 153: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
+	82,  // 154: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
+	84,  // 155: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
+	85,  // 156: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
+	86,  // 157: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
+	87,  // 158: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
+	10,  // 159: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
+	199, // 160: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
+	12,  // 161: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
+	15,  // 162: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
+	16,  // 163: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
+	15,  // 164: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
+	18,  // 165: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
+	16,  // 166: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
+	22,  // 167: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
+	25,  // 168: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
+	16,  // 169: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
+	28,  // 170: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
+	29,  // 171: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
+	40,  // 172: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
+	40,  // 173: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
+	51,  // 174: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
+	52,  // 175: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
+	101, // 176: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	58,  // 177: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	56,  // 178: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	17,  // 179: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
+	58,  // 180: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	56,  // 181: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	98,  // 182: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	63,  // 183: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
+	182, // 184: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
+	165, // 185: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	72,  // 186: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
+	1,   // 187: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
+	75,  // 188: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
+	150, // 189: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	151, // 190: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
+	141, // 191: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	83,  // 192: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	83,  // 193: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	2,   // 194: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
+	149, // 195: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
+	138, // 196: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
+	113, // 197: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
+	112, // 198: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
+	111, // 199: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
+	188, // 200: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
+	220, // 201: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
+	123, // 202: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
+	118, // 203: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
+	114, // 204: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
+	110, // 205: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
+	99,  // 206: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
+	147, // 207: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
+	148, // 208: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
+	104, // 209: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
+	103, // 210: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
+	244, // 211: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
+	3,   // 212: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
+	245, // 213: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
+	115, // 214: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	115, // 215: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	120, // 216: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
+	128, // 217: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	128, // 218: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
+	128, // 219: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	130, // 220: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
+	138, // 221: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
+	165, // 222: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	166, // 223: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
+	167, // 224: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	150, // 225: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	151, // 226: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	151, // 227: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	153, // 228: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	152, // 229: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	189, // 230: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	203, // 231: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	141, // 232: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	72,  // 233: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	157, // 234: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	151, // 235: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	151, // 236: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	153, // 237: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	152, // 238: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	189, // 239: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	203, // 240: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	203, // 241: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	203, // 242: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	141, // 243: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	72,  // 244: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	158, // 245: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
+	187, // 246: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	203, // 247: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	187, // 248: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	203, // 249: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	203, // 250: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	203, // 251: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	166, // 252: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
+	164, // 253: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
+	153, // 254: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	165, // 255: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	166, // 256: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
+	172, // 257: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
+	187, // 258: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	203, // 259: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	167, // 260: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	219, // 261: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	221, // 262: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
+	223, // 263: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
+	164, // 264: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	164, // 265: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	153, // 266: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	165, // 267: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	166, // 268: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
+	165, // 269: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	166, // 270: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
+	187, // 271: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	203, // 272: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	203, // 273: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	203, // 274: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	167, // 275: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	172, // 276: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
+	172, // 277: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	175, // 278: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	175, // 279: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
+	175, // 280: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
+	175, // 281: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
+	175, // 282: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
+	182, // 283: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
+	183, // 284: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
+	175, // 285: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
+	165, // 286: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
+	175, // 287: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
+	175, // 288: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	175, // 289: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	190, // 290: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	172, // 291: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	190, // 292: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	202, // 293: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
+	204, // 294: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
+	150, // 295: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	151, // 296: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	151, // 297: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	205, // 298: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
+	205, // 299: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	205, // 300: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	204, // 301: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
+	204, // 302: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
+	157, // 303: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	151, // 304: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	151, // 305: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	175, // 306: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	190, // 307: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	211, // 308: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
+	166, // 309: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
+	213, // 310: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
+	214, // 311: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
+	213, // 312: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
+	215, // 313: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
+	212, // 314: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	212, // 315: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	219, // 316: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	4,   // 317: cadastre.fsm.v1.TmchLoad.step:type_name -> cadastre.fsm.v1.TmchLoad.Step
+	225, // 318: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
+	101, // 319: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	5,   // 320: cadastre.fsm.v1.LordnStep.step:type_name -> cadastre.fsm.v1.LordnStep.Step
+	246, // 321: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
+	101, // 322: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	168, // 323: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	222, // 324: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
+	219, // 325: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	169, // 326: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
+	219, // 327: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	237, // 328: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
+	199, // 329: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
+	168, // 330: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	160, // 331: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
+	155, // 332: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
+	55,  // 333: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
+	240, // 334: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
+	241, // 335: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
+	238, // 336: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
+	239, // 337: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
+	243, // 338: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
+	165, // 339: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	103, // 340: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
+	103, // 341: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
+	108, // 342: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
+	343, // [343:343] is the sub-list for method output_type
+	343, // [343:343] is the sub-list for method input_type
+	343, // [343:343] is the sub-list for extension type_name
+	343, // [343:343] is the sub-list for extension extendee
+	0,   // [0:343] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -23391,6 +24291,10 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_WebhookRemove)(nil),
 		(*Command_WebhookTest)(nil),
 		(*Command_WebhookProgress)(nil),
+		(*Command_TmchAuthority)(nil),
+		(*Command_TmchLoad)(nil),
+		(*Command_LordnStep)(nil),
+		(*Command_LordnDecide)(nil),
 		(*Command_ContactVerify)(nil),
 		(*Command_DelegationReport)(nil),
 		(*Command_ContactErase)(nil),
@@ -23438,14 +24342,14 @@ func file_fsm_fsmpb_command_proto_init() {
 	file_fsm_fsmpb_command_proto_msgTypes[201].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[205].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[206].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[221].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[227].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
-			NumEnums:      4,
-			NumMessages:   234,
+			NumEnums:      6,
+			NumMessages:   241,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

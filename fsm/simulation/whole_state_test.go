@@ -39,6 +39,7 @@ func (w *world) checkEverything() {
 		w.checkHistory(tx)
 		w.checkErasures(tx)
 		w.checkFeed(tx)
+		w.checkReports(tx)
 		w.checkClosedMonths(tx)
 		w.checkBankPayments(tx)
 		for _, tld := range tx.TLDs() {

@@ -46,6 +46,7 @@ func (c *checker) objects() {
 	o.failingDelegations()
 	o.reservedMoney()
 	o.webhooks()
+	o.trademarks()
 	o.apiTokens()
 	o.mail()
 	o.portal()

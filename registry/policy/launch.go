@@ -22,7 +22,6 @@ const claimsClockSkew = 5 * time.Minute
 const (
 	noticeChecksumChars  = 8
 	maxNoticeNumberChars = 19
-	clearinghouse        = "tmch"
 )
 
 // refusePhase makes a refusal that names the phase element.
@@ -142,7 +141,7 @@ func CheckNotices(p *registry.LaunchPhase, notices []registry.ClaimsNotice, now 
 	for i := range notices {
 		n := &notices[i]
 		switch {
-		case (n.ValidatorID == "" || n.ValidatorID == clearinghouse) && !isNoticeID(n.ID):
+		case n.IsOfClearinghouse() && !isNoticeID(n.ID):
 			return refuse(registry.CodeParameterPolicy, "noticeID", n.ID, "a claims notice is named by eight hexadecimal digits and a number (RFC 9361 section 6.3)")
 		case n.AcceptedAt.After(now.Add(claimsClockSkew)):
 			return refuse(registry.CodeParameterPolicy, "acceptedDate", n.AcceptedAt.Format(time.RFC3339), "the notice was accepted in the future; it is %s", now.Format(time.RFC3339))
@@ -214,8 +213,11 @@ func checkLaunchPhases(phases []registry.LaunchPhase) string {
 			return fmt.Sprintf("the phase %s ends before it starts", p.Phase)
 		case p.Type == registry.PhaseOpen && p.Applications:
 			return "the open phase takes no applications"
-		case p.Type == registry.PhaseSunrise && !p.Applications:
+		case p.Type == registry.PhaseSunrise && !p.Applications && !p.IsFirstComeSunrise:
 			return "the sunrise phase takes applications: signed marks, which would decide at once, are not validated here"
+		}
+		if reason := checkTrademarkSettings(p); reason != "" {
+			return reason
 		}
 		for k := range phases[:i] {
 			if other := &phases[k]; other.Phase == p.Phase && overlap(other, p) {

@@ -42,7 +42,8 @@ func Warnings(tld *registry.TLD) []string {
 		open := &p.LaunchPhases[i]
 		for j := range p.LaunchPhases {
 			other := &p.LaunchPhases[j]
-			warn(open.Type == registry.PhaseOpen && other.Type != registry.PhaseOpen && overlaps(open, other),
+			coversOpen := other.Type == registry.PhaseClaims && !other.Applications && !other.NoticeRequired
+			warn(open.Type == registry.PhaseOpen && other.Type != registry.PhaseOpen && !coversOpen && overlaps(open, other),
 				"the open phase runs beside %s: a plain create works then, whoever waits for the other phase", other.Phase)
 		}
 	}

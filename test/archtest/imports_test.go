@@ -83,6 +83,7 @@ func rules() []rule {
 		{"escrow/migration", with(services, "escrow"), "an import reads files and makes commands; its caller sends them to a cluster"},
 		{"outbox", machine, "which node sends does not depend on what is sent"},
 		{"outbox/webhook", with(services, "outbox"), "webhooks are sent from any node, which proposes through an interface"},
+		{"outbox/tmch", with(machine, "outbox"), "the clearinghouse is asked from any node, which is handed the check of signatures"},
 		{"outbox/mail", with(machine, "query/invoice"), "mail is made from the state, and gets findings and the way to the log through functions of its own"},
 		{"epp", with(services, "epp/eppxml"), edge},
 		{"epp/eppxml", types, "the console uses the codec too, which must not bring the server along"},
@@ -207,7 +208,8 @@ func TestOnlyOwnersImportLibraries(t *testing.T) {
 		{"google.golang.org/grpc", []string{"cluster", "admin", "cmd"}, "edges are reached by their own protocols"},
 		{"github.com/spf13/cobra", []string{"cmd"}, "the command line is built in cmd"},
 		{"github.com/pkg/sftp", []string{"escrow/courier"}, "deposits alone leave over SFTP"},
-		{"github.com/ProtonMail/go-crypto", []string{"escrow/sealed"}, "OpenPGP is for deposits alone"},
+		{"github.com/ProtonMail/go-crypto", []string{"escrow/sealed", "test/tmchtest"}, "OpenPGP stays behind one package"},
+		{"github.com/russellhaering/goxmldsig", []string{"epp/smd", "test/tmchtest"}, "XML signatures are for signed marks alone"},
 		{"github.com/miekg/dns", []string{"zone", "dnsedge", "node", "cmd", "test"}, "DNS records are made in zone"},
 	}
 	for _, s := range sources(t) {

@@ -67,6 +67,7 @@ func newEPPCreateDomainCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 	extras.registerPhase(f)
 	f.BoolVar(&extras.apply, "apply", false, "with --phase: apply for the name (default: what the phase takes)")
 	f.StringArrayVar(&extras.codes, "code", nil, "with --phase: code that proves your right to the name (repeatable)")
+	f.StringVar(&extras.signedMark, "smd", "", "with --phase: file with a signed mark from the Trademark Clearinghouse")
 	f.StringArrayVar(&extras.notices, "notice", nil, "with --phase: claims notice as ID,NOTAFTER,ACCEPTED (repeatable)")
 	return cmd
 }

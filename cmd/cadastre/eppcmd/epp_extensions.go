@@ -18,6 +18,7 @@ type eppExtras struct {
 	ds                 []string
 	fee, currency      string
 	token              string
+	signedMark         string
 	phase, application string
 	apply, mark        bool
 	codes, notices     []string
@@ -99,8 +100,8 @@ func (x *eppExtras) ofCreate() ([][]byte, error) {
 		elements = append(elements, eppxml.AppendSecDNSCreate(nil, &eppxml.SecDNS{DS: records}))
 	}
 	if x.phase == "" {
-		if x.apply || len(x.codes)+len(x.notices) > 0 {
-			return nil, &cli.UsageError{Reason: "--apply, --code and --notice go with --phase"}
+		if x.apply || len(x.codes)+len(x.notices) > 0 || x.signedMark != "" {
+			return nil, &cli.UsageError{Reason: "--apply, --smd, --code and --notice go with --phase"}
 		}
 		return elements, nil
 	}
@@ -113,6 +114,13 @@ func (x *eppExtras) ofCreate() ([][]byte, error) {
 	}
 	for _, code := range x.codes {
 		create.Codes = append(create.Codes, eppxml.LaunchCode{Code: code})
+	}
+	if x.signedMark != "" {
+		mark, err := readSignedMark(x.signedMark)
+		if err != nil {
+			return nil, err
+		}
+		create.Signed = [][]byte{mark}
 	}
 	if create.Notices, err = parseNotices(x.notices); err != nil {
 		return nil, err

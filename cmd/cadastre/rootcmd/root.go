@@ -157,6 +157,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		tldcmd.NewReservedCommand(a),
 		tldcmd.NewTokenCommand(a),
 		tldcmd.NewLaunchCommand(a),
+		tldcmd.NewTMCHCommand(a),
 		zonecmd.NewKeyCommand(a),
 		zonecmd.NewZoneCommand(a),
 		newPackageFilesCommand(a),

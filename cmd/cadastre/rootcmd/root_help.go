@@ -14,7 +14,7 @@ var commandGroups = []commandGroup{
 	{"Try Cadastre", "dev demo"},
 	{"Set up and run a node", "setup server backup restore node"},
 	{"Operate the cluster", "status doctor check rehearse cluster ca operator gossip clock"},
-	{"TLDs, prices and launches", "tld premium reserved launch token"},
+	{"TLDs, prices and launches", "tld premium reserved launch tmch token"},
 	{"Registrars", "registrar billing maintenance"},
 	{"Domains, hosts and contacts", "search domain host contact org history show note freeze retention disclosure"},
 	{"Staff, approvals and cases", "person approval audit case console portal mail api"},

@@ -35,7 +35,7 @@ you resume it, because the registry may be a drill, and would repeat what it sen
 	}, outboxSwitch(a, flags, true, &cobra.Command{
 		Use:     "hold",
 		Short:   "Stop sending webhooks and mail",
-		Long:    "Stops all webhooks and mail until \"cadastre outbox resume\". No event is lost meanwhile.",
+		Long:    "Stops all webhooks, mail, monthly reports and exchanges with the Trademark Clearinghouse\nuntil \"cadastre outbox resume\". No event is lost meanwhile.",
 		Example: "  cadastre outbox hold --reason 'receiver is being replaced'",
 	}), outboxSwitch(a, flags, false, &cobra.Command{
 		Use:     "resume",

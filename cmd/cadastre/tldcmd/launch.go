@@ -34,19 +34,29 @@ the names. Registrars get a message for each decision.`,
 
 // ApplicationDocument is an application as operators see it.
 type ApplicationDocument struct {
-	ID         string   `json:"id"`
-	Name       string   `json:"name"`
-	Registrar  string   `json:"registrar"`
-	Phase      string   `json:"phase"`
-	Status     string   `json:"status"`
-	StatusName string   `json:"status_name"`
-	AppliedAt  string   `json:"created_at"`
-	StatusAt   string   `json:"status_at"`
-	Registrant string   `json:"registrant"`
-	Years      uint32   `json:"period_years"`
-	Reserved   string   `json:"reserved"`
-	Codes      []string `json:"codes"`
-	Marks      uint32   `json:"marks"`
+	ID           string   `json:"id"`
+	Name         string   `json:"name"`
+	Registrar    string   `json:"registrar"`
+	Phase        string   `json:"phase"`
+	Status       string   `json:"status"`
+	StatusName   string   `json:"status_name"`
+	AppliedAt    string   `json:"created_at"`
+	StatusAt     string   `json:"status_at"`
+	Registrant   string   `json:"registrant"`
+	Years        uint32   `json:"period_years"`
+	Reserved     string   `json:"reserved"`
+	Codes        []string `json:"codes"`
+	Marks        uint32   `json:"marks"`
+	SignedMarkID string   `json:"signed_mark_id"`
+	MarkName     string   `json:"mark_name"`
+}
+
+// marksText names a signed mark, and counts others.
+func (d *ApplicationDocument) marksText() string {
+	if d.SignedMarkID == "" {
+		return cli.FormatNonZero(uint64(d.Marks))
+	}
+	return strings.TrimSpace("signed " + d.SignedMarkID + " " + cli.Printable(d.MarkName))
 }
 
 func newLaunchApplicationsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -74,7 +84,7 @@ func newLaunchApplicationsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Comma
 				rows := [][]string{{"APPLICATION", "NAME", "REGISTRAR", "PHASE", "STATUS", "APPLIED", "YEARS", "RESERVED", "CODES", "MARKS"}}
 				for _, d := range documents {
 					rows = append(rows, []string{d.ID, d.Name, d.Registrar, d.Phase, strings.TrimSpace(d.Status + " " + d.StatusName), d.AppliedAt,
-						fmt.Sprint(d.Years), d.Reserved, strings.Join(d.Codes, ","), cli.FormatNonZero(uint64(d.Marks))})
+						fmt.Sprint(d.Years), d.Reserved, strings.Join(d.Codes, ","), d.marksText()})
 				}
 				return a.PrintResult(documents, cli.FormatTable(rows))
 			})
@@ -112,6 +122,7 @@ func readApplications(ctx context.Context, client *cli.Client, request *clusterp
 				Status: registry.ApplicationStatus(p.GetStatus()).String(), StatusName: p.GetStatusName(),
 				AppliedAt: cli.FormatTime(p.GetCreatedAtMs()), StatusAt: cli.FormatTime(p.GetStatusAtMs()), Registrant: p.GetRegistrant(), Years: p.GetPeriodYears(),
 				Reserved: registry.FormatMinorUnits(p.GetPriceMinor()), Codes: append([]string{}, p.GetCodes()...), Marks: p.GetMarks(),
+				SignedMarkID: p.GetSignedMarkId(), MarkName: p.GetMarkName(),
 			})
 		}
 		if chunk.GetDone() {

@@ -5,6 +5,8 @@
 // seldom and are large, are in the figure with their share. At the largest size it also takes
 // checkpoints and reports how long a batch had to wait. Before that it compares creates of domains, contacts and
 // hosts beside many TLDs and long lists with those in a plain registry.
+//
+// Start with apply.go.
 package apply
 
 import (

@@ -53,7 +53,8 @@ var kinds = []kind{{"domain", (*node).create}, {"contact", (*node).contact}, {"h
 // compareStates prints what creates cost in each state, and how many times as much as in a plain
 // one.
 func compareStates(ctx context.Context, dir string, creates int) (err error) {
-	states := []*state{{name: "plain"}, {name: fmt.Sprint(otherTLDs, " more TLDs"), change: addTLDs}, {name: "long lists", change: addLists}, {name: "patterns", change: addPatterns}}
+	states := []*state{{name: "plain"}, {name: fmt.Sprint(otherTLDs, " more TLDs"), change: addTLDs}, {name: "long lists", change: addLists}, {name: "patterns", change: addPatterns},
+		{name: "claims list", change: addClaims}}
 	filling, stop := context.WithCancel(ctx)
 	defer stop()
 	var filled sync.WaitGroup

@@ -1,0 +1,24 @@
+package eppcmd
+
+import (
+	"fmt"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/internal/textfile"
+)
+
+// readSignedMark returns the element for a file as the clearinghouse issues it. Only what stands
+// between its BEGIN and END lines counts.
+func readSignedMark(file string) ([]byte, error) {
+	text, err := textfile.ReadFile(file)
+	if err != nil {
+		return nil, fmt.Errorf("--smd: %w", err)
+	}
+	_, rest, _ := strings.Cut(text, "-----BEGIN ENCODED SMD-----")
+	encoded, _, found := strings.Cut(rest, "-----END ENCODED SMD-----")
+	if !found {
+		return nil, fmt.Errorf("--smd: %s has no lines BEGIN ENCODED SMD and END ENCODED SMD", file)
+	}
+	return eppxml.AppendElement(nil, &eppxml.Element{NS: eppxml.NSSignedMark, Name: "encodedSignedMark", Text: strings.Join(strings.Fields(encoded), "")}, ""), nil
+}

@@ -1,0 +1,18 @@
+package tmchtest
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// Vectors returns the directory with ICANN's test marks and lists, which lies beside the repository.
+// It skips the test without it. The caller is two directories below the root.
+func Vectors(t testing.TB) string {
+	t.Helper()
+	dir := must(filepath.Abs("../../../shared/reference/vectors/tmch"))
+	if _, err := os.Stat(dir); err != nil {
+		t.Skip("SKIPPED: ICANN's test marks and lists are not in ../shared/reference/vectors/tmch")
+	}
+	return dir
+}
