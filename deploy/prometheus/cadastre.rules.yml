@@ -452,7 +452,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the reports of {{ $value }} registrations to the Trademark Clearinghouse are rejected"
-          description: "`cadastre tmch status` shows the lines at fault. See docs/operators/clearinghouse.md, \"A report is rejected\"."
+          description: "Run `cadastre tmch status` to see the lines at fault. See docs/operators/clearinghouse.md, \"A report is rejected\"."
 
       - alert: CadastreMonthlyReportsUnsent
         expr: max by (job) (cadastre_icann_reports_unsent) > 0
