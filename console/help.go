@@ -29,6 +29,7 @@ var helpTopics = map[string]helpTopic{
 	"Approvals":         {"A change that needs a second person, or a registration under manual review, waits here. You cannot approve your own proposal.", "staff/approvals.md"},
 	"Cases":             {"A case collects the names of an abuse report, a dispute or a court order, and the actions taken on them. Closing it lifts its locks and holds.", "staff/cases.md"},
 	"Verification":      {"These names and contacts have to be verified. A name whose registrant is not verified in time may be taken out of the DNS.", "staff/verification.md"},
+	"Applications":      {"Members of the public who apply for a name wait here. Approve an application when it is paid.", "staff/direct-registration.md"},
 	"Data requests":     {"Record each request for data that the public does not see, and answer it within 72 hours.", "staff/data-requests.md"},
 	"Launch":            {"In a launch, several parties may apply for one name. Staff check the applications and allocate the name to one of them.", "staff/launches.md"},
 	"TLDs":              {"A TLD's policy has its prices, periods and rules. Each change is previewed and kept, so you can see and restore earlier versions.", "staff/policy.md"},

@@ -26,6 +26,7 @@ func Run(ctx context.Context, args []string) error {
 	bin := flags.String("bin", "bin/cadastre", "the program, for -dir")
 	port := flags.Int("base-port", 7000, "where the blocks of ports begin, for -dir")
 	domains := flags.Int("domains", 1_000_000, "how many domains to make")
+	nodes := flags.String("nodes", "3", "how many nodes the cluster has, for -dir")
 	seed := flags.Uint64("seed", 1, "what chooses the contents")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
@@ -42,7 +43,7 @@ func Run(ctx context.Context, args []string) error {
 		filled, err = bulk.Fill(ctx, cfg)
 	} else {
 		var c *devcluster.Cluster
-		c, filled, err = bulk.StartFilled(ctx, devcluster.Config{Binary: *bin, Dir: *dir, BasePort: *port}, cfg)
+		c, filled, err = bulk.StartFilled(ctx, devcluster.Config{Binary: *bin, Dir: *dir, BasePort: *port, Args: []string{"--nodes", *nodes}}, cfg)
 		if err == nil {
 			err = c.Stop()
 		}
