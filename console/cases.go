@@ -126,7 +126,7 @@ func listCases(req *request) (*list, error) {
 			{Name: "id", Label: "Number"}, {Name: "type", Label: "Type"}, {Name: "names", Label: "Names", Right: true}, {Name: "measures", Label: "Actions"},
 			{Name: "opened_by", Label: "Who"}, {Name: "review_at", Label: "Review by"}, {Name: "opened_at", Label: "Opened"}, {Name: "reason", Label: "Why"},
 		},
-		Each: eachOfRows(rows, ""), Empty: "Abuse reports, disputes and court orders appear here, the overdue ones first.", First: first,
+		Rows: rows, IsFiltered: true, Empty: "Abuse reports, disputes and court orders appear here, the overdue ones first.", First: first,
 	}, err
 }
 

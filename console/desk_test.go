@@ -115,6 +115,7 @@ func TestStoryADayAtTheDesk(t *testing.T) {
 		manager.get("/domains?sort=-name").has("66 rows").wantOrder("west-bank39", "shop02").lacks("secret-b")
 		operator.get("/domains?sort=auth").is(422)
 		operator.get("/domains.csv?sort=name").is(422)
+		operator.get("/registrars").follow("Names").wantOrder("registrar-b", "registrar-a")
 		operator.get("/people?sort=-name").wantOrder("tech-a", "support", "auditor")
 	})
 	t.Run("words", func(t *testing.T) {

@@ -34,6 +34,8 @@ type list struct {
 	// Rows stands in the place of Each for a short list. They need no cursors, and ?q= keeps those
 	// in which a word begins with it.
 	Rows []row
+	// IsFiltered is set if ?q= has been applied to Rows already.
+	IsFiltered bool
 	// Sortable names the columns by which Each sorts if ?sort= asks for it. Rows can be sorted by all.
 	Sortable []string
 	// Count returns the number of all rows of Each, or false if it would take long. It is then
@@ -223,7 +225,11 @@ func (req *request) serveRows(l *list, ending string) error {
 		return err
 	}
 	sortRows(l, order)
-	l.Each, l.NewestFirst = eachOfRows(l.Rows, req.value("q")), l.NewestFirst && order.column == ""
+	search := req.value("q")
+	if l.IsFiltered {
+		search = ""
+	}
+	l.Each, l.NewestFirst = eachOfRows(l.Rows, search), l.NewestFirst && order.column == ""
 	l.Count = func() (total int, isKnown bool, err error) {
 		err = l.Each("", func(row) bool { total++; return true })
 		return total, true, err

@@ -34,19 +34,17 @@ func registrarList(req *request) (*list, error) {
 		Empty: "No such registrar.", First: create,
 	}
 	search := " " + strings.ToLower(req.value("q"))
-	l.Each = func(after string, yield func(row) bool) error {
-		return req.view(func(tx *store.ReadTx) error {
-			all := tx.Registrars()
-			l.Head.Subtitle = counted(len(all), "registrar has", "registrars have") + " an account."
-			for _, r := range all {
-				if string(r.ID) > after && strings.Contains(strings.ToLower(" "+string(r.ID)+" "+r.Name), search) && !yield(registrarRow(tx, r)) {
-					break
-				}
+	l.IsFiltered = true
+	return l, req.view(func(tx *store.ReadTx) error {
+		all := tx.Registrars()
+		l.Head.Subtitle = counted(len(all), "registrar has", "registrars have") + " an account."
+		for _, r := range all {
+			if strings.Contains(strings.ToLower(" "+string(r.ID)+" "+r.Name), search) {
+				l.Rows = append(l.Rows, registrarRow(tx, r))
 			}
-			return nil
-		})
-	}
-	return l, nil
+		}
+		return nil
+	})
 }
 
 // shortageOf says which of a registrar's accounts is worst off, "" if none is short of money.
