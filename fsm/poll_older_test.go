@@ -19,7 +19,7 @@ func TestAcknowledgeWithOlder(t *testing.T) {
 		return q
 	}
 	for i := 0; i <= store.MaxAcknowledged+2 && queue().Count < store.MaxAcknowledged+2; i++ {
-		w.apply(w.command("operator", "domain_server_update", fmt.Sprintf(`{"name": "one.example", "%s_statuses": ["serverHold"]}`, []string{"add", "remove"}[i%2])))
+		w.must(fmt.Sprintf(`operator! domain_server_update {"name": "one.example", "%s_statuses": ["serverHold"]}`, []string{"add", "remove"}[i%2]))
 	}
 	all := queue().Count
 	for _, step := range []struct {
