@@ -47,9 +47,11 @@ var subcommands = []subcommand{
 	{"rehearse", rehearse.Run, "400 days of a large signed registry in a rehearsal"},
 	{"race", race.Run, "ten registrars race for names that become free at one instant"},
 	{"retention", retention.Run, "latency of creates while retention walks over a million contacts"},
+	{"scale", runScale, "times, memory, disk and rates of one node at several sizes"},
 	{"sign", sign.Run, "the first signing of a large zone, then single publications"},
 	{"soak", runSoak, "random faults under load; needs root"},
 	{"webhooks", webhooks.Run, "the rate of creates with ten webhooks, one of them hanging"},
+	{"week", runWeek, "traffic to a replica and NSD behind a slow link, over a week with a rollover; needs root"},
 }
 
 func main() { os.Exit(run(os.Args[1:])) }

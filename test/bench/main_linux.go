@@ -6,10 +6,14 @@ import (
 	"cadastre/test/bench/dns"
 	"cadastre/test/bench/night"
 	"cadastre/test/bench/planet"
+	"cadastre/test/bench/scale"
 	"cadastre/test/bench/soak"
+	"cadastre/test/bench/week"
 )
 
 func runDNS(ctx context.Context, args []string) error    { return dns.Run(ctx, args) }
 func runNight(ctx context.Context, args []string) error  { return night.Run(ctx, args) }
 func runPlanet(ctx context.Context, args []string) error { return planet.Run(ctx, args) }
 func runSoak(ctx context.Context, args []string) error   { return soak.Run(ctx, args) }
+func runScale(ctx context.Context, args []string) error  { return scale.Run(ctx, args) }
+func runWeek(ctx context.Context, args []string) error   { return week.Run(ctx, args) }

@@ -11,6 +11,8 @@ func runDNS(context.Context, []string) error    { return skip("dns") }
 func runNight(context.Context, []string) error  { return skip("night") }
 func runPlanet(context.Context, []string) error { return skip("planet") }
 func runSoak(context.Context, []string) error   { return skip("soak") }
+func runScale(context.Context, []string) error  { return skip("scale") }
+func runWeek(context.Context, []string) error   { return skip("week") }
 
 func skip(name string) error {
 	fmt.Printf("SKIPPED: bench %s needs Linux\n", name)

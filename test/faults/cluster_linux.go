@@ -38,6 +38,10 @@ type Config struct {
 	// MoreTLDs are there beside "example". If Signed is set, the zones are signed.
 	MoreTLDs []string
 	Signed   bool
+	// MoreSigning are further lines of the policies' table "signing".
+	MoreSigning string
+	// ManualClock gives the cluster a manual clock.
+	ManualClock bool
 	// ReplicasWait leaves it to the caller to Join the replicas.
 	ReplicasWait bool
 	// DiskBytes gives each node's data a file system of its own of this size; 0 does not.
@@ -275,6 +279,22 @@ func (c *Cluster) Heal() error {
 	}
 	clear(c.cuts)
 	return errors.Join(errs...)
+}
+
+// SetSpeed limits a link of the layout in both directions.
+func (c *Cluster) SetSpeed(a, b string, bitsPerSecond int64) {
+	r := c.net.router
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.lines[[2]string{a, b}].bitsPerSecond, r.lines[[2]string{b, a}].bitsPerSecond = bitsPerSecond, bitsPerSecond
+}
+
+// SentBytes returns the size of all IP packets that a link of the layout has carried in one direction.
+func (c *Cluster) SentBytes(from, to string) int64 {
+	r := c.net.router
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.lines[[2]string{from, to}].sentBytes
 }
 
 // Freeze makes every write of the node's data hang until Thaw.

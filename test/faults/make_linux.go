@@ -71,6 +71,9 @@ func (c *Cluster) makeFiles(ctx context.Context) error {
 		}},
 		Operator: devcluster.Files{Cert: c.path("certs", "alice.crt"), Key: c.path("certs", "alice.key")},
 	}
+	if c.cfg.ManualClock {
+		c.info.Clock = "manual"
+	}
 	for i := range c.cfg.Voters + c.cfg.Replicas {
 		id, role := fmt.Sprintf("n%d", i+1), "voter"
 		if i >= c.cfg.Voters {
@@ -90,7 +93,7 @@ func (c *Cluster) makeFiles(ctx context.Context) error {
 	for _, tld := range c.info.TLDs {
 		text := strings.NewReplacer("example", tld, "EXAMPLE", strings.ToUpper(tld)).Replace(policy)
 		if c.cfg.Signed {
-			text += "[signing]\ndenial = \"nsec3\"\nopt_out = true\n"
+			text += "[signing]\ndenial = \"nsec3\"\nopt_out = true\n" + c.cfg.MoreSigning
 		}
 		if err := os.WriteFile(c.path(tld+".toml"), []byte(text), 0o600); err != nil {
 			return err
@@ -163,7 +166,7 @@ func (c *Cluster) makeCluster(ctx context.Context) error {
 		return err
 	}
 	first := c.info.Nodes[0]
-	if err := tool(c.net.within(first.ID, c.cfg.Binary, "cluster", "init", "--config", first.Config)...); err != nil {
+	if err := tool(c.net.within(first.ID, c.cfg.Binary, "cluster", "init", "--config", first.Config, "--clock", c.info.Clock)...); err != nil {
 		return err
 	}
 	if err := errors.Join(c.StartNode(first.ID), c.WaitReady(ctx, first.ID)); err != nil {

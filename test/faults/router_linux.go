@@ -52,6 +52,7 @@ type line struct {
 	delay         time.Duration
 	bitsPerSecond int64
 	isCut         bool
+	sentBytes     int64
 	freeAt        time.Time // when all accepted packets have been sent
 	packets       []packet  // in the order of arrival
 }
@@ -158,6 +159,7 @@ func (l *line) accept(data []byte, now time.Time) {
 	if l.bitsPerSecond > 0 {
 		l.freeAt = l.freeAt.Add(time.Duration(int64(len(data)) * 8 * int64(time.Second) / l.bitsPerSecond))
 	}
+	l.sentBytes += int64(len(data))
 	l.packets = append(l.packets, packet{l.freeAt.Add(l.delay), bytes.Clone(data)})
 }
 

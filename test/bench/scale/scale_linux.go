@@ -1,0 +1,187 @@
+package scale
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"cadastre/internal/devcluster"
+	"cadastre/test/bench/bulk"
+	"cadastre/test/bench/load"
+)
+
+// keptFile is written into a node's directory once that is filled and published.
+const keptFile = "scale.json"
+
+type options struct {
+	bin, dir                             string
+	signed, memoryMB, imported, sessions int
+	turns                                int
+	turn                                 time.Duration
+	check                                bool
+}
+
+// cost is what a piece of work took.
+type cost struct {
+	Took, CPU time.Duration
+	PeakMB    int64
+}
+
+func (c cost) String() string {
+	return fmt.Sprintf("%.1f s, %.1f s of CPU, at most %d MB", c.Took.Seconds(), c.CPU.Seconds(), c.PeakMB)
+}
+
+// kept is what a later run needs, and the figures that only the first can measure.
+type kept struct {
+	Info        *devcluster.Info
+	Fill        time.Duration
+	Publication cost
+}
+
+// Run is the subcommand "scale"; args are its flags.
+func Run(ctx context.Context, args []string) (err error) {
+	var o options
+	flags := flag.NewFlagSet("scale", flag.ExitOnError)
+	flags.StringVar(&o.bin, "bin", "bin/cadastre", "the program")
+	flags.StringVar(&o.dir, "dir", "", "directory of the nodes' data, which is kept for the next run")
+	sizes := flags.String("names", "100000,1000000", "sizes; rates are compared with those of the size before")
+	flags.IntVar(&o.signed, "signed", 60, "percent of the names that have a DS record")
+	flags.IntVar(&o.memoryMB, "memory-mb", 4096, "the nodes' memory_mb")
+	flags.IntVar(&o.imported, "import", 100_000, "names of a zone file to import into a further, empty node; 0: none")
+	flags.IntVar(&o.sessions, "sessions", 32, "EPP sessions and RDAP clients")
+	flags.IntVar(&o.turns, "turns", 5, "turns of each node for each rate; 0: no rates")
+	flags.DurationVar(&o.turn, "turn", 3*time.Second, "length of a turn")
+	flags.BoolVar(&o.check, "check", true, `run "cadastre check" on each node`)
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
+	if o.dir == "" || o.signed < 1 || o.signed > 100 || o.sessions < 1 {
+		return errors.New("want -dir, -signed from 1 to 100, and at least one session")
+	}
+	if o.dir, err = filepath.Abs(o.dir); err != nil {
+		return err
+	}
+	var nodes []*node
+	defer func() {
+		for _, n := range nodes {
+			err = errors.Join(err, n.stop())
+		}
+	}()
+	for size := range strings.SplitSeq(*sizes, ",") {
+		names, err := strconv.Atoi(size)
+		if err != nil || names < 1 {
+			return fmt.Errorf("-names: %q is no number of names", size)
+		}
+		n := &node{options: &o, names: names, home: filepath.Join(o.dir, fmt.Sprintf("%d-names-%d-signed", names, o.signed))}
+		nodes = append(nodes, n)
+		if err := n.prepare(ctx); err != nil {
+			return fmt.Errorf("%d names: %w", names, err)
+		}
+	}
+	if err := measure(ctx, &o, nodes); err != nil || o.imported == 0 {
+		return err
+	}
+	return measureImport(ctx, &o)
+}
+
+// prepare fills and publishes the node unless an earlier run has, then times a start.
+func (n *node) prepare(ctx context.Context) error {
+	path := filepath.Join(n.home, keptFile)
+	content, err := os.ReadFile(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		if err = n.fill(ctx); err == nil {
+			content, _ = json.Marshal(&n.kept) // it has only texts and numbers
+			err = os.WriteFile(path, content, 0o600)
+		}
+	case err == nil:
+		err = json.Unmarshal(content, &n.kept)
+	}
+	if err != nil {
+		return err
+	}
+	n.say("fill", "%.1f s", n.Fill.Seconds())
+	n.say("first publication", "%s", n.Publication)
+	start, err := n.watch(ctx, n.start, func() error {
+		_, err := load.WaitServed(ctx, n.Info.Nodes[0].DNS, n.name(0), time.Now())
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	n.say("from a start until DNS answers", "%s", start)
+	if err := n.awaitIdle(ctx); err != nil {
+		return err
+	}
+	return n.sayFootprint("at rest")
+}
+
+func (n *node) fill(ctx context.Context) error {
+	if err := n.create(ctx); err != nil {
+		return err
+	}
+	filled, err := bulk.FillNodes(ctx, n.Info, bulk.Config{Domains: n.names, Seed: 1, SignedPercent: n.signed})
+	if err != nil {
+		return err
+	}
+	n.Fill = filled.Took
+	if n.Publication, err = n.watch(ctx, n.start, func() error { return n.awaitPublished(ctx) }); err != nil {
+		return err
+	}
+	return errors.Join(n.awaitIdle(ctx), n.stop())
+}
+
+func (n *node) say(what, format string, args ...any) {
+	fmt.Printf("%9d names, %d%% signed: %s: %s\n", n.names, n.signed, what, fmt.Sprintf(format, args...))
+}
+
+func (n *node) sayFootprint(when string) error {
+	memoryKB, err := load.MemoryKB(n.pid())
+	if err != nil {
+		return err
+	}
+	data := n.Info.Nodes[0].Data
+	n.say(when, "%d MB of memory; on disk %d MB of state and %d MB of log", memoryKB>>10, diskBytes(filepath.Join(data, "store"))>>20, diskBytes(filepath.Join(data, "raft"))>>20)
+	return nil
+}
+
+// diskBytes adds up the files below a directory, of which some may vanish meanwhile.
+func diskBytes(dir string) (total int64) {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if entry.IsDir() {
+			total += diskBytes(filepath.Join(dir, entry.Name()))
+		} else if info, err := entry.Info(); err == nil {
+			total += info.Size()
+		}
+	}
+	return total
+}
+
+// measure prints the rates, and then checks each node.
+func measure(ctx context.Context, o *options, nodes []*node) error {
+	if o.turns > 0 {
+		if err := measureRates(ctx, o, nodes); err != nil {
+			return err
+		}
+	}
+	for _, n := range nodes {
+		if !o.check {
+			break
+		}
+		check, err := n.watch(ctx, nil, func() error { _, err := n.cli(ctx, "check"); return err })
+		if err != nil {
+			return err
+		}
+		n.say("cadastre check passes", "%s", check)
+	}
+	return nil
+}
