@@ -257,6 +257,14 @@ bench-race: build ## Ten registrars race for 1000 names that become free at one 
 bench-retention: build ## Latency of creates while retention walks over a million contacts, against that at rest.
 	$(BENCH) retention -bin $(BIN) $(ARGS)
 
+.PHONY: bench-scale
+bench-scale: build ## One node at several sizes: times, memory, disk and rates; ARGS="-dir DIR" keeps the data there.
+	$(BENCH) scale -bin $(BIN) $(ARGS)
+
+.PHONY: bench-week
+bench-week: build ## A week with a rollover, with a replica and NSD behind 10 Mbit/s (Debian: nsd); hours, needs root on Linux.
+	$(BENCH) week -bin $(BIN) $(ARGS)
+
 .PHONY: bench-closing
 bench-closing: build ## Time to close a month of a million ledger rows on three nodes, and the latency of creates meanwhile.
 	CADASTRE_BENCH_CLOSING='-bin $(CURDIR)/$(BIN) $(ARGS)' $(GO) test ./test/bench/bulk -run '^TestBenchClosing$$' -count 1 -v -timeout 30m
