@@ -28,10 +28,12 @@ var size = flag.Int("names", 300, "the size of the register that TestStoryTenYea
 // maxBytesPerYear is what a year may add for each name.
 const maxBytesPerYear = 600
 
+// The first bytes of some keys.
+const firstReplicated, archive, awaitingPublication = 0x10, 0x15, 0x9d
+
 // storedBytes returns the bytes of keys and values by table. It leaves out a node's own bookkeeping,
 // which is bounded, and the names that await publication, since nothing publishes here.
 func (w *world) storedBytes() map[string]int {
-	const firstReplicated, archive, awaitingPublication = 0x10, 0x15, 0x9d
 	sums := map[string]int{}
 	w.view(func(tx *store.ReadTx) {
 		tx.EachStoredRow(func(key, value []byte) bool {
@@ -310,5 +312,48 @@ func TestStoryConversionKeepsThePast(t *testing.T) {
 	if now := w.storedBytes()["40"]; now > size/3 || ticks < 2 {
 		t.Errorf("versions had %d bytes, and have %d after %d ticks", size, now, ticks)
 	}
+	w.check()
+}
+
+// TestErasureReachesIntoBlocks erases a contact whose versions were compressed with those of others.
+func TestErasureReachesIntoBlocks(t *testing.T) {
+	w := newWorld(t, registry.MaxFeatureLevel)
+	emails := map[string]string{}
+	for range 3 {
+		w.createHolder(registrarID(1))
+		w.view(func(tx *store.ReadTx) {
+			c, _ := tx.Contact(registry.ContactID(w.holder))
+			emails[w.holder] = c.Email
+		})
+	}
+	const erased = "C000000002"
+	w.send(registrarID(1), &fsmpb.Command{Body: &fsmpb.Command_ContactDelete{ContactDelete: &fsmpb.ContactDelete{Id: erased}}})
+	w.now = w.now.Add(day)
+	w.settle()
+	expect := func(isErased bool) {
+		t.Helper()
+		var all, outsideBlocks []byte
+		w.view(func(tx *store.ReadTx) {
+			tx.EachRow(func(key string, value []byte) { all = append(append(all, key...), value...) })
+			tx.EachStoredRow(func(key, value []byte) bool {
+				if key[0] != archive {
+					outsideBlocks = append(append(outsideBlocks, key...), value...)
+				}
+				return true
+			})
+		})
+		for id, email := range emails {
+			if isThere := bytes.Contains(all, []byte(email)); isThere == (isErased && id == erased) {
+				t.Errorf("the address of %s is in the state: %v", id, isThere)
+			}
+		}
+		if bytes.Contains(outsideBlocks, []byte(emails[erased])) {
+			t.Error("the deleted contact's address is outside the blocks")
+		}
+	}
+	expect(false)
+	w.operate(&fsmpb.Command{Body: &fsmpb.Command_ContactErase{ContactErase: &fsmpb.ContactErase{Id: erased}}})
+	w.settle()
+	expect(true)
 	w.check()
 }
