@@ -15,6 +15,7 @@ import (
 // fail then, as on a dying disk.
 type disk struct {
 	mount, backing string
+	bytes          int64
 	frozen         bool
 }
 
@@ -23,11 +24,11 @@ func newDisk(mount string, bytes int64) (_ *disk, err error) {
 	if err := requireTools("mkfs.ext4", "mount", "umount", "fsfreeze"); err != nil {
 		return nil, err
 	}
-	d := &disk{mount: mount, backing: mount + ".backing"}
+	d := &disk{mount: mount, backing: mount + ".backing", bytes: bytes}
 	if err := os.Mkdir(d.backing, 0o700); err != nil {
 		return nil, err
 	}
-	if err := unix.Mount("tmpfs", d.backing, "tmpfs", 0, fmt.Sprintf("size=%d,mode=0700", bytes)); err != nil {
+	if err := d.mountBacking(); err != nil {
 		return nil, fmt.Errorf("%w: no memory file system: %w", ErrNoMeans, err)
 	}
 	image := d.image()
@@ -98,7 +99,29 @@ func (d *disk) remount() error {
 	if err != nil {
 		return err
 	}
+	if err := d.copyImage(); err != nil {
+		return err
+	}
 	return tool("mount", "-o", "loop", d.image(), d.mount)
+}
+
+// copyImage replaces the image by a copy on a new memory file system. A mount namespace that any
+// program made meanwhile keeps the stopped file system alive, and mounting the same image again would
+// bring that one back, with an error for every access.
+func (d *disk) copyImage() (err error) {
+	old, err := os.Open(d.image())
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, old.Close()) }()
+	if err := errors.Join(unix.Unmount(d.backing, unix.MNT_DETACH), d.mountBacking()); err != nil {
+		return err
+	}
+	return tool("cp", fmt.Sprintf("/proc/%d/fd/%d", os.Getpid(), old.Fd()), d.image())
+}
+
+func (d *disk) mountBacking() error {
+	return unix.Mount("tmpfs", d.backing, "tmpfs", 0, fmt.Sprintf("size=%d,mode=0700", d.bytes))
 }
 
 func (d *disk) image() string { return filepath.Join(d.backing, "image") }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"cadastre/internal/durable"
 	"cadastre/internal/pause"
 	"cadastre/test/bench/load"
 )
@@ -17,6 +19,32 @@ import (
 // testDiskBytes is enough for a few minutes of load, and for what Pebble sets aside for its log: some 70 MB
 // for each of up to three files.
 const testDiskBytes = 512 << 20
+
+func TestDiskWorksAfterAPowerCutBesideAnotherMountNamespace(t *testing.T) {
+	mount := filepath.Join(t.TempDir(), "data")
+	must(t, os.Mkdir(mount, 0o700))
+	d, err := newDisk(mount, 16<<20)
+	if errors.Is(err, ErrNoMeans) {
+		t.Skipf("SKIPPED: %v", err)
+	}
+	must(t, err)
+	t.Cleanup(func() { must(t, d.close()) })
+	must(t, durable.WriteFile(filepath.Join(d.mount, "synced"), []byte("kept"), 0o600))
+	must(t, os.WriteFile(filepath.Join(d.mount, "unsynced"), []byte("lost"), 0o600))
+	other := exec.CommandContext(t.Context(), "sleep", "600")
+	other.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL}
+	ended, err := startKept(other)
+	must(t, err)
+	t.Cleanup(func() { <-ended })
+	must(t, errors.Join(d.losePower(), d.remount()))
+	if content, err := os.ReadFile(filepath.Join(d.mount, "synced")); string(content) != "kept" {
+		t.Errorf("the synced file has %q: %v", content, err)
+	}
+	if content, _ := os.ReadFile(filepath.Join(d.mount, "unsynced")); len(content) > 0 {
+		t.Errorf("the file that was not synced has %q", content)
+	}
+	must(t, durable.WriteFile(filepath.Join(d.mount, "new"), []byte("written"), 0o600))
+}
 
 // TestStoryDisksAndPauses hangs and breaks the file systems of real processes, and stops processes
 // for a while, all under load.

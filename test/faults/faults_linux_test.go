@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -47,6 +48,12 @@ func startCluster(t *testing.T, cfg Config) *Cluster {
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Log(c.Logs())
+			for _, n := range c.Info().Nodes {
+				if c.nodes[n.ID].command != nil && c.IsDown(n.ID) {
+					lines := strings.Split(strings.TrimSpace(c.PresentLog(n.ID)), "\n")
+					t.Logf("%s has ended: %s", n.ID, lines[len(lines)-1])
+				}
+			}
 		}
 		if err := c.Close(); err != nil {
 			t.Error(err)
