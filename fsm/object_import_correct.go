@@ -9,6 +9,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -84,7 +85,7 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	case protection != nil:
 		return m.stays(changed, errorRule(protection)), nil
 	}
-	if err := cmp.Or(m.requireCurrency(tld, next.Sponsor), checkGlueMayChange(m.tx, have, next), checkOnePersonMayCorrect(m.tx, have, next)); err != nil {
+	if err := cmp.Or(m.requireCurrency(tld, next.Sponsor), checkGlueMayChange(m.tx, have, next), checkOnePersonMayCorrect(m.tx, tld, have, next)); err != nil {
 		return m.stays(changed, errorRule(err)), nil
 	}
 	if next.Phase != registry.PhaseNone {
@@ -111,10 +112,14 @@ func checkGlueMayChange(tx *store.ReadTx, have, next *registry.Domain) error {
 
 // checkOnePersonMayCorrect refuses a correction whose effects need a second person, such as lifting a
 // server status or taking the name out of the zone.
-func checkOnePersonMayCorrect(tx *store.ReadTx, have, next *registry.Domain) error {
+func checkOnePersonMayCorrect(tx *store.ReadTx, tld *registry.TLD, have, next *registry.Domain) error {
 	unmoved := *next
 	unmoved.Sponsor = have.Sponsor // the effect of a transfer would hide the others
 	effects, rules := domainEffects(have, &unmoved), tx.ApprovalRules()
+	if registrant, found := tx.Contact(next.Registrant); found && have.Registrant.Key() != next.Registrant.Key() { // its checks can bring or end a hold
+		wasHeld, isHeld := have.Verification.Holds(), policy.DeadlineOf(tld, next.Verification, registrant.Checks, tx.Now()).Holds()
+		effects |= when(wasHeld && !isHeld, effectUnlock) | when(isHeld && !wasHeld, effectHold)
+	}
 	if slices.ContainsFunc(groupsOfEffects(effects), rules.Asks) && !isBeingImported(tx, have) {
 		return refuse(registry.CodeStatusProhibits, "name", string(have.Name), "the correction needs a second person's approval")
 	}

@@ -121,6 +121,10 @@ func (b *books) approvals(e *event) {
 		subject := subjectOf(e.executed, e.does)
 		id := cmp.Or(e.executed.GetCaseOpen().GetId(), e.executed.GetCaseRelease().GetId())
 		isAsSeen := subject == measuresOf(id) && sameMeasures(b.proposedFor[p.Number].cases.get(id), e.was.cases.get(id)) // taken back and taken again
+		if put := e.executed.GetTldPut(); put != nil {                                                                    // made by another proposal, and removed again
+			name := put.GetName()
+			isAsSeen = b.proposedFor[p.Number].tlds.get(name) == nil && e.was.tlds.get(name) == nil
+		}
 		b.require(e, b.changedAt[subject] <= b.proposedAt[p.Number] || isAsSeen, versions, "%s has changed since it was proposed", subject.key)
 	}
 }
