@@ -51,7 +51,7 @@ func (s *Service) ReportSend(ctx context.Context, req *clusterpb.ReportRequest) 
 	switch {
 	case err != nil:
 		return nil, err
-	case r.Kind == report.AccountStatement:
+	case r.Kind != report.Transactions && r.Kind != report.Activity:
 		return nil, cluster.Refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "ICANN takes the reports transactions and activity")
 	case summary.GetIsPartial():
 		return nil, cluster.Refuse(registry.CodeParameterRange, "month", r.Month.String(), "a report can be sent only when its month is over")

@@ -17,7 +17,7 @@ func routes() []route {
 		objectRoutes(), listRoutes(), statusRoutes(), personalDataRoutes(), tldRoutes(), allocationTokenRoutes(),
 		registrarRoutes(), messageRoutes(), approvalRoutes(),
 		domainOrderRoutes(), hostOrderRoutes(), contactOrderRoutes(), transferRoutes(),
-		caseRoutes(),
+		caseRoutes(), abuseRoutes(),
 		billingRoutes(), bankRoutes(), promotionRoutes(),
 		mailRoutes(), portalRoutes(),
 		eventRoutes(), webhookRoutes(),

@@ -194,7 +194,7 @@ type Report struct {
 
 type getReportInput struct {
 	tldPath
-	Kind  string `path:"kind" enum:"transactions,activity"`
+	Kind  string `path:"kind" enum:"transactions,activity,service-levels,abuse"`
 	Month string `query:"month" pattern:"^[0-9]{4}-[0-9]{2}$" doc:"Such as 2027-03. The default is the last month that is over."`
 }
 

@@ -52,6 +52,7 @@ type Outcome struct {
 	LedgerRow     uint64            `json:"ledger_row,omitempty" doc:"The number of a booking in the ledger."`
 	Balance       string            `json:"balance,omitempty" doc:"The balance after a booking."`
 	CheckedFields []string          `json:"checked_fields,omitempty" doc:"The fields that a check, or a request for one, is about."`
+	AbuseReport   string            `json:"abuse_report,omitempty" doc:"The reference of a new abuse report."`
 	LeftOut       []jsondoc.LeftOut `json:"left_out,omitempty" doc:"The names that did not go into a case."`
 }
 
@@ -72,7 +73,7 @@ func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
 	if out.Currency != "" {
 		out.Charged = registry.FormatMinorUnits(result.GetChargedMinor())
 	}
-	out.CreditNote = result.GetInvoice()
+	out.CreditNote, out.AbuseReport = result.GetInvoice(), result.GetAbuseReport()
 	if out.LedgerRow = result.GetLedgerRow(); out.LedgerRow != 0 {
 		out.Balance, out.Currency = registry.FormatMinorUnits(result.GetAccount().GetBalanceMinor()), result.GetAccount().GetCurrency()
 	}

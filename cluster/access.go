@@ -148,6 +148,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_Disclosures_FullMethodName,
 	clusterpb.Admin_DataRequests_FullMethodName,
 	clusterpb.Admin_PortalRequests_FullMethodName,
+	clusterpb.Admin_AbuseReports_FullMethodName,
 	clusterpb.Admin_OutboxStatus_FullMethodName,
 	clusterpb.Admin_MailNotices_FullMethodName,
 	clusterpb.Admin_MailSettings_FullMethodName,
@@ -301,7 +302,7 @@ func mayPropose(command *fsmpb.Command) error {
 		if command.GetTmchLoad() != nil || command.GetLordnStep() != nil || command.GetReportSent().GetLease() != nil {
 			return nil
 		}
-		if command.GetMailStep() != nil || command.GetMailConfirm() != nil || command.GetRegistrarTestPass() != nil {
+		if command.GetAbuseReportAdd() != nil || command.GetMailStep() != nil || command.GetMailConfirm() != nil || command.GetRegistrarTestPass() != nil {
 			return nil
 		}
 		if strings.HasPrefix(fsm.Verb(command), "portal_") { // Apply refuses the one that is for staff

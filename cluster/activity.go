@@ -115,6 +115,9 @@ func activityTick(nodeID string, offered *fsmpb.ActivityBatch) *fsmpb.Command {
 			MonthMs: c.GetMonthMs(), Tld: c.GetTld(), Activity: c.GetActivity(), Registrar: c.GetRegistrar(), Count: c.GetCount(),
 		})
 	}
+	for _, u := range offered.GetUptimes() {
+		batch.Uptimes = append(batch.Uptimes, &fsmpb.Uptime{Service: u.GetService(), FromMs: u.GetFromMs(), ToMs: u.GetToMs()})
+	}
 	return &fsmpb.Command{
 		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"},
 		Body:  &fsmpb.Command_Tick{Tick: &fsmpb.Tick{Activity: batch}},

@@ -22,6 +22,7 @@ func newActionNames() actionNames {
 		"server_transfer": "Given to another registrar", "server_delete": "Deleted by staff", "lock": "Put under registry lock", "unlock": "Registry lock lifted",
 		"server_restore": "Restored by staff", "server_renew": "Renewed by staff", "case_release": "Released from a case or its action",
 		"case_open": "Added to a case", "case_act": "Case action taken", "case_close": "Case closed", "note_add": "Note written",
+		"abuse_report_add": "Abuse report recorded", "abuse_report_decide": "Abuse report decided", "abuse_report_erase": "Abuse report erased",
 		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed automatically", "tld_put": "Policy set",
 		"contact_erase": "Personal data erased", "erasure_repeat": "Erasure repeated after a restore", "retention_set": "Retention periods set",
 		"billing_book": "Money booked", "billing_settings": "Billing settings changed", "billing_close": "Month closed", "billing_resume": "Invoices resumed after a restore",

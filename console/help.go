@@ -28,6 +28,7 @@ var helpTopics = map[string]helpTopic{
 	"API tokens":        {"A token lets a program use the HTTP API as a person. It is shown once, and it can be revoked at any time.", "api.md"},
 	"Approvals":         {"A change that needs a second person, or a registration under manual review, waits here. You cannot approve your own proposal.", "staff/approvals.md"},
 	"Cases":             {"A case collects the names of an abuse report, a dispute or a court order, and the actions taken on them. Closing it lifts its locks and holds.", "staff/cases.md"},
+	"Abuse reports":     {"The public, feeds and staff report names that are used for harm. Open a case for a report, refer it to the registrar, or dismiss it.", "staff/abuse.md"},
 	"Verification":      {"These names and contacts have to be verified. A name whose registrant is not verified in time may be taken out of the DNS.", "staff/verification.md"},
 	"Applications":      {"Members of the public who apply for a name wait here. Approve an application when it is paid.", "staff/direct-registration.md"},
 	"Data requests":     {"Record each request for data that the public does not see, and answer it within 72 hours.", "staff/data-requests.md"},

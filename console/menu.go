@@ -43,6 +43,7 @@ var staffMenu = []menuGroup{
 	{"To decide", []menuItem{
 		{Text: "Approvals", URL: "/approvals", count: countProposals},
 		{Text: "Cases", URL: "/cases", count: countOpenCases},
+		{Text: "Abuse reports", URL: abusePath, count: countAbuseReports},
 		{Text: "Verification", URL: "/verification"},
 		{Text: "Applications", URL: portalRequestsPath, count: countPortalRequests},
 		{Text: "Data requests", URL: "/data-requests", count: countDataRequests},

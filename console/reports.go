@@ -19,6 +19,7 @@ func reportRoutes() []route {
 		{Path: "/reports/{tld}/months", Access: reads, List: listMonthlyReports},
 		{Path: "/reports/{tld}/months/file.csv", Access: reads, Page: downloadMonthlyReport},
 		{Path: "/reports/{tld}/months/send", Access: access{Staff: registry.KeeperRole}, Change: sendMonthlyReport},
+		{Path: "/reports/{tld}/service-levels", Access: reads, List: listServiceLevels},
 	}
 }
 

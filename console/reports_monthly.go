@@ -53,7 +53,8 @@ func monthlyJob(tx *store.ReadTx, tld *registry.TLD) job {
 
 func listMonthlyReports(req *request) (*list, error) {
 	name := req.path("tld")
-	l := &list{Head: head{Title: "Monthly reports of " + name, Crumbs: reportCrumbs(), Subtitle: "A file is made when you ask for it. The transactions report reads all names, which takes a while."},
+	l := &list{Head: head{Title: "Monthly reports of " + name, Crumbs: reportCrumbs(), Subtitle: "A file is made when you ask for it. The transactions report reads all names, which takes a while.",
+		Actions: []link{{Text: "Service levels", URL: pathTo("reports", name, "service-levels")}}},
 		NewestFirst: true, Columns: []column{{"month", "Month", false}, {"file", "File", false}, {"sent_at", "Sent to ICANN", false}, {"sent_by", "By", false}, {}}}
 	path := pathTo("reports", name, "months")
 	if req.may(path + "/send") {

@@ -50,7 +50,7 @@ func routes() []route {
 		clusterRoutes(), tldRoutes(), launchRoutes(), tokenRoutes(), maintenanceRoutes(), reportRoutes(),
 		frameRoutes(), overviewRoutes(), helpRoutes(),
 		recordRoutes(), delegationRoutes(),
-		verificationRoutes(), dataRequestRoutes(), portalRequestRoutes(),
+		verificationRoutes(), dataRequestRoutes(), abuseRoutes(), portalRequestRoutes(),
 		erasureRoutes(),
 		mailRoutes(),
 		rehearsalRoutes(),

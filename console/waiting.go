@@ -25,6 +25,7 @@ var queues = []queue{
 	{URL: "/cases", One: "case is overdue for review", Many: "cases are overdue for review", Class: "stop", count: countOverdueCases},
 	{URL: "/billing", One: "problem keeps invoices from being issued", Many: "problems keep invoices from being issued", Class: "stop", count: countBillingWaits},
 	{URL: "/data-requests", One: "request for data needs an answer", Many: "requests for data need an answer", Class: "warn", count: countDataRequests},
+	{URL: abusePath, One: "abuse report waits for a decision", Many: "abuse reports wait for a decision", Class: "warn", count: countAbuseReports},
 	{URL: "/approvals", One: "proposal waits for your decision", Many: "proposals wait for your decision", count: countProposals},
 	{URL: portalRequestsPath, One: "application waits for a decision", Many: "applications wait for a decision", count: countPortalRequests},
 	{URL: paymentsPath, One: "bank payment has to be assigned", Many: "bank payments have to be assigned", count: countWaitingPayments},

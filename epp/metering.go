@@ -2,6 +2,7 @@ package epp
 
 import (
 	"errors"
+	"time"
 
 	"cadastre/epp/eppxml"
 	"cadastre/registry"
@@ -43,6 +44,18 @@ func (c *call) countActivity(request *eppxml.Request, err error) {
 		meter.CountShared(activity, names...)
 	case eppxml.NSContact:
 		meter.CountShared(activity)
+	}
+}
+
+// countTime counts how long an answer took, in the classes of commands for which ICANN has limits.
+func (c *call) countTime(verb eppxml.Verb, took time.Duration) {
+	switch meter := c.server.cfg.Meter; {
+	case verb == eppxml.VerbLogin || verb == eppxml.VerbLogout:
+		meter.Time(registry.TimingEPPSession, took)
+	case c.changes:
+		meter.Time(registry.TimingEPPTransform, took)
+	case verb != "":
+		meter.Time(registry.TimingEPPQuery, took)
 	}
 }
 

@@ -167,6 +167,7 @@ func (s *session) answer(working context.Context, frame []byte) (response []byte
 	}
 	c.countActivity(request, err)
 	s.server.commands.note(verb, a.code, time.Since(started))
+	c.countTime(verb, time.Since(started))
 	s.note(c, verb, a, time.Since(started))
 	s.remember(c, verb, a)
 	return s.response(a, c), !endsSession(a.code)

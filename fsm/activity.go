@@ -11,6 +11,7 @@ import (
 
 func (k *checker) tick(c *fsmpb.Tick) {
 	k.count("counts", len(c.GetActivity().GetCounts()), registry.MaxActivityCounts)
+	k.count("uptimes", len(c.GetActivity().GetUptimes()), registry.MaxUptimes)
 	for _, count := range c.GetActivity().GetCounts() {
 		if count.GetTld() != "" {
 			k.name("tld", count.GetTld())
@@ -33,7 +34,32 @@ func (r *applier) addActivity(batch *fsmpb.ActivityBatch) *fsmpb.Result {
 				registry.RegistrarID(c.GetRegistrar()), c.GetCount())
 		}
 	}
+	for _, uptime := range batch.GetUptimes() {
+		r.addUptime(batch.GetNodeId(), uptime)
+	}
 	return ok()
+}
+
+// addUptime records a period with each month that it touches. As with counts, what cannot be true is
+// left out.
+func (r *applier) addUptime(nodeID string, u *fsmpb.Uptime) {
+	from, to := time.UnixMilli(u.GetFromMs()).UTC(), time.UnixMilli(u.GetToMs()).UTC()
+	isKnown := u.GetService() >= 1 && u.GetService() <= uint32(registry.LastService)
+	if !r.has(registry.LevelServiceLevels) || !isKnown || !r.mayBeCounted(from) || !r.mayBeCounted(to) {
+		return
+	}
+	for from.Before(to) {
+		end := time.Date(from.Year(), from.Month()+1, 1, 0, 0, 0, 0, time.UTC)
+		if to.Before(end) {
+			end = to
+		}
+		r.tx.AddUptime(registry.Service(u.GetService()), nodeID, from, end)
+		from = end
+	}
+}
+
+func (r *applier) mayBeCounted(at time.Time) bool {
+	return !at.Before(r.now.AddDate(-activityYears, 0, 0)) && !at.After(r.tx.ClockGoal().AddDate(0, 0, 1)) // the node's clock may be ahead
 }
 
 // activityYears limits how late counts may arrive: from a node that was down, or after a manual
@@ -43,8 +69,7 @@ const activityYears = 10
 // isCountable reports whether a count is about what exists, so that no node fills the state with
 // rows. Others are left out: a refusal would have the node offer its batch for ever.
 func (r *applier) isCountable(c *fsmpb.ActivityCount) bool {
-	month := time.UnixMilli(c.GetMonthMs())
-	if month.Before(r.now.AddDate(-activityYears, 0, 0)) || month.After(r.tx.ClockGoal().AddDate(0, 0, 1)) { // the node's clock may be ahead
+	if !r.mayBeCounted(time.UnixMilli(c.GetMonthMs())) {
 		return false
 	}
 	if _, found := r.tx.TLD(registry.DomainName(c.GetTld())); !found && c.GetTld() != "" {
@@ -53,6 +78,9 @@ func (r *applier) isCountable(c *fsmpb.ActivityCount) bool {
 	if c.GetRegistrar() != "" {
 		_, found := r.tx.Registrar(registry.RegistrarID(c.GetRegistrar()))
 		return found && c.GetActivity() == uint32(registry.ActivityDomainCreate)
+	}
+	if _, _, isTiming := registry.TimingOf(c.GetActivity()); isTiming {
+		return r.has(registry.LevelServiceLevels)
 	}
 	return c.GetActivity() >= 1 && c.GetActivity() <= uint32(registry.LastActivity)
 }

@@ -170,6 +170,10 @@ func court(t *testing.T, before string) *world {
 			t.Fatalf("%s: %s", step, answer)
 		}
 	}
+	for range 2 {
+		w.must(`system abuse_report_add {"name": "plain.example", "category": "spam", "details": "seen"}`)
+	}
+	w.must(w.withDigest(`operator! abuse_report_decide {"id": "OPENREPORT", "decision": "dismissed"}`))
 	w.apply(asOffline(w.command("operator", "numbers_raise", `{}`))) // so that there are invoices to resume
 	w.must(`operator outbox_hold {}`)
 	return w

@@ -32,13 +32,19 @@ func dsOfKey(tag int) string {
 	return fmt.Sprintf(`[{"key_tag": %d, "algorithm": 13, "digest_type": 2, "digest": "MTIzNDU2Nzg5MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTI="}]`, tag)
 }
 
-// withDigest puts the digest of the delegation of user.example in the place of USERDIGEST.
+// withDigest puts the digest of the delegation of user.example in the place of USERDIGEST, and the
+// ids of abuse reports in those of OPENREPORT and DECIDEDREPORT.
 func (w *world) withDigest(line string) string {
 	if strings.Contains(line, "USERDIGEST") {
 		w.view(func(tx *store.ReadTx) {
 			d, _ := tx.Domain("user.example")
 			line = strings.ReplaceAll(line, "USERDIGEST", base64.StdEncoding.EncodeToString(d.DelegationDigest()))
 		})
+	}
+	for word, isDecided := range map[string]bool{"OPENREPORT": false, "DECIDEDREPORT": true} {
+		if strings.Contains(line, word) {
+			line = strings.ReplaceAll(line, word, w.abuseReports(isDecided)[0].ID)
+		}
 	}
 	return line
 }

@@ -35,6 +35,7 @@ func (n *node) run(ctx context.Context) error {
 	base.start(n.scrubStore)
 	base.start(n.scrubLog)
 	base.start(n.meter.Run)
+	base.start(n.timeUpdates)
 	if n.gossip != nil {
 		base.start(n.gossip.Run)
 	}

@@ -76,6 +76,7 @@ func (s *Server) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.countActivity(r, path)
+	defer func(began time.Time) { s.cfg.Meter.Time(registry.TimingRDAP, time.Since(began)) }(time.Now())
 	if q.counter != nil {
 		q.counter.Add(1)
 	}

@@ -55,9 +55,11 @@ type ReportKind uint8
 
 // The reports.
 const (
-	ReportTransactions ReportKind = 1
-	ReportActivity     ReportKind = 2
-	ReportStatement    ReportKind = 3
+	ReportTransactions  ReportKind = 1
+	ReportActivity      ReportKind = 2
+	ReportStatement     ReportKind = 3
+	ReportServiceLevels ReportKind = 4
+	ReportAbuse         ReportKind = 5
 )
 
 // String returns the kind as file names and the command line have it.
@@ -67,6 +69,10 @@ func (k ReportKind) String() string {
 		return "transactions"
 	case ReportActivity:
 		return "activity"
+	case ReportServiceLevels:
+		return "service-levels"
+	case ReportAbuse:
+		return "abuse"
 	default:
 		return "statement"
 	}

@@ -127,6 +127,8 @@ const (
 	// LevelLongPlaces names a copied contact by a hash where its place in the log is too long for an
 	// id, as it can be after a restore.
 	LevelLongPlaces uint32 = 6
+	// LevelServiceLevels records when nodes offered their services, and how long answers took.
+	LevelServiceLevels uint32 = 6
 )
 
 // CheckFeatureLevel says whether this program can take part in a cluster of the level.

@@ -20,6 +20,7 @@ var textTables = []struct {
 	{tableDataRequest, (*search).dataRequest},
 	{tableReasonOf, (*search).indexedReasons},
 	{tableMarkContent, (*search).markContent},
+	{tableAbuseReport, (*search).abuseReport},
 }
 
 func (s *search) note(k key, value []byte) {

@@ -48,6 +48,7 @@ const (
 	walkUnused
 	walkHistory
 	walkDataRequests
+	walkAbuseReports
 	walkEnd
 )
 
@@ -91,6 +92,8 @@ func (tx *Tx) CarryOnRetention(budget int, unused func(*registry.Contact) (cost 
 			isDone = tx.dropOldDisclosures(periods.DisclosureLog, &budget)
 		case walk.stage == walkDataRequests && periods.DisclosureLog.IsSet():
 			isDone = tx.dropOldDataRequests(periods.DisclosureLog, &budget)
+		case walk.stage == walkAbuseReports && periods.DisclosureLog.IsSet():
+			walk.row, isDone = tx.dropOldAbuseReports(periods.DisclosureLog, walk.row, &budget)
 		case walk.stage == walkUnused && periods.UnusedContacts.IsSet():
 			walk.row, isDone = tx.walkRows(tableContact.key(), walk.row, &budget, func(_, value []byte) bool {
 				budget -= unused(decodeContact(value))

@@ -29,6 +29,7 @@ const (
 	kindProposal      registry.ObjectKind = 254
 	kindToken         registry.ObjectKind = 255
 	kindReleasedName  registry.ObjectKind = 220
+	kindAbuseReport   registry.ObjectKind = 231
 )
 
 func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
@@ -46,6 +47,8 @@ func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
 		m.Kind, m.Key = 0, "the request "+m.Key
 	case kindPortalSession:
 		m.Kind, m.Key = 0, "a session of a registrant"
+	case kindAbuseReport:
+		m.Kind, m.Key = 0, "the abuse report "+m.Key
 	case kindToken: // its key is the hash of a secret
 		m.Kind, m.Key = 0, "an allocation token"
 	}
@@ -105,6 +108,10 @@ func indexes() []index {
 		{tableRedirectServer, "name servers of redirects", last(registry.KindCase)},
 		{tableOpenProposal, "open proposals", func(rest []byte) (registry.ObjectKind, string) { return kindProposal, string(skipBytes(rest, 1)) }},
 		{tableDataRequestQueue, "requests for data by time", func(rest []byte) (registry.ObjectKind, string) { return kindDataRequest, string(skipBytes(rest, 1+8)) }},
+		{tableAbuseQueue, "abuse reports by time", func(rest []byte) (registry.ObjectKind, string) {
+			id, _ := cutAbuseQueueKey(skipBytes(rest, 1))
+			return kindAbuseReport, string(id)
+		}},
 		{tableNoticeQueue, "notices by state and time", func(rest []byte) (registry.ObjectKind, string) {
 			to, _, _ := bytes.Cut(skipBytes(rest, 1+8), []byte{separator})
 			return kindNotice, string(to)
@@ -182,6 +189,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		{tableReleasedName, kindReleasedName, func(_, value []byte) []key { return []key{releasedVariantKey(decodeReleasedName(value))} }},
 		{tablePortalRequest, kindPortalRequest, func(_, value []byte) []key { return portalRequestKeys(decodePortalRequest(value)) }},
 		{tablePortalSession, kindPortalSession, func(rest, value []byte) []key { return []key{new(decodePortalSession(rest, value)).logoutKey()} }},
+		{tableAbuseReport, kindAbuseReport, func(_, value []byte) []key { return abuseReportKeys(decodeAbuseReport(value)) }},
 		{tableNotice, kindNotice, func(rest, value []byte) []key { return noticeQueueKeys(decodeNotice(rest, value)) }},
 		{tableCase, registry.KindCase, func(id, value []byte) []key { return redirectServerKeys(decodeCase(string(id), value)) }},
 		{tableProposal, kindProposal, func(number, value []byte) []key {

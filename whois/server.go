@@ -224,6 +224,7 @@ func (s *Server) answer(client netip.Addr, line string) (out []byte, err error) 
 		return fmt.Appendf(nil, "%% Too many queries from your network; try again in %s.\r\n", wait.Truncate(time.Second)+time.Second), nil
 	}
 	s.queries.Add(1)
+	defer func(began time.Time) { s.cfg.Meter.Time(registry.TimingWHOIS, time.Since(began)) }(time.Now())
 	if keyword == "domain" || keyword == "das" {
 		s.cfg.Meter.Count(registry.ActivityWHOIS, "", name)
 	} else {

@@ -1344,6 +1344,7 @@ const (
 	Admin_DataRequests_FullMethodName       = "/cadastre.cluster.v1.Admin/DataRequests"
 	Admin_PortalRequests_FullMethodName     = "/cadastre.cluster.v1.Admin/PortalRequests"
 	Admin_PortalRequestShow_FullMethodName  = "/cadastre.cluster.v1.Admin/PortalRequestShow"
+	Admin_AbuseReports_FullMethodName       = "/cadastre.cluster.v1.Admin/AbuseReports"
 	Admin_MailNotices_FullMethodName        = "/cadastre.cluster.v1.Admin/MailNotices"
 	Admin_MailSettings_FullMethodName       = "/cadastre.cluster.v1.Admin/MailSettings"
 	Admin_MailTest_FullMethodName           = "/cadastre.cluster.v1.Admin/MailTest"
@@ -1473,6 +1474,8 @@ type AdminClient interface {
 	PortalRequests(ctx context.Context, in *PortalRequestsRequest, opts ...grpc.CallOption) (*PortalRequestsResponse, error)
 	// PortalRequestShow returns one request with its personal data, and records who reads them.
 	PortalRequestShow(ctx context.Context, in *PortalRequestShowRequest, opts ...grpc.CallOption) (*PortalRequest, error)
+	// AbuseReports returns one report of abuse, or a page of them.
+	AbuseReports(ctx context.Context, in *AbuseReportsRequest, opts ...grpc.CallOption) (*AbuseReportsResponse, error)
 	// MailNotices lists what was and is to be sent by mail.
 	MailNotices(ctx context.Context, in *MailNoticesRequest, opts ...grpc.CallOption) (*MailNoticesResponse, error)
 	// MailSettings returns how a registrar or a member of staff gets mail.
@@ -2014,6 +2017,16 @@ func (c *adminClient) PortalRequestShow(ctx context.Context, in *PortalRequestSh
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(PortalRequest)
 	err := c.cc.Invoke(ctx, Admin_PortalRequestShow_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) AbuseReports(ctx context.Context, in *AbuseReportsRequest, opts ...grpc.CallOption) (*AbuseReportsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(AbuseReportsResponse)
+	err := c.cc.Invoke(ctx, Admin_AbuseReports_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2615,6 +2628,8 @@ type AdminServer interface {
 	PortalRequests(context.Context, *PortalRequestsRequest) (*PortalRequestsResponse, error)
 	// PortalRequestShow returns one request with its personal data, and records who reads them.
 	PortalRequestShow(context.Context, *PortalRequestShowRequest) (*PortalRequest, error)
+	// AbuseReports returns one report of abuse, or a page of them.
+	AbuseReports(context.Context, *AbuseReportsRequest) (*AbuseReportsResponse, error)
 	// MailNotices lists what was and is to be sent by mail.
 	MailNotices(context.Context, *MailNoticesRequest) (*MailNoticesResponse, error)
 	// MailSettings returns how a registrar or a member of staff gets mail.
@@ -2832,6 +2847,9 @@ func (UnimplementedAdminServer) PortalRequests(context.Context, *PortalRequestsR
 }
 func (UnimplementedAdminServer) PortalRequestShow(context.Context, *PortalRequestShowRequest) (*PortalRequest, error) {
 	return nil, status.Error(codes.Unimplemented, "method PortalRequestShow not implemented")
+}
+func (UnimplementedAdminServer) AbuseReports(context.Context, *AbuseReportsRequest) (*AbuseReportsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method AbuseReports not implemented")
 }
 func (UnimplementedAdminServer) MailNotices(context.Context, *MailNoticesRequest) (*MailNoticesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method MailNotices not implemented")
@@ -3626,6 +3644,24 @@ func _Admin_PortalRequestShow_Handler(srv interface{}, ctx context.Context, dec 
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).PortalRequestShow(ctx, req.(*PortalRequestShowRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_AbuseReports_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(AbuseReportsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).AbuseReports(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_AbuseReports_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).AbuseReports(ctx, req.(*AbuseReportsRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -4571,6 +4607,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "PortalRequestShow",
 			Handler:    _Admin_PortalRequestShow_Handler,
+		},
+		{
+			MethodName: "AbuseReports",
+			Handler:    _Admin_AbuseReports_Handler,
 		},
 		{
 			MethodName: "MailNotices",

@@ -50,7 +50,7 @@ type route struct {
 }
 
 func routes() []route {
-	return slices.Concat(applicationRoutes(), nameRoutes(), serverRoutes(), contactRoutes(), holderRoutes(), ownDataRoutes(), loginRoutes())
+	return slices.Concat(applicationRoutes(), nameRoutes(), serverRoutes(), contactRoutes(), holderRoutes(), ownDataRoutes(), reportRoutes(), loginRoutes())
 }
 
 // limit is how often a client may do something: an IPv4 address or an IPv6 /64, at one node. The
@@ -65,6 +65,7 @@ const (
 	limitLinks
 	limitApplications
 	limitDownloads
+	limitReports
 )
 
 // limits has how many requests a client may make at once, and then in an hour.
@@ -76,6 +77,7 @@ var limits = map[limit][2]float64{
 	limitLinks:        {20, 60},
 	limitApplications: {10, 10},
 	limitDownloads:    {5, 20},
+	limitReports:      {5, 5},
 }
 
 func (s *Server) newMux() *http.ServeMux {

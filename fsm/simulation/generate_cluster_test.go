@@ -85,7 +85,11 @@ func (g *dice) tick() proto.Message {
 		return &fsmpb.Tick{}
 	}
 	count := &fsmpb.ActivityCount{MonthMs: g.month(), Tld: g.tld(), Activity: uint32(registry.ActivityDomainCreate), Registrar: string(g.by), Count: 1}
-	return &fsmpb.Tick{Activity: &fsmpb.ActivityBatch{NodeId: g.nodeID(), Number: uint64(g.number), Counts: []*fsmpb.ActivityCount{count}}}
+	batch := &fsmpb.ActivityBatch{NodeId: g.nodeID(), Number: uint64(g.number), Counts: []*fsmpb.ActivityCount{count}}
+	if g.level >= registry.LevelServiceLevels {
+		batch.Uptimes = []*fsmpb.Uptime{{Service: uint32(registry.ServiceDNS), FromMs: count.GetMonthMs() - 1000, ToMs: count.GetMonthMs() + 1000}}
+	}
+	return &fsmpb.Tick{Activity: batch}
 }
 
 func (g *dice) trustPut() proto.Message {

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protodelim"
@@ -27,7 +28,11 @@ func (m *Meter) IsEmpty() bool {
 	defer m.saving.Unlock()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(m.open)+len(m.batch.GetCounts()) == 0
+	return len(m.open)+len(m.uptimes) == 0 && isEmpty(m.batch)
+}
+
+func isEmpty(batch *fsmpb.ActivityBatch) bool {
+	return len(batch.GetCounts())+len(batch.GetUptimes()) == 0
 }
 
 // Batch returns the counts that are to go into the state next, nil if there are none, and whether
@@ -36,7 +41,7 @@ func (m *Meter) Batch(taken uint64) (batch *fsmpb.ActivityBatch, hasMore bool, e
 	m.saving.Lock()
 	defer m.saving.Unlock()
 	m.mu.Lock()
-	if m.batch.GetNumber() <= taken || len(m.batch.GetCounts()) == 0 {
+	if m.batch.GetNumber() <= taken || isEmpty(m.batch) {
 		// Of two callers, the later may have read the state earlier.
 		m.batch, m.isUnsaved = &fsmpb.ActivityBatch{NodeId: m.cfg.NodeID, Number: max(taken, m.batch.GetNumber()) + 1}, true
 		for s, count := range m.open {
@@ -46,10 +51,12 @@ func (m *Meter) Batch(taken uint64) (batch *fsmpb.ActivityBatch, hasMore bool, e
 			m.batch.Counts = append(m.batch.Counts, s.message(count))
 			delete(m.open, s)
 		}
+		count := min(len(m.uptimes), registry.MaxUptimes)
+		m.batch.Uptimes, m.uptimes = slices.Clone(m.uptimes[:count]), m.uptimes[count:]
 	}
-	hasMore = len(m.open) > 0
+	hasMore = len(m.open)+len(m.uptimes) > 0
 	m.mu.Unlock()
-	if err := m.save(); err != nil || len(m.batch.GetCounts()) == 0 {
+	if err := m.save(); err != nil || isEmpty(m.batch) {
 		return nil, false, err
 	}
 	return m.batch, hasMore, nil
@@ -66,7 +73,7 @@ func (m *Meter) save() error {
 		m.mu.Unlock()
 		return nil
 	}
-	open := &fsmpb.ActivityBatch{NodeId: m.cfg.NodeID}
+	open := &fsmpb.ActivityBatch{NodeId: m.cfg.NodeID, Uptimes: slices.Clone(m.uptimes)}
 	for s, count := range m.open {
 		open.Counts = append(open.Counts, s.message(count))
 	}
@@ -109,7 +116,7 @@ func (m *Meter) load() error {
 	if open.GetNodeId() != m.cfg.NodeID { // the directory is a copy
 		return nil
 	}
-	m.batch = &offered
+	m.batch, m.uptimes = &offered, open.GetUptimes()
 	for _, c := range open.GetCounts() {
 		month := report.MonthOf(time.UnixMilli(c.GetMonthMs()))
 		m.open[subject{month, registry.DomainName(c.GetTld()), registry.Activity(c.GetActivity()), registry.RegistrarID(c.GetRegistrar())}] += c.GetCount()

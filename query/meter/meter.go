@@ -1,7 +1,10 @@
 // Package meter counts the queries and commands that one node answers, by month and TLD, until the
 // replicated state has them. Counts leave in numbered batches. A batch is on disk before it is
 // offered, and is offered until the state has its number: none counts twice, and a node that is
-// killed loses at most its last second.
+// killed loses at most its last second. The same batches carry how long answers took (timing.go) and
+// when the node offered its services (uptime.go).
+//
+// Start with meter.go.
 package meter
 
 import (
@@ -10,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"cadastre/fsm/fsmpb"
@@ -40,7 +44,9 @@ type Config struct {
 	Viewer viewer
 	// Drain hands over, and forgets, what a service has counted by itself because it has no time
 	// for a call with each query.
-	Drain  func(add func(tld string, activity registry.Activity, count uint64))
+	Drain func(add func(tld string, activity registry.Activity, count uint64))
+	// Serves reports whether the node offers a service now.
+	Serves func(registry.Service) bool
 	Logger *slog.Logger
 }
 
@@ -62,8 +68,13 @@ type Meter struct {
 	// month is the month of the last Drain, to which the next one belongs.
 	month report.Month
 
+	timings [registry.Timings][registry.TimingClasses]atomic.Uint64
+	// periods belong to Run.
+	periods [registry.LastService + 1]period
+
 	mu        sync.Mutex
 	open      map[subject]uint64 // in no batch yet
+	uptimes   []*fsmpb.Uptime    // likewise
 	isUnsaved bool
 }
 
@@ -149,16 +160,18 @@ func presentMonth(tx *store.ReadTx) report.Month {
 func (m *Meter) drain() (after time.Duration) {
 	m.saving.Lock()
 	defer m.saving.Unlock()
-	month, after := m.month, saveInterval
+	month, after, keepsTimings := m.month, saveInterval, false
 	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node ends
 		if m.month = presentMonth(tx); tx.ClockMode() != registry.ClockSystem {
 			after = manualInterval
 		}
+		keepsTimings = tx.FeatureLevel() >= registry.LevelServiceLevels
 		return nil
 	})
 	if month == 0 {
 		month = m.month
 	}
+	m.drainTimings(month, keepsTimings)
 	m.cfg.Drain(func(tld string, activity registry.Activity, count uint64) {
 		m.add(subject{month: month, tld: registry.DomainName(tld), activity: activity}, count)
 	})
@@ -171,6 +184,7 @@ func (m *Meter) Run(ctx context.Context) error {
 	for hasFailed := false; ; {
 		isLast := ctx.Err() != nil
 		after := m.drain()
+		m.sample(time.Now(), isLast)
 		if isLast || time.Since(savedAt) >= saveInterval {
 			m.saving.Lock()
 			err := m.save()

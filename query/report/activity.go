@@ -29,7 +29,11 @@ func writeActivity(tx *store.ReadTx, r *Request, end time.Time, w io.Writer) err
 		}
 	}
 	var counts [registry.LastActivity + 1]uint64
-	tx.EachActivity(r.TLD, r.Month.Begin(), func(activity registry.Activity, _ registry.RegistrarID, count uint64) { counts[activity] += count })
+	tx.EachActivity(r.TLD, r.Month.Begin(), func(activity registry.Activity, _ registry.RegistrarID, count uint64) {
+		if activity <= registry.LastActivity { // the others are timings
+			counts[activity] += count
+		}
+	})
 	// The registry gives out no passwords for its zone files: ICANN's Centralized Zone Data Service does.
 	_, err := w.Write(appendCounts(fmt.Appendf(nil, "%s%d,CZDS", activityHeader, operational), counts[1:]))
 	return err

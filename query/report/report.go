@@ -1,5 +1,6 @@
 // Package report makes the monthly reports: transactions and activity of a TLD as ICANN's registry
-// agreement asks for them (specification 3), and the statement of a registrar's account. They
+// agreement asks for them (specification 3), its service levels and abuse reports, and the statement
+// of a registrar's account. They
 // follow from the state alone. What the history cannot tell, how many queries and commands were
 // answered, each node counts in package meter until a tick has carried it into the state.
 //
@@ -25,16 +26,18 @@ const (
 	Transactions     = registry.ReportTransactions
 	Activity         = registry.ReportActivity
 	AccountStatement = registry.ReportStatement
+	ServiceLevels    = registry.ReportServiceLevels
+	Abuse            = registry.ReportAbuse
 )
 
 // ParseKind reads the name of a report.
 func ParseKind(text string) (Kind, error) {
-	for _, kind := range []Kind{Transactions, Activity, AccountStatement} {
+	for _, kind := range []Kind{Transactions, Activity, AccountStatement, ServiceLevels, Abuse} {
 		if kind.String() == text {
 			return kind, nil
 		}
 	}
-	return 0, refuse(registry.CodeParameterSyntax, "report", text, "the reports are transactions, activity and statement")
+	return 0, refuse(registry.CodeParameterSyntax, "report", text, "the reports are transactions, activity, statement, service-levels and abuse")
 }
 
 // Request describes the report to write: a statement is for a registrar, the others are for a TLD.
@@ -87,8 +90,13 @@ func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) error
 	if err != nil {
 		return err
 	}
-	if r.Kind == Activity {
+	switch r.Kind {
+	case Activity:
 		return writeActivity(tx, r, end, w)
+	case ServiceLevels:
+		return writeServiceLevels(tx, r, w)
+	case Abuse:
+		return writeAbuse(tx, r, w)
 	}
 	return writeTransactions(ctx, tx, r, end, w)
 }

@@ -50,12 +50,17 @@ activity (--tld) counts what all nodes answered, whatever the result:
   - Contacts, outside hosts, help and commands that break the schema count for every TLD.
   - WHOIS and RDAP queries beyond the rate limit, and queries to secondaries, are not counted.
 
-statement (--registrar) is the month of "registrar ledger" with opening and closing balance.`
+statement (--registrar) is the month of "registrar ledger" with opening and closing balance.
+
+service-levels (--tld) has availability, response times and the delay of publication as the nodes
+measured them, beside ICANN's limits. It names what only an outside monitor can measure.
+
+abuse (--tld) counts the month's abuse reports by registrar, kind and decision.`
 
 func newReportShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	request := &clusterpb.ReportRequest{}
 	cmd := &cobra.Command{
-		Use:     "show transactions|activity|statement",
+		Use:     "show transactions|activity|statement|service-levels|abuse",
 		Short:   "Print a monthly report",
 		Long:    reportShowHelp,
 		Example: "  cadastre report show activity --tld example --month 2027-03\n  cadastre report show statement --registrar acme --month 2027-03",

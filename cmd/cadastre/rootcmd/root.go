@@ -150,6 +150,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		staffcmd.NewPersonCommand(a),
 		staffcmd.NewApprovalCommand(a),
 		staffcmd.NewCaseCommand(a),
+		staffcmd.NewAbuseCommand(a),
 		staffcmd.NewMailCommand(a),
 		staffcmd.NewPortalCommand(a),
 		tldcmd.NewTLDCommand(a),

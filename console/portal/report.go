@@ -1,0 +1,88 @@
+package portal
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func reportRoutes() []route {
+	return []route{{Path: "/report", Access: public, Menu: "report.title", Limit: limitReports, Show: showReport, Submit: sendReport}}
+}
+
+// reportFields returns the fields of the form.
+func (v *visit) reportFields() (name, category, details, reporter field) {
+	category = field{Name: "category", Label: v.text("report.category"), IsRequired: true, Options: []option{
+		{"phishing", v.text("report.phishing")}, {"malware", v.text("report.malware")}, {"botnet", v.text("report.botnet")},
+		{"pharming", v.text("report.pharming")}, {"spam", v.text("report.spam")}, {"other", v.text("report.other")},
+	}}
+	return field{Name: "name", Label: v.text("report.name"), Hint: v.text("report.name_hint"), IsRequired: true}, category,
+		field{Name: "details", Label: v.text("report.details"), Hint: v.text("report.details_hint"), Type: "textarea", IsRequired: true},
+		field{Name: "reporter", Label: v.text("report.reporter"), Hint: v.text("report.reporter_hint")}
+}
+
+func showReport(v *visit) (*page, error) {
+	name, category, details, reporter := v.reportFields()
+	return &page{Title: v.text("report.title"), Sections: []section{{
+		Text: []string{v.text("report.about")}, Form: &form{Button: v.text("report.send"), Fields: []field{name, category, details, reporter}},
+	}}}, nil
+}
+
+func sendReport(v *visit) (*page, error) {
+	_, category, details, reporter := v.reportFields()
+	name, err := v.reportedName()
+	if err != nil {
+		return nil, err
+	}
+	if err := v.checkEntries([]field{category, reporter}); err != nil {
+		return nil, err
+	}
+	text := registry.PlainLines(v.r.PostFormValue(details.Name))
+	switch {
+	case text == "":
+		return nil, v.invalid(details.Name, "error.missing", "label", details.Label)
+	case utf8.RuneCountInString(text) > registry.MaxAbuseDetailsChars || strings.ContainsFunc(strings.ReplaceAll(text, "\n", ""), registry.IsDeceptive):
+		return nil, v.invalid(details.Name, "report.bad_details", "most", strconv.Itoa(registry.MaxAbuseDetailsChars))
+	}
+	result, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_AbuseReportAdd{AbuseReportAdd: &fsmpb.AbuseReportAdd{
+		Name: string(name), Category: v.value(category.Name), Details: text, Reporter: v.value(reporter.Name),
+	}}})
+	switch {
+	case errors.Is(err, registry.CodeParameterPolicy):
+		return nil, v.invalid("", "report.too_many")
+	case err != nil:
+		return nil, err
+	}
+	return v.message("report.done", "report.done_text", "id", result.GetAbuseReport(), "name", string(name)), nil
+}
+
+// reportedName returns the registered name in the entry, which may be a pasted address of a page or
+// of a mailbox.
+func (v *visit) reportedName() (registered registry.DomainName, err error) {
+	host := v.value("name")
+	if _, rest, isURL := strings.Cut(host, "://"); isURL {
+		host = rest
+	}
+	if end := strings.IndexAny(host, "/?#"); end >= 0 {
+		host = host[:end]
+	}
+	host, _, _ = strings.Cut(host[strings.LastIndex(host, "@")+1:], ":")
+	name, err := v.nameIn("name", host)
+	if err != nil {
+		return "", err
+	}
+	err = v.view(func(tx *store.ReadTx) error {
+		for registered = name; registered != ""; registered = registered.Parent() {
+			if tx.HasDomain(registered) {
+				return nil
+			}
+		}
+		return v.invalid("name", "report.not_registered", "name", string(name))
+	})
+	return registered, err
+}

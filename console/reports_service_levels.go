@@ -1,0 +1,57 @@
+package console
+
+import (
+	"strings"
+
+	"cadastre/query/report"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func monthFilter() field { return field{Name: "month", Label: "Month", Hint: "such as 2027-03"} }
+
+// chosenMonth returns the month of monthFilter, or the present one.
+func (req *request) chosenMonth() (report.Month, error) {
+	if req.value("month") == "" {
+		return report.MonthOf(req.now), nil
+	}
+	month, err := report.ParseMonth(req.value("month"))
+	if err != nil {
+		return 0, invalid("month", "Write a month as 2027-03")
+	}
+	return month, nil
+}
+
+func listServiceLevels(req *request) (*list, error) {
+	month, err := req.chosenMonth()
+	if err != nil {
+		return nil, err
+	}
+	l := &list{
+		Head: head{
+			Title: "Service levels of " + req.path("tld"), Crumbs: reportCrumbs(),
+			Subtitle: "What the nodes measured of themselves in " + formatTime(month.Begin(), "January 2006") + ", beside ICANN's limits.",
+		},
+		Filters: []field{monthFilter()},
+		Columns: []column{
+			{Name: "service", Label: "Service"}, {Name: "parameter", Label: "What"}, {Name: "limit", Label: "Limit", Right: true}, {Name: "measured", Label: "Measured", Right: true},
+			{Name: "percent", Label: "Per cent good", Right: true}, {Name: "met", Label: "Met"}, {Name: "note", Label: "Note"},
+		},
+	}
+	_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		for _, level := range report.ServiceLevelsOf(tx, tld.Name, month) {
+			withUnit := func(figure string) cell {
+				if figure == "" {
+					return cell{}
+				}
+				return cell{Text: figure + " " + level.Unit, Class: "nw"}
+			}
+			l.Rows = append(l.Rows, row{Cells: []cell{
+				{Text: level.Service}, {Text: strings.TrimSpace(level.Parameter + " " + level.Node)}, withUnit(level.Limit), withUnit(level.Measured), {Text: level.Percent},
+				{Text: keyText(level.Met), Value: level.Met, Class: map[string]string{"yes": "st", "no": "st stop", "unknown": "soft"}[level.Met]}, {Text: level.Note, Class: "soft"},
+			}})
+		}
+		return nil
+	})
+	return l, err
+}

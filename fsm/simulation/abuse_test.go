@@ -1,0 +1,45 @@
+package simulation_test
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// reports: a report changes no name, and one that is decided with a case is in an open case.
+const reports invariant = "reports"
+
+func abuseGenerators() []generator {
+	support := byStaff(registry.SupportRole)
+	return []generator{
+		{"abuse_report_add", "cases", 2, support, func(g *dice) proto.Message {
+			return &fsmpb.AbuseReportAdd{Name: string(pick(g, g.names...)), Category: pick(g, registry.AbuseCategories()...), Details: "a false shop", Reporter: "b@example.net"}
+		}},
+		{"abuse_report_decide", "cases", 2, support, func(g *dice) proto.Message {
+			return &fsmpb.AbuseReportDecide{Id: g.abuseReport(false), Decision: pick(g, registry.AbuseDecisions()...)}
+		}},
+		{"abuse_report_erase", "cases", 1, support, func(g *dice) proto.Message { return &fsmpb.AbuseReportErase{Id: g.abuseReport(true)} }},
+	}
+}
+
+// abuseReport returns the id of an open or of a decided report, if there is one.
+func (g *dice) abuseReport(isDecided bool) string {
+	ids := []string{"NONE"}
+	g.w.view(func(tx *store.ReadTx) {
+		tx.EachAbuseReport(isDecided, "", func(r *registry.AbuseReport) bool { ids = append(ids, r.ID); return true })
+	})
+	return pick(g, ids...)
+}
+
+func (b *books) abuseReports(e *event) {
+	if e.does == "abuse_report_add" || e.does == "abuse_report_erase" {
+		b.require(e, len(e.domains) == 0, reports, "%d names have changed", len(e.domains))
+	}
+	if decide := e.executed.GetAbuseReportDecide(); decide != nil {
+		r, _ := e.tx.AbuseReport(decide.GetId())
+		isInCase := e.tx.IsAbuseCaseOpen(r) && e.tx.HasCaseName(r.CaseID, r.Name)
+		b.require(e, isInCase == (decide.GetDecision() == registry.AbuseCase), reports, "the report is %s, and has the case %q", r.State(), r.CaseID)
+	}
+}
