@@ -66,6 +66,7 @@ func (s *Service) GetRegistrar(ctx context.Context, req *clusterpb.GetRegistrarR
 			return cluster.Refuse(registry.CodeObjectDoesNotExist, "registrar", string(id), "there is no such registrar")
 		}
 		out = registrarMessage(tx, r)
+		addChecklist(tx, r, out)
 		return nil
 	})
 	return out, err
@@ -144,13 +145,16 @@ func registrarMessage(tx *store.ReadTx, r *registry.Registrar) *clusterpb.Regist
 		State: uint32(r.State), CertificateSha256: r.CertificateSHA256, Tlds: names(r.TLDs),
 		Currency: r.Currency, CreditLimitMinor: r.CreditLimit, BalanceMinor: tx.BalanceMinor(store.RegistrarAccount(r.ID), r.Currency),
 		CreatedAtMs: cluster.UnixMilli(r.CreatedAt), UpdatedAtMs: cluster.UnixMilli(r.UpdatedAt), LowBalanceMinor: r.LowBalanceMinor,
-		PinsCertificates: r.PinsCertificates,
-		ThinTlds:         names(r.ThinTLDs), QueryRate: r.QueryRate, TransformRate: r.TransformRate, ChangeLimit: r.ChangeLimit, NoAutomation: r.NoAutomation,
+		PinsCertificates: r.PinsCertificates, House: r.House,
+		ThinTlds: names(r.ThinTLDs), QueryRate: r.QueryRate, TransformRate: r.TransformRate, ChangeLimit: r.ChangeLimit, NoAutomation: r.NoAutomation,
 	}
 	for _, a := range r.OtherAccounts {
 		out.OtherAccounts = append(out.OtherAccounts, &fsmpb.Account{
 			Currency: a.Currency, CreditLimitMinor: a.CreditLimitMinor, BalanceMinor: tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency),
 		})
+	}
+	for i := range r.OwnCertificates {
+		out.OwnCertificates = append(out.OwnCertificates, fsm.CertificateToProto(&r.OwnCertificates[i]))
 	}
 	out.Public = fsm.PublicToProto(&r.Public)
 	for _, source := range r.Sources {

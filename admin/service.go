@@ -11,6 +11,7 @@ import (
 	"cadastre/cluster/health"
 	"cadastre/outbox/webhook"
 	"cadastre/query/ledger"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -33,6 +34,8 @@ type Config struct {
 	Reports     ReportConfig
 	// TestMail sends a test mail and returns what took it; nil on a node that sends no mail.
 	TestMail func(ctx context.Context, address, language string) (via string, err error)
+	// Exchange answers an EPP frame that a member of staff sends for the house registrar.
+	Exchange func(ctx context.Context, house registry.RegistrarID, staff, reason string, frame []byte) []byte
 	// WebhookKey is that of the node's key file for webhooks, if it has one.
 	WebhookKey webhook.Key
 	Log        *slog.Logger
@@ -55,6 +58,7 @@ type Service struct {
 	escrow      EscrowConfig
 	reports     ReportConfig
 	testMail    func(ctx context.Context, address, language string) (string, error)
+	exchange    func(ctx context.Context, house registry.RegistrarID, staff, reason string, frame []byte) []byte
 	log         *slog.Logger
 	surveys     *surveys
 	webhookKey  webhook.Key
@@ -83,6 +87,7 @@ func New(server *cluster.Server, cfg Config) *Service {
 		escrow:       cfg.Escrow,
 		reports:      cfg.Reports,
 		testMail:     cfg.TestMail,
+		exchange:     cfg.Exchange,
 		log:          cfg.Log,
 		surveys:      newSurveys(),
 		webhookKey:   cfg.WebhookKey,

@@ -22,7 +22,9 @@ type call struct {
 
 	// person is the caller with the present roles, and token nil if a certificate proves who it is.
 	person *registry.Person
-	token  *registry.APIToken
+	// ordersFor is the registrar for which the caller gives orders: its own, or the house registrar.
+	ordersFor registry.RegistrarID
+	token     *registry.APIToken
 
 	// requestID is that of a write's first command, and seen the version on which it builds.
 	requestID *fsmpb.RequestID

@@ -120,5 +120,5 @@ func (c *call) authorize() error {
 	if id := c.r.PathValue("id"); !c.isStaff() && strings.HasPrefix(c.route.path, "/v1/registrars/{id}") && id != string(c.person.Registrar) {
 		return forbidden("you may see only the data of " + string(c.person.Registrar))
 	}
-	return nil
+	return c.findRegistrar()
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"cadastre/epp/eppxml"
@@ -29,10 +30,11 @@ type EPPService interface {
 // and Seen only to that version of an object.
 type Sender struct {
 	Registrar registry.RegistrarID
-	Name      string
-	Reason    string
-	Request   *fsmpb.RequestID
-	Seen      *fsmpb.Seen
+	// Name is that of the registrar's person. Staff takes its place for the house registrar.
+	Name, Staff string
+	Reason      string
+	Request     *fsmpb.RequestID
+	Seen        *fsmpb.Seen
 }
 
 // ordered is the part of an order that says why.
@@ -43,6 +45,35 @@ type ordered struct {
 // orderedByQuery is ordered for a DELETE, which has no body.
 type orderedByQuery struct {
 	Reason string `query:"reason" max:"256" doc:"The history keeps it."`
+}
+
+// forOrders admits a registrar's technicians, and staff who act for the house registrar.
+func forOrders() access {
+	return access{staff: registry.SupportRole, scoped: true, house: true, people: technicians()}
+}
+
+// findRegistrar sets the registrar for which the caller gives orders.
+func (c *call) findRegistrar() error {
+	if c.ordersFor = c.person.Registrar; !c.isStaff() || !c.route.access.house {
+		return nil
+	}
+	return c.view(func(tx *store.ReadTx) error {
+		house, found := tx.HouseRegistrar()
+		if !found {
+			return forbidden("this is for the people of registrars, and for staff once there is a house registrar; see: cadastre registrar create --house")
+		}
+		c.ordersFor = house.ID
+		return nil
+	})
+}
+
+// isOutsideRoles reports whether the caller's roles are for some TLDs only, and the object is in none of them.
+func (c *call) isOutsideRoles(tx *store.ReadTx, kind registry.ObjectKind, key string) bool {
+	if len(c.person.TLDs) == 0 {
+		return false
+	}
+	tld, found := tx.TLDOf(registry.DomainName(key))
+	return kind == registry.KindContact || !found || !slices.Contains(c.person.TLDs, tld.Name)
 }
 
 // order sends a registrar's command, once for the request's key.
@@ -60,7 +91,9 @@ func (c *call) exchange(from *Sender, body eppxml.Body, extensions ...[]byte) (*
 	if err != nil {
 		return nil, nil, err
 	}
-	from.Registrar, from.Name = c.person.Registrar, c.person.Name
+	if from.Registrar, from.Name = c.ordersFor, c.person.Name; c.isStaff() {
+		from.Name, from.Staff = "", c.person.Name
+	}
 	response, result, refusal := c.server.cfg.EPP.Exchange(c.ctx, from, frame)
 	answer, err := eppxml.ParseResponse(response)
 	if err != nil || answer.OK() {
@@ -99,7 +132,7 @@ func orderProblem(result *eppxml.ParsedResult, refusal error) *Problem {
 // own refuses an object that is missing or another registrar's, and has the order build on the
 // version that is read now.
 func (c *call) own(tx *store.ReadTx, kind registry.ObjectKind, key string, p *registry.Provenance) error {
-	if p.Sponsor != c.person.Registrar {
+	if p.Sponsor != c.ordersFor || c.isOutsideRoles(tx, kind, key) {
 		return notFound(kind.String(), key)
 	}
 	c.seen = cmp.Or(c.seen, versionOf(tx, p.ROID))

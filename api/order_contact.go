@@ -11,7 +11,7 @@ import (
 )
 
 func contactOrderRoutes() []route {
-	own := access{people: technicians()}
+	own := forOrders()
 	return []route{
 		handle("POST /v1/contacts", "createContact", "Create a contact", own, createContact).created(),
 		handle("PATCH /v1/contacts/{id}", "updateContact", "Change a contact", own, updateContact).about(registry.KindContact).
@@ -103,7 +103,7 @@ func updateContact(c *call, in *updateContactInput) (*Outcome, error) {
 		if !found {
 			return notFound("contact", string(in.ID))
 		}
-		if own := history.PersonalDataOf(contact, history.SponsorLook(c.person.Registrar)); own != nil && len(own.Addresses) > 0 {
+		if own := history.PersonalDataOf(contact, history.SponsorLook(c.ordersFor)); own != nil && len(own.Addresses) > 0 {
 			firstType = own.Addresses[0].Type
 		}
 		update.Add, update.Rem = changedStatuses(registry.KindContact, contact.Statuses, in.ClientStatuses)

@@ -15,7 +15,7 @@ import (
 func domainOrderRoutes() []route {
 	const kind = registry.KindDomain
 	const hosts = "Name servers outside the registry that have no host object get one first; it stays if the order is then refused."
-	own := access{people: technicians()}
+	own := forOrders()
 	return []route{
 		handle("POST /v1/domains", "createDomain", "Register a name", own, createDomain).created().explained(hosts),
 		handle("PATCH /v1/domains/{name}", "updateDomain", "Change a domain", own, updateDomain).about(kind).

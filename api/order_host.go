@@ -10,7 +10,7 @@ import (
 )
 
 func hostOrderRoutes() []route {
-	own := access{people: technicians()}
+	own := forOrders()
 	return []route{
 		handle("POST /v1/hosts", "createHost", "Create a host", own, createHost).created(),
 		handle("PATCH /v1/hosts/{name}", "updateHost", "Change a host", own, updateHost).about(registry.KindHost).

@@ -10,7 +10,7 @@ import (
 func transferRoutes() []route {
 	const domain, contact = registry.KindDomain, registry.KindContact
 	const steps = "The present registrar approves or rejects, and the one that asked cancels."
-	own := access{people: technicians()}
+	own := forOrders()
 	return []route{
 		handle("POST /v1/domains/{name}/transfer-code", "makeDomainTransferCode", "Make a transfer code for a domain", own, makeDomainTransferCode).about(domain).showsSecret(),
 		handle("POST /v1/domains/{name}/transfer", "requestDomainTransfer", "Ask for the transfer of a domain", own, requestDomainTransfer),

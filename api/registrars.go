@@ -85,6 +85,8 @@ type createRegistrarInput struct {
 	URL      string                `json:"url,omitempty"`
 	IANAID   uint32                `json:"iana_id,omitempty"`
 	TLDs     []registry.DomainName `json:"tlds,omitempty" doc:"The TLDs for which it is accredited."`
+	House    bool                  `json:"house,omitempty" doc:"It is the registry's own registrar, and gets no password. This also needs the role finance."`
+	Testing  bool                  `json:"testing,omitempty" doc:"It begins in the state testing."`
 	Reason   string                `json:"reason,omitempty"`
 }
 
@@ -96,10 +98,14 @@ type NewRegistrar struct {
 
 func createRegistrar(c *call, in *createRegistrarInput) (*NewRegistrar, error) {
 	const chars = 16 // the longest password of RFC 5730, and 80 bits
-	password := rand.Text()[:chars]
+	password, hash := "", ""
+	if !in.House {
+		password = rand.Text()[:chars]
+		hash = c.server.hashPassword(password)
+	}
 	outcome, err := c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
 		Id: string(in.ID), Name: in.Name, Currency: in.Currency, Email: in.Email, Url: in.URL, IanaId: in.IANAID, Tlds: texts(in.TLDs),
-		PasswordHash: c.server.hashPassword(password), Roid: rand.Text()[:chars],
+		PasswordHash: hash, House: in.House, Testing: in.Testing, Roid: rand.Text()[:chars],
 	}}})
 	if err != nil {
 		return nil, err
@@ -119,7 +125,7 @@ type updateRegistrarInput struct {
 	Name       *string               `json:"name,omitempty" example:"Registrar A"`
 	Email      *string               `json:"email,omitempty"`
 	URL        *string               `json:"url,omitempty"`
-	State      string                `json:"state,omitempty" enum:"active,suspended,disabled"`
+	State      string                `json:"state,omitempty" enum:"active,testing,suspended,disabled"`
 	AddTLDs    []registry.DomainName `json:"add_tlds,omitempty"`
 	RemoveTLDs []registry.DomainName `json:"remove_tlds,omitempty"`
 	Reason     string                `json:"reason,omitempty"`
@@ -129,7 +135,7 @@ func updateRegistrar(c *call, in *updateRegistrarInput) (*Outcome, error) {
 	update := &fsmpb.RegistrarUpdate{
 		Id: string(in.ID), Name: in.Name, Email: in.Email, Url: in.URL, AddTlds: texts(in.AddTLDs), RemoveTlds: texts(in.RemoveTLDs), Disable: in.State == "disabled",
 	}
-	for _, state := range []registry.RegistrarState{registry.RegistrarActive, registry.RegistrarSuspended} {
+	for _, state := range []registry.RegistrarState{registry.RegistrarActive, registry.RegistrarTesting, registry.RegistrarSuspended} {
 		if in.State == state.String() {
 			update.State = new(uint32(state))
 		}

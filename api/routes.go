@@ -91,6 +91,8 @@ type access struct {
 	scoped bool
 	// zone also admits those who have only the role zone.
 	zone bool
+	// house admits staff only for the house registrar.
+	house bool
 	// people has the roles of which a registrar's people need one.
 	people []registry.PersonRole
 }
@@ -133,6 +135,9 @@ func (a access) String() string {
 		who = append(who, "all staff")
 	} else if a.staff != 0 {
 		who = append(who, "staff with the role "+a.staff.String())
+	}
+	if a.house {
+		who[0] += ", who act for the house registrar"
 	}
 	if a.staff != 0 && !a.scoped {
 		who[0] += ", unless they are limited to some TLDs"

@@ -70,6 +70,8 @@ type accountView struct {
 	Money      *accountMoney
 	Connection *registrarConnection
 	Asked      []*registry.Domain
+	// Requesters has the names of the registrars that ask for those.
+	Requesters map[registry.RegistrarID]string
 	Names      []link
 	Messages   uint64
 	// The viewer may send orders, change access, set the warning, and the credit limit.
@@ -96,7 +98,7 @@ func accountPage(req *request) error {
 	home := accountPath(r)
 	page := &accountView{
 		Registrar: r, Home: home,
-		MayOrder: req.may("/do"), MayAccess: req.may(home + "/access/networks"), MayWarn: req.may(home + "/warning"), MayCredit: req.may(home + "/credit"),
+		MayOrder: req.ordersFor(r.ID), MayAccess: req.may(home + "/access/networks"), MayWarn: req.may(home + "/warning"), MayCredit: req.may(home + "/credit"),
 	}
 	if req.may(home + "/access") {
 		if page.Connection, err = req.connectionOf(r, false); err != nil {
@@ -104,7 +106,7 @@ func accountPage(req *request) error {
 		}
 	}
 	account, unread := req.account(r)
-	h := head{Tab: r.Name, Crumbs: []link{{Text: r.Name + ", account in " + r.Currency}}, Actions: req.accountActions(home)}
+	h := head{Tab: r.Name, Crumbs: []link{{Text: r.Name + ", account in " + r.Currency}}, Actions: req.accountActions(r)}
 	err = req.view(func(tx *store.ReadTx) error {
 		names := page.readNames(req, tx)
 		switch {
@@ -121,14 +123,22 @@ func accountPage(req *request) error {
 	if err != nil {
 		return err
 	}
+	if req.isStaff() {
+		h.Title, h.Subtitle, h.Crumbs = r.Name, "Balance: "+h.Title+". "+h.Subtitle, []link{{Text: "Registrars", URL: "/registrars"}}
+	}
 	return req.render("account.html", h, page)
 }
 
-func (req *request) accountActions(home string) []link {
-	if req.isStaff() {
-		return []link{{Text: "Change", URL: home + "/change"}, {Text: "Pay in", URL: home + "/deposit", Main: true}}
+func (req *request) accountActions(r *registry.Registrar) []link {
+	change, register := link{Text: "Change", URL: accountPath(r, "change")}, link{Text: "Register a name", URL: customerOrderPath, Main: r.House || !req.has(registry.BillingRole)}
+	switch {
+	case r.House:
+		return []link{change, register}
+	case req.isStaff():
+		return []link{change, {Text: "Pay in", URL: accountPath(r, "deposit"), Main: true}}
+	default:
+		return []link{register, {Text: "Pay in", URL: accountPath(r, "pay-in"), Main: true}}
 	}
-	return []link{{Text: "Register a name", URL: "/do/domain/create", Main: !req.has(registry.BillingRole)}, {Text: "Pay in", URL: home + "/pay-in", Main: true}}
 }
 
 // readNames adds the registrar's names and what waits for it, and returns how many names it has.
@@ -145,9 +155,10 @@ func (page *accountView) readNames(req *request, tx *store.ReadTx) (sum uint64) 
 	page.Messages = tx.PollQueue(page.ID).Count
 	requested := req.server.ledger.TransfersRequestedFrom(page.ID)
 	slices.Sort(requested)
+	page.Requesters = map[registry.RegistrarID]string{}
 	for _, name := range requested[:min(len(requested), accountTransfers)] {
 		if d, found := tx.Domain(name); found && d.Sponsor == page.ID && d.Transfer.IsPending() {
-			page.Asked = append(page.Asked, d)
+			page.Asked, page.Requesters[d.Transfer.Requester] = append(page.Asked, d), sponsorName(tx, d.Transfer.Requester)
 		}
 	}
 	return sum
@@ -161,6 +172,8 @@ func (req *request) accountMessages(r *registry.Registrar, a *ledger.Account) (t
 		subtitle = "Spending is about " + formatAmount(dailySpend) + " a day."
 	}
 	switch {
+	case r.House:
+		return title, "This is the registry's own registrar. Its account shows what its names have cost, has no limit, and is not invoiced."
 	case left <= 0:
 		title += ", nothing left to spend"
 	case dailySpend <= 0:

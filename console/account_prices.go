@@ -84,7 +84,7 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 			{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Paid until"}, {Name: "then", Label: "Then"},
 			{Name: "price", Label: "A year", Right: true}, {Name: "sum", Label: "Sum so far", Right: true},
 		},
-		Empty: "No name expires in that time.", Bulk: []link{{Text: "Renew", URL: "/do/domain/renew"}, {Text: "Delete", URL: "/do/domain/delete"}},
+		Empty: "No name expires in that time.", Bulk: req.orderLinks(r, link{Text: "Renew", URL: "/do/domain/renew"}, link{Text: "Delete", URL: "/do/domain/delete"}),
 		Each: func(after string, yield func(row) bool) error {
 			before, err := req.dayFilter("before", usual)
 			if err != nil {

@@ -26,6 +26,7 @@ const (
 func loginMethodText(method registry.LoginWay) string {
 	return map[registry.LoginWay]string{
 		registry.LoginByCertificate: "certificate", registry.LoginByTicket: "command line", registry.LoginByOpenID: "OpenID", registry.LoginByPasskey: "passkey",
+		registry.LoginByInvitation: "invitation",
 	}[method]
 }
 

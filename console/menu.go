@@ -35,6 +35,7 @@ var staffMenu = []menuGroup{
 	{"", []menuItem{{Text: "Overview", URL: overviewPath}, {Text: "Cluster", URL: "/cluster"}}},
 	{"Objects", objectItems},
 	{"Accounts", []menuItem{
+		{Text: "Orders", URL: "/do"},
 		{Text: "Registrars", URL: "/registrars"},
 		{Text: "Billing", URL: "/billing", count: countBillingWaits},
 		{Text: "People", URL: "/people"},
@@ -93,6 +94,7 @@ func registrarMenu(home string) []menuGroup {
 			{Text: "Maintenance", URL: "/maintenance"},
 			{Text: "Audit log", URL: "/audit"},
 			{Text: "Test registry", URL: "/test"},
+			{Text: "Onboarding", URL: home + "/onboarding"},
 		}},
 	}
 }

@@ -2,6 +2,7 @@ package console
 
 import (
 	"io"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -16,8 +17,8 @@ import (
 // within changeTimeout, even with the leader on another continent.
 const maxOrderNames = 1000
 
-// order is something that a registrar's people have done to one object or to many. Each becomes an
-// EPP command.
+// order is something that a registrar's people, or staff for the house registrar, have done to one
+// object or to many. Each becomes an EPP command.
 type order struct {
 	kind registry.ObjectKind
 	// verb ends the address. action and done stand before the name, or the number of names.
@@ -29,6 +30,8 @@ type order struct {
 	// isForeign admits objects that are not the registrar's; isEdit begins with one object as it
 	// is.
 	isForeign, isEdit, isDangerous bool
+	// isSingle takes one typed name, where other orders for domains take many.
+	isSingle bool
 	// fields returns the form's fields other than the names. The item is that of an edit, and else
 	// empty.
 	fields func(*ordering, *orderItem) []field
@@ -50,7 +53,9 @@ type ordering struct {
 	years uint32
 	// newHosts are name servers elsewhere that are created first.
 	newHosts []string
-	notes    []string
+	// newContact is a registrant who is created first.
+	newContact *orderItem
+	notes      []string
 	// listNotes are about the file of names.
 	listNotes []string
 	// next is the page to go to afterwards, if not the object's.
@@ -102,27 +107,45 @@ func (i *orderItem) unless(statuses ...registry.Status) {
 }
 
 func allOrders() []order {
-	return slices.Concat(domainOrders(), domainUpdateOrders(), hostOrders(), contactOrders(), []order{verifyOrder()}, transferOrders())
+	return slices.Concat([]order{customerOrder()}, domainOrders(), domainUpdateOrders(), hostOrders(), contactOrders(), []order{verifyOrder()}, transferOrders())
 }
 
 func (o *order) address() string { return pathTo("do", o.kind.String(), o.verb) }
 
 func orderRoutes() []route {
-	all := []route{{Path: "/do", Access: forTechnicians(0), Page: orderIndex}, {Path: "/do/domain/unlock", Access: forTechnicians(0), Change: orderUnlock}}
+	all := []route{{Path: "/do", Access: forOrders(), Page: orderIndex}, {Path: "/do/domain/unlock", Access: forTechnicians(0), Change: orderUnlock}}
 	for _, o := range allOrders() {
-		all = append(all, route{Path: o.address(), Access: forTechnicians(0), Change: ofRegistrar(func(req *request, r *registry.Registrar) (*change, error) {
-			return (&ordering{request: req, order: &o, registrar: r}).describe()
+		all = append(all, route{Path: o.address(), Access: forOrders(), Change: ofRegistrar(func(req *request, r *registry.Registrar) (*change, error) {
+			within := *r
+			within.TLDs = slices.DeleteFunc(slices.Clone(r.TLDs), func(tld registry.DomainName) bool { return !req.seesTLD(tld) })
+			return (&ordering{request: req, order: &o, registrar: &within}).describe()
 		})})
 	}
 	return all
 }
 
+// everydayOrders are the verbs for domains that the index puts first.
+var everydayOrders = []string{"new", "renew", "update", "restore", "transfer", "code"}
+
 func orderIndex(req *request) error {
-	byKind := map[string][]link{}
-	for _, o := range allOrders() {
-		byKind[o.kind.String()] = append(byKind[o.kind.String()], link{Text: o.title, URL: o.address()})
+	r, err := req.pathRegistrar()
+	if err != nil {
+		return err
 	}
-	return req.render("order_index.html", head{Title: "Orders", Subtitle: "Register and look after your names by hand. You see what changes, and what it costs, before anything is done."}, byKind)
+	groups := map[string][]link{}
+	for _, o := range allOrders() {
+		group := o.kind.String()
+		if o.kind == registry.KindDomain && slices.Contains(everydayOrders, o.verb) {
+			group = "everyday"
+		}
+		groups[group] = append(groups[group], link{Text: o.title, URL: o.address()})
+	}
+	groups["domain"] = append(groups["domain"], req.allowed([]link{{Text: "Lift a registry lock", URL: "/do/domain/unlock"}})...)
+	h := head{Title: "Orders", Subtitle: "Register and look after your names by hand. You see what changes, and what it costs, before anything is done."}
+	if req.isStaff() {
+		h.Subtitle = "You act for " + r.Name + ", the registry's own registrar. You see what changes, and what it costs, before anything is done."
+	}
+	return req.render("order_index.html", h, groups)
 }
 
 func orderHead(title, subtitle string) head {
@@ -145,7 +168,7 @@ func (o *ordering) entry(name string) string {
 	return o.value(name)
 }
 
-func (o *ordering) takesMany() bool { return o.kind == registry.KindDomain && !o.isEdit }
+func (o *ordering) takesMany() bool { return o.kind == registry.KindDomain && !o.isEdit && !o.isSingle }
 
 func (o *ordering) describe() (*change, error) {
 	names := slices.Concat(o.values("name"), o.values("key")) // lists send what was ticked
@@ -157,6 +180,8 @@ func (o *ordering) describe() (*change, error) {
 		return nil, o.render("order_which.html", c.Head, field{Name: "name", Label: "Which " + o.kind.String() + "?", Mono: true})
 	case o.address() == "/do/domain/update" && len(names) > 1:
 		return nil, o.redirect(addressWith("/do/domain/change", url.Values{"name": names}))
+	case o.isSingle && o.value("name") != "" && o.r.Method == http.MethodGet:
+		c.Head.Subtitle = o.offerText()
 	}
 	return c, o.within(func() error {
 		one := &orderItem{name: o.value("name")}
@@ -165,7 +190,10 @@ func (o *ordering) describe() (*change, error) {
 		}
 		if o.isEdit {
 			if one.roid == "" {
-				return notFound("You have no such " + o.kind.String())
+				return notFound(o.noSuchObject())
+			}
+			if one.contact != nil && o.fields != nil && !o.currentLook(o.tx, one.contact).Opens(one.contact) {
+				return forbidden("This form shows personal data. Open them on the contact's page first, which is put on record")
 			}
 			c.Subject, c.Head.Crumbs = one.roid, append(c.Head.Crumbs, link{Text: one.name, URL: c.Back})
 		} else {
@@ -179,12 +207,21 @@ func (o *ordering) describe() (*change, error) {
 	})
 }
 
+func (o *ordering) noSuchObject() string {
+	if o.isStaff() {
+		return "The house registrar has no such " + o.kind.String()
+	}
+	return "You have no such " + o.kind.String()
+}
+
 func (o *ordering) nameFields() []field {
 	switch {
 	case o.find != nil:
 		return nil
 	case o.isEdit:
 		return []field{{Name: "name", Kind: fieldHidden}}
+	case o.isSingle:
+		return []field{{Name: "name", Label: "Domain name", Required: true, Mono: true}}
 	case o.kind == registry.KindContact:
 		return []field{{Name: "name", Label: "Contact id", Required: true, Mono: true}}
 	case o.kind == registry.KindHost:
@@ -198,11 +235,12 @@ func (o *ordering) nameFields() []field {
 	}
 }
 
-// load finds the item's object. Another registrar's looks like none.
+// load finds the item's object. Another registrar's looks like none, and so does one outside the
+// TLDs to which the viewer's roles are limited.
 func (o *ordering) load(i *orderItem) {
 	if o.kind == registry.KindContact {
-		if c, found := o.tx.Contact(registry.ContactID(i.name)); found {
-			if i.transfer = c.Transfer; c.Sponsor == o.Registrar {
+		if c, found := o.tx.Contact(registry.ContactID(i.name)); found && len(o.TLDs) == 0 {
+			if i.transfer = c.Transfer; c.Sponsor == o.registrar.ID {
 				i.contact, i.roid, i.statuses = c, c.ROID, c.Statuses
 			}
 		}
@@ -214,13 +252,15 @@ func (o *ordering) load(i *orderItem) {
 		return
 	}
 	i.name = string(name)
-	i.tld, _ = o.tx.TLDOf(name)
+	if i.tld, _ = o.tx.TLDOf(name); len(o.TLDs) > 0 && (i.tld == nil || !o.seesTLD(i.tld.Name)) {
+		return
+	}
 	if o.kind == registry.KindHost {
-		if h, found := o.tx.Host(name); found && h.Sponsor == o.Registrar {
+		if h, found := o.tx.Host(name); found && h.Sponsor == o.registrar.ID {
 			i.host, i.roid, i.statuses = h, h.ROID, h.Statuses
 		}
 	} else if d, found := o.tx.Domain(name); found {
-		if i.transfer = d.Transfer; d.Sponsor == o.Registrar {
+		if i.transfer = d.Transfer; d.Sponsor == o.registrar.ID {
 			i.domain, i.roid, i.statuses = d, d.ROID, d.Statuses
 		}
 	}

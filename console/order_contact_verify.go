@@ -19,7 +19,7 @@ func verifyOrder() order {
 }
 
 func composeCheck(o *ordering, i *orderItem) error {
-	report, rows, err := o.checkReport(i.contact, history.SponsorLook(o.Registrar))
+	report, rows, err := o.checkReport(i.contact, history.SponsorLook(o.registrar.ID))
 	if err != nil {
 		return err
 	}

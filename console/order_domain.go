@@ -21,7 +21,7 @@ const maxOrderYears = 10
 func domainOrders() []order {
 	const kind = registry.KindDomain
 	return []order{{
-		kind: kind, verb: "create", title: "Check and register names", subtitle: "You see whether each is available, and its price, before you register it.",
+		kind: kind, verb: "create", title: "Check and register many names", subtitle: "You see whether each is available, and its price, before you register it.",
 		action: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate, isForeign: true, fields: registrationFields, compose: composeRegistration,
 	}, {
 		kind: kind, verb: "renew", title: "Renew names", subtitle: "You see the new date and the price first. A list exported from Domains renews each name only once, even if you send it twice.",
@@ -51,7 +51,7 @@ func yearsField() field {
 }
 
 func registrationFields(o *ordering, _ *orderItem) []field {
-	fields := slices.Concat([]field{yearsField(), {Name: "registrant", Label: "Registrant", Hint: "The id of one of your contacts. Make a new one under Contacts first."}}, domainPartFields("", &registry.Domain{})[:3])
+	fields := slices.Concat([]field{yearsField(), {Name: "registrant", Label: "Registrant", Hint: "The id of one of your contacts. “Register a name” takes a new customer in the same form."}}, domainPartFields("", &registry.Domain{})[:3])
 	phases, needsTable := []option{{Label: "None"}}, false
 	for _, name := range o.registrar.TLDs {
 		tld, found := o.tx.TLD(name)
@@ -86,10 +86,14 @@ func composeRegistration(o *ordering, i *orderItem) error {
 	if err != nil {
 		return err
 	}
+	o.composeCreate(i, o.value("registrant"), parts)
+	return nil
+}
+
+func (o *ordering) composeCreate(i *orderItem, holder string, parts orders.Parts) {
 	parts[orders.Statuses] = nil // a create has none
-	o.foretell(i, parts[orders.Servers], o.value("registrant"))
+	o.foretell(i, parts[orders.Servers], holder)
 	o.noteNewHosts(i, parts[orders.Servers])
-	holder := o.value("registrant")
 	registration := &orders.Registration{Name: i.name, Registrant: holder, Years: o.years, Parts: parts, Token: o.entry("token"), Phase: o.entry("phase"), IDNTable: o.entry("table")}
 	if i.body, i.extensions = registration.Command(i.tld); registration.Phase != "" {
 		o.next = "/domains"
@@ -101,7 +105,6 @@ func composeRegistration(o *ordering, i *orderItem) error {
 		o.notes = []string{"It needs a registrant: name one under “Change the entries”."}
 	}
 	i.showParts(orders.Parts{}, parts)
-	return nil
 }
 
 func composeRenewal(o *ordering, i *orderItem) error {

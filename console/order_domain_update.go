@@ -147,7 +147,7 @@ func (o *ordering) foretell(i *orderItem, servers []string, holder string) {
 	if err := policy.CheckNameServerCount(i.tld, len(servers)); err != nil {
 		i.problem = o.explain(err)
 	}
-	if holder != "" && !o.tx.HasContact(registry.ContactID(holder)) {
+	if holder != "" && o.newContact == nil && !o.tx.HasContact(registry.ContactID(holder)) {
 		i.problem = "There is no contact " + holder + ": create it first"
 	}
 }
@@ -213,7 +213,7 @@ func findUsersOfServer(o *ordering) (names []listing.NamedDomain, err error) {
 			o.notes = []string{"More names may use it. Repeat this afterwards, or export them from the list of domains and use “Change many names”."}
 			return false
 		}
-		if d, found := o.tx.Domain(name); found && d.Sponsor == o.Registrar {
+		if d, found := o.tx.Domain(name); found && d.Sponsor == o.registrar.ID && o.seesTLD(d.TLD) {
 			names = append(names, listing.NamedDomain{Name: name})
 		}
 		return true

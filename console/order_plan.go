@@ -32,7 +32,10 @@ func (req *request) exchange(in *fsmpb.RequestID, body eppxml.Body, extensions .
 	if err != nil {
 		return nil, err
 	}
-	from := &EPPSender{Registrar: req.Registrar, Name: req.Name, Reason: req.reason(), Request: in, Seen: req.seen}
+	from := &EPPSender{Registrar: req.orderer(), Name: req.Name, Reason: req.reason(), Request: in, Seen: req.seen}
+	if req.isStaff() {
+		from.Name, from.Staff = "", req.Name
+	}
 	answer, err := eppxml.ParseResponse(req.server.cfg.EPPService.Exchange(req.ctx, from, frame))
 	if err != nil || answer.OK() {
 		return answer, err
@@ -70,7 +73,7 @@ func (o *ordering) plan() (*plan, error) {
 			}
 		}
 		for _, a := range o.registrar.Accounts() {
-			balances[a.Currency] = o.tx.BalanceMinor(store.RegistrarAccount(o.Registrar), a.Currency)
+			balances[a.Currency] = o.tx.BalanceMinor(store.RegistrarAccount(o.registrar.ID), a.Currency)
 		}
 		return err
 	})
@@ -98,12 +101,28 @@ func possibleItems(items []*orderItem) []*orderItem {
 }
 
 func (o *ordering) prepare(i *orderItem) error {
-	switch o.load(i); {
-	case i.problem != "":
+	if o.load(i); i.problem == "" {
+		o.checkOrderable(i)
+	}
+	if i.problem != "" {
+		return nil
+	}
+	if err := o.compose(o, i); err != nil {
+		return err
+	}
+	if len(i.changes) == 0 {
+		i.problem = cmp.Or(i.problem, "Nothing would change")
+	}
+	return nil
+}
+
+// checkOrderable gives the item a problem if the registrar cannot order anything for that name.
+func (o *ordering) checkOrderable(i *orderItem) {
+	switch {
 	case o.kind == registry.KindDomain && !strings.Contains(i.name, ".") && len(o.registrar.TLDs) > 0:
 		i.problem = "Write it with its ending, such as " + i.name + "." + string(o.registrar.TLDs[0])
 	case i.roid == "" && !o.isForeign:
-		i.problem = "You have no such " + o.kind.String()
+		i.problem = o.noSuchObject()
 	case o.fee != "" && (i.tld == nil || !slices.Contains(o.registrar.TLDs, i.tld.Name)):
 		i.problem = "You are not accredited for its TLD"
 		if len(o.registrar.TLDs) > 0 {
@@ -111,15 +130,7 @@ func (o *ordering) prepare(i *orderItem) error {
 		}
 	case o.fee == eppxml.FeeCreate && registry.DomainName(i.name).Parent().IsBelow(i.tld.Name):
 		i.problem = "Only one part may stand before ." + string(i.tld.Name) + ": leave out “www.” and the like"
-	default:
-		if err := o.compose(o, i); err != nil {
-			return err
-		}
-		if len(i.changes) == 0 {
-			i.problem = cmp.Or(i.problem, "Nothing would change")
-		}
 	}
-	return nil
 }
 
 // quote asks what the items cost, and has their commands agree to no more than that (RFC 8748).
@@ -194,18 +205,28 @@ func (o *ordering) planOf(items []*orderItem, balances map[string]int64) *plan {
 	if len(possible) == 0 {
 		return p
 	}
+	program := "epp"
+	if o.isStaff() {
+		program, p.Reason = "house", routineReason
+	}
+	if c := o.newContact; c != nil {
+		p.Lines = append(p.Lines, commandLine(append([]string{program, "create", "contact", c.name}, c.flags...)...))
+	}
 	for _, name := range o.newHosts {
-		p.Notes, p.Lines = append(p.Notes, "The host "+name+" is created first."), append(p.Lines, commandLine("epp", "create", "host", name))
+		p.Notes, p.Lines = append(p.Notes, "The host "+name+" is created first."), append(p.Lines, commandLine(program, "create", "host", name))
 	}
 	for _, i := range possible {
 		if i.hasNoLine {
 			continue
 		}
-		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{"epp"}, strings.Fields(o.line), []string{o.kind.String(), i.name}, i.flags)...))
+		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{program}, strings.Fields(o.line), []string{o.kind.String(), i.name}, i.flags)...))
 	}
 	p.Button = o.action + " " + counted(len(possible), "name", "names")
 	if p.Do = func() (*outcome, error) { return o.sendMany(items) }; len(items) == 1 {
 		p.Button, p.Do = o.action+" "+displayOrderName(items[0].name), func() (*outcome, error) { return o.sendOne(items[0]) }
+	}
+	if o.newContact != nil {
+		p.Do = func() (*outcome, error) { return o.sendWithContact(items[0]) }
 	}
 	if o.fee != "" {
 		o.addPrices(p, possible, balances)
@@ -225,7 +246,7 @@ func (o *ordering) addPrices(p *plan, items []*orderItem, balances map[string]in
 		amounts = append(amounts, formatAmount(sums[currency])+" "+currency)
 		isCovered = isCovered && sums[currency] <= max(0, balances[currency]+account.CreditLimitMinor)
 	}
-	if p.Button += " for " + strings.Join(amounts, " and "); !isCovered {
+	if p.Button += " for " + strings.Join(amounts, " and "); !isCovered && !o.registrar.House {
 		p.Warnings = append(p.Warnings, "The account does not cover this. What cannot be paid will be refused.")
 	}
 }

@@ -43,7 +43,10 @@ func transferOrders() (all []order) {
 
 func (o *ordering) composeTransfer(i *orderItem, op eppxml.TransferOp, code *eppxml.AuthInfo) {
 	i.body, o.next = orders.Transfer(o.kind, i.name, op, o.years, code), accountPath(o.registrar, "transfers")
-	if o.kind == registry.KindContact {
+	switch {
+	case !o.may(o.next):
+		o.next = "/do"
+	case o.kind == registry.KindContact:
 		o.next += "?of=contacts"
 	}
 }
@@ -54,13 +57,13 @@ func composeTransferRequest(o *ordering, i *orderItem) error {
 	}
 	o.composeTransfer(i, eppxml.TransferRequest, &eppxml.AuthInfo{Password: cmp.Or(i.listed.AuthInfo, o.value("code"))})
 	i.flags = []string{"--auth", "CODE"}
-	i.shows("Registrar", "Another", string(o.Registrar)+", unless the other rejects it")
+	i.shows("Registrar", "Another", string(o.registrar.ID)+", unless the other rejects it")
 	return nil
 }
 
 func composeTransferAnswer(o *ordering, i *orderItem) error {
 	t, op := i.transfer, eppxml.TransferOp(o.verb)
-	if !t.IsPending() || op == eppxml.TransferCancel && t.Requester != o.Registrar {
+	if !t.IsPending() || op == eppxml.TransferCancel && t.Requester != o.registrar.ID {
 		i.problem = "No such transfer waits"
 		return nil
 	}

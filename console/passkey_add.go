@@ -95,5 +95,5 @@ func addPasskey(req *request) error {
 		return err
 	}
 	req.setFlash("The passkey is added. It logs you in, and from now on dangerous changes ask for it.")
-	return req.redirect("/me")
+	return req.redirect(cmp.Or(req.value("next"), "/me"))
 }

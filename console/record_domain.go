@@ -219,6 +219,12 @@ func (p *recordPage) offerDomainActions() {
 	d := p.r.Domain
 	own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
 	first, further := p.staffActions()
+	if p.v.isStaff() && p.offersHouseOrder("") { // the ordinary orders take the place of those that override
+		overrides := func(l link) bool {
+			return slices.Contains([]string{"/set", "/delete", "/renew", "/restore"}, strings.TrimPrefix(l.URL, p.Address)) && (d.Phase != registry.PhasePendingDelete || l.URL != p.Address+"/restore")
+		}
+		first, further = slices.DeleteFunc(first, overrides), slices.DeleteFunc(further, overrides)
+	}
 	switch {
 	case d.Phase == registry.PhaseRedemption:
 		first = append(first, own("Restore", "restore"))

@@ -21,6 +21,7 @@ func (p *recordPage) describeObject() error {
 		own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
 		p.head.Actions = []link{{Text: "Change locks", URL: p.Address + "/locks"}, own("Change", "update"), own("Delete", "delete")}
 		switch {
+		case p.r.Kind == registry.KindHost && p.v.isStaff():
 		case p.r.Kind == registry.KindHost:
 			p.head.Actions = append(p.head.Actions, link{Text: "Replace on all names", URL: withQuery("/do/domain/replace-ns", "old", p.r.Key)})
 		case p.r.Statuses.Has(registry.StatusPendingTransfer):

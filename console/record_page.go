@@ -197,11 +197,22 @@ func (p *recordPage) linkTo(kind registry.ObjectKind, key string) link {
 
 // registrarForm returns the address of the form by which a registrar does something to the object.
 func (p *recordPage) registrarForm(verb string) string {
+	if p.v.isStaff() && !p.offersHouseOrder(verb) {
+		return ""
+	}
 	address := withQuery(pathTo("do", p.r.Kind.String(), verb), "name", p.r.Key)
 	if verb == "delete" || verb == "restore" { // nothing is left to fill in
 		address += "&preview=1"
 	}
 	return address
+}
+
+// offersHouseOrder reports whether staff can give the order for the object of the page.
+func (p *recordPage) offersHouseOrder(verb string) bool {
+	if p.r.Sponsor != p.v.house || p.r.Kind != registry.KindDomain && len(p.v.TLDs) > 0 {
+		return false
+	}
+	return p.r.Kind != registry.KindContact || verb != "update" || p.look.Opens(p.r.Contact())
 }
 
 func textAttribute(label, text string) recordAttribute {

@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
 	"strings"
@@ -40,38 +39,42 @@ func registrarPlan(r *registry.Registrar, update *fsmpb.RegistrarUpdate, button,
 	}
 }
 
-func (req *request) uploadedCertificate(id registry.RegistrarID) (sum []byte, shown difference, err error) {
-	cert, err := req.server.cfg.EPPService.Certificate(id, req.file("certificate"))
-	if err != nil {
-		return nil, shown, invalid("certificate", err.Error())
+func pinCertificate(req *request, r *registry.Registrar) (*change, error) {
+	c := &change{
+		Head:   accountHead(r, "Pin a certificate", "It can come from a public CA, be self-signed, or be issued by the registry. Pin it before your programs use it, and remove the old one afterwards."),
+		Fields: []field{{Name: "certificate", Label: "Certificate", Hint: "PEM, without its key.", Kind: fieldFile, Required: true}},
+		Back:   accountPath(r, "access"), Subject: r.ROID, Plan: func() (*plan, error) { return req.planPin(r) },
 	}
-	fingerprint := sha256.Sum256(cert.Raw)
-	return fingerprint[:], difference{Subject: "Certificate, valid until " + formatDay(cert.NotAfter), After: hex.EncodeToString(fingerprint[:])}, nil
+	if r.State == registry.RegistrarTesting {
+		c.Back = accountPath(r, "onboarding")
+	}
+	return c, nil
 }
 
-func pinCertificate(req *request, r *registry.Registrar) (*change, error) {
-	return &change{
-		Head:   accountHead(r, "Add the next certificate", "The registry issues it. Pin it here before your programs use it, and remove the old one afterwards."),
-		Fields: []field{{Name: "certificate", Label: "Certificate", Hint: "PEM, without its key.", Kind: fieldFile, Required: true}},
-		Back:   accountPath(r, "access"), Subject: r.ROID,
-		Plan: func() (*plan, error) {
-			sum, shown, err := req.uploadedCertificate(r.ID)
-			if err != nil {
-				return nil, err
-			}
-			isFirst := r.HasCertificate(nil)
-			if !isFirst && r.HasCertificate(sum) {
-				return nil, invalid("certificate", "This certificate is pinned already")
-			}
-			update := &fsmpb.RegistrarUpdate{AddCertificateSha256: [][]byte{sum}}
-			p := registrarPlan(r, update, "Pin the certificate", "The certificate is pinned.", []difference{shown}, "--add-epp-cert", "FILE")
-			if p.Dangerous = true; isFirst {
-				p.Rows = append(p.Rows, difference{Subject: "All other certificates", Before: "Admitted", After: "Refused"})
-				p.Warnings = []string{"None is pinned so far. Pin the one that your programs use now first, or their sessions end."}
-			}
-			return p, nil
-		},
-	}, nil
+func (req *request) planPin(r *registry.Registrar) (*plan, error) {
+	cert, isOwn, err := req.server.cfg.EPPService.Certificate(r.ID, req.file("certificate"))
+	if err != nil {
+		return nil, invalid("certificate", err.Error())
+	}
+	isFirst := r.HasCertificate(nil)
+	if !isFirst && r.HasCertificate(cert.SHA256) {
+		return nil, invalid("certificate", "This certificate is pinned already")
+	}
+	rows := []difference{{Subject: "Certificate, valid until " + formatDay(cert.ExpiresAt), After: hex.EncodeToString(cert.SHA256)}}
+	update, flag := &fsmpb.RegistrarUpdate{AddCertificateSha256: [][]byte{cert.SHA256}}, "--add-epp-cert"
+	if isOwn {
+		rows = append(rows, difference{Subject: "Its subject", After: cert.Subject})
+		update, flag = &fsmpb.RegistrarUpdate{AddOwnCertificates: []*fsmpb.PinnedCertificate{fsm.CertificateToProto(cert)}}, "--add-own-cert"
+	}
+	p := registrarPlan(r, update, "Pin the certificate", "The certificate is pinned.", rows, flag, "FILE")
+	if isOwn {
+		p.Notes = []string{"The registry did not issue it, so it is accepted for EPP and for nothing else."}
+	}
+	if p.Dangerous = true; isFirst && r.State != registry.RegistrarTesting {
+		p.Rows = append(p.Rows, difference{Subject: "All other certificates", Before: "Admitted", After: "Refused"})
+		p.Warnings = []string{"None is pinned so far. Pin the one that your programs use now first, or their sessions end."}
+	}
+	return p, nil
 }
 
 func unpinCertificate(req *request, r *registry.Registrar) (*change, error) {

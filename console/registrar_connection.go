@@ -54,8 +54,8 @@ type registrarConnection struct {
 	Refused                  []refusedSum
 }
 
-// registrarCertificate is one that admits the registrar. The state has fingerprints only, so its
-// times are known once it was used.
+// registrarCertificate is one that admits the registrar. Of those that the registry
+// issued, the state has fingerprints only, so their times are known once they were used.
 type registrarCertificate struct {
 	SHA256            string
 	IsPinned          bool
@@ -112,6 +112,9 @@ func admittingCertificates(r *registry.Registrar, nodes nodeActivities) []regist
 	known := map[string]registrarCertificate{}
 	for _, sum := range r.CertificateSHA256 {
 		known[string(sum)] = registrarCertificate{SHA256: hex.EncodeToString(sum), IsPinned: true}
+	}
+	for _, own := range r.OwnCertificates {
+		known[string(own.SHA256)] = registrarCertificate{SHA256: hex.EncodeToString(own.SHA256), IsPinned: true, ExpiresAt: own.ExpiresAt}
 	}
 	for _, n := range nodes {
 		for _, used := range n.GetCertificates() {

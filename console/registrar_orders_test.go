@@ -156,7 +156,7 @@ func TestStaffKeepRegistrars(t *testing.T) {
 	s := newSite(t, 1)
 	policy, finance := s.as(t, "policy"), s.as(t, "finance")
 	made := policy.get("/registrars").follow("Add a registrar").submit(showChanges, "id", "acme", "name", hostile, "tld", "test").submit("Add", "reason", "contract")
-	made.is(200).follow("Continue").has(hostile, "nothing left to spend").lacks(hostile).follow("Change").
+	made.is(200).follow("Continue").has("0 of 6 steps").follow("Account").has(hostile, "nothing left to spend").lacks(hostile).follow("Change").
 		submit(showChanges, "state", "suspended", "city", "Oslo", "tld", "example", "query-rate", "77").submit("Change the registrar", "reason", "unpaid").
 		has("is suspended", "Oslo", "0 names in .example")
 	policy.get("/registrars.csv").lacks(`,"=1+1`)

@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"context"
-	"crypto/x509"
 	"slices"
 
 	"cadastre/cluster/clusterpb"
@@ -21,24 +20,44 @@ type EPPService interface {
 	Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error)
 	// Activity asks all nodes what they remember of a registrar.
 	Activity(ctx context.Context, id registry.RegistrarID) ([]*clusterpb.RegistrarActivityResponse, error)
-	// Certificate reads a PEM file with which the registrar is to log in. Its error is for people.
-	Certificate(id registry.RegistrarID, content []byte) (*x509.Certificate, error)
+	// Certificate reads a PEM file with which the registrar is to log in, and reports whether it is
+	// the registrar's own, rather than one that the registry issued. Its error is for people.
+	Certificate(id registry.RegistrarID, content []byte) (pinned *registry.PinnedCertificate, isOwn bool, err error)
 }
 
 // EPPSender is the sender of a command, with the reason. Request, if set, makes it happen once,
 // and Seen only to that version of an object.
 type EPPSender struct {
 	Registrar registry.RegistrarID
-	Name      string
-	Reason    string
-	Request   *fsmpb.RequestID
-	Seen      *fsmpb.Seen
+	// Name is that of the registrar's person. Staff takes its place for the house registrar.
+	Name, Staff string
+	Reason      string
+	Request     *fsmpb.RequestID
+	Seen        *fsmpb.Seen
 }
 
 // forTechnicians and forAccountants admit those people of a registrar, and staff with the role, if
 // one is given. An account reaches over all TLDs.
 func forTechnicians(staff registry.PersonRole) access {
 	return access{Staff: staff, Registrar: []registry.PersonRole{registry.TechnicalRole}}
+}
+
+// forOrders admits a registrar's technicians, and staff who act for the house registrar.
+func forOrders() access {
+	return access{Staff: registry.SupportRole, Scoped: true, House: true, Registrar: []registry.PersonRole{registry.TechnicalRole}}
+}
+
+// ordersFor reports whether the viewer may give orders for the registrar.
+func (req *request) ordersFor(id registry.RegistrarID) bool {
+	return id == req.orderer() && req.may("/do")
+}
+
+// orderLinks returns the links if the viewer may give orders for the registrar.
+func (req *request) orderLinks(r *registry.Registrar, links ...link) []link {
+	if !req.ordersFor(r.ID) {
+		return nil
+	}
+	return links
 }
 
 func forAccountants(staff registry.PersonRole) access {
@@ -49,7 +68,7 @@ func registrarRoutes() []route {
 	const one = "/registrars/{registrar}"
 	all := access{Staff: registry.ViewerRole, Registrar: registry.RegistrarRoles()}
 	names, money := forTechnicians(registry.ViewerRole), forAccountants(registry.ViewerRole)
-	return slices.Concat(orderRoutes(), testRegistryRoutes(), []route{
+	return slices.Concat(orderRoutes(), testRegistryRoutes(), onboardingRoutes(), []route{
 		{Path: "/registrars", Access: all, List: registrarList},
 		{Path: "/new/registrar", Access: access{Staff: registry.PolicyRole}, Change: registrarCreation},
 		{Path: one, Access: all, Page: accountPage},
@@ -77,11 +96,11 @@ func registrarRoutes() []route {
 	})
 }
 
-// pathRegistrar returns the registrar that the address names, or else the viewer's own.
+// pathRegistrar returns the registrar that the address names, or else the one for which the viewer gives orders.
 func (req *request) pathRegistrar() (r *registry.Registrar, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		var found bool
-		if r, found = tx.Registrar(cmp.Or(registry.RegistrarID(req.path("registrar")), req.Registrar)); !found {
+		if r, found = tx.Registrar(cmp.Or(registry.RegistrarID(req.path("registrar")), req.orderer())); !found {
 			return notFound("There is no such registrar")
 		}
 		return nil

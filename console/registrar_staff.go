@@ -49,6 +49,9 @@ func registrarList(req *request) (*list, error) {
 
 // shortageOf says which of a registrar's accounts is worst off, "" if none is short of money.
 func shortageOf(tx *store.ReadTx, r *registry.Registrar) (shortage string) {
+	if r.House {
+		return ""
+	}
 	for _, a := range r.Accounts() {
 		balance, in := tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency), ""
 		if len(r.OtherAccounts) > 0 {
@@ -70,9 +73,14 @@ func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
 		names += tx.NamesOf(tld.Name, r.ID)
 	}
 	state := cell{Text: r.State.String(), Value: r.State.String()}
-	if r.State != registry.RegistrarActive {
+	switch shortage := shortageOf(tx, r); {
+	case r.State == registry.RegistrarTesting:
+		state.Class, state.URL = "st wait", accountPath(r, "onboarding")
+	case r.State != registry.RegistrarActive:
 		state.Class = "st stop"
-	} else if shortage := shortageOf(tx, r); shortage != "" {
+	case r.House:
+		state.Text = "active, house registrar"
+	case shortage != "":
 		state.Text, state.Class = "active, "+shortage, "st warn"
 	}
 	return row{Cursor: string(r.ID), Cells: []cell{
@@ -127,7 +135,7 @@ func registrarChange(req *request, r *registry.Registrar) (*change, error) {
 	tlds, thin, _, err := req.accreditable()
 	fields := []field{
 		{Name: "state", Label: "State", Kind: fieldSelect, Value: r.State.String(), Options: []option{
-			{"active", "Active"}, {"suspended", "Suspended: reads, and changes nothing"}, {"disabled", "Disabled: cannot log in"},
+			{"active", "Active"}, {"testing", "Testing: uses only its test registry"}, {"suspended", "Suspended: reads, and changes nothing"}, {"disabled", "Disabled: cannot log in"},
 		}},
 		{Name: "tld", Label: "Accredited for", Kind: fieldTicks, Options: tlds, Values: asTexts(r.TLDs)},
 		{Name: "thin-tld", Label: "Without contacts in", Kind: fieldTicks, Options: thin, Values: asTexts(r.ThinTLDs)},
@@ -152,7 +160,7 @@ func (req *request) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 	u := newRegistrarUpdate()
 	var rows []difference
 	var flags []string
-	for _, state := range []registry.RegistrarState{registry.RegistrarActive, registry.RegistrarSuspended, registry.RegistrarDisabled} {
+	for _, state := range []registry.RegistrarState{registry.RegistrarActive, registry.RegistrarTesting, registry.RegistrarSuspended, registry.RegistrarDisabled} {
 		if state != r.State && state.String() == req.value("state") {
 			if u.Disable = state == registry.RegistrarDisabled; !u.Disable {
 				u.State = new(uint32(state))
@@ -220,33 +228,65 @@ func registrarPassword(req *request, r *registry.Registrar) (*change, error) {
 	}, nil
 }
 
+// newRegistrarKinds are the ways in which a registrar can begin. Their values are flags of "cadastre
+// registrar create", but for "active".
+func (req *request) newRegistrarKinds() (kinds []option, err error) {
+	kinds = []option{{"active", "A registrar that is active at once"}}
+	err = req.view(func(tx *store.ReadTx) error {
+		if tx.FeatureLevel() >= registry.LevelOnboarding {
+			kinds = slices.Insert(kinds, 0, option{"testing", "A registrar that is activated after its onboarding"})
+		}
+		if tx.FeatureLevel() >= registry.LevelHouse && req.house == "" && req.has(registry.FinanceRole) {
+			kinds = append(kinds, option{"house", "The registry's own registrar, for which staff register names"})
+		}
+		return nil
+	})
+	return kinds, err
+}
+
 func registrarCreation(req *request) (*change, error) {
-	tlds, _, currency, err := req.accreditable()
+	tlds, _, currency, errTLDs := req.accreditable()
+	kinds, errKinds := req.newRegistrarKinds()
 	c := &change{
-		Head: head{Title: "Add a registrar", Subtitle: "Its money, address, certificates and people follow on its page.", Crumbs: []link{{Text: "Registrars", URL: "/registrars"}}},
+		Head: head{Title: "Add a registrar", Subtitle: "A checklist then leads through its deposit, certificate, first user and technical test.", Crumbs: []link{{Text: "Registrars", URL: "/registrars"}}},
 		Fields: []field{
-			{Name: "id", Label: "Id", Hint: "3 to 16 characters, as in its certificate. It cannot be changed.", Required: true, Mono: true},
+			{Name: "id", Label: "Id", Hint: "3 to 16 characters. It cannot be changed.", Required: true, Mono: true},
 			{Name: "name", Label: "Name", Required: true}, {Name: "email", Label: "E-mail"},
 			{Name: "currency", Label: "Currency", Value: currency, Required: true}, {Name: "tld", Label: "Accredited for", Kind: fieldTicks, Options: tlds},
+			{Name: "kind", Label: "Kind", Kind: fieldSelect, Options: kinds},
 		},
 		Back: "/registrars",
 	}
 	c.Plan = func() (*plan, error) {
+		kind := slices.IndexFunc(kinds, func(o option) bool { return o.Value == req.value("kind") })
+		if kind < 0 {
+			return nil, invalid("kind", "Choose one of the kinds")
+		}
 		create := &fsmpb.RegistrarCreate{
 			Id: req.value("id"), Name: req.value("name"), Email: req.value("email"), Currency: req.value("currency"), Tlds: req.values("tld"), Roid: randomROIDPart(),
+			Testing: kinds[kind].Value == "testing", House: kinds[kind].Value == "house",
 		}
-		command := &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: create}}
-		p := &plan{Button: "Add " + create.GetName(), Do: req.withNewPassword(command, &create.PasswordHash, pathTo("registrars", create.GetId()))}
+		command, next := &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: create}}, pathTo("registrars", create.GetId(), "onboarding")
+		p := &plan{Button: "Add " + create.GetName(), Do: req.withNewPassword(command, &create.PasswordHash, next)}
+		if p.Dangerous = create.GetHouse(); create.GetHouse() {
+			p.Do = func() (*outcome, error) {
+				_, err := req.execute(command)
+				return &outcome{Message: "Staff with the role support can now register names, under Orders.", Next: next}, err
+			}
+		}
 		arguments := []string{"registrar", "create", create.GetId()}
-		for i, f := range c.Fields {
+		for i, f := range c.Fields[:len(c.Fields)-1] {
 			p.Rows = append(p.Rows, difference{Subject: f.Label, After: strings.Join(req.values(f.Name), ", ")})
 			if i > 0 {
 				arguments = append(arguments, flagEach("--"+f.Name, req.values(f.Name))...)
 			}
 		}
+		if p.Rows = append(p.Rows, difference{Subject: "Kind", After: kinds[kind].Label}); kinds[kind].Value != "active" {
+			arguments = append(arguments, "--"+kinds[kind].Value)
+		}
 		p.Lines = []string{commandLine(arguments...)}
 		_, err := registry.ParseRegistrarID(create.GetId())
 		return p, err
 	}
-	return c, err
+	return c, cmp.Or(errTLDs, errKinds)
 }

@@ -78,10 +78,11 @@ func registrarTransfers(req *request, r *registry.Registrar) (*list, error) {
 		},
 		Filters: []field{nameFilter(), {Name: "of", Kind: fieldHidden}}, Empty: "No transfer waits.",
 	}
+	l.Head.Actions = req.orderLinks(r, l.Head.Actions...)
 	isParty := func(t *registry.Transfer) bool { return t.IsPending() && (t.Losing == r.ID || t.Requester == r.ID) }
 	days, read := uint32(0), 0
 	if !isOfContacts {
-		l.Bulk = []link{{Text: "Approve", URL: "/do/domain/approve"}, {Text: "Reject", URL: "/do/domain/reject"}}
+		l.Bulk = req.orderLinks(r, link{Text: "Approve", URL: "/do/domain/approve"}, link{Text: "Reject", URL: "/do/domain/reject"})
 		l.Each = func(after string, yield func(row) bool) error {
 			return req.eachDue(after, policy.AddDays(req.now, days+1), func(_ *store.ReadTx, d *registry.Domain, at *dueCursor) bool {
 				return !isParty(d.Transfer) || !req.matchesPrefix(string(d.Name)) ||
@@ -114,10 +115,11 @@ func (req *request) transferCells(kind, name string, t *registry.Transfer) []cel
 		return cell{Text: text, URL: withQuery(pathTo("do", kind, strings.ToLower(text)), "name", name, "preview", "1")}
 	}
 	object, agree, stop := cell{Text: name, Class: "m", URL: pathTo(kind+"s", name)}, cell{}, cell{}
-	switch req.Registrar {
-	case t.Losing:
+	switch orderer := req.orderer(); {
+	case !req.ordersFor(orderer):
+	case orderer == t.Losing:
 		agree, stop = answer("Approve"), answer("Reject")
-	case t.Requester:
+	case orderer == t.Requester:
 		object.URL, stop = "", answer("Cancel")
 	}
 	return []cell{

@@ -64,6 +64,13 @@ func (req *request) render(file string, h head, data any) (err error) {
 	if page.Body, err = req.server.fragment(file, data); err != nil {
 		return err
 	}
+	if tabs := req.registrarTabs(); tabs != nil && h.Status == 0 {
+		above, err := req.server.fragment("tabs", tabs)
+		if err != nil {
+			return err
+		}
+		page.Body = above + page.Body
+	}
 	if req.server.templates.Lookup(file+" how") != nil {
 		if page.Message, err = req.server.fragment(file+" how", data); err != nil {
 			return err

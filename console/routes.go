@@ -32,6 +32,8 @@ type access struct {
 	// Scoped also admits those whose roles are for some TLDs only: the page keeps to
 	// viewer.seesTLD.
 	Scoped bool
+	// House admits staff only while there is a house registrar, for which they then act.
+	House bool
 	// Registrar has the roles of which a registrar's people need one, where a manager has all: the
 	// page keeps to viewer.seesRegistrar.
 	Registrar []registry.PersonRole
@@ -67,7 +69,7 @@ func (a *access) admits(w *viewer) bool {
 	case w == nil:
 		return false
 	case w.isStaff():
-		return a.Staff != 0 && w.has(a.Staff) && (a.Scoped || len(w.TLDs) == 0)
+		return a.Staff != 0 && w.has(a.Staff) && (a.Scoped || len(w.TLDs) == 0) && (!a.House || w.house != "")
 	default:
 		return slices.ContainsFunc(a.Registrar, w.has)
 	}
@@ -78,6 +80,8 @@ func (a *access) refusal(w *viewer) error {
 	switch {
 	case w.isStaff() && a.Staff == 0:
 		return forbidden("This page is for the people of registrars")
+	case w.isStaff() && a.House && w.house == "":
+		return forbidden("This page is for the people of registrars, and for staff once the registry has a house registrar")
 	case w.isStaff() && !w.has(a.Staff):
 		return forbidden("This needs the " + a.Staff.String() + " role")
 	case w.isStaff():
@@ -106,7 +110,7 @@ func (req *request) admit(r *route) error {
 // routeOf returns the route of a link within the console, nil for none.
 func (s *Server) routeOf(address string) *route {
 	target, err := url.Parse(address)
-	if err != nil {
+	if err != nil || address == "" {
 		return nil
 	}
 	_, pattern := s.mux.Handler(&http.Request{Method: http.MethodGet, URL: target})

@@ -39,6 +39,9 @@ func (req *request) identify() error {
 		if person, found := tx.ConsolePerson(logins.Registrar, logins.Name); found {
 			showsCertificate := holder.GetName() == person.Name && holder.GetRegistrar() == string(person.Registrar)
 			req.viewer = &viewer{Person: *person, logins: logins, session: session, showsCertificate: showsCertificate}
+			if house, found := tx.HouseRegistrar(); found {
+				req.house = house.ID
+			}
 		}
 		return nil
 	})

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"slices"
 
 	"cadastre/registry"
@@ -13,6 +14,8 @@ type viewer struct {
 	// session is nil for somebody who is known only by the certificate of the connection.
 	session          *registry.Session
 	showsCertificate bool
+	// house is the house registrar, "" if there is none.
+	house registry.RegistrarID
 }
 
 func (w *viewer) isStaff() bool { return w.Registrar == "" }
@@ -32,3 +35,6 @@ func (w *viewer) seesTLD(tld registry.DomainName) bool {
 
 // seesRegistrar reports whether the viewer may see what is the registrar's.
 func (w *viewer) seesRegistrar(id registry.RegistrarID) bool { return w.isStaff() || w.Registrar == id }
+
+// orderer returns the registrar for which the viewer's orders are: its own, or the house registrar.
+func (w *viewer) orderer() registry.RegistrarID { return cmp.Or(w.Registrar, w.house) }

@@ -226,6 +226,9 @@ func (s *session) execute(ctx context.Context, c *call, command *eppxml.Command)
 	case isLogout:
 		return &commandResult{code: codeOKEndingSession}, nil
 	default:
+		if err := c.admitStaff(ctx, command.Body); err != nil {
+			return nil, err
+		}
 		if refused, err := s.slowDown(ctx, c, command.Body); err != nil || refused != nil {
 			return refused, err
 		}

@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"slices"
-	"strings"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -102,8 +101,7 @@ func (r *applier) requireOnlyHouse(registrar *registry.Registrar) error {
 // requireNoAgentName keeps the people of the house registrar from passing for agents in the history.
 func (r *applier) requireNoAgentName(p *registry.Person) error {
 	if employer, found := r.tx.Registrar(p.Registrar); found && employer.House && !registry.ParseAgent(p.Name).IsZero() {
-		kind, _, _ := strings.Cut(p.Name, ":")
-		return refuse(registry.CodeParameterPolicy, "name", p.Name, "the name of one of the house registrar's people must not begin with %q", kind+":")
+		return refuse(registry.CodeParameterPolicy, "name", p.Name, "the name of one of the house registrar's people must not begin with staff: or contact:")
 	}
 	return nil
 }

@@ -31,6 +31,11 @@ func (k *checker) registrarTestPass(c *fsmpb.RegistrarTestPass) {
 	k.require(slices.Contains(registry.TestOperations(), registry.TestOperation(c.GetOperation())), "operation", "", "the technical test has no such operation")
 }
 
+// CertificateToProto returns a registrar's own certificate as commands have it.
+func CertificateToProto(c *registry.PinnedCertificate) *fsmpb.PinnedCertificate {
+	return &fsmpb.PinnedCertificate{Sha256: c.SHA256, Subject: c.Subject, ExpiresAtMs: c.ExpiresAt.UnixMilli()}
+}
+
 // withOwnFingerprints adds the fingerprints of a registrar's own certificates to a list.
 func withOwnFingerprints(fingerprints [][]byte, own []*fsmpb.PinnedCertificate) [][]byte {
 	fingerprints = slices.Clone(fingerprints)

@@ -17,6 +17,7 @@ func (n *node) newAdminService() *admin.Service {
 		Escrow:        n.escrowConfig(),
 		Reports:       n.reportConfig(),
 		TestMail:      n.mailTester(),
+		Exchange:      n.houseOrder,
 		WebhookKey:    n.webhooks.Key,
 		Log:           n.logger.With("service", "grpc"),
 	})

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -37,7 +36,7 @@ func (n *node) openAPI() error {
 		return nil
 	}
 	getCertificate, err := n.ownCertificate("api", c.TLSCert, c.TLSKey)
-	if err := cmp.Or(err, n.openEPPService()); err != nil {
+	if err != nil {
 		return err
 	}
 	port, err := net.Listen("tcp", c.Listen)
@@ -72,7 +71,7 @@ func (c apiCluster) CatchUp(ctx context.Context) error { return c.n.forwarder.Li
 type apiEPPService struct{ consoleEPPService }
 
 func (d apiEPPService) Exchange(ctx context.Context, from *api.Sender, frame []byte) ([]byte, *fsmpb.Result, error) {
-	person := &epp.Person{Registrar: from.Registrar, Name: from.Name, Reason: from.Reason, Request: from.Request, Seen: from.Seen}
+	person := &epp.Person{Registrar: from.Registrar, Name: from.Name, Staff: from.Staff, Reason: from.Reason, Request: from.Request, Seen: from.Seen}
 	response := d.n.desk.Exchange(ctx, person, frame)
 	return response, person.Result, person.Refusal
 }

@@ -6,7 +6,36 @@ import (
 	"fmt"
 
 	"cadastre/cluster/identity"
+	"cadastre/registry"
+	"cadastre/store"
 )
+
+// registrarTLS is the configuration of the EPP ports, which also accept registrars' own certificates.
+func (n *node) registrarTLS(getCertificate func(*tls.ClientHelloInfo) (*tls.Certificate, error)) *tls.Config {
+	return n.creds.AdmitOwnCertificates(n.creds.RegistrarServerTLS(getCertificate), n.ownCertificates)
+}
+
+// ownCertificates returns the registrars by the fingerprints of their own certificates.
+func (n *node) ownCertificates() (owners map[string]registry.RegistrarID) {
+	_ = n.store.View(func(tx *store.ReadTx) error { // while the state is replaced, none is accepted
+		owners = tx.RegistrarDirectory().OwnCertificates
+		return nil
+	})
+	return owners
+}
+
+// identifyEPPClient returns the registrar of a certificate that registrarTLS has accepted. That
+// accepts no own certificate which claims an identity in the cluster.
+func (n *node) identifyEPPClient(state tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte, err error) {
+	if registrarID, fingerprintSHA256, err = identifyRegistrar(state); err == nil || len(state.PeerCertificates) == 0 {
+		return registrarID, fingerprintSHA256, err
+	}
+	fingerprint := identity.Fingerprint(state.PeerCertificates[0])
+	if owner, isPinned := n.ownCertificates()[string(fingerprint)]; isPinned {
+		return string(owner), fingerprint, nil
+	}
+	return "", nil, err
+}
 
 // identifyRegistrar returns the registrar that owns a verified client certificate.
 func identifyRegistrar(state tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte, err error) {

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"crypto/x509"
 	"net"
@@ -32,7 +31,7 @@ func (n *node) openConsole() error {
 		n.consolePorts = append(n.consolePorts, webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, l.address == c.CertListen)})
 	}
 	tests, err := n.openTestRegistries()
-	if err := cmp.Or(err, n.openEPPService()); err != nil {
+	if err != nil {
 		return err
 	}
 	providers, err := c.openIDProviders()

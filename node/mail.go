@@ -34,10 +34,7 @@ func (n *node) openMail() error {
 		NodeID: n.cfg.NodeID, Transport: c.transport(), From: from, Language: cmp.Or(c.Language, "en"), TemplateDir: c.TemplateDir,
 		Console: n.cfg.Console.baseURL(), Portal: n.cfg.Portal.BaseURL, Interval: c.interval(), Log: n.logger.With("part", "mail"),
 	}
-	if err != nil || n.desk != nil {
-		return err
-	}
-	return n.openEPPService() // for the sentences of poll messages
+	return err
 }
 
 // mailTester is nil on a node that sends no mail.

@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"crypto/x509"
 	"errors"
 
 	"cadastre/cluster/clusterpb"
@@ -41,7 +40,7 @@ func (n *node) registrarActivity(id registry.RegistrarID) *clusterpb.RegistrarAc
 	return out
 }
 
-// openEPPService gives the console and the API the node's EPP server, or one without a port where
+// openEPPService gives the console, the API and staff the node's EPP server, or one without a port where
 // that service is off.
 func (n *node) openEPPService() (err error) {
 	if n.desk = cmp.Or(n.desk, n.epp); n.desk == nil {
@@ -54,7 +53,7 @@ func (n *node) openEPPService() (err error) {
 type consoleEPPService struct{ n *node }
 
 func (d consoleEPPService) Exchange(ctx context.Context, from *console.EPPSender, frame []byte) []byte {
-	return d.n.desk.Exchange(ctx, &epp.Person{Registrar: from.Registrar, Name: from.Name, Reason: from.Reason, Request: from.Request, Seen: from.Seen}, frame)
+	return d.n.desk.Exchange(ctx, &epp.Person{Registrar: from.Registrar, Name: from.Name, Staff: from.Staff, Reason: from.Reason, Request: from.Request, Seen: from.Seen}, frame)
 }
 
 func (d consoleEPPService) Message(tx *store.ReadTx, m *registry.PollMessage) (string, []byte, error) {
@@ -65,11 +64,24 @@ func (d consoleEPPService) Activity(ctx context.Context, id registry.RegistrarID
 	return d.n.server.ActivityOf(ctx, id)
 }
 
-func (d consoleEPPService) Certificate(id registry.RegistrarID, content []byte) (*x509.Certificate, error) {
-	return identity.ReadClientCertificate("the file", content, func(named identity.Identity) error {
+// houseOrder answers a frame that a member of staff sends for the house registrar.
+func (n *node) houseOrder(ctx context.Context, house registry.RegistrarID, staff, reason string, frame []byte) []byte {
+	return n.desk.Exchange(ctx, &epp.Person{Registrar: house, Staff: staff, Reason: reason}, frame)
+}
+
+func (d consoleEPPService) Certificate(id registry.RegistrarID, content []byte) (pinned *registry.PinnedCertificate, isOwn bool, err error) {
+	own, errOwn := identity.ReadOwnCertificate("the file", content)
+	if !errors.Is(errOwn, identity.ErrIssuedByRegistry) {
+		return own, true, errOwn
+	}
+	cert, err := identity.ReadClientCertificate("the file", content, func(named identity.Identity) error {
 		if named.ClusterID != d.n.creds.ClusterID() {
 			return errors.New("it is for another registry")
 		}
 		return identity.AdmitRegistrar(string(id))(named)
 	})
+	if err != nil {
+		return nil, false, err
+	}
+	return &registry.PinnedCertificate{SHA256: identity.Fingerprint(cert), ExpiresAt: cert.NotAfter}, false, nil
 }

@@ -9,10 +9,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"time"
 
 	"cadastre/console"
 	"cadastre/epp/sandbox"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // TestRegistryFlag makes "cadastre server" the process of a test registry.
@@ -20,6 +23,9 @@ const TestRegistryFlag = "test-registry"
 
 // maxTestRegistries is as many as a large machine has memory for.
 const maxTestRegistries = 100
+
+// passedTestTimeout is how long a test registry's answer waits for the real registry's log.
+const passedTestTimeout = 5 * time.Second
 
 func (c *ConsoleConfig) validateTests() error {
 	switch {
@@ -45,13 +51,37 @@ func (n *node) openTestRegistries() (console.TestRegistries, error) {
 	host, _, _ := net.SplitHostPort(c.Listen) // it was checked
 	n.tests = sandbox.NewSupervisor(sandbox.Config{
 		Dir: filepath.Join(n.cfg.DataDir, "test"), MaxRunning: c.TestRegistries, Host: host, FirstPort: c.TestPort,
-		TLS: cmp.Or(n.eppTLS, n.creds.RegistrarServerTLS(nil)), Identify: identifyRegistrar, State: n.store, Logger: n.logger.With("part", "test registries"),
+		TLS: cmp.Or(n.eppTLS, n.registrarTLS(nil)), Identify: n.identifyEPPClient, Passed: n.recordPassedTest, State: n.store, Logger: n.logger.With("part", "test registries"),
 		Command: func(dir string) *exec.Cmd { // it ends when its input does
 			return exec.CommandContext(context.Background(), program, "server", "--"+TestRegistryFlag, dir)
 		},
 	})
 	ports := fmt.Sprintf("%s, one of the ports %d to %d", host, c.TestPort, c.TestPort+c.TestRegistries-1)
 	return consoleTests{n.tests}, portError("console", "console.test_port", ports, n.tests.Listen(context.Background()))
+}
+
+// recordPassedTest ticks off an operation for a registrar in the state testing. If that fails, the
+// operation's next success is another chance.
+func (n *node) recordPassedTest(ctx context.Context, id registry.RegistrarID, operation registry.TestOperation) {
+	isNews := false
+	err := n.store.View(func(tx *store.ReadTx) error {
+		if r, found := tx.Registrar(id); found && r.State == registry.RegistrarTesting {
+			_, isPassed := r.PassedAt(operation)
+			isNews = !isPassed
+		}
+		return nil
+	})
+	if isNews {
+		ctx, cancel := context.WithTimeout(ctx, passedTestTimeout)
+		defer cancel()
+		_, err = n.forwarder.Propose(ctx, &fsmpb.Command{
+			Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "test registry"},
+			Body:  &fsmpb.Command_RegistrarTestPass{RegistrarTestPass: &fsmpb.RegistrarTestPass{Id: string(id), Operation: string(operation)}},
+		})
+	}
+	if err != nil {
+		n.logger.Warn("an operation of a technical test was not recorded", "registrar", id, "operation", operation, "error", err)
+	}
 }
 
 // consoleTests are the test registries as the console sees them.

@@ -254,7 +254,7 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 		if err != nil {
 			return err
 		}
-		n.eppTLS = n.creds.RegistrarServerTLS(getCertificate)
+		n.eppTLS = n.registrarTLS(getCertificate)
 		n.epp, err = epp.New(n.eppConfig())
 		if err != nil {
 			return err
@@ -262,6 +262,9 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 		if err := n.epp.Listen(ctx); err != nil {
 			return portError("epp", "epp.listen", n.cfg.EPP.Listen, err)
 		}
+	}
+	if err := n.openEPPService(); err != nil {
+		return err
 	}
 	if n.cfg.WHOIS.Listen != "" {
 		n.whois = whois.New(whois.Config{Address: n.cfg.WHOIS.Listen, Viewer: n.store, Meter: n.meter, Logger: n.logger.With("service", "whois"), Limit: n.cfg.WHOIS.RateLimit.limit()})
@@ -307,7 +310,7 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 
 func (n *node) eppConfig() epp.Config {
 	return epp.Config{
-		Addr: n.cfg.EPP.Listen, TLS: n.eppTLS, Identify: identifyRegistrar,
+		Addr: n.cfg.EPP.Listen, TLS: n.eppTLS, Identify: n.identifyEPPClient,
 		ServerID: eppServerID(n.cfg.NodeID), NodeID: n.cfg.NodeID, BootEpoch: n.bootEpoch,
 		Proposer: n.forwarder, Reader: n.forwarder, Viewer: n.store, Meter: n.meter,
 		Prober: n.probers, Delegations: &n.delegations,

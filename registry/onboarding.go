@@ -2,7 +2,10 @@ package registry
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -87,3 +90,21 @@ type Invitation struct {
 
 // IsOpen reports whether there is an invitation that can still be accepted.
 func (i *Invitation) IsOpen(now time.Time) bool { return i != nil && now.Before(i.ExpiresAt) }
+
+// InvitationPath is the page of the console at which invitations are accepted.
+const InvitationPath = "/login/invitation"
+
+// InvitationLink returns the link for a random secret, and the hash that the state keeps of it.
+func InvitationLink(consoleURL string, registrar RegistrarID, name, secret string) (link string, linkSHA256 []byte) {
+	code := hex.EncodeToString(LoginHandle(registrar, name)) + "-" + secret
+	_, linkSHA256 = ParseInvitationCode(code)
+	return strings.TrimSuffix(consoleURL, "/") + InvitationPath + "?code=" + code, linkSHA256
+}
+
+// ParseInvitationCode returns the handle of the person whom a link's code names, and the link's hash.
+func ParseInvitationCode(code string) (handle, linkSHA256 []byte) {
+	text, _, _ := strings.Cut(code, "-")
+	handle, _ = hex.DecodeString(text) // a wrong handle finds nobody
+	sum := sha256.Sum256([]byte(code))
+	return handle, sum[:]
+}

@@ -39,6 +39,33 @@ type Registrar struct {
 
 	PaymentReference string         `json:"payment_reference"`
 	OtherAccounts    []OtherAccount `json:"other_accounts"`
+
+	House           bool             `json:"house" doc:"It is the registry's own registrar."`
+	OwnCertificates []OwnCertificate `json:"own_certificates" doc:"Those of its certificates that the registry did not issue."`
+	Checklist       []ChecklistItem  `json:"checklist,omitempty" doc:"The steps of its onboarding. Lists leave them out."`
+	Tests           []ChecklistItem  `json:"technical_test,omitempty" doc:"The EPP operations of its technical test. Lists leave them out."`
+}
+
+// OwnCertificate is a certificate of another issuer that is pinned for EPP.
+type OwnCertificate struct {
+	SHA256    string `json:"sha256"`
+	Subject   string `json:"subject"`
+	ExpiresAt string `json:"expires_at"`
+}
+
+// ChecklistItem is a step of a registrar's onboarding, or an operation of its technical test.
+type ChecklistItem struct {
+	Name   string `json:"name"`
+	Title  string `json:"title"`
+	Done   bool   `json:"done"`
+	Detail string `json:"detail"`
+}
+
+func checklistOf(items []*clusterpb.ChecklistItem) (list []ChecklistItem) {
+	for _, i := range items {
+		list = append(list, ChecklistItem{i.GetName(), i.GetTitle(), i.GetDone(), i.GetDetail()})
+	}
+	return list
 }
 
 // OtherAccount is a registrar's account in a further currency.
@@ -60,6 +87,10 @@ func RegistrarOf(r *clusterpb.Registrar) Registrar {
 	d.PaymentReference, d.OtherAccounts = registry.PaymentReference(registry.RegistrarID(d.ID)), []OtherAccount{}
 	for _, a := range r.GetOtherAccounts() {
 		d.OtherAccounts = append(d.OtherAccounts, OtherAccount{a.GetCurrency(), registry.FormatMinorUnits(a.GetBalanceMinor()), registry.FormatMinorUnits(a.GetCreditLimitMinor())})
+	}
+	d.House, d.OwnCertificates, d.Checklist, d.Tests = r.GetHouse(), []OwnCertificate{}, checklistOf(r.GetChecklist()), checklistOf(r.GetTests())
+	for _, c := range r.GetOwnCertificates() {
+		d.OwnCertificates = append(d.OwnCertificates, OwnCertificate{hex.EncodeToString(c.GetSha256()), c.GetSubject(), Time(c.GetExpiresAtMs())})
 	}
 	for _, fingerprint := range r.GetCertificateSha256() {
 		d.Certificates = append(d.Certificates, hex.EncodeToString(fingerprint))

@@ -22,6 +22,22 @@ func AdmitRegistrar(registrarID string) Admit {
 // ReadClientCertificate reads the content of a PEM file by which somebody is to be known. Who
 // signed it is for handshakes to judge.
 func ReadClientCertificate(file string, content []byte, suits Admit) (*x509.Certificate, error) {
+	cert, err := readCertificate(file, content)
+	if err != nil {
+		return nil, err
+	}
+	id, err := ParseIdentity(cert)
+	if err != nil {
+		return nil, fmt.Errorf("%s was not issued by the cluster's authority (\"cadastre ca\" does that, with --request for a key that others keep; a registrar's own certificate for EPP is pinned with --own-cert or --add-own-cert): %w", file, err)
+	}
+	if err := suits(id); err != nil {
+		return nil, fmt.Errorf("%s cannot be used: %w", file, err)
+	}
+	return cert, nil
+}
+
+// readCertificate reads the first certificate of a PEM file, unless it has expired.
+func readCertificate(file string, content []byte) (*x509.Certificate, error) {
 	text, _ := textfile.Text(content) // what is no text is no PEM
 	block, _ := pem.Decode([]byte(text))
 	if block == nil {
@@ -33,13 +49,6 @@ func ReadClientCertificate(file string, content []byte, suits Admit) (*x509.Cert
 	}
 	if time.Now().After(cert.NotAfter) {
 		return nil, fmt.Errorf("%s expired on %s", file, cert.NotAfter.UTC().Format(time.DateOnly))
-	}
-	id, err := ParseIdentity(cert)
-	if err != nil {
-		return nil, fmt.Errorf("%s was not issued by the cluster's authority (\"cadastre ca\" does that, with --request for a key that others keep): %w", file, err)
-	}
-	if err := suits(id); err != nil {
-		return nil, fmt.Errorf("%s cannot be used: %w", file, err)
 	}
 	return cert, nil
 }

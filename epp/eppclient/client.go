@@ -26,6 +26,8 @@ type Config struct {
 type Client struct {
 	conn    net.Conn
 	timeout time.Duration
+	// transport, if set, takes the place of conn.
+	transport Transport
 	// Greeting is what the server said first.
 	Greeting *eppxml.Greeting
 }
@@ -76,7 +78,21 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 }
 
 // Close closes the connection without a logout.
-func (c *Client) Close() error { return c.conn.Close() }
+func (c *Client) Close() error {
+	if c.transport != nil {
+		return c.transport.Close()
+	}
+	return c.conn.Close()
+}
+
+// Transport carries frames to a session that is logged in by other means.
+type Transport interface {
+	Exchange(ctx context.Context, frame []byte) (answer []byte, err error)
+	Close() error
+}
+
+// Through returns a client that sends its frames over the transport. It has no greeting.
+func Through(t Transport) *Client { return &Client{transport: t} }
 
 // within runs an exchange under the time limit and ends it with ctx, after which the
 // connection is of no more use.
@@ -101,6 +117,9 @@ func (c *Client) read() ([]byte, error) { return eppxml.ReadFrame(c.conn, eppxml
 // Exchange sends a frame and returns the answer to it, both without the length header.
 // After an error, the end of ctx included, the connection must be closed.
 func (c *Client) Exchange(ctx context.Context, frame []byte) (answer []byte, err error) {
+	if c.transport != nil {
+		return c.transport.Exchange(ctx, frame)
+	}
 	err = c.within(ctx, func() error {
 		if err := eppxml.WriteFrame(c.conn, frame); err != nil {
 			return fmt.Errorf("send the command: %w", err)

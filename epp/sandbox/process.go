@@ -121,6 +121,7 @@ func (p *process) relay(ctx context.Context, req *request, answer *reply) {
 	}
 	if len(req.Frame) > 0 {
 		answer.Frame, answer.Ends = session.Answer(ctx, req.Frame)
+		answer.Passed = passedOperation(req.Frame, answer.Frame)
 	}
 	if req.Ends {
 		session.Close()

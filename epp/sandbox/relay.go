@@ -112,6 +112,9 @@ func (sup *Supervisor) serve(ctx context.Context, conn *tls.Conn) error {
 		if err != nil {
 			return err
 		}
+		if answer.Passed != "" && sup.cfg.Passed != nil {
+			sup.cfg.Passed(ctx, id, answer.Passed)
+		}
 		if err := errors.Join(send(conn, answer.Frame), conn.SetReadDeadline(time.Now().Add(idleTimeout))); err != nil || answer.Ends {
 			return err
 		}

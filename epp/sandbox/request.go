@@ -26,6 +26,8 @@ type reply struct {
 	Frame    []byte
 	Ends     bool
 	Overview *Overview
+	// Passed is the operation of the technical test that has just succeeded, if one has.
+	Passed registry.TestOperation
 }
 
 // Overview is the status of a test registry.

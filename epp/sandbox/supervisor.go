@@ -49,6 +49,8 @@ type Config struct {
 	TLS      *tls.Config
 	Identify func(tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte, err error)
 	State    *store.Store
+	// Passed, if set, learns of each operation of the technical test that succeeds, before the client does.
+	Passed func(context.Context, registry.RegistrarID, registry.TestOperation)
 	// Command returns a program that calls Serve for the directory.
 	Command func(dir string) *exec.Cmd
 	Logger  *slog.Logger

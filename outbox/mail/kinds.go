@@ -40,6 +40,7 @@ func kinds() []kind {
 		{name: registry.NoticeLowBalance, find: findLowBalances, describe: describeBalance},
 		{name: "invoice", isAlone: true, find: findInvoices, describe: describeInvoice},
 		{name: "certificate", find: findCertificates, describe: describeCertificate},
+		{name: registry.NoticeInvitation, isAlone: true, describe: describeInvitation},
 		{name: "digest", isAlone: true, find: findDigests, describe: describeDigest},
 		{name: "approval", find: findApprovals, describe: describeApproval},
 		{name: "case", find: findOverdueCases, describe: describeCase},

@@ -91,6 +91,9 @@ func (s *Sender) draft(g *group) (*draft, error) {
 				secret := rand.Text()
 				now.item.Link, ref.LinkSha256 = now.item.linkWithoutSecret+secret, registry.LinkHash(secret, now.to.Address)
 			}
+			if now.item.makeLink != nil {
+				now.item.Link, ref.LinkSha256 = now.item.makeLink()
+			}
 			d.to, d.items, d.refs, d.attempts = cmp.Or(d.to, now.to), append(d.items, now.item), append(d.refs, ref), max(d.attempts, n.Attempts)
 			about = append(about, ref.GetRecipient(), ref.GetKey(), fmt.Sprint(ref.GetQueuedAtMs()))
 		}

@@ -57,6 +57,8 @@ type Item struct {
 	linkWithoutSecret string
 	// fault is why the mail cannot be written.
 	fault error
+	// makeLink, if set, returns Link, and the hash that the notice is to keep of it.
+	makeLink func() (link string, hash []byte)
 	// mayRepeat sets letter.MayRepeat.
 	mayRepeat bool
 	// attach, if set, is called outside of any view of the state.

@@ -30,6 +30,8 @@ type eppFlags struct {
 	raw                  []string
 	address, password    string // resolved
 	paths                identity.Paths
+	// house is set for "cadastre house", and then takes the place of all the above.
+	house *houseFlags
 }
 
 // NewEPPCommand returns the command "epp".
@@ -132,6 +134,9 @@ func (f *eppFlags) resolve(a *cli.App, needsPassword bool) error {
 
 // open connects and, unless it is not wanted, logs in.
 func (f *eppFlags) open(ctx context.Context, a *cli.App, login bool) (*eppclient.Client, error) {
+	if f.house != nil {
+		return f.house.open(ctx)
+	}
 	if err := f.resolve(a, login); err != nil {
 		return nil, err
 	}

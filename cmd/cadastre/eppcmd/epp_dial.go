@@ -50,7 +50,7 @@ func blameCertificate(own *x509.Certificate, err error) error {
 	if id, bad := identity.ParseIdentity(own); bad == nil && id.Kind != identity.KindRegistrar {
 		return fmt.Errorf("your certificate is that of the %s %s, but EPP needs a registrar's certificate (%w)", id.Kind, id.Name, err)
 	}
-	return fmt.Errorf("the server refuses your certificate, which may be of another registry or of a CA that was replaced; ask the registry for a new one (%w)", err)
+	return fmt.Errorf("the server refuses your certificate, which may be of another registry or of a CA that was replaced, or not be pinned; ask the registry for a new one (%w)", err)
 }
 
 // LoginEPP opens a session with the extensions of the greeting, and with any further ones.

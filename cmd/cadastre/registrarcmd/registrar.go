@@ -2,6 +2,8 @@ package registrarcmd
 
 import (
 	"context"
+	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,6 +12,8 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
 )
 
 // NewRegistrarCommand returns the command "registrar".
@@ -17,13 +21,14 @@ func NewRegistrarCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "registrar",
-		Short: "Create, list and change registrars",
+		Short: "Create, onboard, list and change registrars",
 		Long: `A registrar's record holds its EPP certificates and password, the TLDs in which it may register
 domains, and its account.`,
 		Example: "  cadastre registrar list",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(newRegistrarCreateCommand(a, flags), newRegistrarListCommand(a, flags), newRegistrarSetCommand(a, flags), newRegistrarLedgerCommand(a, flags), newRegistrarMoveCommand(a, flags))
+	cmd.AddCommand(newRegistrarCreateCommand(a, flags), newRegistrarListCommand(a, flags), newRegistrarShowCommand(a, flags), newRegistrarInviteCommand(a, flags),
+		newRegistrarSetCommand(a, flags), newRegistrarLedgerCommand(a, flags), newRegistrarMoveCommand(a, flags))
 	return cmd
 }
 
@@ -45,6 +50,9 @@ func newRegistrarListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				for _, r := range response.GetRegistrars() {
 					d := jsondoc.RegistrarOf(r)
 					documents = append(documents, d)
+					if d.House {
+						d.CreditLimit = "house"
+					}
 					rows = append(rows, []string{d.ID, d.Name, d.State, strings.Join(d.TLDs, ","), d.Balance, d.CreditLimit, d.Currency})
 					for _, other := range d.OtherAccounts {
 						rows = append(rows, []string{d.ID, "", "", "", other.Balance, other.CreditLimit, other.Currency})
@@ -59,4 +67,20 @@ func newRegistrarListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 // readRegistrarFingerprints is ReadFingerprints for what the registrar is to log in with.
 func readRegistrarFingerprints(files []string, registrarID string) ([][]byte, error) {
 	return cli.ReadFingerprints(files, identity.AdmitRegistrar(registrarID))
+}
+
+// readOwnCertificates reads files with certificates that the registry did not issue.
+func readOwnCertificates(files []string) (list []*fsmpb.PinnedCertificate, err error) {
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		if err != nil {
+			return nil, fmt.Errorf("read the certificate: %w", err)
+		}
+		cert, err := identity.ReadOwnCertificate(file, content)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, fsm.CertificateToProto(cert))
+	}
+	return list, nil
 }

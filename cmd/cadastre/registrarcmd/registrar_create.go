@@ -26,6 +26,8 @@ type RegistrarSpec struct {
 	public                   registrarPublicFlags
 	publicMessage            *fsmpb.RegistrarPublic
 	Reason                   string
+	ownCertificates          []string
+	isHouse, isTesting       bool
 }
 
 func newRegistrarCreateCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -36,17 +38,22 @@ func newRegistrarCreateCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command 
 	cmd := &cobra.Command{
 		Use:   "create ID",
 		Short: "Create a registrar",
-		Long: `Creates a registrar. Its certificate comes from "cadastre ca registrar"; its password from a
-file, or it is asked for.`,
+		Long: `Creates a registrar. Its certificate is its own (--own-cert) or comes from "cadastre ca registrar" (--epp-cert); its
+password comes from a file, or it is asked for. With --testing it can use only its test registry until you activate it, and
+"cadastre registrar show" lists what is left to do. --house makes the registry's own registrar, which needs no
+certificate, password or deposit.`,
 		Example: `  cadastre registrar create acme --name 'Acme Ltd' --email epp@acme.test --epp-cert acme/acme.crt \
-    --password-file pw --tld example --deposit 500.00`,
+    --password-file pw --tld example --deposit 500.00
+  cadastre registrar create nic --house --name 'The Registry' --tld example`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			spec.ID = args[0]
 			spec.publicMessage = spec.public.message(cmd.Flags().Changed)
 			var err error
-			if spec.Password, err = a.ReadPassword(passwordFile); err != nil {
-				return err
+			if !spec.isHouse || passwordFile != "" {
+				if spec.Password, err = a.ReadPassword(passwordFile); err != nil {
+					return err
+				}
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 				result, err := CreateRegistrar(ctx, client, &spec)
@@ -66,6 +73,10 @@ file, or it is asked for.`,
 	f.Uint32Var(&spec.ianaID, "iana-id", 0, "number in IANA's registrar list")
 	f.StringVar(&passwordFile, "password-file", "", "file whose first line is the EPP password (default: ask)")
 	f.StringSliceVar(&spec.Certificates, "epp-cert", nil, "EPP client certificate, PEM (repeatable)")
+	f.StringSliceVar(&spec.ownCertificates, "own-cert", nil, "certificate from a public CA, or a self-signed one, to pin for EPP only, PEM (repeatable)")
+	f.BoolVar(&spec.isHouse, "house", false, "make the registry's own registrar, for which staff give orders")
+	f.BoolVar(&spec.isTesting, "testing", false, "begin in the state testing, in which it can use only its test registry")
+	cmd.MarkFlagsMutuallyExclusive("house", "testing")
 	f.StringSliceVar(&spec.TLDs, "tld", nil, "TLD that it may register in (repeatable)")
 	f.StringSliceVar(&spec.thinTLDs, "thin-tld", nil, "TLD with data_model 'per-registrar' in which this registrar's domains have no contacts (repeatable)")
 	f.StringSliceVar(&spec.sources, "source", nil, "network that it may log in from, such as 192.0.2.0/24 (repeatable; default: any)")
@@ -85,6 +96,14 @@ func CreateRegistrar(ctx context.Context, client *cli.Client, spec *RegistrarSpe
 	if err != nil {
 		return nil, err
 	}
+	own, err := readOwnCertificates(spec.ownCertificates)
+	if err != nil {
+		return nil, err
+	}
+	hash := ""
+	if spec.Password != "" || !spec.isHouse {
+		hash = argon2id.New(spec.Password)
+	}
 	credit, err := document.ParseAmount(spec.Credit)
 	if err != nil {
 		return nil, fmt.Errorf("--credit-limit: %w", err)
@@ -102,7 +121,7 @@ func CreateRegistrar(ctx context.Context, client *cli.Client, spec *RegistrarSpe
 	}
 	return client.Commit(ctx, &fsmpb.Command{Reason: spec.Reason, Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
 		Id: spec.ID, Name: cmp.Or(spec.Name, spec.ID), Email: spec.Email, Url: spec.url, IanaId: spec.ianaID,
-		PasswordHash: argon2id.New(spec.Password), CertificateSha256: fingerprints, Tlds: spec.TLDs,
+		PasswordHash: hash, CertificateSha256: fingerprints, OwnCertificates: own, House: spec.isHouse, Testing: spec.isTesting, Tlds: spec.TLDs,
 		Currency: spec.Currency, CreditLimitMinor: credit, OpeningDepositMinor: deposit, LowBalanceMinor: lowBalance, Roid: cli.RandomID(),
 		Sources: spec.sources, ThinTlds: spec.thinTLDs, QueryRate: spec.queryRate, TransformRate: spec.transformRate, Public: spec.publicMessage,
 	}}})

@@ -28,7 +28,8 @@ type registrarChange struct {
 	credit, deposit, changeReason         string
 	lowBalance, reference, currency       string
 	addCurrencies                         []string
-	noAutomation                          bool
+	noAutomation, isHouse                 bool
+	addOwnCerts                           []string
 	addSources, removeSources             []string
 	addThin, removeThin                   []string
 	queryRate, transformRate, changeLimit uint32
@@ -68,10 +69,12 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringVar(&change.email, "email", "", "e-mail address")
 	f.StringVar(&change.url, "url", "", "web address")
 	f.Uint32Var(&change.ianaID, "iana-id", 0, "number in IANA's registrar list")
-	f.StringVar(&change.state, "state", "", "active; suspended: may read and poll but change nothing; or disabled: may not log in")
+	f.StringVar(&change.state, "state", "", "active; testing: may use only its test registry; suspended: may read and poll but change nothing; or disabled: may not log in")
 	f.BoolVar(&change.password, "password", false, "ask for a new EPP password")
 	f.StringVar(&change.passwordFile, "password-file", "", "file whose first line is the new EPP password")
 	f.StringSliceVar(&change.addCerts, "add-epp-cert", nil, "EPP client certificate to add, PEM (repeatable)")
+	f.StringSliceVar(&change.addOwnCerts, "add-own-cert", nil, "certificate from a public CA, or a self-signed one, to pin for EPP only, PEM (repeatable)")
+	f.BoolVar(&change.isHouse, "house", false, "make it the registry's own registrar; --house=false takes this back")
 	f.StringSliceVar(&change.removeFingerprints, "remove-epp-cert", nil, "SHA-256 of a certificate to remove (repeatable)")
 	f.StringSliceVar(&change.addTLDs, "add-tld", nil, "TLD to accredit for (repeatable)")
 	f.StringSliceVar(&change.removeTLDs, "remove-tld", nil, "TLD to take away (repeatable)")
@@ -98,13 +101,13 @@ func parseRegistrarState(text string) (*uint32, error) {
 	if text == "" {
 		return nil, nil
 	}
-	for _, state := range []registry.RegistrarState{registry.RegistrarActive, registry.RegistrarSuspended, registry.RegistrarDisabled} {
+	for _, state := range []registry.RegistrarState{registry.RegistrarActive, registry.RegistrarTesting, registry.RegistrarSuspended, registry.RegistrarDisabled} {
 		if state.String() == text {
 			number := uint32(state)
 			return &number, nil
 		}
 	}
-	return nil, &cli.UsageError{Reason: fmt.Sprintf("--state %s: want active, suspended or disabled", text)}
+	return nil, &cli.UsageError{Reason: fmt.Sprintf("--state %s: want active, testing, suspended or disabled", text)}
 }
 
 // checkWebAddress refuses what would not be shown to the public.
@@ -157,6 +160,9 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 	if given("no-automation") {
 		update.NoAutomation = &c.noAutomation
 	}
+	if given("house") {
+		update.House = &c.isHouse
+	}
 	var err error
 	if update.State, err = parseRegistrarState(c.state); err != nil {
 		return nil, err
@@ -172,17 +178,25 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 		hash := argon2id.New(password)
 		update.PasswordHash = &hash
 	}
-	if update.AddCertificateSha256, err = readRegistrarFingerprints(c.addCerts, id); err != nil {
-		return nil, err
+	return update, c.readCertificates(update)
+}
+
+// readCertificates adds the certificates that the flags pin and remove.
+func (c *registrarChange) readCertificates(update *fsmpb.RegistrarUpdate) (err error) {
+	if update.AddCertificateSha256, err = readRegistrarFingerprints(c.addCerts, update.GetId()); err != nil {
+		return err
+	}
+	if update.AddOwnCertificates, err = readOwnCertificates(c.addOwnCerts); err != nil {
+		return err
 	}
 	for _, text := range c.removeFingerprints {
 		fingerprint, err := hex.DecodeString(text)
 		if err != nil {
-			return nil, &cli.UsageError{Reason: fmt.Sprintf("--remove-epp-cert %s: want the SHA-256 in hexadecimal", text)}
+			return &cli.UsageError{Reason: fmt.Sprintf("--remove-epp-cert %s: want the SHA-256 in hexadecimal", text)}
 		}
 		update.RemoveCertificateSha256 = append(update.RemoveCertificateSha256, fingerprint)
 	}
-	return update, nil
+	return nil
 }
 
 // registrarChangedText confirms a change, with the new balance if it booked a payment.

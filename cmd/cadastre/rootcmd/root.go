@@ -127,6 +127,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		devcmd.NewDevCommand(a),
 		devcmd.NewDemoCommand(a),
 		eppcmd.NewEPPCommand(a),
+		eppcmd.NewHouseCommand(a),
 		escrowcmd.NewReportCommand(a),
 		escrowcmd.NewEscrowCommand(a),
 		escrowcmd.NewImportCommand(a),

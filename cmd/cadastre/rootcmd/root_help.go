@@ -21,7 +21,7 @@ var commandGroups = []commandGroup{
 	{"Connect other systems", "events webhook outbox"},
 	{"Zones and DNSSEC", "zone key"},
 	{"Escrow, reports and imports", "escrow report import"},
-	{"Act as a registrar", "epp"},
+	{"Act as a registrar", "epp house"},
 	{"Help and version", "version help completion"},
 }
 

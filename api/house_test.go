@@ -1,0 +1,35 @@
+package api_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestStoryAPIHouseOrders(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1)
+	s.addPerson("clerk", "--role support")
+	s.addPerson("books", "--role finance")
+	s.addPerson("local", "--role support --tld test")
+	staff, clerk := s.as("operator"), s.as("clerk")
+	const domain, order = " /v1/domains/direct.example", `{"name": "direct.example", "registrant": "walk-in", "name_servers": [{"name": "ns.direct.invalid"}]}`
+	clerk.call("POST /v1/domains", order).is(403)
+	staff.call("POST /v1/registrars", `{"id": "nic", "name": "Registry", "currency": "EUR", "tlds": ["example", "test"], "house": true}`).is(201, `{"epp_password": ""}`)
+	clerk.call("POST /v1/contacts", `{"id": "walk-in", "email": "w@mail.invalid", "postal": [{"name": "W", "city": "Bonn", "country": "DE"}]}`).is(201)
+	s.as("books").call("POST /v1/domains", order).is(403)
+	clerk.call("POST /v1/domains", order).is(201)
+	clerk.call("PATCH"+domain, `{"name_servers": [{"name": "ns.other.invalid"}]}`).is(200)
+	clerk.call("POST"+domain+"/renew", `{"expires_at": "2028-03-16"}`).is(200)
+	s.as("local").call("PATCH"+domain, `{"client_statuses": ["clientHold"]}`).is(404)
+	s.as("local").call("DELETE"+domain, "").is(403)
+	clerk.call("PATCH /v1/domains/meadow.example", `{"client_statuses": ["clientHold"]}`).is(404)
+	clerk.call("DELETE /v1/domains/meadow.example", "").is(403)
+	s.run("clock advance 10d")
+	clerk.call("DELETE"+domain, "")
+	clerk.call("POST"+domain+"/restore", "").is(200)
+	if history := s.run("history direct.example"); strings.Count(history, "nic (staff:clerk)") != 5 {
+		t.Errorf("want the clerk in five versions:\n%s", history)
+	}
+	staff.call("POST /v1/registrars", `{"id": "newcomer", "name": "New", "currency": "EUR", "testing": true}`).is(201)
+	staff.call("GET /v1/registrars/newcomer", "").is(200, `{"state": "testing", "house": false}`)
+}

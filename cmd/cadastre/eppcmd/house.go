@@ -1,0 +1,81 @@
+package eppcmd
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/epp/eppclient"
+)
+
+// houseFlags say how staff reach the cluster, to give orders for the house registrar.
+type houseFlags struct {
+	cli.ConnFlags
+	reason string
+}
+
+// NewHouseCommand returns the command "house", which has the orders of "epp" for staff.
+func NewHouseCommand(a *cli.App) *cobra.Command {
+	flags := &eppFlags{house: &houseFlags{}}
+	cmd := &cobra.Command{
+		Use:   "house",
+		Short: "Register and manage the names of the registry's own registrar",
+		Long: `Gives orders for the house registrar, which "cadastre registrar create ID --house" makes. You need your staff
+certificate and the role support. The rules for registrars apply, and the history names you.`,
+		Example: `  cadastre house create contact jd1 --name 'Jane Doe' --city Berlin --cc DE --email jd@host.invalid
+  cadastre house create domain demo.example --registrant jd1 --period 2y --why 'order 4711'
+  cadastre house renew domain demo.example`,
+	}
+	flags.house.AddFlags(cmd)
+	cmd.PersistentFlags().StringVar(&flags.house.reason, "why", "", "reason for the order, recorded in the history")
+	cmd.AddCommand(newEPPCheckCommand(a, flags), newEPPCreateCommand(a, flags), newEPPUpdateCommand(a, flags), newEPPRenewCommand(a, flags),
+		newEPPRestoreCommand(a, flags), newEPPDeleteCommand(a, flags), newEPPTransferCommand(a, flags))
+	renameInHelp(cmd)
+	return cmd
+}
+
+func renameInHelp(cmd *cobra.Command) {
+	rename := strings.NewReplacer("cadastre epp ", "cadastre house ")
+	cmd.Long, cmd.Example = rename.Replace(cmd.Long), rename.Replace(cmd.Example)
+	for _, child := range cmd.Commands() {
+		renameInHelp(child)
+	}
+}
+
+// houseTransport carries frames over the admin service.
+type houseTransport struct {
+	client *cli.Client
+	reason string
+}
+
+// open fails at once if there is no house registrar, so that no order counts as unanswered.
+func (f *houseFlags) open(ctx context.Context) (*eppclient.Client, error) {
+	client, err := f.Dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	transport := &houseTransport{client, f.reason}
+	if _, err := transport.Exchange(ctx, nil); err != nil {
+		client.Close()
+		return nil, err
+	}
+	return eppclient.Through(transport), nil
+}
+
+func (t *houseTransport) Exchange(ctx context.Context, frame []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, eppAnswerTimeout)
+	defer cancel()
+	response, err := t.client.HouseOrder(ctx, &clusterpb.HouseOrderRequest{Frame: frame, Reason: t.reason})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	return response.GetFrame(), nil
+}
+
+func (t *houseTransport) Close() error {
+	t.client.Close()
+	return nil
+}

@@ -1,0 +1,90 @@
+package registrarcmd
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/admin/jsondoc"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/query/onboarding"
+	"cadastre/registry"
+)
+
+func newRegistrarShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return &cobra.Command{
+		Use:     "show ID",
+		Short:   "Show a registrar, with the checklist of its onboarding",
+		Long:    "Shows a registrar's details, money and certificates, which steps of its onboarding are done, and the commands for those that are left.",
+		Example: "  cadastre registrar show acme",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				r, err := client.GetRegistrar(ctx, &clusterpb.GetRegistrarRequest{Id: args[0]})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				d := jsondoc.RegistrarOf(r)
+				return a.PrintResult(d, registrarText(&d)+checklistText(&d))
+			})
+		},
+	}
+}
+
+func registrarText(d *jsondoc.Registrar) string {
+	state, credit, p := d.State, d.CreditLimit+" "+d.Currency, &d.Public
+	if d.House {
+		state, credit = state+", house registrar", "none"
+	}
+	address := slices.DeleteFunc(append(slices.Clone(p.Street), strings.TrimSpace(p.PostalCode+" "+p.City), p.StateProvince, p.Country), func(part string) bool { return part == "" })
+	rows := [][]string{
+		{"Registrar", d.ID}, {"Name", d.Name}, {"State", state}, {"TLDs", strings.Join(d.TLDs, ", ")}, {"E-mail", d.Email}, {"Web", d.URL},
+		{"Address", strings.Join(address, ", ")}, {"Phone", p.Phone}, {"Abuse", strings.TrimSpace(p.AbuseEmail + " " + p.AbusePhone)},
+		{"Balance", d.Balance + " " + d.Currency}, {"Credit limit", credit},
+	}
+	for _, other := range d.OtherAccounts {
+		rows = append(rows, []string{"Balance", other.Balance + " " + other.Currency + ", credit limit " + other.CreditLimit})
+	}
+	for _, fingerprint := range d.Certificates {
+		if at := slices.IndexFunc(d.OwnCertificates, func(c jsondoc.OwnCertificate) bool { return c.SHA256 == fingerprint }); at >= 0 {
+			fingerprint += " (" + d.OwnCertificates[at].Subject + ", until " + d.OwnCertificates[at].ExpiresAt + ")"
+		}
+		rows = append(rows, []string{"Certificate", fingerprint})
+	}
+	rows = append(rows, []string{"Logins from", cmp.Or(strings.Join(d.Sources, ", "), "anywhere")}, []string{"Created", d.CreatedAt})
+	return strings.TrimSpace(cli.FormatTable(slices.DeleteFunc(rows, func(row []string) bool { return row[1] == "" })))
+}
+
+// checklistText has the operations of the test, and the commands for open steps, while the
+// registrar is being onboarded.
+func checklistText(d *jsondoc.Registrar) string {
+	if len(d.Checklist) == 0 { // the node runs an earlier release
+		return ""
+	}
+	isTesting := d.State == registry.RegistrarTesting.String()
+	box := map[bool]string{true: "[x] ", false: "[ ] "}
+	next := map[string]string{
+		onboarding.Details:     "set ID --add-tld TLD --email ADDRESS --city CITY --country CC --abuse-email ADDRESS",
+		onboarding.Deposit:     "set ID --deposit AMOUNT --reference REFERENCE",
+		onboarding.Certificate: "set ID --add-own-cert FILE",
+		onboarding.FirstUser:   "invite ID NAME --email ADDRESS",
+		onboarding.Activation:  "set ID --state active",
+	}
+	text := "\n\nOnboarding"
+	for _, step := range d.Checklist {
+		text += "\n  " + box[step.Done] + step.Title + ": " + cli.Printable(step.Detail)
+		if command := next[step.Name]; isTesting && !step.Done && command != "" {
+			text += "\n      cadastre registrar " + strings.Replace(command, "ID", cli.Printable(d.ID), 1)
+		}
+		if isTesting && step.Name == onboarding.Test {
+			for _, operation := range d.Tests {
+				text += "\n      " + box[operation.Done] + operation.Name
+			}
+		}
+	}
+	return text
+}

@@ -1,0 +1,129 @@
+package console
+
+import (
+	"crypto/rand"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// welcomePath is where somebody who has accepted an invitation adds a passkey.
+const welcomePath = "/welcome"
+
+func invitePerson(req *request, r *registry.Registrar) (*change, error) {
+	roles := personFields(&registry.Person{Registrar: r.ID, Roles: []registry.PersonRole{registry.ManagerRole}}, false)[0]
+	return &change{
+		Head: accountHead(r, "Invite a person", "The link works once, for seven days. With it the person logs in and adds a passkey. It also helps somebody who has lost one."),
+		Fields: []field{
+			{Name: "name", Label: "Name", Required: true},
+			{Name: "email", Label: "E-mail", Hint: "The link is mailed there. Leave it empty to get the link and pass it on yourself."}, roles,
+		},
+		Back: accountPath(r, "onboarding"), Plan: func() (*plan, error) { return req.planInvitation(r) },
+	}, nil
+}
+
+func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
+	name, email := req.value("name"), req.value("email")
+	set := &fsmpb.PersonSet{Name: name, Registrar: string(r.ID), Invitation: &fsmpb.Invitation{Email: email}}
+	if _, err := registry.ParseMailAddress(email); email != "" && err != nil {
+		return nil, invalid("email", "An e-mail address is written as name@example.com")
+	}
+	for _, text := range req.values("role") {
+		role, err := registry.ParsePersonRole(text)
+		if err != nil || !slices.Contains(registry.RegistrarRoles(), role) {
+			return nil, invalid("role", "The roles of a registrar's people are technical, billing and manager")
+		}
+		set.Roles = append(set.Roles, uint32(role))
+	}
+	p := &plan{
+		Button: "Invite " + name, Dangerous: true, Done: "The link is being mailed to " + email + ".",
+		Rows:     []difference{{Subject: "Roles of " + name, After: strings.Join(req.values("role"), ", ")}, {Subject: "Invitation", After: "Mailed to " + email}},
+		Lines:    []string{commandLine(slices.Concat([]string{"registrar", "invite", string(r.ID), name}, flagEach("--email", []string{email}), flagEach("--role", req.values("role")))...)},
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonSet{PersonSet: set}}},
+	}
+	if email == "" {
+		p.Rows[1].After, p.Do = "A link that is shown to you once", func() (*outcome, error) { return req.inviteByLink(p.Commands[0]) }
+	}
+	return p, req.view(func(tx *store.ReadTx) error {
+		if old, found := tx.Person(r.ID, name); found {
+			set.CertificateSha256, set.OpenidIssuer, set.OpenidSubject = old.CertificateSHA256, old.OpenID.Issuer, old.OpenID.Subject
+			p.Rows[0].Before, p.Warnings = strings.Join(personRoles(old), ", "), []string{name + " is known already. Whoever has the link can log in as that person."}
+		}
+		return nil
+	})
+}
+
+// inviteByLink shows the link also if the invitation waits for a second person, since it is not kept.
+func (req *request) inviteByLink(command *fsmpb.Command) (*outcome, error) {
+	set, done := command.GetPersonSet(), &outcome{Message: "Pass this link on to " + command.GetPersonSet().GetName()}
+	done.Secret, set.Invitation.LinkSha256 = registry.InvitationLink(req.server.cfg.BaseURL, registry.RegistrarID(set.GetRegistrar()), set.GetName(), rand.Text())
+	_, err := req.execute(command)
+	if number, waits := proposalFromError(err); waits {
+		done.Message, err = "This link works once a second person has approved proposal "+number, nil
+	}
+	return done, err
+}
+
+func proveInvitation(req *request) (open *fsmpb.SessionOpen, err error) {
+	handle, sum := registry.ParseInvitationCode(req.value("code"))
+	err = req.view(func(tx *store.ReadTx) error {
+		logins := tx.Logins(handle)
+		open = &fsmpb.SessionOpen{Name: logins.Name, Registrar: string(logins.Registrar), Proof: sum}
+		if !fsm.IsInvitedBy(tx, logins, sum, time.Now()) {
+			return unproven("This invitation was used before, was replaced, or has expired. Ask whoever invited you for a new one")
+		}
+		return nil
+	})
+	return open, err
+}
+
+// invitationPage changes nothing, because scanners open the links in mail.
+func invitationPage(req *request) error {
+	open, err := proveInvitation(req)
+	if err != nil {
+		return req.showLogin(err)
+	}
+	h := head{Title: "Your invitation"}
+	err = req.view(func(tx *store.ReadTx) error {
+		h.Subtitle = open.GetName() + ", you are invited to work for " + sponsorName(tx, registry.RegistrarID(open.GetRegistrar())) + " in the registry's console."
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	req.viewer = nil
+	return req.render("invitation.html", h, req.value("code"))
+}
+
+func acceptInvitation(req *request) error {
+	req.r.Form.Set("next", welcomePath)
+	return logIn(registry.LoginByInvitation, proveInvitation)(req)
+}
+
+// welcomeView is the data for welcome.html.
+type welcomeView struct {
+	NewPasskey, Next        string
+	HasPasskey, HasHostName bool
+}
+
+func welcomePage(req *request) (err error) {
+	page := &welcomeView{Next: "/", HasPasskey: len(req.logins.Passkeys) > 0, HasHostName: req.server.hasPasskeys()}
+	err = req.view(func(tx *store.ReadTx) error {
+		if r, found := tx.Registrar(req.Registrar); found && r.State == registry.RegistrarTesting {
+			page.Next = accountPath(r, "onboarding")
+		}
+		return nil
+	})
+	if err == nil && req.mayAddPasskey() {
+		page.NewPasskey, err = req.offerPasskey()
+	}
+	if err != nil {
+		return err
+	}
+	return req.render("welcome.html", head{Title: "Welcome, " + req.Name, Subtitle: "An invitation logs you in only once. A passkey logs you in from then on."}, page)
+}

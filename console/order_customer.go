@@ -1,0 +1,130 @@
+package console
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"slices"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/epp/orders"
+	"cadastre/registry"
+)
+
+const (
+	customerOrderPath = "/do/domain/new"
+	// newContactIDChars gives 50 random bits, and an id that can be read out on the phone.
+	newContactIDChars = 10
+)
+
+// customerOrder registers one name in one form, and creates the registrant and the name servers
+// that it needs.
+func customerOrder() order {
+	return order{
+		kind: registry.KindDomain, verb: "new", title: "Register a name", subtitle: "Enter the name, its registrant and its name servers. You see the price before anything is done.",
+		action: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate, isForeign: true, isSingle: true, fields: customerFields, compose: composeForCustomer,
+	}
+}
+
+// newCustomerFields has the identity number only where a TLD asks for it.
+func (o *ordering) newCustomerFields() []field {
+	fields := contactFormFields(blankContact())
+	fields[0].Label = "Registrant's name"
+	if slices.ContainsFunc(o.tx.TLDs(), func(tld *registry.TLD) bool {
+		return slices.Contains(o.registrar.TLDs, tld.Name) && (tld.Policy.RequireRegistrantID || len(tld.Policy.RegistrantKinds) > 0 || tld.Policy.MaxDomainsPerRegistrant > 0)
+	}) {
+		fields = append(fields, identityFields(blankContact())...)
+	}
+	return fields
+}
+
+func customerFields(o *ordering, i *orderItem) []field {
+	customer := o.newCustomerFields()
+	for n := range customer {
+		customer[n].Required = false // a known registrant needs none of them
+	}
+	usual := registrationFields(o, i)
+	years, known, servers, rest := usual[0], usual[1], usual[2], usual[3:]
+	known.Label, known.Hint = "Or a known registrant", "The id of a contact, in place of the name and address above."
+	rest[0].Hint = "Such as admin:jd1 tech:jd2. The registrant takes the roles that the TLD requires and that you leave out."
+	newID := field{Name: "new_id", Kind: fieldHidden, Value: "c-" + strings.ToLower(rand.Text()[:newContactIDChars])}
+	return slices.Concat([]field{years, servers}, customer, []field{known, newID}, rest)
+}
+
+func composeForCustomer(o *ordering, i *orderItem) error {
+	holder, fields := o.value("registrant"), o.newCustomerFields()
+	isThin := i.tld.Policy.DataModel == registry.DataModelThin || slices.Contains(o.registrar.ThinTLDs, i.tld.Name) && i.tld.Policy.DataModel == registry.DataModelPerRegistrar
+	isEntered := slices.ContainsFunc(fields, func(f field) bool { return o.value(f.Name) != "" })
+	switch {
+	case isThin && (isEntered || holder != ""):
+		return invalid("person", "Leave the registrant empty: names in ."+string(i.tld.Name)+" have no contacts")
+	case isEntered && holder != "":
+		return invalid("registrant", "Give either a new registrant or the id of a known one")
+	case !isThin && holder == "":
+		if err := requireFilled(o.filled(fields)); err != nil {
+			return err
+		}
+		o.newContact = &orderItem{name: o.value("new_id")}
+		if err := composeNewContact(o, o.newContact); err != nil {
+			return err
+		}
+		holder = o.newContact.name
+	}
+	parts, err := o.parseParts("", i.tld)
+	if err != nil {
+		return err
+	}
+	for _, role := range i.tld.Policy.RequiredContacts {
+		if holder != "" && role != "registrant" && !slices.ContainsFunc(parts[orders.Contacts], func(c string) bool { return strings.HasPrefix(c, role+":") }) {
+			parts[orders.Contacts] = append(parts[orders.Contacts], role+":"+holder)
+		}
+	}
+	i.shows("Name", "", displayOrderName(i.name))
+	o.composeCreate(i, holder, parts)
+	if o.newContact != nil {
+		for _, row := range o.newContact.changes {
+			i.shows(row.Subject, "", row.After)
+		}
+	}
+	return nil
+}
+
+// offerText says whether the name that the form opens with is available, and at what price.
+func (o *ordering) offerText() string {
+	i := &orderItem{name: o.value("name")}
+	err := o.within(func() error {
+		if o.load(i); i.problem == "" {
+			o.checkOrderable(i)
+		}
+		return nil
+	})
+	if err == nil && i.problem == "" {
+		err = o.quote([]*orderItem{i})
+	}
+	switch {
+	case err != nil:
+		return o.explain(err)
+	case i.problem != "":
+		return displayOrderName(i.name) + " is not available: " + strings.TrimSuffix(i.problem, ".") + "."
+	default:
+		return displayOrderName(i.name) + " is available, for " + formatAmount(i.priceMinor) + " " + i.tld.Policy.Currency + "."
+	}
+}
+
+// sendWithContact creates the new registrant first, and deletes it again if the name is refused.
+func (o *ordering) sendWithContact(i *orderItem) (*outcome, error) {
+	contact := o.newContact
+	if _, err := o.exchange(o.requestID(2), contact.body, contact.extensions...); err != nil {
+		return nil, err
+	}
+	done, err := o.sendOne(i)
+	if err == nil || errors.Is(err, registry.CodeOutcomeUnknown) {
+		return done, err
+	}
+	if _, left := o.exchange(nil, &eppxml.ContactDelete{ID: contact.name}); left != nil {
+		refusal := cmp.Or(strings.TrimSuffix(o.explain(err), "."), "Not done")
+		return nil, conflicting(refusal + ". The contact " + contact.name + " was created: enter it as a known registrant")
+	}
+	return nil, err
+}
