@@ -50,7 +50,7 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	}
 	if settings, found := tx.BillingSettings(0); found && !settings.NoInvoices {
 		for _, r := range tx.Registrars() {
-			if _, missing := settings.DetailsOf(r); missing != "" {
+			if _, missing := settings.DetailsOf(r); missing != "" && !r.House {
 				s.Incomplete = append(s.Incomplete, IncompleteDetails{Registrar: string(r.ID), Missing: missing})
 				if string(r.ID) == s.WaitsFor {
 					lacks = missing
