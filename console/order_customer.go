@@ -80,7 +80,7 @@ func composeForCustomer(o *ordering, i *orderItem) error {
 			parts[orders.Contacts] = append(parts[orders.Contacts], role+":"+holder)
 		}
 	}
-	i.shows("Name", "", displayOrderName(i.name))
+	i.shows("Domain name", "", displayOrderName(i.name))
 	o.composeCreate(i, holder, parts)
 	if o.newContact != nil {
 		for _, row := range o.newContact.changes {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -75,7 +76,7 @@ func registrarMessages(req *request, r *registry.Registrar) (*list, error) {
 			return nil
 		}
 		l.Head.Title = counted(queue.Count, "message waits", "messages wait")
-		if !req.isStaff() {
+		if req.ordersFor(r.ID) {
 			l.Above, l.Columns[len(l.Columns)-1].Label = "registrar_message.html", "Acknowledge"
 			tx.EachPollNumberBefore(r.ID, math.MaxUint64, func(newest uint64) bool {
 				l.Data, err = req.readMessage(tx, r, newest)
@@ -110,7 +111,7 @@ func (req *request) eachMessage(r *registry.Registrar, after string, yield func(
 				return false
 			}
 			number, at, action := strconv.FormatUint(n, 10), minuteCell(m.At), cell{}
-			if !req.isStaff() {
+			if req.ordersFor(r.ID) {
 				at.URL = m.Path
 			}
 			if m.Button != "" {
@@ -123,7 +124,7 @@ func (req *request) eachMessage(r *registry.Registrar, after string, yield func(
 }
 
 func registrarMessage(req *request) error {
-	r, err := req.pathRegistrar()
+	r, err := req.queueOwner()
 	if err != nil {
 		return err
 	}
@@ -141,7 +142,7 @@ func registrarMessage(req *request) error {
 
 // acknowledgeMessage takes a message and all older ones out of the queue.
 func acknowledgeMessage(req *request) error {
-	r, err := req.pathRegistrar()
+	r, err := req.queueOwner()
 	if err != nil {
 		return err
 	}
@@ -162,7 +163,7 @@ func acknowledgeMessage(req *request) error {
 		return req.ctx.Err()
 	})
 	for i := len(steps) - 1; i >= 0 && err == nil; i-- {
-		_, err = req.execute(&fsmpb.Command{Body: &fsmpb.Command_PollAck{PollAck: &fsmpb.PollAck{Sequence: steps[i], WithOlder: count > 1}}})
+		err = req.acknowledge(r, &fsmpb.PollAck{Sequence: steps[i], WithOlder: count > 1})
 	}
 	switch {
 	case err == nil && count == 1:
@@ -175,4 +176,27 @@ func acknowledgeMessage(req *request) error {
 		return err
 	}
 	return req.redirect(accountPath(r, "messages"))
+}
+
+// queueOwner returns the registrar of the address, if the viewer may acknowledge its messages.
+func (req *request) queueOwner() (*registry.Registrar, error) {
+	r, err := req.pathRegistrar()
+	if err == nil && !req.ordersFor(r.ID) {
+		return nil, forbidden("Staff acknowledge only the messages of the house registrar")
+	}
+	return r, err
+}
+
+func (req *request) acknowledge(r *registry.Registrar, ack *fsmpb.PollAck) error {
+	command := &fsmpb.Command{Body: &fsmpb.Command_PollAck{PollAck: ack}}
+	if !req.isStaff() {
+		_, err := req.execute(command)
+		return err
+	}
+	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(r.ID), Staff: req.Name}
+	result, err := req.server.cfg.Cluster.Propose(req.ctx, command)
+	if err != nil {
+		return err
+	}
+	return fsm.ResultError(result)
 }

@@ -68,6 +68,8 @@ func registrarRoutes() []route {
 	const one = "/registrars/{registrar}"
 	all := access{Staff: registry.ViewerRole, Registrar: registry.RegistrarRoles()}
 	names, money := forTechnicians(registry.ViewerRole), forAccountants(registry.ViewerRole)
+	queue := forOrders()
+	queue.Scoped = false // it is about all TLDs
 	return slices.Concat(orderRoutes(), testRegistryRoutes(), onboardingRoutes(), []route{
 		{Path: "/registrars", Access: all, List: registrarList},
 		{Path: "/new/registrar", Access: access{Staff: registry.PolicyRole}, Change: registrarCreation},
@@ -86,7 +88,7 @@ func registrarRoutes() []route {
 		{Path: one + "/renewals", Access: all, List: ofAccount(accountRenewals)},
 		{Path: one + "/transfers", Access: names, List: ofRegistrar(registrarTransfers)},
 		{Path: one + "/messages", Access: names, List: ofRegistrar(registrarMessages)},
-		{Path: one + "/messages/{number}", Access: forTechnicians(0), Page: registrarMessage, Post: acknowledgeMessage},
+		{Path: one + "/messages/{number}", Access: queue, Page: registrarMessage, Post: acknowledgeMessage},
 		{Path: one + "/commands", Access: names, List: ofRegistrar(registrarRefusals)},
 		{Path: one + "/access", Access: names, Page: registrarAccess},
 		{Path: one + "/access/certificate", Access: forTechnicians(registry.PolicyRole), Change: ofRegistrar(pinCertificate)},

@@ -2,11 +2,13 @@ package simulation_test
 
 import (
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // onboarding: there is at most one house registrar, and only it has agents; an own certificate
@@ -57,6 +59,17 @@ func (g *dice) houseAgent() *fsmpb.Actor {
 		actor.Staff = g.staffWith(registry.SupportRole)
 	}
 	return actor
+}
+
+// wasHouseBy reports whether the registrar had been the house registrar, which gets no invoices, by that time.
+func wasHouseBy(tx *store.ReadTx, id registry.RegistrarID, at time.Time) (was bool) {
+	if r, found := tx.Registrar(id); found {
+		tx.History(r.ROID, func(v *store.Version) bool {
+			was = !v.At.After(at) && v.Registrar().House
+			return !was
+		})
+	}
+	return was
 }
 
 func (b *books) onboarding(e *event) {
