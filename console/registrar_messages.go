@@ -32,6 +32,9 @@ func (req *request) readMessage(tx *store.ReadTx, r *registry.Registrar, number 
 		return nil, notFound("No such message waits: it may have been acknowledged")
 	}
 	text, frame, err := req.server.cfg.EPPService.Message(tx, m)
+	if req.isStaff() { // it can hold personal data, at which staff look only on record
+		frame = nil
+	}
 	button := ""
 	if number == tx.PollQueue(r.ID).Head {
 		button = "Acknowledge"
