@@ -1,6 +1,8 @@
 // Package ledger adds up the ledger in a node's memory, so that a page about an account reads a
 // bounded number of rows however many there are. The ledger only grows, so each row is read once
 // after a start. Nothing here is state: every node comes to the same sums by itself.
+//
+// Start with ledger.go.
 package ledger
 
 import (
