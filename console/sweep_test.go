@@ -42,6 +42,7 @@ func furnished(t *testing.T) *site {
 	s.epp(t, "registrar-a", "create", "domain", "a-name-that-is-as-long-as-any-name-can-be-in-the-register-today.example")
 	s.epp(t, "registrar-b", "update", "domain", "secret-b.test", "--add-ns", "ns1.hoster.invalid,ns1.secret-b.test")
 	s.applyForShop(t)
+	s.askForErasure(t)
 	for _, line := range [][]string{
 		{"registrar", "set", "registrar-a", "--low-balance", "2000000", "--name", hostile},
 		{"case", "open", "D2027-0113", "--type", "udrp", "--name", "meadow.example", "--reason", hostile},
@@ -126,7 +127,9 @@ func everyPage(t *testing.T, s *site) []view {
 // unlinked are pages to which no link leads as the site stands.
 func unlinked(t *testing.T, s *site) []string {
 	key := regexp.MustCompile(`/tlds/example/keys/\w+/`).FindString(s.as(t, "operator").get("/tlds/example/keys").Body)
+	request := "/portal-requests/" + s.waitingRequest(t)
 	return []string{
+		request + "/approve", request + "/erase",
 		key + "retire", "/cluster/leader", "/tlds/example/release", "/reports/example/deposits", "/reports/example/deposits/send", "/reports/example/months/send",
 		"/login", "/welcome", "/registrars/registrar-a/activate", "/search?q=ns1", "/registrars/registrar-a/access/certificate", "/domains/meadow.example/unlock", "/domains/meadow.example/restore",
 		"/contacts/holder-a/withdraw-verification", "/billing/incomplete", "/billing/assign", "/billing/dismiss", "/billing/resume", "/api-tokens/resume",
