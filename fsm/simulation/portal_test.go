@@ -51,12 +51,18 @@ func sessionOf(c *registry.Contact) []byte {
 }
 
 func portalHolder() *fsmpb.PortalHolder {
-	return &fsmpb.PortalHolder{Kind: "person", Postal: &fsmpb.PostalInfo{Type: "int", Name: "Applicant", City: "Bern", CountryCode: "CH"}}
+	return &fsmpb.PortalHolder{
+		Kind: "organisation", Voice: &fsmpb.Phone{Number: "+41.1"}, Identity: &fsmpb.IdentityNumber{Type: "tax", Country: "CH", Number: "P1"},
+		Postal: &fsmpb.PostalInfo{Type: "int", Name: "Applicant", Organization: "O", Street: []string{"S"}, City: "Bern", CountryCode: "CH"},
+	}
 }
 
 // portalLink often begins a whole visit, since links and sessions end before chance would use them.
 func (g *dice) portalLink() proto.Message {
 	c := g.ownContact(false)
+	for i := 0; i < 4 && !slices.ContainsFunc(g.registrars.rows, func(r *registry.Registrar) bool { return r.House && r.ID == c.Sponsor }); i++ {
+		c = g.ownContact(false)
+	}
 	link := &fsmpb.PortalLink{Contact: string(c.ID), Language: "en"}
 	if g.level < registry.LevelPortal || c.Sponsor == "" || g.oneIn(3) {
 		return link
@@ -71,7 +77,7 @@ func (g *dice) portalLink() proto.Message {
 		}
 	}
 	g.planned = append(g.planned, command(cluster(), link, "portal_link"))
-	g.following = []string{"portal_login", "portal_verify", "portal_request", "portal_request", "portal_confirm", pick(g, "portal_decide", "portal_decide", "portal_withdraw")}
+	g.following = []string{"portal_login", "portal_verify", "portal_request", "portal_request", "portal_request", "portal_confirm", "portal_confirm", pick(g, "portal_decide", "portal_decide", "portal_withdraw")}
 	return nil
 }
 
@@ -135,10 +141,13 @@ func (g *dice) portalRequest() proto.Message {
 	for range registry.RequestIDLength {
 		r.Id += string(registry.RequestIDLetters[g.IntN(len(registry.RequestIDLetters))])
 	}
-	switch c := g.loggedIn(); g.IntN(3) {
+	for i := 0; i < 8 && g.domains.get(r.GetName()) != nil; i++ {
+		r.Name = string(pick(g, g.names...))
+	}
+	switch c := g.loggedIn(); g.IntN(4) {
 	case 0:
 		r.Kind, r.Name, r.Contact, r.Session = string(registry.RequestErasure), "", string(c.ID), sessionOf(c)
-	case 1:
+	case 1, 2:
 		r.Kind, r.Session = string(registry.RequestHandover), sessionOf(c)
 		g.w.view(func(tx *store.ReadTx) {
 			for _, name := range tx.ContactUsers(c.ID, 1) {
