@@ -1,7 +1,6 @@
 package console
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -71,17 +70,12 @@ func (o *ordering) parsePostal(form string) eppxml.PostalInfo {
 	}}
 }
 
-// parsePhone writes a number as EPP has it (RFC 5733 section 2.5). It guesses neither where the
-// country's code ends nor what "(0)" means.
 func parsePhone(text string) (string, error) {
-	if text == "" {
-		return "", nil
-	}
-	parts := regexp.MustCompile(`^(\+\d{1,3})[ .(-]+(\d[\d ./()-]*)$`).FindStringSubmatch(text)
-	if parts == nil || strings.Contains(text, "(0)") {
+	number, isPhone := orders.Phone(text)
+	if !isPhone {
 		return "", invalid("voice", "Write the phone number as it is dialled from abroad, with a space after the country: +49 30 1234567")
 	}
-	return parts[1] + "." + strings.Join(strings.FieldsFunc(parts[2], func(r rune) bool { return r < '0' || r > '9' }), ""), nil
+	return number, nil
 }
 
 // contactEntry returns what a field is to become. What is left as it was is not judged.

@@ -125,6 +125,7 @@ func (p *portalStory) sees(name string, texts ...string) {
 	if text := strings.Join(append(findings, user[[]string](p.browser, "unreachable")...), ""); text != "" {
 		p.t.Errorf("%s: %s", name, text)
 	}
+	evaluate[bool](p.browser, "document.activeElement.blur(); true")
 	p.resize(1400, 900)
 }
 
