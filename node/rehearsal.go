@@ -12,7 +12,7 @@ import (
 
 	"cadastre/cluster/seed"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/evenwrite"
+	"cadastre/internal/tempdir"
 	"cadastre/raftnode"
 	"cadastre/registry"
 	"cadastre/store"
@@ -79,11 +79,11 @@ func verifyBackup(ctx context.Context, path, tempDir string, freeBytes func(stri
 	if err != nil {
 		return nil, err
 	}
-	dir, err := os.MkdirTemp(tempDir, "cadastre-verify-")
+	dir, remove, err := tempdir.Make(tempDir, "cadastre-verify-")
 	if err != nil {
 		return nil, fmt.Errorf("make a temporary directory: %w", err)
 	}
-	defer func() { err = errors.Join(err, evenwrite.RemoveAll(dir)) }()
+	defer func() { err = errors.Join(err, remove()) }()
 	free, err := freeBytes(dir)
 	if err != nil {
 		return nil, err

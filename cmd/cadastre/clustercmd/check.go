@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -15,7 +14,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/seed"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/internal/evenwrite"
+	"cadastre/internal/tempdir"
 	"cadastre/query/check"
 	"cadastre/store"
 )
@@ -98,11 +97,11 @@ func checkBackup(ctx context.Context, file, temp string, printer *checkPrinter) 
 	if _, err := seed.ReadBackupInfo(file); err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp(cmp.Or(temp, seed.BesideBackup(file)), "cadastre-check-")
+	dir, remove, err := tempdir.Make(cmp.Or(temp, seed.BesideBackup(file)), "cadastre-check-")
 	if err != nil {
 		return fmt.Errorf("create a temporary directory (see --temp-dir): %w", err)
 	}
-	defer func() { err = errors.Join(err, evenwrite.RemoveAll(dir)) }()
+	defer func() { err = errors.Join(err, remove()) }()
 	printer.progress("unpacking", 0)
 	state := filepath.Join(dir, "backup")
 	if _, err := seed.UnpackBackup(file, state); err != nil {

@@ -15,8 +15,9 @@ import (
 
 	"cadastre/admin/calendar"
 	"cadastre/admin/rehearsal"
+	"cadastre/cluster/seed"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/internal/evenwrite"
+	"cadastre/internal/tempdir"
 	"cadastre/internal/textfile"
 	"cadastre/registry/policy/document"
 )
@@ -192,13 +193,13 @@ func (f *rehearseFlags) rehearse(ctx context.Context, a *cli.App) (_ *calendar.R
 		return nil, err
 	}
 	if f.backup != "" {
-		f.temp = cmp.Or(f.temp, filepath.Dir(f.backup))
+		f.temp = cmp.Or(f.temp, seed.BesideBackup(f.backup))
 	}
-	dir, err := os.MkdirTemp(f.temp, "cadastre-rehearse-")
+	dir, remove, err := tempdir.Make(f.temp, "cadastre-rehearse-")
 	if err != nil {
 		return nil, fmt.Errorf("create a temporary directory (see --temp-dir): %w", err)
 	}
-	defer func() { err = errors.Join(err, evenwrite.RemoveAll(dir)) }()
+	defer func() { err = errors.Join(err, remove()) }()
 	var names strings.Builder
 	if f.names != "" {
 		if _, err := os.Stat(filepath.Dir(f.names)); err != nil {

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"time"
 
 	"cadastre/admin/calendar"
 	"cadastre/admin/rehearsal"
 	"cadastre/cmd/cadastre/clustercmd"
+	"cadastre/internal/tempdir"
 	"cadastre/registry"
 )
 
@@ -21,11 +21,11 @@ func (s *demo) rehearse(ctx context.Context) (err error) {
 		return err
 	}
 	defer client.Close()
-	dir, err := os.MkdirTemp("", "cadastre-rehearse-")
+	dir, remove, err := tempdir.Make("", "cadastre-rehearse-")
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	defer func() { err = errors.Join(err, remove()) }()
 	begun := time.Now()
 	job := &rehearsal.Job{Dir: filepath.Join(dir, "copy"), Days: rehearsal.DefaultDays, ParentDelay: rehearsal.DefaultParentDelay}
 	if err := clustercmd.CopyNode(ctx, client, job); err != nil {
