@@ -199,6 +199,16 @@ func runArchiveModel(t *testing.T, seed uint64, together int) (hash []byte) {
 				found[k] = string(value)
 			}
 		})
+		var stored uint64
+		tx.EachStoredRow(func(k, value []byte) bool {
+			if !isLocal(table(k[0])) {
+				stored += uint64(len(k) + len(value))
+			}
+			return true
+		})
+		if size := tx.DataBytes(func() bool { return true }); size != stored {
+			t.Errorf("seed %d: the size of the data is given as %d, but %d bytes are stored", seed, size, stored)
+		}
 		inBlocks := 0
 		tx.VerifyArchive(func() bool { inBlocks++; return true })
 		if hash = tx.StateHash(); !maps.Equal(found, m.rows) || !bytes.Equal(hash, tx.VerifyStateHash()) || inBlocks < len(found)/4 {

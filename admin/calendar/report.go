@@ -101,7 +101,7 @@ type Account struct {
 	OutOfCredit string `json:"out_of_credit,omitempty"`
 }
 
-// Size is the size of the data on a day, before compression.
+// Size is the size of the data on a day, before the database compresses its files.
 type Size struct {
 	Date  string `json:"date"`
 	Bytes int64  `json:"bytes"`

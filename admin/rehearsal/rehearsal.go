@@ -148,7 +148,7 @@ func (r *run) assumptions() []string {
 		fmt.Sprintf("Routine re-signing is computed for the apex and a sample of each zone, which are validated against resolvers' caches. For the rest it is counted: about %d signatures. "+
 			"Each rollover signs the whole zone.", signatures),
 		"Nothing is sent, so deposits, mail and messages wait, and no name server of a domain is asked.",
-		"Sizes are before compression and without the zones' journals. The log is what is written to it, without the ticks of an idle leader; nodes keep only its end.",
+		"Sizes count the past as it is archived and other data uncompressed, without the zones' journals. The log is what is written to it, without the ticks of an idle leader; nodes keep only its end.",
 	}
 	if len(r.job.Certificates) == 0 {
 		lines = append(lines, "Of the certificates, only the cluster's CAs were looked at.")
