@@ -25,13 +25,14 @@ func (r *run) endDayOfAccounts() {
 	r.view(func(tx *store.ReadTx) {
 		for _, a := range r.report.Accounts {
 			id := registry.RegistrarID(a.Registrar)
+			isHouse := false // which needs no credit
 			if registrar, found := tx.Registrar(id); found {
 				account, _ := registrar.Account(a.Currency)
-				a.CreditLimitMinor = account.CreditLimitMinor
+				a.CreditLimitMinor, isHouse = account.CreditLimitMinor, registrar.House
 			}
 			balance := tx.BalanceMinor(store.RegistrarAccount(id), a.Currency)
 			a.BalanceMinor = append(a.BalanceMinor, balance)
-			if balance+a.CreditLimitMinor < 0 && a.OutOfCredit == "" {
+			if balance+a.CreditLimitMinor < 0 && a.OutOfCredit == "" && !isHouse {
 				a.OutOfCredit = calendar.Date(r.now)
 			}
 		}

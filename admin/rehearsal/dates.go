@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/admin/calendar"
@@ -73,7 +74,7 @@ func (r *run) listTokens(tx *store.ReadTx) {
 	tx.EachLogins(func(l *registry.Logins) {
 		for _, token := range l.APITokens {
 			if at := token.ExpiresAt.Add(-r.lead); r.isAhead(at) {
-				r.event(at, calendar.KindToken, cmp.Or(string(l.Registrar), "staff"), "the API token %q expires", token.Label)
+				r.event(at, calendar.KindToken, strings.TrimSpace(string(l.Registrar)+" "+l.Name), "the API token %q expires", token.Label)
 			}
 		}
 	})

@@ -40,6 +40,8 @@ type setup struct {
 	apart time.Duration
 	// leftMinor is the registrar's balance after them.
 	leftMinor int64
+	// more are commands of staff, two days before the start.
+	more []*fsmpb.Command
 }
 
 // newWorld makes a registry whose zone is signed, and whose parent points to its key.
@@ -76,14 +78,18 @@ func newWorld(t *testing.T, s setup) *world {
 		do(registrar, "acme", &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}})
 		at = at.Add(s.apart)
 	}
+	at = start.Add(-2 * day)
+	tick := &fsmpb.Command{Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}
+	do(fsmpb.ActorKind_ACTOR_KIND_SYSTEM, "ticker", tick)
+	for _, c := range s.more {
+		do(staff, "op", c)
+	}
 	// A rehearsal needs no role in the registry, and no second person.
 	for _, name := range []string{"op", "second"} {
 		do(staff, "op", &fsmpb.Command{Body: &fsmpb.Command_PersonSet{PersonSet: &fsmpb.PersonSet{Name: name, Roles: []uint32{uint32(registry.KeeperRole), uint32(registry.PolicyRole)}}}})
 	}
 	do(staff, "op", &fsmpb.Command{Body: &fsmpb.Command_PersonSet{PersonSet: &fsmpb.PersonSet{Name: registry.Others, Roles: []uint32{uint32(registry.ViewerRole)}}}})
 	do(staff, "op", &fsmpb.Command{Body: &fsmpb.Command_ApprovalRules{ApprovalRules: &fsmpb.ApprovalRules{Groups: []uint32{uint32(registry.ApproveKeys)}}}})
-	at = start.Add(-2 * day)
-	do(fsmpb.ActorKind_ACTOR_KIND_SYSTEM, "ticker", &fsmpb.Command{Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})
 	must(t, st.Close())
 	// The keys of these two days are the real ones of the rehearsals that follow, which do not have them.
 	_, err = rehearsal.Run(t.Context(), &rehearsal.Job{Dir: w.dir, Days: 2})
@@ -165,6 +171,44 @@ func TestHealthyRegistry(t *testing.T) {
 	}
 }
 
+func TestDatesOfTheCalendar(t *testing.T) {
+	t.Parallel()
+	after := func(days time.Duration) time.Time { return start.Add(days * day) }
+	token := func(sum byte, until time.Time) *fsmpb.Command {
+		return &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: &fsmpb.AllocationTokenCreate{
+			TokenSha256: slices.Repeat([]byte{sum}, 32), Tld: "example", ValidUntilMs: until.UnixMilli(),
+		}}}
+	}
+	open := func(id, name string, review time.Time) *fsmpb.Command {
+		return &fsmpb.Command{Reason: "an order", Body: &fsmpb.Command_CaseOpen{CaseOpen: &fsmpb.CaseOpen{Id: id, Type: "court", Names: []string{name}, ReviewAtMs: review.UnixMilli()}}}
+	}
+	w := newWorld(t, setup{more: []*fsmpb.Command{
+		token(1, after(2)), token(2, after(2)), token(3, after(-1)), token(4, after(9)),
+		open("soon", "name-00.example", after(3)), open("late", "name-01.example", after(9)),
+		{Body: &fsmpb.Command_ApiTokenCreate{ApiTokenCreate: &fsmpb.APITokenCreate{Name: "op", TokenSha256: make([]byte, 32), Label: "reports", LifetimeSeconds: 6 * 86400}}},
+	}})
+	report := w.rehearse(rehearsal.Job{Days: 8}, "+0d tld apply -f p.toml", func(p *registry.TLDPolicy) {
+		p.LaunchPhases = []registry.LaunchPhase{{Phase: registry.Phase{Type: registry.PhaseLandrush}, StartsAt: after(5), EndsAt: after(7), Applications: true}}
+		p.Promotions = []registry.Promotion{{Name: "spring", From: after(6), Until: after(9), Operations: []registry.Operation{registry.OperationCreate}, DiscountPercent: 50}}
+	})
+	requireFindings(t, report)
+	var got []string
+	for _, e := range report.Events {
+		got = append(got, fmt.Sprint(e.Date, " ", e.Kind, " ", e.Object, ": ", e.Text))
+	}
+	if want := []string{
+		"2027-03-01 change example: tld apply -f p.toml",
+		"2027-03-03 token example: end of 2 allocation tokens",
+		"2027-03-04 case case soon: its review is due",
+		`2027-03-05 token op: the API token "reports" expires`,
+		"2027-03-06 launch example: the phase landrush begins",
+		"2027-03-07 price example: the promotion spring begins",
+		"2027-03-08 launch example: the phase landrush ends",
+	}; !slices.Equal(got, want) {
+		t.Errorf("the calendar is\n%s", strings.Join(got, "\n"))
+	}
+}
+
 func TestPlantedTroubles(t *testing.T) {
 	t.Parallel()
 	const enough = 20000
@@ -193,6 +237,9 @@ func TestPlantedTroubles(t *testing.T) {
 			},
 		},
 		"a registrar lacks a cent for its renewals": {setup: setup{leftMinor: enough - 1}, want: []string{"2027-03-11 credit acme"}},
+		"the house registrar needs no credit": {setup: setup{more: []*fsmpb.Command{
+			{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: "acme", House: new(true)}}},
+		}}},
 		"it pays in time": {setup: setup{}, script: "+9d registrar set acme --deposit 150 --credit-limit 50"},
 		"a policy purges a tenth of the names": { // one a day from 14 March on
 			setup: setup{leftMinor: enough, apart: day}, script: "+0d tld apply -f p.toml", change: noRenewal, want: []string{"2027-03-15 purge example"},
