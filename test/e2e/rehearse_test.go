@@ -18,6 +18,7 @@ import (
 	"cadastre/cmd/cadastre/rootcmd"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/test/await"
 	"cadastre/test/devtest"
 )
 
@@ -191,6 +192,64 @@ func TestStoryRehearsalOfAnUpgrade(t *testing.T) {
 	}
 }
 
+// TestStoryRehearsalOnDailyBackups has a restored node save an incremental backup, beside one from
+// the time that the restore has given up.
+func TestStoryRehearsalOnDailyBackups(t *testing.T) {
+	t.Parallel()
+	c := devtest.Start(t, program(t), "--nodes", "1")
+	dir := t.TempDir()
+	kept, lost := filepath.Join(t.TempDir(), "kept.backup"), filepath.Join(dir, "a-lost.backup")
+	c.MustCLI("backup", "--out", kept)
+	c.MustCLI("epp", "create", "domain", "lost.example")
+	c.MustCLI("backup", "--out", lost)
+	o := killAll(t, c)
+	n := o.node("n1")
+	o.loseData("n1")
+	o.must("restore", "--new-cluster", "--config", n.Config, "--from", kept)
+	config, err := os.ReadFile(n.Config)
+	if err == nil {
+		err = os.WriteFile(n.Config, fmt.Appendf(config, "\n[backup]\nfolder = %q\nincremental = true\n", dir), 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.start("n1")
+	var daily []string
+	await.True(t, 2*time.Minute, "the daily backup", func() bool {
+		daily, _ = filepath.Glob(filepath.Join(dir, "cadastre-n1-*.backup"))
+		return len(daily) > 0
+	})
+	await.True(t, time.Minute, "a leader", func() bool {
+		return o.try("n1", "registrar", "set", "registrar-a", "--deposit", "1.00").Code == cli.ExitOK
+	})
+	for range 10 {
+		o.operate("n1", "registrar", "set", "registrar-a", "--deposit", "1.00")
+	}
+
+	result := o.try("n1", "rehearse", "--upgrade", "--json", "--config", n.Config, "--days", "400")
+	r := parseRehearsal(t, result.Stdout, result.Stderr)
+	if r.Source != "the backup "+daily[0] || !r.Upgrade.IsSame || r.Upgrade.Commands < 11 {
+		t.Errorf("on %s: %+v, %+v", r.Source, r.Upgrade, r.Findings)
+	}
+	if !slices.ContainsFunc(r.Events, func(e calendar.Event) bool { return e.Kind == calendar.KindCertificate && e.Object == "node n1" }) {
+		t.Errorf("the end of the node's certificate is not in %+v", r.Events)
+	}
+	if result := o.try("n1", "rehearse", "--upgrade", "--config", n.Config, "--backup", lost); result.Code != cli.ExitError || !strings.Contains(result.Stderr, "give a newer backup") {
+		t.Errorf("on the lost backup: %+v", result)
+	}
+	before, err := os.Stat(daily[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	result = devtest.Run(t, program(t), "rehearse", "--days", "2", "--json", "--backup", daily[0]+"/")
+	if r := parseRehearsal(t, result.Stdout, result.Stderr); len(r.Dates) != 3 {
+		t.Errorf("on the incremental backup: %+v", r)
+	}
+	if after, err := os.Stat(daily[0]); err != nil || !after.ModTime().Equal(before.ModTime()) {
+		t.Errorf("the copy was made inside the backup (%v)", err)
+	}
+}
+
 // TestStoryWeeklyRehearsal has a registrar's renewal come within the 30 days that the status shows.
 func TestStoryWeeklyRehearsal(t *testing.T) {
 	t.Parallel()
@@ -218,6 +277,9 @@ func TestStoryWeeklyRehearsal(t *testing.T) {
 		})
 	}
 	awaitStatus(true)
+	if _, body := get(t, o.node("n1").Metrics); !strings.Contains(body, "\ncadastre_rehearsal_findings 1\n") {
+		t.Error("the metrics do not have the finding")
+	}
 	o.operate("n1", "registrar", "set", "registrar-a", "--deposit", "9000000.00")
 	o.operate("n1", "clock", "advance", "1d")
 	awaitStatus(false)

@@ -62,7 +62,7 @@ func unpackBackup(file string, job *rehearsal.Job) error {
 // CopyNode puts the state of the client's node into the job's directory, and tells the job the
 // certificates and disks of all nodes.
 func CopyNode(ctx context.Context, client *cli.Client, job *rehearsal.Job) error {
-	members, err := askMembers(ctx, client, false)
+	members, err := askMembers(ctx, client)
 	if err != nil {
 		return err
 	}
@@ -87,10 +87,10 @@ func CopyNode(ctx context.Context, client *cli.Client, job *rehearsal.Job) error
 	return cmp.Or(refusal, err)
 }
 
-func askMembers(ctx context.Context, client *cli.Client, isLocal bool) (*clusterpb.MembersResponse, error) {
+func askMembers(ctx context.Context, client *cli.Client) (*clusterpb.MembersResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 	defer cancel()
-	members, err := client.Members(ctx, &clusterpb.MembersRequest{Local: isLocal})
+	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
@@ -147,7 +147,7 @@ func readCertificates(files []string) (certificates []rehearsal.Certificate, err
 
 // prepareUpgrade gives the job an earlier state of the node on this machine, and the log since then.
 func (f *rehearseFlags) prepareUpgrade(ctx context.Context, a *cli.App, client *cli.Client, job *rehearsal.Job) error {
-	members, err := askMembers(ctx, client, true)
+	members, err := askMembers(ctx, client)
 	if err != nil {
 		return err
 	}
@@ -160,6 +160,7 @@ func (f *rehearseFlags) prepareUpgrade(ctx context.Context, a *cli.App, client *
 		return err
 	}
 	if backup != "" {
+		describeMembers(members, job)
 		err = unpackBackup(backup, job)
 	} else if err = CopyNode(ctx, client, job); err == nil {
 		a.Printf("The log reaches back to no backup of the node, so only what happens in the next %s is replayed. See --backup and --follow.\n", f.follow)
