@@ -13,7 +13,6 @@ import (
 	"cadastre/admin/calendar"
 	"cadastre/admin/rehearsal"
 	"cadastre/cluster/clusterpb"
-	"cadastre/cluster/health"
 	"cadastre/cluster/seed"
 	"cadastre/console"
 	"cadastre/internal/durable"
@@ -122,15 +121,19 @@ func (n *node) rehearseWeekly(ctx context.Context, last *weekly) {
 // findings returns those for the next statusDays.
 func (w *weekly) findings(now time.Time) (findings []*clusterpb.NodeFinding) {
 	if w.Problem != "" {
-		return []*clusterpb.NodeFinding{{Urgency: health.Soon, Text: "its weekly rehearsal failed: " + w.Problem, Command: "cadastre rehearse"}}
+		return []*clusterpb.NodeFinding{{Text: "its weekly rehearsal failed: " + w.Problem, Command: "cadastre rehearse"}}
 	}
 	for _, f := range w.Findings {
-		if f.Date <= calendar.Date(now.AddDate(0, 0, statusDays)) && len(findings) < maxRehearsedFindings {
-			findings = append(findings, &clusterpb.NodeFinding{
-				Urgency: health.Soon, About: f.Object, Command: f.Fix,
-				Text: fmt.Sprintf("on %s, by the rehearsal of %s: %s", f.Date, calendar.Date(w.At), f.Text),
-			})
+		if f.Date <= calendar.Date(now.AddDate(0, 0, statusDays)) {
+			// The kind comes first, because mail tells findings apart by their first words.
+			text := fmt.Sprintf("trouble ahead (%s) on %s, by the rehearsal of %s: %s", f.Kind, f.Date, calendar.Date(w.At), f.Text)
+			findings = append(findings, &clusterpb.NodeFinding{About: f.Object, Text: text, Command: f.Fix})
 		}
+	}
+	if more := len(findings) - maxRehearsedFindings; more > 0 {
+		findings = append(findings[:maxRehearsedFindings], &clusterpb.NodeFinding{
+			Text: fmt.Sprint("further findings of its weekly rehearsal: ", more), Command: fmt.Sprint("cadastre rehearse --days ", statusDays),
+		})
 	}
 	return findings
 }

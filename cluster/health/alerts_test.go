@@ -86,6 +86,11 @@ func troubles() map[string]trouble {
 		"CadastreSecondaryBehind": func(r *Reading, _ *clusterpb.Member) {
 			r.Secondaries = []*clusterpb.ZoneSecondary{{Zone: "example", Serial: 7, Held: 6, HeldAtMs: in(0), AcknowledgedAtMs: in(-15 * time.Minute)}}
 		},
+		"CadastreTroubleAhead": func(_ *Reading, m *clusterpb.Member) {
+			var w Watch
+			w.SetRehearsed([]*clusterpb.NodeFinding{{About: "acme", Text: "it runs out of credit"}})
+			m.Health.Findings = w.Findings()
+		},
 		"CadastreUpgradeUnfinished": func(r *Reading, _ *clusterpb.Member) {
 			for _, m := range r.Members.GetMembers() {
 				m.Health.FeatureLevel = 5

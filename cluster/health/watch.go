@@ -94,11 +94,21 @@ func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) 
 	}
 }
 
-// SetRehearsed replaces the findings of the weekly rehearsal.
+// SetRehearsed replaces the findings of the weekly rehearsal, and gives them its alert and urgency.
 func (w *Watch) SetRehearsed(findings []*clusterpb.NodeFinding) {
+	for _, f := range findings {
+		f.Alert, f.Urgency = "CadastreTroubleAhead", Soon
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.rehearsed = findings
+}
+
+// CountRehearsed returns how many findings SetRehearsed was given.
+func (w *Watch) CountRehearsed() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return len(w.rehearsed)
 }
 
 // Findings returns those of the last sample and rehearsal, which the caller must not change.
