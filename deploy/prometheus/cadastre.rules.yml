@@ -293,6 +293,13 @@ groups:
           summary: "{{ $labels.instance }} has saved no backup for more than a day"
           description: "Run `cadastre status` to see why. Check that the backup directory exists, is writable and has space. See docs/operators/backup.md."
 
+      - alert: CadastreTroubleAhead
+        expr: cadastre_rehearsal_findings > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "the weekly rehearsal of {{ $labels.instance }} has failed or finds trouble in the next 30 days"
+          description: "Run `cadastre status` to see the day and what to do. The alert ends within a day after you have dealt with it. See docs/operators/rehearse.md, \"Rehearse every week\"."
+
       - alert: CadastreScrubOverdue
         expr: cadastre_scrub_overdue == 1
         for: 1h
