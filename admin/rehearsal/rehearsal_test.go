@@ -263,6 +263,18 @@ func TestPlantedTroubles(t *testing.T) {
 	}
 }
 
+// TestDelegationsAreWatched has only the signatures of DS records end too soon. Their day depends on
+// how the signer spreads them.
+func TestDelegationsAreWatched(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, setup{leftMinor: 20000, policy: func(p *registry.TLDPolicy) { p.DelegationTTLSeconds = 3 * 86400 }})
+	report := w.rehearse(rehearsal.Job{Days: 20}, "+1d tld apply -f p.toml", func(p *registry.TLDPolicy) { p.Signing.ValidityDays, p.Signing.RefreshDays = 4, 2 })
+	if len(report.Findings) != 1 || report.Findings[0].Kind != calendar.KindSignatures {
+		t.Errorf("findings %+v", report.Findings)
+	}
+	requireFindings(t, report.Without)
+}
+
 func TestAlgorithmRolloverAndNewPrice(t *testing.T) {
 	t.Parallel()
 	for _, server := range []string{"", "192.0.2.53:53"} { // confirmed by staff, and asked by the keeper

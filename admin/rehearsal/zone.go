@@ -9,6 +9,7 @@ import (
 
 	"cadastre/admin/calendar"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/dnswire"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -19,6 +20,9 @@ import (
 // re-signed as usual and shown to the model of caches. As many again are taken if each has a longer
 // TTL than those before it.
 const sampleOwners = 6
+
+// changeBytes is about what the log has for an owner beside its records: its name, a time and lengths.
+const changeBytes = 40
 
 // zoneWatch follows one TLD.
 type zoneWatch struct {
@@ -38,7 +42,7 @@ type zoneWatch struct {
 	// keys has how people know each key, by its id.
 	keys map[string]*knownKey
 	// surveyed are the tags of the DNSKEY set when the whole zone was last looked at. It had so many
-	// signatures then, at owners of so many bytes.
+	// signatures then, whose renewal writes so many bytes to the log.
 	surveyed                []uint16
 	signatures, signedBytes int64
 	resigned                float64
@@ -188,6 +192,7 @@ func (r *run) tend(z *zoneWatch) (moved bool) {
 func (r *run) survey(tx *store.ReadTx, z *zoneWatch) {
 	z.surveyed, z.signatures, z.signedBytes = z.sample.KeyTags(), 0, 0
 	var orphans int64
+	logsSignaturesOnly := tx.FeatureLevel() >= registry.LevelLargeZones
 	count := func(rrs []byte) bool {
 		before, hasKey := z.signatures, false
 		caches.EachSignature(rrs, func(tag uint16, _ uint32) {
@@ -195,7 +200,11 @@ func (r *run) survey(tx *store.ReadTx, z *zoneWatch) {
 			hasKey = hasKey || slices.Contains(z.surveyed, tag)
 		})
 		if z.signatures > before {
-			if z.signedBytes += int64(len(rrs)); !hasKey {
+			size := len(rrs)
+			if logsSignaturesOnly {
+				size = len(dnswire.Signatures(rrs))
+			}
+			if z.signedBytes += int64(size + changeBytes); !hasKey {
 				orphans++
 			}
 		}
