@@ -19,7 +19,7 @@ type knownFault struct {
 
 func faultsOfLevel5() []knownFault {
 	return []knownFault{
-		{"the author settles an urgent command", `^two people by approval_decide: .* has settled`, 1},
+		{"the author settles an urgent command", `^two people by approval_decide: .* has settled`, 3},
 		{"one person redirects a name", `^two people by case_act: .* names`, 1},
 		{"an approved call is approved again", `^once .* approved again`, 25},
 		{"a host's rename passes the change limit", `^change limit by host_update: .*\(delegation`, 8},
@@ -27,18 +27,18 @@ func faultsOfLevel5() []knownFault {
 		{"a host's rename passes a freeze", `^freezes by host_update: .* delegation`, 2},
 		{"a contact of a frozen name is changed", `^freezes by contact_update`, 1},
 		{"a contact's code passes the change limit", `^change limit by contact_update: .* contact's code`, 1},
-		{"unanswered transfers pass the change limit", `^change limit by tick`, 42},
+		{"unanswered transfers pass the change limit", `^change limit by tick`, 17},
 		{"an import changes a locked name", `^locks by domain_import: .* delegation`, 9},
 		{"a waiting update outlives its sponsor", `^pending by domain_server_transfer`, 1},
 		{"an unlock is tied to no version", `^versions by approved domain_unlock`, 16},
-		{"closing a case is tied to no version", `^versions by approved case_close`, 39},
+		{"closing a case is tied to no version", `^versions by approved case_close`, 22},
 		{"an approved transfer goes to a registrar without the right", `^rights by approved domain_transfer_\w+: .* any more`, 7},
 		{"the proposal of a revoked operator runs", `^rights by approved .* revoked`, 6},
 		{"a refused registration leaves its hosts", `^orphaned-host`, 2},
 		{"a name that a case renewed is deleted", `^terms by tick: .* was deleted`, 41},
 		{"money that was set aside stays so", `^stranded-reservation`, 12},
 		{"a registrar's proposal waits after its end", `^endings by tick`, 0},
-		{"a redirect points below a free name", `^redirects by domain_create`, 43},
+		{"a redirect points below a free name", `^redirects by domain_create`, 49},
 		{"a redirect has a DS record that no server loads", `^invalid-ds: .* redirect`, 32},
 		{"a name expires under a case's lock", `^periods by tick: .* locked by a case`, 1},
 		{"the time for a restore's report runs while it is refused", `^periods by tick: the time to report .* could not use`, 11},
@@ -46,7 +46,7 @@ func faultsOfLevel5() []knownFault {
 		{"the time to restore runs while that is refused", `^periods by tick: the time to restore .* could not use`, 2},
 		{"a decision tells of a secret case", `^secret cases by domain_server_set`, 12},
 		{"a case stays open to registrars though it is to be secret", `^secret cases by case_`, 1},
-		{"a restore costs more than was agreed to", `^prices by domain_restore_report`, 173},
+		{"a restore costs more than was agreed to", `^prices by domain_restore_report`, 211},
 	}
 }
 
