@@ -133,6 +133,7 @@ func smallLists() map[protoreflect.Name]string {
 		"ZoneImport":      "a result for each command of the request",
 		"TmchStatus":      "four lists, and some lines for each TLD in its launch",
 		"TmchEntries":     "one page of short entries",
+		"AbuseReports":    "one page of maxAbusePage reports",
 		"CountMisfits":    "a row for each setting",
 		"ZoneSecondaries": "the secondaries in the node's configuration file",
 		"ReadObject":      "the facts of one object",

@@ -90,7 +90,7 @@ func composeForCustomer(o *ordering, i *orderItem) error {
 	return nil
 }
 
-// offerText says whether the name that the form opens with is available, and at what price.
+// offerText tells the clerk whether the name that the form opens with is available, and at what price.
 func (o *ordering) offerText() string {
 	i := &orderItem{name: o.value("name")}
 	err := o.within(func() error {

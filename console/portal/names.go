@@ -90,7 +90,7 @@ func registrarFacts(tx *store.ReadTx, id registry.RegistrarID) []string {
 	return []string{string(id)}
 }
 
-// states says whether the name works, and then what else holds for it. All follows from statuses
+// states describes whether the name works, and then what else holds for it. All follows from statuses
 // that the public sees too.
 func (v *visit) states(d *registry.Domain) []string {
 	key := "state.active"
