@@ -88,6 +88,7 @@ func (c *content) registrar(r *registry.Registrar) {
 			account.Currency = r.Currency
 		}
 		w.extra("currency", account.Currency)
+		c.notHeld.count("mark of the house registrar ("+string(r.ID)+")", r.House)
 		c.notHeld.count("registrars' billing details", r.Billing != nil)
 		c.notHeld.add("registrars' accounts in other currencies than the TLD's", uint64(len(r.OtherAccounts)))
 		c.notHeld.count("registrars' opt-outs from automatic updates", r.NoAutomation)

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"time"
 
 	"cadastre/fsm/fsmpb"
@@ -92,7 +93,7 @@ func (r *applier) judge(c change) error {
 	}
 	switch r.party {
 	case byRegistrar:
-		return r.judgeRegistrar(c.reach(r, e))
+		return cmp.Or(r.judgeRegistrar(c.reach(r, e)), r.requireNoSecondPerson(c))
 	case byAutomation:
 		return r.judgeAutomation(c.reach(r, e))
 	case byImport:

@@ -105,14 +105,3 @@ func (r *applier) requireNoAgentName(p *registry.Person) error {
 	}
 	return nil
 }
-
-// requireOtherReviewer keeps staff from passing their own order through manual review while the
-// two-person rule covers names.
-func (r *applier) requireOtherReviewer(request *fsmpb.Command) error {
-	if staff := request.GetActor().GetStaff(); staff != "" && staff == r.actor.GetId() {
-		if rules := r.tx.ApprovalRules(); rules.Asks(registry.ApproveNames) {
-			return refuse(registry.CodeAuthorization, "proposal", "", "you gave this order yourself: a second person must approve it")
-		}
-	}
-	return nil
-}

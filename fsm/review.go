@@ -33,6 +33,12 @@ func (r *applier) needsStaff(tld *registry.TLD, need registry.StaffNeed, registr
 // pend returns what is to wait with its domain, and adds it to the proposals, where staff finds it.
 func (r *applier) pend(tld *registry.TLD, need registry.StaffNeed, command *fsmpb.Command) (*registry.PendingAction, error) {
 	p := &registry.Proposal{Group: registry.ApproveRegistration, State: registry.ProposalWaits, Author: string(r.registrarID()), At: r.tx.LeaderNow(), Command: marshal(command)}
+	if r.actor.GetStaff() != "" {
+		var err error
+		if p.TokenCreator, err = r.tokenCreator(); err != nil {
+			return nil, err
+		}
+	}
 	if err := r.addProposal(p); err != nil {
 		return nil, err
 	}
@@ -45,7 +51,7 @@ func (r *applier) pend(tld *registry.TLD, need registry.StaffNeed, command *fsmp
 }
 
 // staffNeedOf returns for which part of an update staff is asked, 0 for none. A registrar that
-// changes too much within an hour waits as well.
+// changes too much within an hour waits as well, and so does an order that takes a second person.
 func (r *applier) staffNeedOf(tld *registry.TLD, old, next *registry.Domain, setsAuthInfo bool) registry.StaffNeed {
 	if !r.has(registry.LevelGate) {
 		return r.staffNeedOfCommand(tld, old, next, setsAuthInfo)
@@ -53,7 +59,7 @@ func (r *applier) staffNeedOf(tld *registry.TLD, old, next *registry.Domain, set
 	c := &domainChange{old: old, next: next}
 	reached := c.reach(r, c.effects())
 	found := r.reviewOf(&reached)
-	if found.need == 0 && found.isOverLimit {
+	if found.need == 0 && (found.isOverLimit || r.orderNeedsSecondPerson(c)) {
 		return registry.NeedDelegation
 	}
 	return found.need

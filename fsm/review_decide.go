@@ -36,7 +36,7 @@ func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 	if slices.Contains(d.Pending.ApprovedBy, r.actor.GetId()) {
 		return false, refuse(registry.CodeStatusProhibits, "proposal", "", "you have already approved this: a second person must approve it too")
 	}
-	if err := r.requireOtherReviewer(proposedCommand(p)); err != nil {
+	if err := r.requireOtherReviewer(p); err != nil {
 		return false, err
 	}
 	if err := r.requireOwnToken(); err != nil && tld.Policy.Approval.People > 1 {

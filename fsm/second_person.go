@@ -142,9 +142,9 @@ func approvalGroups(command *fsmpb.Command, rules *registry.ApprovalRules) []reg
 		return []registry.ApprovalGroup{registry.ApproveTLD, registry.ApproveNames}
 	default:
 		if group := otherApprovalGroup(command, rules); group != 0 {
-			return []registry.ApprovalGroup{group}
+			return append(accessGroups(command), group)
 		}
-		return nil
+		return accessGroups(command)
 	}
 	var groups []registry.ApprovalGroup
 	if len(c.GetRemoveStatuses()) > 0 {

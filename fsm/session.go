@@ -110,6 +110,9 @@ func (r *applier) actingPerson() (*registry.Person, bool) {
 	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
 		return r.tx.ConsolePerson("", r.actor.GetId())
 	}
+	if staff := r.actor.GetStaff(); staff != "" {
+		return r.tx.ConsolePerson("", staff)
+	}
 	return r.tx.ConsolePerson(r.registrarID(), r.actor.GetPerson())
 }
 

@@ -87,6 +87,23 @@ func TestReportsNeedAPinnedCertificate(t *testing.T) {
 	}
 }
 
+func TestReportsAreNotForARegistrarInTesting(t *testing.T) {
+	w := newWorld(t, func(cfg *rdap.Config) {
+		st, _ := cfg.Viewer.(*store.Store)
+		if err := st.Update(func(tx *store.Tx) error {
+			tx.BeginEntry(2, 1)
+			tx.PutRegistrar(&registry.Registrar{ID: "reg-c", ROID: "R3-REG", State: registry.RegistrarTesting, CertificateSHA256: [][]byte{otherFingerprint}})
+			tx.EndEntry()
+			return nil
+		}); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if out := w.ask(reportPath, "reg-c", otherFingerprint); out.Code != http.StatusForbidden || !strings.Contains(out.Body.String(), "not activated") {
+		t.Errorf("it is answered %d: %s", out.Code, out.Body)
+	}
+}
+
 // slow holds back long views until it is let go.
 type slow struct {
 	*store.Store

@@ -112,7 +112,7 @@ func TestNamesThatACaseKeepsAreNotFreeInTheRebuiltRegistry(t *testing.T) {
 func TestWhatARoundTripLosesIsCarriedOrCounted(t *testing.T) {
 	old := twoRegistrars(t)
 	old.do("operator", "registrar_update", `"id": "acme", "public": {"abuse_email": "abuse@b.test", "abuse_phone": "+49.5678", "rdap_base_url": "https://rdap.b.test/"}`)
-	old.do("operator", "registrar_update", `"id": "beta", "no_automation": true`)
+	old.do("operator", "registrar_update", `"id": "beta", "no_automation": true, "house": true`)
 	old.listPremium(50000, "gold", "silver", "bronze")
 	old.do("operator", "case_open", `"id": "k1", "type": "urs", "names": ["one.example"]`)
 	old.do("operator", "case_act", `"id": "k1", "redirect": {"names": ["ns1.provider.test", "ns2.provider.test"]}`)
@@ -123,7 +123,7 @@ func TestWhatARoundTripLosesIsCarriedOrCounted(t *testing.T) {
 	s := w.take(deposits(file), migration.Options{}, "one.example\ta case had redirected it")
 	wantAll(t, fmt.Sprint(written.NotHeld), "{names' cases, whose measures become permanent 1}", "{names' rights to a refund in a grace period 2}",
 		"{registrars' opt-outs from automatic updates 1}", "{entries of the list of premium names 3}", "{messages that registrars have not read 2}", "{registrars' balances 2}")
-	wantAll(t, s.Text(""), "1 names' cases", "2 names' rights to a refund", "1 registrars' opt-outs", "3 entries of the list of premium names", "2 registrars' balances")
+	wantAll(t, s.Text(""), "1 mark of the house registrar (beta)", "1 names' cases", "2 names' rights to a refund", "1 registrars' opt-outs", "3 entries of the list of premium names", "2 registrars' balances")
 	w.view(func(tx *store.ReadTx) {
 		r, _ := tx.Registrar("acme")
 		want(t, "abuse@b.test +49.5678 https://rdap.b.test/", r.Public.AbuseEmail, r.Public.AbusePhone, r.Public.RDAPBaseURL)

@@ -92,6 +92,12 @@ func (b *books) onboarding(e *event) {
 		b.require(e, actor.GetStaff() == "" || e.was.hasRole(actor.GetStaff(), registry.SupportRole, ""), onboarding, "%s does not have the role support", actor.GetStaff())
 		b.require(e, actor.GetContact() == "" || !slices.Contains([]string{"domain_create", "domain_renew", "domain_transfer_request"}, e.does), onboarding, "a contact has spent money")
 	}
+	if staff := e.executed.GetActor().GetStaff(); staff != "" && e.approver == "" && e.was.rules.Asks(registry.ApproveNames) {
+		for _, t := range e.touched {
+			isFree := t.old == nil || t.old.Statuses.Has(registry.StatusPendingCreate) || t.effects.has(sponsor)
+			b.require(e, isFree || !t.effects.has(delegation|registrant|holderName|code|ends), twoPeople, "%s alone ordered %v", staff, t.effects)
+		}
+	}
 	if open := e.executed.GetSessionOpen(); registry.LoginWay(open.GetWay()) == registry.LoginByInvitation {
 		b.require(e, e.tx.LoginsOf(registry.RegistrarID(open.GetRegistrar()), open.GetName()).Invitation == nil, onboarding, "an invitation can be used again")
 	}

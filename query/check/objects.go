@@ -28,12 +28,7 @@ func (c *checker) objects() {
 	for _, tld := range c.tx.TLDs() {
 		o.tlds[tld.Name] = tld
 	}
-	for _, registrar := range c.tx.Registrars() {
-		o.registrars[registrar.ID] = true
-		for _, tld := range registrar.TLDs {
-			o.requireTLD("registrar "+string(registrar.ID), tld)
-		}
-	}
+	o.registrarRecords()
 	c.tx.EachDomain(func(d *registry.Domain) bool { o.domain(d); return c.next() })
 	c.tx.EachHost(func(h *registry.Host) bool { o.host(h); return c.next() })
 	c.tx.EachContactFrom("", "", func(contact *registry.Contact) bool { o.contact(contact); return c.next() })
