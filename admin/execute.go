@@ -7,6 +7,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
 )
 
 // Execute commits an operator's command.
@@ -17,6 +18,9 @@ func (s *Service) Execute(ctx context.Context, req *clusterpb.ExecuteRequest) (*
 	}
 	if err := cluster.CheckReason(command.GetReason()); err != nil {
 		return nil, err
+	}
+	if person := cluster.CallerRoles(ctx); person.IsOutsider() && command.GetAllocationTokenCreate() == nil { // the refusals below tell of the cluster
+		return nil, cluster.Refuse(registry.CodeAuthorization, "role", person.Name, "the role auction allows no command but a token for the winner of an auction")
 	}
 	if err := s.checkRecipients(command.GetTldPut()); err != nil {
 		return nil, err

@@ -132,6 +132,7 @@ func smallLists() map[protoreflect.Name]string {
 		"KeyList": oneZone, "KeyRoll": oneZone, "KeyImport": oneZone,
 		"ZoneImport":      "a result for each command of the request",
 		"TmchStatus":      "four lists, and some lines for each TLD in its launch",
+		"Auctions":        "at most 1,000 rows, each of a bounded size",
 		"TmchEntries":     "one page of short entries",
 		"AbuseReports":    "one page of maxAbusePage reports",
 		"CountMisfits":    "a row for each setting",

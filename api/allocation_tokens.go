@@ -18,9 +18,11 @@ import (
 func allocationTokenRoutes() []route {
 	return []route{
 		handle("GET /v1/allocation-tokens", "listAllocationTokens", "List allocation tokens", access{staff: registry.ViewerRole}, listAllocationTokens),
-		handle("POST /v1/allocation-tokens", "createAllocationToken", "Create an allocation token (RFC 8495)", access{staff: registry.PolicyRole, scoped: true}, createAllocationToken).
-			created().showsSecret().explained("Give either name or tld."),
+		handle("POST /v1/allocation-tokens", "createAllocationToken", "Create an allocation token (RFC 8495)", access{staff: registry.PolicyRole, scoped: true, auction: true}, createAllocationToken).
+			created().showsSecret().explained("Give either name or tld. The role auction allows a token with auction, and without price, discount_percent and unlocks_reserved."),
 		handle("DELETE /v1/allocation-tokens/{id}", "revokeAllocationToken", "Revoke an allocation token", access{staff: registry.PolicyRole}, revokeAllocationToken),
+		handle("GET /v1/auctions", "listAuctions", "List the names that are held for an auction", access{staff: registry.ViewerRole, scoped: true, auction: true}, listAuctions).
+			explained("They come by TLD and name. The role auction allows this."),
 	}
 }
 
@@ -100,4 +102,24 @@ func revokeAllocationToken(c *call, in *revokeAllocationTokenInput) (*Outcome, e
 		return nil, cmp.Or(err, notFound("token", in.ID))
 	}
 	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenRevoke{AllocationTokenRevoke: revoke}})
+}
+
+type listAuctionsInput struct {
+	TLD registry.DomainName `query:"tld" doc:"Only those of this TLD."`
+	paging
+}
+
+func listAuctions(c *call, in *listAuctionsInput) (*Page[jsondoc.Auction], error) {
+	after, err := in.key()
+	if err != nil {
+		return nil, err
+	}
+	if _, err := registry.ParseDomainName(after); after != "" && err != nil {
+		return nil, errCursor()
+	}
+	response, err := c.admin().Auctions(c.ctx, &clusterpb.AuctionsRequest{Tld: string(in.TLD), After: after, Limit: uint32(in.size())})
+	if err != nil {
+		return nil, err
+	}
+	return &Page[jsondoc.Auction]{Items: converted(response.GetAuctions(), jsondoc.AuctionOf), Next: cursorOf(response.GetNext())}, nil
 }

@@ -12,7 +12,7 @@ import (
 )
 
 func eventRoutes() []route {
-	everybody := access{staff: registry.ViewerRole, scoped: true, zone: true, people: registry.RegistrarRoles()}
+	everybody := access{staff: registry.ViewerRole, scoped: true, zone: true, auction: true, people: registry.RegistrarRoles()}
 	return []route{
 		handle("GET /v1/events", "listEvents", "Read what has happened, in order and without gaps", everybody, listEvents).
 			explained("Callers see only what is theirs. A cursor works on every node. One that is too old or from before a restore gets the status 410, " +

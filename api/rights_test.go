@@ -61,6 +61,7 @@ func rightsOfRoutes() []right {
 		{"POST /v1/contacts/spare-a/erasure", why, "contact erase spare-a --reason test --yes", ""},
 		{"GET /v1/erasures", "", "contact erasures", ""},
 		{"GET /v1/allocation-tokens", "", "token list", ""},
+		{"GET /v1/auctions", "", "token auctions", ""},
 		{"POST /v1/allocation-tokens", `{"tld": "example"}`, "token create --tld example", ""},
 		{"DELETE /v1/allocation-tokens/TOKEN", "", "token revoke TOKEN", ""},
 		{"POST " + domain + "/server-transfer", `{"to": "nobody", "reason": "test"}`, "domain transfer meadow.example --to nobody --reason test", ""},

@@ -91,6 +91,8 @@ type access struct {
 	scoped bool
 	// zone also admits those who have only the role zone.
 	zone bool
+	// auction also admits those who have only the role auction.
+	auction bool
 	// house admits staff only for the house registrar.
 	house bool
 	// people has the roles of which a registrar's people need one.
@@ -119,7 +121,9 @@ func (a access) check(p *registry.Person) error {
 		return forbidden("this is for the people of registrars")
 	case p.ReadsZoneOnly() && !a.zone:
 		return forbidden("the role zone allows only GET /v1/events?zone=TLD")
-	case a.staff != registry.ViewerRole && !p.Has(a.staff):
+	case p.Has(registry.AuctionRole) && !a.auction:
+		return forbidden("the role auction allows only GET /v1/events, GET /v1/auctions and POST /v1/allocation-tokens")
+	case a.staff != registry.ViewerRole && !p.Has(a.staff) && !p.Has(registry.AuctionRole):
 		return forbidden("this needs the role " + a.staff.String())
 	case len(p.TLDs) > 0 && !a.scoped:
 		return forbidden("your roles are for some TLDs only, and this is about all of them")

@@ -156,6 +156,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_Erasures_FullMethodName,
 	clusterpb.Admin_Retention_FullMethodName,
 	clusterpb.Admin_AllocationTokens_FullMethodName,
+	clusterpb.Admin_Auctions_FullMethodName,
 	clusterpb.Admin_Applications_FullMethodName,
 	clusterpb.Admin_ListRevoked_FullMethodName,
 	clusterpb.Admin_ListPeople_FullMethodName,

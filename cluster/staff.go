@@ -58,6 +58,8 @@ func admitStaff(person *registry.Person, name, method string, needs registry.Per
 		return nil
 	case person.ReadsZoneOnly() && method != clusterpb.Admin_Events_FullMethodName && method != clusterpb.Admin_StateHash_FullMethodName:
 		return Refuse(registry.CodeAuthorization, "role", name, "the role zone allows only this: cadastre events --zone TLD")
+	case person.Has(registry.AuctionRole) && !slices.Contains(methodsOfAuctions, method):
+		return Refuse(registry.CodeAuthorization, "role", name, "the role auction allows only these: cadastre events, cadastre token auctions, cadastre token create --auction")
 	case needs != 0 && !person.Has(needs):
 		return Refuse(registry.CodeAuthorization, "role", needs.String(), fmt.Sprintf("this needs the role %s, which %s does not have; see: cadastre person list", needs, name))
 	case needs != 0 && len(person.TLDs) > 0:
@@ -67,6 +69,14 @@ func admitStaff(person *registry.Person, name, method string, needs registry.Per
 	default:
 		return nil
 	}
+}
+
+// methodsOfAuctions are the calls of those who have the role auction.
+var methodsOfAuctions = []string{
+	clusterpb.Admin_Auctions_FullMethodName,
+	clusterpb.Admin_Events_FullMethodName,  // shows those of auctions
+	clusterpb.Admin_Execute_FullMethodName, // judged where it is applied
+	clusterpb.Admin_StateHash_FullMethodName,
 }
 
 // methodsOfOneTLD are the calls whose requests say which TLD they are about, or that show nothing
@@ -81,6 +91,7 @@ var methodsOfOneTLD = []string{
 	clusterpb.Admin_MailSettings_FullMethodName, // only the caller's
 	clusterpb.Admin_StateHash_FullMethodName,
 	clusterpb.Admin_ListTLDs_FullMethodName, // shows the caller's
+	clusterpb.Admin_Auctions_FullMethodName, // shows the caller's
 	clusterpb.Admin_GetTLD_FullMethodName,
 	clusterpb.Admin_ListLabels_FullMethodName,
 	clusterpb.Admin_CountMisfits_FullMethodName,
@@ -123,7 +134,7 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	var subject string
 	switch r := request.(type) {
 	case *clusterpb.ExecuteRequest, *clusterpb.HouseOrderRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
-		*clusterpb.SearchRequest, *clusterpb.APITokensRequest, *clusterpb.EventsRequest, *clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
+		*clusterpb.AuctionsRequest, *clusterpb.SearchRequest, *clusterpb.APITokensRequest, *clusterpb.EventsRequest, *clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
 		return nil
 	case *clusterpb.MailSettingsRequest:
 		if own := string(registry.StaffRecipient(Caller(ctx).Name)); r.GetRecipient() != own {

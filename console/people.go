@@ -189,6 +189,7 @@ func personFields(p *registry.Person, isAnyKind bool) []field {
 			{"viewer", "viewer: reads, as all staff do"}, {"support", "support: locks, holds and cases"}, {"policy", "policy: TLDs, lists, launches and registrars"},
 			{"finance", "finance: deposits and credit"}, {"keeper", "keeper (administrator): users, keys and nodes"},
 			{"zone", "zone: for outsiders, who read nothing but the changes of zones"},
+			{"auction", "auction: for an outside service, which only names the winners of auctions"},
 		}
 	}
 	if p.Registrar != "" || isAnyKind {

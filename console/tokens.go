@@ -22,6 +22,7 @@ import (
 func tokenRoutes() []route {
 	return []route{
 		{Path: "/tokens", Access: access{Staff: registry.ViewerRole}, List: listTokens},
+		{Path: auctionsPath, Access: access{Staff: registry.ViewerRole, Scoped: true}, List: listAuctions},
 		{Path: "/tokens/new", Access: access{Staff: registry.PolicyRole}, Change: makeToken},
 		{Path: "/tokens/revoke", Access: access{Staff: registry.PolicyRole}, Change: revokeTokens},
 	}
@@ -67,7 +68,7 @@ func tokenGives(t *registry.AllocationToken) string {
 func listTokens(req *request) (*list, error) {
 	first, search := link{Text: "Create an allocation token", URL: "/tokens/new", Main: true}, strings.ToLower(req.value("q"))
 	l := &list{
-		Head:    head{Title: "Allocation tokens", Actions: []link{first}, Subtitle: "An allocation token lets a registrar have a reserved name, or a name at another price. Only its hash is kept."},
+		Head:    head{Title: "Allocation tokens", Actions: []link{{Text: "Auctions", URL: auctionsPath}, first}, Subtitle: "An allocation token lets a registrar have a reserved name, or a name at another price. Only its hash is kept."},
 		Filters: []field{{Name: "q", Label: "Hash, name or registrar"}}, Empty: "There is no such token.", First: first,
 		Bulk: []link{{Text: "Revoke", URL: "/tokens/revoke"}},
 		Columns: []column{{Name: "id", Label: "Hash"}, {Name: "for", Label: "For"}, {Name: "registrar", Label: "Registrar"}, {Name: "gives", Label: "Gives"},

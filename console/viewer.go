@@ -23,7 +23,7 @@ func (w *viewer) isStaff() bool { return w.Registrar == "" }
 // has reports whether the viewer has the role, or one that includes it.
 func (w *viewer) has(role registry.PersonRole) bool {
 	if w.isStaff() {
-		return role == registry.ViewerRole && !w.ReadsZoneOnly() || w.Has(role)
+		return role == registry.ViewerRole && !w.IsOutsider() || w.Has(role)
 	}
 	return w.Has(role) || w.Has(registry.ManagerRole) && slices.Contains(registry.RegistrarRoles(), role)
 }

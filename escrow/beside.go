@@ -62,7 +62,7 @@ func (c *content) countBeside() {
 		c.notHeld.count("allocation tokens", c.hasHappened(t.CreatedAt) && !isOver && (t.TLD == c.tld.Name || t.Name != "" && t.Name.Parent() == c.tld.Name))
 		return c.canContinue()
 	})
-	c.tx.EachReleasedName(c.tld.Name, func(n *registry.ReleasedName) bool {
+	c.tx.EachReleasedName(c.tld.Name, "", func(n *registry.ReleasedName) bool {
 		c.notHeld.count("auctions and drop fees of purged names", c.hasHappened(n.PurgedAt))
 		return c.canContinue()
 	})

@@ -93,7 +93,7 @@ func (r *applier) awardName(token *registry.AllocationToken) error {
 		return refuse(registry.CodeObjectExists, "name", string(name), "the name is registered: ask for a token after the event auction.opened, and before the winner has registered it")
 	case held == nil:
 		return refuse(registry.CodeStatusProhibits, "name", string(name), "the name is not held for an auction, or no longer")
-	case !policy.IsOpenAfterDrop(r.tx, tld, name, r.now):
+	case !policy.IsOpenAfterDrop(r.tx, tld, name, r.now) || r.tx.IsInCase(name):
 		return refuse(registry.CodeStatusProhibits, "name", string(name), "the registry has withdrawn the name, so that the winner could not register it")
 	case token.ValidUntil.After(policy.AddDays(r.now, policy.MaxAuctionDays)):
 		return refuse(registry.CodeParameterRange, "valid_until", token.ValidUntil.Format(time.RFC3339), "a winner's token is valid for at most %d days", policy.MaxAuctionDays)
@@ -111,6 +111,11 @@ func (r *applier) awardName(token *registry.AllocationToken) error {
 	held.FreeAt, held.AsOf, held.WinnerSHA256 = later(until, token.ValidUntil), r.now, token.SHA256
 	r.tx.PutReleasedName(held)
 	return nil
+}
+
+// namesWinnerOnly reports whether a token gives nothing but a name that is held for an auction.
+func namesWinnerOnly(c *fsmpb.AllocationTokenCreate) bool {
+	return c.GetAuction() && c.PriceMinor == nil && c.GetDiscountPercent() == 0 && !c.GetUnlocksReserved()
 }
 
 // requireDropFeeAgreed refuses a create that would be charged a drop fee without naming any fee.

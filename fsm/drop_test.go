@@ -9,6 +9,8 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/query/events"
+	"cadastre/query/listing"
+	"cadastre/query/search"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -320,4 +322,114 @@ func TestDropFeesMustFall(t *testing.T) {
 	} {
 		s.expect("parameter value r", "operator tld_put @tld.json {%s}", members)
 	}
+}
+
+// TestSecretCaseShowsOnlyWhenTheNameIsTaken compares a name in a secret case with one in none.
+func TestSecretCaseShowsOnlyWhenTheNameIsTaken(t *testing.T) {
+	s := newDropScenario(t, `"auction_days": 3`)
+	purge := s.deleteAfterGrace("plain.example", "secret.example")
+	s.do(`operator! case_open {"id": "K", "type": "court", "secret": true, "names": ["secret.example"]}`)
+	shown := func(name registry.DomainName) (text string) {
+		drop, isListed := s.drop(name)
+		s.view(func(tx *store.ReadTx) {
+			tld, _ := tx.TLDOf(name)
+			_, err := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, OnlyAsks: true})
+			text = fmt.Sprint(isListed, drop.FreeAt, drop.AuctionAt, drop.IsRestorable, policy.ReasonOf(err))
+		})
+		return text
+	}
+	want(s, "in redemption", shown("secret.example"), shown("plain.example"))
+	s.jump(purge.Sub(s.now))
+	want(s, "in the auction", shown("secret.example"), shown("plain.example"))
+	want(s, "auctions", s.auctions(10), "plain.example open, secret.example open")
+	s.expect(answerProhibits, `operator allocation_token_create {"token_sha256": %s, "name": "secret.example", "auction": true}`, sumOf("w"))
+	s.jump(days(3))
+	s.expect(answerRefused, "%s", catch("secret.example"))
+	s.expect(answerDone, "%s", catch("plain.example"))
+}
+
+// auctions reads their list in pages of a size.
+func (s scenario) auctions(size int, tlds ...registry.DomainName) string {
+	var all []string
+	s.view(func(tx *store.ReadTx) {
+		var page []listing.Auction
+		for next, isFirst := registry.DomainName(""), true; isFirst || next != ""; isFirst = false {
+			page, next = listing.Auctions(tx, tlds, next, size)
+			for _, a := range page {
+				all = append(all, string(a.Name)+" "+a.State)
+			}
+		}
+	})
+	return strings.Join(all, ", ")
+}
+
+func TestListOfAuctions(t *testing.T) {
+	s := newDropScenario(t, `"auction_days": 3`)
+	s.jump(s.deleteAfterGrace("a.example", "b.example", "c.example", "d.example", "e.example").Sub(s.now))
+	for _, label := range []string{"b", "c", "e"} {
+		s.do(`operator allocation_token_create {"token_sha256": %s, "name": "%s.example", "auction": true}`, sumOf(label), label)
+	}
+	s.do("%s", catch("c.example", token("c")))
+	s.do(`operator reserved_load {"tld": "example", "labels": ["d"]}`)
+	s.do(`operator allocation_token_revoke {"token_sha256": %s}`, sumOf("e"))
+	for _, size := range []int{1, 2, 5} {
+		want(s, "auctions", s.auctions(size), "a.example open, b.example awarded, c.example registered, d.example withdrawn, e.example open")
+	}
+	want(s, "auctions of another TLD", s.auctions(5, "test"), "")
+	s.jump(days(3))
+	want(s, "auctions after their end", s.auctions(5), "")
+}
+
+func TestRoleOfAnAuctionService(t *testing.T) {
+	s := newDropScenario(t, `"auction_days": 3`)
+	s.jump(s.deleteAfterGrace("gold.example").Sub(s.now))
+	s.expect(answerRefused, `operator person_set {"name": "gavel", "roles": [1, 7]}`)
+	s.do(`operator person_set {"name": "gavel", "roles": [7], "tlds": ["example"]}`)
+	const award = `as-gavel allocation_token_create {"token_sha256": %s, %s}`
+	for _, members := range []string{
+		`"name": "gold.example"`, `"tld": "example"`, `"name": "gold.other", "auction": true`, `"name": "gold.example", "auction": true, "price_minor": 0`,
+		`"name": "gold.example", "auction": true, "discount_percent": 1`, `"name": "gold.example", "auction": true, "unlocks_reserved": true`,
+	} {
+		s.expect("authorization", award, sumOf("w"), members)
+	}
+	s.expect("authorization", `as-gavel tld_put @tld.json {}`)
+	s.expect(answerDone, award, sumOf("w"), `"name": "gold.example", "auction": true, "registrar": "reg-b"`)
+	s.expect(answerDone, "%s", catch("gold.example", token("w")))
+}
+
+func TestVariantPaysTheDropFee(t *testing.T) {
+	const plain, variant = "strasse.example", "xn--strae-oqa.example"
+	for dropped, taken := range map[string]string{plain: variant, variant: plain} {
+		t.Run(dropped, func(t *testing.T) {
+			s := newDropScenario(t, fallingPrice, `"idn_tables": ["und-Latn"]`)
+			s.jump(s.deleteAfterGrace(dropped).Sub(s.now))
+			s.expect(answerRange, "%s", catch(taken, fee(50999)))
+			s.expect(answerDone, "%s", catch(taken, fee(51000)))
+		})
+	}
+}
+
+func TestShownPricesIncludeTheDropFee(t *testing.T) {
+	s := newDropScenario(t, fallingPrice)
+	s.jump(s.deleteAfterGrace("gold.example").Sub(s.now))
+	s.view(func(tx *store.ReadTx) {
+		tld, _ := tx.TLD("example")
+		want(s, "price in the portal", fsm.HousePrice(tx, tld, "reg-b", "gold.example", 1), 51000)
+		if offers := search.Offers(tx, &registry.Person{Registrar: "reg-b"}, "gold.example"); len(offers) != 1 || offers[0].Price != "510.00" {
+			t.Errorf("a search offers %+v", offers)
+		}
+	})
+}
+
+func TestImportCannotTakeANameFromItsAuction(t *testing.T) {
+	s := newDropScenario(t, `"auction_days": 3`)
+	s.jump(s.deleteAfterGrace("gold.example").Sub(s.now))
+	isImported := func() (found bool) {
+		s.run(`operator! object_import {"objects": [{"kind": 1, "key": "gold.example", "roid": "D1-OLD", "sponsor": "reg-a", "expires_at_ms": 4102444800000}]}`)
+		s.view(func(tx *store.ReadTx) { found = tx.HasDomain("gold.example") })
+		return found
+	}
+	want(s, "imported while it is held", isImported(), false)
+	s.jump(days(3))
+	want(s, "imported afterwards", isImported(), true)
 }

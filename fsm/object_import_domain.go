@@ -108,6 +108,7 @@ func (m *importer) requireCurrency(tld *registry.TLD, sponsor registry.Registrar
 // requireFree refuses a name to which somebody has a right here.
 func (m *importer) requireFree(tld *registry.TLD, d *registry.Domain) error {
 	_, isTLD := m.tx.TLD(d.Name)
+	held, _ := policy.HeldName(m.tx, d.Name)
 	var reason string
 	switch {
 	case m.tx.HasDomain(d.Name):
@@ -116,6 +117,8 @@ func (m *importer) requireFree(tld *registry.TLD, d *registry.Domain) error {
 		reason = "the name is a TLD here, or kept for hosts of purged domains"
 	case policy.OwnRecordUnder(&tld.Policy, d.Name) != "":
 		reason = "the policy of the TLD has records at or below the name, which its delegation would hide: remove them from [[records]] first"
+	case held != nil:
+		reason = "the name is held for an auction"
 	case m.tx.IsInCase(d.Name):
 		reason = "an open case keeps the name from being registered"
 	case m.tx.IsAppliedFor(tld.Name, policy.VariantKey(d.Name, d.IDN)):

@@ -58,6 +58,9 @@ func (r *applier) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 	if r.has(registry.LevelEvents) {
 		allowed = append(allowed, registry.ZoneRole)
 	}
+	if r.has(registry.LevelDrops) {
+		allowed = append(allowed, registry.AuctionRole)
+	}
 	if person.Registrar != "" {
 		allowed = registry.RegistrarRoles()
 		if _, found := r.tx.Registrar(person.Registrar); !found {
@@ -67,7 +70,7 @@ func (r *applier) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 	for _, input := range c.GetRoles() {
 		role := registry.PersonRole(min(input, 255))
 		if !slices.Contains(allowed, role) {
-			return nil, refuse(registry.CodeParameterPolicy, "role", role.String(), "the roles of staff are viewer, support, policy, finance, keeper and, from feature level 6 on, zone; those of a registrar's people are technical, billing and manager")
+			return nil, refuse(registry.CodeParameterPolicy, "role", role.String(), "the roles of staff are viewer, support, policy, finance, keeper and, from feature level 6 on, zone and auction; those of a registrar's people are technical, billing and manager")
 		}
 		if !person.Has(role) {
 			person.Roles = append(person.Roles, role)
@@ -90,6 +93,8 @@ func requireEffect(p *registry.Person) error {
 	switch {
 	case p.ReadsZoneOnly() && len(p.Roles) > 1:
 		return refuse(registry.CodeParameterPolicy, "role", registry.ZoneRole.String(), "this role stands alone: all other roles of staff read everything, also the changes of zones")
+	case p.Has(registry.AuctionRole) && len(p.Roles) > 1:
+		return refuse(registry.CodeParameterPolicy, "role", registry.AuctionRole.String(), "this role stands alone: it is for an outside service, and the role policy includes all that it allows")
 	case p.Registrar != "" && len(p.TLDs) > 0:
 		return refuse(registry.CodeParameterPolicy, "tld", string(p.TLDs[0]), "only the roles of staff can be limited to TLDs")
 	case p.Registrar == "" && len(p.CertificateSHA256) > 0:

@@ -33,7 +33,14 @@ func requireRoleOf(tx *store.ReadTx, operator string, command *fsmpb.Command, fr
 	if person.ReadsZoneOnly() {
 		return refuse(registry.CodeAuthorization, "role", operator, "the role zone allows no command")
 	}
-	for _, role := range rolesFor(command, from) {
+	needed := rolesFor(command, from)
+	if person.Has(registry.AuctionRole) {
+		if !namesWinnerOnly(command.GetAllocationTokenCreate()) {
+			return refuse(registry.CodeAuthorization, "role", operator, "the role auction allows only a token for the winner of an auction, at the usual price and without opening reserved names")
+		}
+		needed = nil
+	}
+	for _, role := range needed {
 		if !person.Has(role) {
 			return refuse(registry.CodeAuthorization, "role", role.String(), "this needs the role %s, which %s does not have; see: cadastre person list", role, operator)
 		}

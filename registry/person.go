@@ -23,6 +23,9 @@ const (
 	// ZoneRole is for outsiders, such as abuse researchers. It stands alone, and reads nothing but the
 	// changes of zones.
 	ZoneRole PersonRole = 6
+	// AuctionRole is for an outside auction service. It stands alone, follows the names that are held
+	// for an auction, and asks for their winners' tokens.
+	AuctionRole PersonRole = 7
 	// TechnicalRole has the names and messages of a registrar, BillingRole its money, ManagerRole
 	// both and its people.
 	TechnicalRole PersonRole = 10
@@ -53,6 +56,8 @@ func (r PersonRole) String() string {
 		return "keeper"
 	case ZoneRole:
 		return "zone"
+	case AuctionRole:
+		return "auction"
 	case TechnicalRole:
 		return "technical"
 	case BillingRole:
@@ -66,12 +71,12 @@ func (r PersonRole) String() string {
 
 // ParsePersonRole is the inverse of String.
 func ParsePersonRole(text string) (PersonRole, error) {
-	for _, role := range slices.Concat(StaffRoles(), []PersonRole{ZoneRole}, RegistrarRoles()) {
+	for _, role := range slices.Concat(StaffRoles(), []PersonRole{ZoneRole, AuctionRole}, RegistrarRoles()) {
 		if role.String() == text {
 			return role, nil
 		}
 	}
-	return 0, &Error{Code: CodeParameterSyntax, Field: "role", Value: text, Reason: "a role is viewer, support, policy, finance, keeper or zone; of a registrar's people technical, billing or manager"}
+	return 0, &Error{Code: CodeParameterSyntax, Field: "role", Value: text, Reason: "a role is viewer, support, policy, finance, keeper, zone or auction; of a registrar's people technical, billing or manager"}
 }
 
 // Others is the name under which it is kept what staff may do of whom the registry knows nothing.
@@ -98,10 +103,13 @@ type Person struct {
 // Has reports whether the person has the role.
 func (p *Person) Has(role PersonRole) bool { return slices.Contains(p.Roles, role) }
 
-// ReadsZoneOnly reports whether the person, unlike all other staff, may not read the registry.
+// IsOutsider reports whether the person, unlike all other staff, may not read the registry.
+func (p *Person) IsOutsider() bool { return p.Has(ZoneRole) || p.Has(AuctionRole) }
+
+// ReadsZoneOnly reports whether the person is an outsider who follows the changes of zones.
 func (p *Person) ReadsZoneOnly() bool { return p.Has(ZoneRole) }
 
 // SeesZone reports whether the person may follow the changes of a TLD's zone.
 func (p *Person) SeesZone(tld DomainName) bool {
-	return p.Registrar == "" && (len(p.TLDs) == 0 || slices.Contains(p.TLDs, tld))
+	return p.Registrar == "" && !p.Has(AuctionRole) && (len(p.TLDs) == 0 || slices.Contains(p.TLDs, tld))
 }

@@ -1,6 +1,10 @@
 package store
 
-import "cadastre/registry"
+import (
+	"slices"
+
+	"cadastre/registry"
+)
 
 // Cases and what they are about.
 const (
@@ -78,6 +82,11 @@ func (tx *ReadTx) OpenCases() uint64 { return tx.counted(tableMeta.key().tail(me
 // it.
 func (tx *ReadTx) IsInCase(name registry.DomainName) bool {
 	return tx.HasOpenCases() && (tx.anyRow(tableNameCase.key().str(string(name))) || tx.servesRedirect(name))
+}
+
+// IsInKnownCase is IsInCase without the secret cases about the name.
+func (tx *ReadTx) IsInKnownCase(name registry.DomainName) bool {
+	return slices.ContainsFunc(tx.CasesOf(name), func(c *CaseFile) bool { return !c.IsSecret }) || tx.servesRedirect(name)
 }
 
 // CasesOf returns the open cases about a name, by id.

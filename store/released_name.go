@@ -75,9 +75,10 @@ func (tx *ReadTx) ReleasedName(name registry.DomainName) (*registry.ReleasedName
 	return decodeReleasedName(value), true
 }
 
-// EachReleasedName calls fn for those of the TLD, by name, until it returns false.
-func (tx *ReadTx) EachReleasedName(tld registry.DomainName, fn func(*registry.ReleasedName) bool) {
-	tx.scan(tableReleasedName.key().str(string(tld)), nil, func(_, value []byte) bool { return fn(decodeReleasedName(value)) })
+// EachReleasedName calls fn for those of the TLD that sort after a name, until it returns false.
+func (tx *ReadTx) EachReleasedName(tld, after registry.DomainName, fn func(*registry.ReleasedName) bool) {
+	start := append(tableReleasedName.key().str(string(tld)).tail(string(after)), 0)
+	tx.scan(tableReleasedName.key().str(string(tld)), start, func(_, value []byte) bool { return fn(decodeReleasedName(value)) })
 }
 
 // EachReleasedVariant calls fn for the released names with the variant key, until it returns false.

@@ -54,3 +54,17 @@ func AllocationTokenOf(t *clusterpb.AllocationToken) AllocationToken {
 	}
 	return d
 }
+
+// Auction is a name that is held for an auction.
+type Auction struct {
+	Name     string `json:"name"`
+	State    string `json:"state" doc:"It is open, awarded while a winner's token is usable, registered, or withdrawn by the registry."`
+	OpenedAt string `json:"opened_at"`
+	FreeAt   string `json:"free_at" doc:"When the hold ends."`
+	TokenID  string `json:"token_id" doc:"The id of the latest winner's token, empty if there is none."`
+}
+
+// AuctionOf converts an auction.
+func AuctionOf(a *clusterpb.Auction) Auction {
+	return Auction{Name: a.GetName(), State: a.GetState(), OpenedAt: Time(a.GetOpenedAtMs()), FreeAt: Time(a.GetFreeAtMs()), TokenID: a.GetTokenId()}
+}

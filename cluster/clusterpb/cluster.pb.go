@@ -151,7 +151,7 @@ func (x Event_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Event_Kind.Descriptor instead.
 func (Event_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239, 0}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242, 0}
 }
 
 // ErrorDetail is a registry.Error; the status message repeats its reason for people.
@@ -11342,6 +11342,199 @@ func (x *ObjectFact) GetValue() string {
 	return ""
 }
 
+type AuctionsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty: all that the caller sees.
+	Tld string `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
+	// The value of next on the page before.
+	After string `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"`
+	// 0, or more than a page holds: a whole page.
+	Limit         uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AuctionsRequest) Reset() {
+	*x = AuctionsRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AuctionsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AuctionsRequest) ProtoMessage() {}
+
+func (x *AuctionsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AuctionsRequest.ProtoReflect.Descriptor instead.
+func (*AuctionsRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{172}
+}
+
+func (x *AuctionsRequest) GetTld() string {
+	if x != nil {
+		return x.Tld
+	}
+	return ""
+}
+
+func (x *AuctionsRequest) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+func (x *AuctionsRequest) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+type AuctionsResponse struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Auctions []*Auction             `protobuf:"bytes,1,rep,name=auctions,proto3" json:"auctions,omitempty"`
+	// Empty on the last page.
+	Next          string `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AuctionsResponse) Reset() {
+	*x = AuctionsResponse{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AuctionsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AuctionsResponse) ProtoMessage() {}
+
+func (x *AuctionsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AuctionsResponse.ProtoReflect.Descriptor instead.
+func (*AuctionsResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
+}
+
+func (x *AuctionsResponse) GetAuctions() []*Auction {
+	if x != nil {
+		return x.Auctions
+	}
+	return nil
+}
+
+func (x *AuctionsResponse) GetNext() string {
+	if x != nil {
+		return x.Next
+	}
+	return ""
+}
+
+// Auction is a listing.Auction. Times are Unix milliseconds.
+type Auction struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	State         string                 `protobuf:"bytes,2,opt,name=state,proto3" json:"state,omitempty"`
+	OpenedAtMs    int64                  `protobuf:"varint,3,opt,name=opened_at_ms,json=openedAtMs,proto3" json:"opened_at_ms,omitempty"`
+	FreeAtMs      int64                  `protobuf:"varint,4,opt,name=free_at_ms,json=freeAtMs,proto3" json:"free_at_ms,omitempty"`
+	TokenId       string                 `protobuf:"bytes,5,opt,name=token_id,json=tokenId,proto3" json:"token_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Auction) Reset() {
+	*x = Auction{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Auction) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Auction) ProtoMessage() {}
+
+func (x *Auction) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Auction.ProtoReflect.Descriptor instead.
+func (*Auction) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
+}
+
+func (x *Auction) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Auction) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *Auction) GetOpenedAtMs() int64 {
+	if x != nil {
+		return x.OpenedAtMs
+	}
+	return 0
+}
+
+func (x *Auction) GetFreeAtMs() int64 {
+	if x != nil {
+		return x.FreeAtMs
+	}
+	return 0
+}
+
+func (x *Auction) GetTokenId() string {
+	if x != nil {
+		return x.TokenId
+	}
+	return ""
+}
+
 type AllocationTokensRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Only the tokens whose hashes sort after these bytes.
@@ -11352,7 +11545,7 @@ type AllocationTokensRequest struct {
 
 func (x *AllocationTokensRequest) Reset() {
 	*x = AllocationTokensRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11364,7 +11557,7 @@ func (x *AllocationTokensRequest) String() string {
 func (*AllocationTokensRequest) ProtoMessage() {}
 
 func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11377,7 +11570,7 @@ func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokensRequest.ProtoReflect.Descriptor instead.
 func (*AllocationTokensRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{172}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *AllocationTokensRequest) GetAfter() []byte {
@@ -11398,7 +11591,7 @@ type AllocationTokensChunk struct {
 
 func (x *AllocationTokensChunk) Reset() {
 	*x = AllocationTokensChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11410,7 +11603,7 @@ func (x *AllocationTokensChunk) String() string {
 func (*AllocationTokensChunk) ProtoMessage() {}
 
 func (x *AllocationTokensChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11423,7 +11616,7 @@ func (x *AllocationTokensChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokensChunk.ProtoReflect.Descriptor instead.
 func (*AllocationTokensChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *AllocationTokensChunk) GetTokens() []*AllocationToken {
@@ -11468,7 +11661,7 @@ type AllocationToken struct {
 
 func (x *AllocationToken) Reset() {
 	*x = AllocationToken{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11480,7 +11673,7 @@ func (x *AllocationToken) String() string {
 func (*AllocationToken) ProtoMessage() {}
 
 func (x *AllocationToken) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11493,7 +11686,7 @@ func (x *AllocationToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationToken.ProtoReflect.Descriptor instead.
 func (*AllocationToken) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *AllocationToken) GetTokenSha256() []byte {
@@ -11635,7 +11828,7 @@ type ApplicationsRequest struct {
 
 func (x *ApplicationsRequest) Reset() {
 	*x = ApplicationsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11647,7 +11840,7 @@ func (x *ApplicationsRequest) String() string {
 func (*ApplicationsRequest) ProtoMessage() {}
 
 func (x *ApplicationsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11660,7 +11853,7 @@ func (x *ApplicationsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsRequest.ProtoReflect.Descriptor instead.
 func (*ApplicationsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ApplicationsRequest) GetTld() string {
@@ -11695,7 +11888,7 @@ type ApplicationsChunk struct {
 
 func (x *ApplicationsChunk) Reset() {
 	*x = ApplicationsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11707,7 +11900,7 @@ func (x *ApplicationsChunk) String() string {
 func (*ApplicationsChunk) ProtoMessage() {}
 
 func (x *ApplicationsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11720,7 +11913,7 @@ func (x *ApplicationsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsChunk.ProtoReflect.Descriptor instead.
 func (*ApplicationsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ApplicationsChunk) GetApplications() []*Application {
@@ -11762,7 +11955,7 @@ type Application struct {
 
 func (x *Application) Reset() {
 	*x = Application{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11774,7 +11967,7 @@ func (x *Application) String() string {
 func (*Application) ProtoMessage() {}
 
 func (x *Application) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11787,7 +11980,7 @@ func (x *Application) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Application.ProtoReflect.Descriptor instead.
 func (*Application) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Application) GetId() string {
@@ -11903,7 +12096,7 @@ type TmchStatusRequest struct {
 
 func (x *TmchStatusRequest) Reset() {
 	*x = TmchStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11915,7 +12108,7 @@ func (x *TmchStatusRequest) String() string {
 func (*TmchStatusRequest) ProtoMessage() {}
 
 func (x *TmchStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11928,7 +12121,7 @@ func (x *TmchStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchStatusRequest.ProtoReflect.Descriptor instead.
 func (*TmchStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
 }
 
 type TmchStatusResponse struct {
@@ -11944,7 +12137,7 @@ type TmchStatusResponse struct {
 
 func (x *TmchStatusResponse) Reset() {
 	*x = TmchStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11956,7 +12149,7 @@ func (x *TmchStatusResponse) String() string {
 func (*TmchStatusResponse) ProtoMessage() {}
 
 func (x *TmchStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11969,7 +12162,7 @@ func (x *TmchStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchStatusResponse.ProtoReflect.Descriptor instead.
 func (*TmchStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *TmchStatusResponse) GetNowMs() int64 {
@@ -12020,7 +12213,7 @@ type TmchList struct {
 
 func (x *TmchList) Reset() {
 	*x = TmchList{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12032,7 +12225,7 @@ func (x *TmchList) String() string {
 func (*TmchList) ProtoMessage() {}
 
 func (x *TmchList) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12045,7 +12238,7 @@ func (x *TmchList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchList.ProtoReflect.Descriptor instead.
 func (*TmchList) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *TmchList) GetList() string {
@@ -12124,7 +12317,7 @@ type LordnSeries struct {
 
 func (x *LordnSeries) Reset() {
 	*x = LordnSeries{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12136,7 +12329,7 @@ func (x *LordnSeries) String() string {
 func (*LordnSeries) ProtoMessage() {}
 
 func (x *LordnSeries) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12149,7 +12342,7 @@ func (x *LordnSeries) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnSeries.ProtoReflect.Descriptor instead.
 func (*LordnSeries) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *LordnSeries) GetTld() string {
@@ -12237,7 +12430,7 @@ type LordnResult struct {
 
 func (x *LordnResult) Reset() {
 	*x = LordnResult{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12249,7 +12442,7 @@ func (x *LordnResult) String() string {
 func (*LordnResult) ProtoMessage() {}
 
 func (x *LordnResult) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12262,7 +12455,7 @@ func (x *LordnResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnResult.ProtoReflect.Descriptor instead.
 func (*LordnResult) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *LordnResult) GetName() string {
@@ -12324,7 +12517,7 @@ type TmchEntriesRequest struct {
 
 func (x *TmchEntriesRequest) Reset() {
 	*x = TmchEntriesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12336,7 +12529,7 @@ func (x *TmchEntriesRequest) String() string {
 func (*TmchEntriesRequest) ProtoMessage() {}
 
 func (x *TmchEntriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12349,7 +12542,7 @@ func (x *TmchEntriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchEntriesRequest.ProtoReflect.Descriptor instead.
 func (*TmchEntriesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *TmchEntriesRequest) GetList() string {
@@ -12376,7 +12569,7 @@ type TmchEntriesResponse struct {
 
 func (x *TmchEntriesResponse) Reset() {
 	*x = TmchEntriesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12388,7 +12581,7 @@ func (x *TmchEntriesResponse) String() string {
 func (*TmchEntriesResponse) ProtoMessage() {}
 
 func (x *TmchEntriesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12401,7 +12594,7 @@ func (x *TmchEntriesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchEntriesResponse.ProtoReflect.Descriptor instead.
 func (*TmchEntriesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *TmchEntriesResponse) GetEntries() []*fsmpb.TmchEntry {
@@ -12419,7 +12612,7 @@ type FeaturesRequest struct {
 
 func (x *FeaturesRequest) Reset() {
 	*x = FeaturesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12431,7 +12624,7 @@ func (x *FeaturesRequest) String() string {
 func (*FeaturesRequest) ProtoMessage() {}
 
 func (x *FeaturesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12444,7 +12637,7 @@ func (x *FeaturesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeaturesRequest.ProtoReflect.Descriptor instead.
 func (*FeaturesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
 }
 
 // MemberFeatures is what a member's program supports, by its own word.
@@ -12464,7 +12657,7 @@ type MemberFeatures struct {
 
 func (x *MemberFeatures) Reset() {
 	*x = MemberFeatures{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12476,7 +12669,7 @@ func (x *MemberFeatures) String() string {
 func (*MemberFeatures) ProtoMessage() {}
 
 func (x *MemberFeatures) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12489,7 +12682,7 @@ func (x *MemberFeatures) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberFeatures.ProtoReflect.Descriptor instead.
 func (*MemberFeatures) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *MemberFeatures) GetNodeId() string {
@@ -12550,7 +12743,7 @@ type FeaturesResponse struct {
 
 func (x *FeaturesResponse) Reset() {
 	*x = FeaturesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12562,7 +12755,7 @@ func (x *FeaturesResponse) String() string {
 func (*FeaturesResponse) ProtoMessage() {}
 
 func (x *FeaturesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12575,7 +12768,7 @@ func (x *FeaturesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeaturesResponse.ProtoReflect.Descriptor instead.
 func (*FeaturesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *FeaturesResponse) GetLevel() uint32 {
@@ -12624,7 +12817,7 @@ type RaiseLevelRequest struct {
 
 func (x *RaiseLevelRequest) Reset() {
 	*x = RaiseLevelRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12636,7 +12829,7 @@ func (x *RaiseLevelRequest) String() string {
 func (*RaiseLevelRequest) ProtoMessage() {}
 
 func (x *RaiseLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12649,7 +12842,7 @@ func (x *RaiseLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseLevelRequest.ProtoReflect.Descriptor instead.
 func (*RaiseLevelRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *RaiseLevelRequest) GetLevel() uint32 {
@@ -12676,7 +12869,7 @@ type RaiseLevelResponse struct {
 
 func (x *RaiseLevelResponse) Reset() {
 	*x = RaiseLevelResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12688,7 +12881,7 @@ func (x *RaiseLevelResponse) String() string {
 func (*RaiseLevelResponse) ProtoMessage() {}
 
 func (x *RaiseLevelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12701,7 +12894,7 @@ func (x *RaiseLevelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseLevelResponse.ProtoReflect.Descriptor instead.
 func (*RaiseLevelResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *RaiseLevelResponse) GetFromLevel() uint32 {
@@ -12726,7 +12919,7 @@ type MaintenanceListRequest struct {
 
 func (x *MaintenanceListRequest) Reset() {
 	*x = MaintenanceListRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12738,7 +12931,7 @@ func (x *MaintenanceListRequest) String() string {
 func (*MaintenanceListRequest) ProtoMessage() {}
 
 func (x *MaintenanceListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12751,7 +12944,7 @@ func (x *MaintenanceListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceListRequest.ProtoReflect.Descriptor instead.
 func (*MaintenanceListRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
 }
 
 type MaintenanceListResponse struct {
@@ -12763,7 +12956,7 @@ type MaintenanceListResponse struct {
 
 func (x *MaintenanceListResponse) Reset() {
 	*x = MaintenanceListResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12775,7 +12968,7 @@ func (x *MaintenanceListResponse) String() string {
 func (*MaintenanceListResponse) ProtoMessage() {}
 
 func (x *MaintenanceListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12788,7 +12981,7 @@ func (x *MaintenanceListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceListResponse.ProtoReflect.Descriptor instead.
 func (*MaintenanceListResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *MaintenanceListResponse) GetMaintenances() []*MaintenanceRecord {
@@ -12807,7 +13000,7 @@ type MaintenanceShowRequest struct {
 
 func (x *MaintenanceShowRequest) Reset() {
 	*x = MaintenanceShowRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12819,7 +13012,7 @@ func (x *MaintenanceShowRequest) String() string {
 func (*MaintenanceShowRequest) ProtoMessage() {}
 
 func (x *MaintenanceShowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12832,7 +13025,7 @@ func (x *MaintenanceShowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceShowRequest.ProtoReflect.Descriptor instead.
 func (*MaintenanceShowRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *MaintenanceShowRequest) GetId() string {
@@ -12853,7 +13046,7 @@ type MaintenanceShowResponse struct {
 
 func (x *MaintenanceShowResponse) Reset() {
 	*x = MaintenanceShowResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12865,7 +13058,7 @@ func (x *MaintenanceShowResponse) String() string {
 func (*MaintenanceShowResponse) ProtoMessage() {}
 
 func (x *MaintenanceShowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12878,7 +13071,7 @@ func (x *MaintenanceShowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceShowResponse.ProtoReflect.Descriptor instead.
 func (*MaintenanceShowResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *MaintenanceShowResponse) GetMaintenance() *MaintenanceRecord {
@@ -12912,7 +13105,7 @@ type MaintenanceRecord struct {
 
 func (x *MaintenanceRecord) Reset() {
 	*x = MaintenanceRecord{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12924,7 +13117,7 @@ func (x *MaintenanceRecord) String() string {
 func (*MaintenanceRecord) ProtoMessage() {}
 
 func (x *MaintenanceRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12937,7 +13130,7 @@ func (x *MaintenanceRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceRecord.ProtoReflect.Descriptor instead.
 func (*MaintenanceRecord) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *MaintenanceRecord) GetId() string {
@@ -13004,7 +13197,7 @@ type MaintenanceVersion struct {
 
 func (x *MaintenanceVersion) Reset() {
 	*x = MaintenanceVersion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13016,7 +13209,7 @@ func (x *MaintenanceVersion) String() string {
 func (*MaintenanceVersion) ProtoMessage() {}
 
 func (x *MaintenanceVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13029,7 +13222,7 @@ func (x *MaintenanceVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceVersion.ProtoReflect.Descriptor instead.
 func (*MaintenanceVersion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *MaintenanceVersion) GetAtMs() int64 {
@@ -13081,7 +13274,7 @@ type ChangeRoleRequest struct {
 
 func (x *ChangeRoleRequest) Reset() {
 	*x = ChangeRoleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13093,7 +13286,7 @@ func (x *ChangeRoleRequest) String() string {
 func (*ChangeRoleRequest) ProtoMessage() {}
 
 func (x *ChangeRoleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13106,7 +13299,7 @@ func (x *ChangeRoleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoleRequest.ProtoReflect.Descriptor instead.
 func (*ChangeRoleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *ChangeRoleRequest) GetNodeId() string {
@@ -13151,7 +13344,7 @@ type ChangeRoleResponse struct {
 
 func (x *ChangeRoleResponse) Reset() {
 	*x = ChangeRoleResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13163,7 +13356,7 @@ func (x *ChangeRoleResponse) String() string {
 func (*ChangeRoleResponse) ProtoMessage() {}
 
 func (x *ChangeRoleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13176,7 +13369,7 @@ func (x *ChangeRoleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoleResponse.ProtoReflect.Descriptor instead.
 func (*ChangeRoleResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *ChangeRoleResponse) GetVotes() bool {
@@ -13212,7 +13405,7 @@ type SetRoleRequest struct {
 
 func (x *SetRoleRequest) Reset() {
 	*x = SetRoleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13224,7 +13417,7 @@ func (x *SetRoleRequest) String() string {
 func (*SetRoleRequest) ProtoMessage() {}
 
 func (x *SetRoleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13237,7 +13430,7 @@ func (x *SetRoleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRoleRequest.ProtoReflect.Descriptor instead.
 func (*SetRoleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *SetRoleRequest) GetNodeId() string {
@@ -13271,7 +13464,7 @@ type AnnounceRequest struct {
 
 func (x *AnnounceRequest) Reset() {
 	*x = AnnounceRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13283,7 +13476,7 @@ func (x *AnnounceRequest) String() string {
 func (*AnnounceRequest) ProtoMessage() {}
 
 func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13296,7 +13489,7 @@ func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceRequest.ProtoReflect.Descriptor instead.
 func (*AnnounceRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *AnnounceRequest) GetRaftAddress() string {
@@ -13321,7 +13514,7 @@ type AnnounceResponse struct {
 
 func (x *AnnounceResponse) Reset() {
 	*x = AnnounceResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13333,7 +13526,7 @@ func (x *AnnounceResponse) String() string {
 func (*AnnounceResponse) ProtoMessage() {}
 
 func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13346,7 +13539,7 @@ func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceResponse.ProtoReflect.Descriptor instead.
 func (*AnnounceResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
 }
 
 type RevokeOperatorRequest struct {
@@ -13361,7 +13554,7 @@ type RevokeOperatorRequest struct {
 
 func (x *RevokeOperatorRequest) Reset() {
 	*x = RevokeOperatorRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13373,7 +13566,7 @@ func (x *RevokeOperatorRequest) String() string {
 func (*RevokeOperatorRequest) ProtoMessage() {}
 
 func (x *RevokeOperatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13386,7 +13579,7 @@ func (x *RevokeOperatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeOperatorRequest.ProtoReflect.Descriptor instead.
 func (*RevokeOperatorRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *RevokeOperatorRequest) GetName() string {
@@ -13418,7 +13611,7 @@ type RevokeOperatorResponse struct {
 
 func (x *RevokeOperatorResponse) Reset() {
 	*x = RevokeOperatorResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13430,7 +13623,7 @@ func (x *RevokeOperatorResponse) String() string {
 func (*RevokeOperatorResponse) ProtoMessage() {}
 
 func (x *RevokeOperatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13443,7 +13636,7 @@ func (x *RevokeOperatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeOperatorResponse.ProtoReflect.Descriptor instead.
 func (*RevokeOperatorResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
 }
 
 type ListRevokedRequest struct {
@@ -13454,7 +13647,7 @@ type ListRevokedRequest struct {
 
 func (x *ListRevokedRequest) Reset() {
 	*x = ListRevokedRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13466,7 +13659,7 @@ func (x *ListRevokedRequest) String() string {
 func (*ListRevokedRequest) ProtoMessage() {}
 
 func (x *ListRevokedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13479,7 +13672,7 @@ func (x *ListRevokedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRevokedRequest.ProtoReflect.Descriptor instead.
 func (*ListRevokedRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
 }
 
 type APITokensRequest struct {
@@ -13490,7 +13683,7 @@ type APITokensRequest struct {
 
 func (x *APITokensRequest) Reset() {
 	*x = APITokensRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13502,7 +13695,7 @@ func (x *APITokensRequest) String() string {
 func (*APITokensRequest) ProtoMessage() {}
 
 func (x *APITokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13515,7 +13708,7 @@ func (x *APITokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokensRequest.ProtoReflect.Descriptor instead.
 func (*APITokensRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
 }
 
 type APITokensResponse struct {
@@ -13530,7 +13723,7 @@ type APITokensResponse struct {
 
 func (x *APITokensResponse) Reset() {
 	*x = APITokensResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13542,7 +13735,7 @@ func (x *APITokensResponse) String() string {
 func (*APITokensResponse) ProtoMessage() {}
 
 func (x *APITokensResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13555,7 +13748,7 @@ func (x *APITokensResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokensResponse.ProtoReflect.Descriptor instead.
 func (*APITokensResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *APITokensResponse) GetTokens() []*APIToken {
@@ -13598,7 +13791,7 @@ type APIToken struct {
 
 func (x *APIToken) Reset() {
 	*x = APIToken{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13610,7 +13803,7 @@ func (x *APIToken) String() string {
 func (*APIToken) ProtoMessage() {}
 
 func (x *APIToken) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13623,7 +13816,7 @@ func (x *APIToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APIToken.ProtoReflect.Descriptor instead.
 func (*APIToken) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *APIToken) GetId() string {
@@ -13704,7 +13897,7 @@ type ListPeopleRequest struct {
 
 func (x *ListPeopleRequest) Reset() {
 	*x = ListPeopleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13716,7 +13909,7 @@ func (x *ListPeopleRequest) String() string {
 func (*ListPeopleRequest) ProtoMessage() {}
 
 func (x *ListPeopleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13729,7 +13922,7 @@ func (x *ListPeopleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeopleRequest.ProtoReflect.Descriptor instead.
 func (*ListPeopleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
 }
 
 type ListCasesRequest struct {
@@ -13746,7 +13939,7 @@ type ListCasesRequest struct {
 
 func (x *ListCasesRequest) Reset() {
 	*x = ListCasesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13758,7 +13951,7 @@ func (x *ListCasesRequest) String() string {
 func (*ListCasesRequest) ProtoMessage() {}
 
 func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13771,7 +13964,7 @@ func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCasesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *ListCasesRequest) GetId() string {
@@ -13811,7 +14004,7 @@ type ListCasesResponse struct {
 
 func (x *ListCasesResponse) Reset() {
 	*x = ListCasesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13823,7 +14016,7 @@ func (x *ListCasesResponse) String() string {
 func (*ListCasesResponse) ProtoMessage() {}
 
 func (x *ListCasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13836,7 +14029,7 @@ func (x *ListCasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCasesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *ListCasesResponse) GetCases() []*CaseFile {
@@ -13867,7 +14060,7 @@ type CaseFile struct {
 
 func (x *CaseFile) Reset() {
 	*x = CaseFile{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13879,7 +14072,7 @@ func (x *CaseFile) String() string {
 func (*CaseFile) ProtoMessage() {}
 
 func (x *CaseFile) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13892,7 +14085,7 @@ func (x *CaseFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseFile.ProtoReflect.Descriptor instead.
 func (*CaseFile) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *CaseFile) GetId() string {
@@ -13997,7 +14190,7 @@ type CaseNamesRequest struct {
 
 func (x *CaseNamesRequest) Reset() {
 	*x = CaseNamesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14009,7 +14202,7 @@ func (x *CaseNamesRequest) String() string {
 func (*CaseNamesRequest) ProtoMessage() {}
 
 func (x *CaseNamesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14022,7 +14215,7 @@ func (x *CaseNamesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseNamesRequest.ProtoReflect.Descriptor instead.
 func (*CaseNamesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *CaseNamesRequest) GetId() string {
@@ -14049,7 +14242,7 @@ type CaseNamesResponse struct {
 
 func (x *CaseNamesResponse) Reset() {
 	*x = CaseNamesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14061,7 +14254,7 @@ func (x *CaseNamesResponse) String() string {
 func (*CaseNamesResponse) ProtoMessage() {}
 
 func (x *CaseNamesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14074,7 +14267,7 @@ func (x *CaseNamesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseNamesResponse.ProtoReflect.Descriptor instead.
 func (*CaseNamesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *CaseNamesResponse) GetNames() []*CaseName {
@@ -14104,7 +14297,7 @@ type CaseName struct {
 
 func (x *CaseName) Reset() {
 	*x = CaseName{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14116,7 +14309,7 @@ func (x *CaseName) String() string {
 func (*CaseName) ProtoMessage() {}
 
 func (x *CaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14129,7 +14322,7 @@ func (x *CaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseName.ProtoReflect.Descriptor instead.
 func (*CaseName) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *CaseName) GetName() string {
@@ -14178,7 +14371,7 @@ type ListProposalsRequest struct {
 
 func (x *ListProposalsRequest) Reset() {
 	*x = ListProposalsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14190,7 +14383,7 @@ func (x *ListProposalsRequest) String() string {
 func (*ListProposalsRequest) ProtoMessage() {}
 
 func (x *ListProposalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14203,7 +14396,7 @@ func (x *ListProposalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListProposalsRequest.ProtoReflect.Descriptor instead.
 func (*ListProposalsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *ListProposalsRequest) GetPaged() bool {
@@ -14253,7 +14446,7 @@ type ListProposalsResponse struct {
 
 func (x *ListProposalsResponse) Reset() {
 	*x = ListProposalsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14265,7 +14458,7 @@ func (x *ListProposalsResponse) String() string {
 func (*ListProposalsResponse) ProtoMessage() {}
 
 func (x *ListProposalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14278,7 +14471,7 @@ func (x *ListProposalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListProposalsResponse.ProtoReflect.Descriptor instead.
 func (*ListProposalsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *ListProposalsResponse) GetProposals() []*Proposal {
@@ -14326,7 +14519,7 @@ type Proposal struct {
 
 func (x *Proposal) Reset() {
 	*x = Proposal{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14338,7 +14531,7 @@ func (x *Proposal) String() string {
 func (*Proposal) ProtoMessage() {}
 
 func (x *Proposal) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14351,7 +14544,7 @@ func (x *Proposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proposal.ProtoReflect.Descriptor instead.
 func (*Proposal) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *Proposal) GetNumber() uint64 {
@@ -14444,7 +14637,7 @@ type DecideProposalRequest struct {
 
 func (x *DecideProposalRequest) Reset() {
 	*x = DecideProposalRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14456,7 +14649,7 @@ func (x *DecideProposalRequest) String() string {
 func (*DecideProposalRequest) ProtoMessage() {}
 
 func (x *DecideProposalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14469,7 +14662,7 @@ func (x *DecideProposalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecideProposalRequest.ProtoReflect.Descriptor instead.
 func (*DecideProposalRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *DecideProposalRequest) GetNumber() uint64 {
@@ -14511,7 +14704,7 @@ type DecideProposalResponse struct {
 
 func (x *DecideProposalResponse) Reset() {
 	*x = DecideProposalResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14523,7 +14716,7 @@ func (x *DecideProposalResponse) String() string {
 func (*DecideProposalResponse) ProtoMessage() {}
 
 func (x *DecideProposalResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14536,7 +14729,7 @@ func (x *DecideProposalResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecideProposalResponse.ProtoReflect.Descriptor instead.
 func (*DecideProposalResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *DecideProposalResponse) GetIndex() uint64 {
@@ -14572,7 +14765,7 @@ type Person struct {
 
 func (x *Person) Reset() {
 	*x = Person{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14584,7 +14777,7 @@ func (x *Person) String() string {
 func (*Person) ProtoMessage() {}
 
 func (x *Person) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14597,7 +14790,7 @@ func (x *Person) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Person.ProtoReflect.Descriptor instead.
 func (*Person) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *Person) GetName() string {
@@ -14665,7 +14858,7 @@ type ListPeopleResponse struct {
 
 func (x *ListPeopleResponse) Reset() {
 	*x = ListPeopleResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14677,7 +14870,7 @@ func (x *ListPeopleResponse) String() string {
 func (*ListPeopleResponse) ProtoMessage() {}
 
 func (x *ListPeopleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14690,7 +14883,7 @@ func (x *ListPeopleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeopleResponse.ProtoReflect.Descriptor instead.
 func (*ListPeopleResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *ListPeopleResponse) GetPeople() []*Person {
@@ -14711,7 +14904,7 @@ type RevokedCertificate struct {
 
 func (x *RevokedCertificate) Reset() {
 	*x = RevokedCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14723,7 +14916,7 @@ func (x *RevokedCertificate) String() string {
 func (*RevokedCertificate) ProtoMessage() {}
 
 func (x *RevokedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14736,7 +14929,7 @@ func (x *RevokedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokedCertificate.ProtoReflect.Descriptor instead.
 func (*RevokedCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{221}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *RevokedCertificate) GetName() string {
@@ -14769,7 +14962,7 @@ type ListRevokedResponse struct {
 
 func (x *ListRevokedResponse) Reset() {
 	*x = ListRevokedResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14781,7 +14974,7 @@ func (x *ListRevokedResponse) String() string {
 func (*ListRevokedResponse) ProtoMessage() {}
 
 func (x *ListRevokedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14794,7 +14987,7 @@ func (x *ListRevokedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRevokedResponse.ProtoReflect.Descriptor instead.
 func (*ListRevokedResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{222}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *ListRevokedResponse) GetRevoked() []*RevokedCertificate {
@@ -14812,7 +15005,7 @@ type TrustRequest struct {
 
 func (x *TrustRequest) Reset() {
 	*x = TrustRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14824,7 +15017,7 @@ func (x *TrustRequest) String() string {
 func (*TrustRequest) ProtoMessage() {}
 
 func (x *TrustRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14837,7 +15030,7 @@ func (x *TrustRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustRequest.ProtoReflect.Descriptor instead.
 func (*TrustRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{223}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{226}
 }
 
 // MemberTrust is what a member does, by its own word.
@@ -14855,7 +15048,7 @@ type MemberTrust struct {
 
 func (x *MemberTrust) Reset() {
 	*x = MemberTrust{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14867,7 +15060,7 @@ func (x *MemberTrust) String() string {
 func (*MemberTrust) ProtoMessage() {}
 
 func (x *MemberTrust) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14880,7 +15073,7 @@ func (x *MemberTrust) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberTrust.ProtoReflect.Descriptor instead.
 func (*MemberTrust) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{224}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *MemberTrust) GetNodeId() string {
@@ -14930,7 +15123,7 @@ type TrustResponse struct {
 
 func (x *TrustResponse) Reset() {
 	*x = TrustResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14942,7 +15135,7 @@ func (x *TrustResponse) String() string {
 func (*TrustResponse) ProtoMessage() {}
 
 func (x *TrustResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14955,7 +15148,7 @@ func (x *TrustResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustResponse.ProtoReflect.Descriptor instead.
 func (*TrustResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *TrustResponse) GetVersion() uint64 {
@@ -14991,7 +15184,7 @@ type PutTrustRequest struct {
 
 func (x *PutTrustRequest) Reset() {
 	*x = PutTrustRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15003,7 +15196,7 @@ func (x *PutTrustRequest) String() string {
 func (*PutTrustRequest) ProtoMessage() {}
 
 func (x *PutTrustRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15016,7 +15209,7 @@ func (x *PutTrustRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTrustRequest.ProtoReflect.Descriptor instead.
 func (*PutTrustRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{226}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *PutTrustRequest) GetExpectedVersion() uint64 {
@@ -15048,7 +15241,7 @@ type PutTrustResponse struct {
 
 func (x *PutTrustResponse) Reset() {
 	*x = PutTrustResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15060,7 +15253,7 @@ func (x *PutTrustResponse) String() string {
 func (*PutTrustResponse) ProtoMessage() {}
 
 func (x *PutTrustResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15073,7 +15266,7 @@ func (x *PutTrustResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTrustResponse.ProtoReflect.Descriptor instead.
 func (*PutTrustResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{227}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{230}
 }
 
 type RequestCertificateRequest struct {
@@ -15084,7 +15277,7 @@ type RequestCertificateRequest struct {
 
 func (x *RequestCertificateRequest) Reset() {
 	*x = RequestCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15096,7 +15289,7 @@ func (x *RequestCertificateRequest) String() string {
 func (*RequestCertificateRequest) ProtoMessage() {}
 
 func (x *RequestCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15109,7 +15302,7 @@ func (x *RequestCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCertificateRequest.ProtoReflect.Descriptor instead.
 func (*RequestCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{228}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{231}
 }
 
 type RequestCertificateResponse struct {
@@ -15122,7 +15315,7 @@ type RequestCertificateResponse struct {
 
 func (x *RequestCertificateResponse) Reset() {
 	*x = RequestCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15134,7 +15327,7 @@ func (x *RequestCertificateResponse) String() string {
 func (*RequestCertificateResponse) ProtoMessage() {}
 
 func (x *RequestCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15147,7 +15340,7 @@ func (x *RequestCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCertificateResponse.ProtoReflect.Descriptor instead.
 func (*RequestCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *RequestCertificateResponse) GetRequest() []byte {
@@ -15168,7 +15361,7 @@ type InstallCertificateRequest struct {
 
 func (x *InstallCertificateRequest) Reset() {
 	*x = InstallCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15180,7 +15373,7 @@ func (x *InstallCertificateRequest) String() string {
 func (*InstallCertificateRequest) ProtoMessage() {}
 
 func (x *InstallCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15193,7 +15386,7 @@ func (x *InstallCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstallCertificateRequest.ProtoReflect.Descriptor instead.
 func (*InstallCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{230}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *InstallCertificateRequest) GetCertificate() []byte {
@@ -15218,7 +15411,7 @@ type InstallCertificateResponse struct {
 
 func (x *InstallCertificateResponse) Reset() {
 	*x = InstallCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15230,7 +15423,7 @@ func (x *InstallCertificateResponse) String() string {
 func (*InstallCertificateResponse) ProtoMessage() {}
 
 func (x *InstallCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15243,7 +15436,7 @@ func (x *InstallCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstallCertificateResponse.ProtoReflect.Descriptor instead.
 func (*InstallCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{231}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{234}
 }
 
 type RenewCertificateRequest struct {
@@ -15258,7 +15451,7 @@ type RenewCertificateRequest struct {
 
 func (x *RenewCertificateRequest) Reset() {
 	*x = RenewCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15270,7 +15463,7 @@ func (x *RenewCertificateRequest) String() string {
 func (*RenewCertificateRequest) ProtoMessage() {}
 
 func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15283,7 +15476,7 @@ func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewCertificateRequest.ProtoReflect.Descriptor instead.
 func (*RenewCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{232}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *RenewCertificateRequest) GetNodeId() string {
@@ -15317,7 +15510,7 @@ type RenewCertificateResponse struct {
 
 func (x *RenewCertificateResponse) Reset() {
 	*x = RenewCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15329,7 +15522,7 @@ func (x *RenewCertificateResponse) String() string {
 func (*RenewCertificateResponse) ProtoMessage() {}
 
 func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15342,7 +15535,7 @@ func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewCertificateResponse.ProtoReflect.Descriptor instead.
 func (*RenewCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{233}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *RenewCertificateResponse) GetRequest() []byte {
@@ -15362,7 +15555,7 @@ type OverviewRequest struct {
 
 func (x *OverviewRequest) Reset() {
 	*x = OverviewRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15374,7 +15567,7 @@ func (x *OverviewRequest) String() string {
 func (*OverviewRequest) ProtoMessage() {}
 
 func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15387,7 +15580,7 @@ func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverviewRequest.ProtoReflect.Descriptor instead.
 func (*OverviewRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{234}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *OverviewRequest) GetTld() string {
@@ -15412,7 +15605,7 @@ type OverviewResponse struct {
 
 func (x *OverviewResponse) Reset() {
 	*x = OverviewResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15424,7 +15617,7 @@ func (x *OverviewResponse) String() string {
 func (*OverviewResponse) ProtoMessage() {}
 
 func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15437,7 +15630,7 @@ func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverviewResponse.ProtoReflect.Descriptor instead.
 func (*OverviewResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{235}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *OverviewResponse) GetMembers() *MembersResponse {
@@ -15483,7 +15676,7 @@ type LastHourRequest struct {
 
 func (x *LastHourRequest) Reset() {
 	*x = LastHourRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15495,7 +15688,7 @@ func (x *LastHourRequest) String() string {
 func (*LastHourRequest) ProtoMessage() {}
 
 func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15508,7 +15701,7 @@ func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LastHourRequest.ProtoReflect.Descriptor instead.
 func (*LastHourRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{236}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239}
 }
 
 // NodeHour is what a node keeps in memory, the earliest first.
@@ -15528,7 +15721,7 @@ type NodeHour struct {
 
 func (x *NodeHour) Reset() {
 	*x = NodeHour{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15540,7 +15733,7 @@ func (x *NodeHour) String() string {
 func (*NodeHour) ProtoMessage() {}
 
 func (x *NodeHour) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15553,7 +15746,7 @@ func (x *NodeHour) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeHour.ProtoReflect.Descriptor instead.
 func (*NodeHour) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{237}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *NodeHour) GetFigures() []*Figures {
@@ -15621,7 +15814,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15633,7 +15826,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15646,7 +15839,7 @@ func (x *Figures) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Figures.ProtoReflect.Descriptor instead.
 func (*Figures) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{238}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *Figures) GetBeginMs() int64 {
@@ -15740,7 +15933,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15752,7 +15945,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15765,7 +15958,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *Event) GetAtMs() int64 {
@@ -15822,7 +16015,7 @@ type ChangeGossipKeyRequest struct {
 
 func (x *ChangeGossipKeyRequest) Reset() {
 	*x = ChangeGossipKeyRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15834,7 +16027,7 @@ func (x *ChangeGossipKeyRequest) String() string {
 func (*ChangeGossipKeyRequest) ProtoMessage() {}
 
 func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15847,7 +16040,7 @@ func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{240}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243}
 }
 
 func (x *ChangeGossipKeyRequest) GetChange() GossipKeyChange {
@@ -15881,7 +16074,7 @@ type ChangeGossipKeyResponse struct {
 
 func (x *ChangeGossipKeyResponse) Reset() {
 	*x = ChangeGossipKeyResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15893,7 +16086,7 @@ func (x *ChangeGossipKeyResponse) String() string {
 func (*ChangeGossipKeyResponse) ProtoMessage() {}
 
 func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15906,7 +16099,7 @@ func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{241}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{244}
 }
 
 func (x *ChangeGossipKeyResponse) GetKeySha256() [][]byte {
@@ -15924,7 +16117,7 @@ type GossipKeysRequest struct {
 
 func (x *GossipKeysRequest) Reset() {
 	*x = GossipKeysRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15936,7 +16129,7 @@ func (x *GossipKeysRequest) String() string {
 func (*GossipKeysRequest) ProtoMessage() {}
 
 func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15949,7 +16142,7 @@ func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysRequest.ProtoReflect.Descriptor instead.
 func (*GossipKeysRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{245}
 }
 
 type GossipKeysResponse struct {
@@ -15962,7 +16155,7 @@ type GossipKeysResponse struct {
 
 func (x *GossipKeysResponse) Reset() {
 	*x = GossipKeysResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15974,7 +16167,7 @@ func (x *GossipKeysResponse) String() string {
 func (*GossipKeysResponse) ProtoMessage() {}
 
 func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15987,7 +16180,7 @@ func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysResponse.ProtoReflect.Descriptor instead.
 func (*GossipKeysResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{246}
 }
 
 func (x *GossipKeysResponse) GetKeys() [][]byte {
@@ -16006,7 +16199,7 @@ type RotateGossipRequest struct {
 
 func (x *RotateGossipRequest) Reset() {
 	*x = RotateGossipRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16018,7 +16211,7 @@ func (x *RotateGossipRequest) String() string {
 func (*RotateGossipRequest) ProtoMessage() {}
 
 func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16031,7 +16224,7 @@ func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{244}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{247}
 }
 
 func (x *RotateGossipRequest) GetReason() string {
@@ -16053,7 +16246,7 @@ type RotateGossipResponse struct {
 
 func (x *RotateGossipResponse) Reset() {
 	*x = RotateGossipResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16065,7 +16258,7 @@ func (x *RotateGossipResponse) String() string {
 func (*RotateGossipResponse) ProtoMessage() {}
 
 func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16078,7 +16271,7 @@ func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{245}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{248}
 }
 
 func (x *RotateGossipResponse) GetSteps() []string {
@@ -16103,7 +16296,7 @@ type ZoneSecondariesRequest struct {
 
 func (x *ZoneSecondariesRequest) Reset() {
 	*x = ZoneSecondariesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16115,7 +16308,7 @@ func (x *ZoneSecondariesRequest) String() string {
 func (*ZoneSecondariesRequest) ProtoMessage() {}
 
 func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16128,7 +16321,7 @@ func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesRequest.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{246}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{249}
 }
 
 type ZoneSecondariesResponse struct {
@@ -16141,7 +16334,7 @@ type ZoneSecondariesResponse struct {
 
 func (x *ZoneSecondariesResponse) Reset() {
 	*x = ZoneSecondariesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16153,7 +16346,7 @@ func (x *ZoneSecondariesResponse) String() string {
 func (*ZoneSecondariesResponse) ProtoMessage() {}
 
 func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16166,7 +16359,7 @@ func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesResponse.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{247}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{250}
 }
 
 func (x *ZoneSecondariesResponse) GetNodeId() string {
@@ -16204,7 +16397,7 @@ type ZoneSecondary struct {
 
 func (x *ZoneSecondary) Reset() {
 	*x = ZoneSecondary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16216,7 +16409,7 @@ func (x *ZoneSecondary) String() string {
 func (*ZoneSecondary) ProtoMessage() {}
 
 func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16229,7 +16422,7 @@ func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondary.ProtoReflect.Descriptor instead.
 func (*ZoneSecondary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{248}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{251}
 }
 
 func (x *ZoneSecondary) GetName() string {
@@ -16312,7 +16505,7 @@ type ZoneStatusRequest struct {
 
 func (x *ZoneStatusRequest) Reset() {
 	*x = ZoneStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16324,7 +16517,7 @@ func (x *ZoneStatusRequest) String() string {
 func (*ZoneStatusRequest) ProtoMessage() {}
 
 func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16337,7 +16530,7 @@ func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusRequest.ProtoReflect.Descriptor instead.
 func (*ZoneStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{249}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{252}
 }
 
 func (x *ZoneStatusRequest) GetTld() string {
@@ -16356,7 +16549,7 @@ type ZoneStatusResponse struct {
 
 func (x *ZoneStatusResponse) Reset() {
 	*x = ZoneStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16368,7 +16561,7 @@ func (x *ZoneStatusResponse) String() string {
 func (*ZoneStatusResponse) ProtoMessage() {}
 
 func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16381,7 +16574,7 @@ func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusResponse.ProtoReflect.Descriptor instead.
 func (*ZoneStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{250}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{253}
 }
 
 func (x *ZoneStatusResponse) GetZones() []*ZoneStatus {
@@ -16424,7 +16617,7 @@ type ZoneStatus struct {
 
 func (x *ZoneStatus) Reset() {
 	*x = ZoneStatus{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16436,7 +16629,7 @@ func (x *ZoneStatus) String() string {
 func (*ZoneStatus) ProtoMessage() {}
 
 func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16449,7 +16642,7 @@ func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatus.ProtoReflect.Descriptor instead.
 func (*ZoneStatus) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{251}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{254}
 }
 
 func (x *ZoneStatus) GetTld() string {
@@ -16580,7 +16773,7 @@ type ZoneExportRequest struct {
 
 func (x *ZoneExportRequest) Reset() {
 	*x = ZoneExportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16592,7 +16785,7 @@ func (x *ZoneExportRequest) String() string {
 func (*ZoneExportRequest) ProtoMessage() {}
 
 func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16605,7 +16798,7 @@ func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneExportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{252}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{255}
 }
 
 func (x *ZoneExportRequest) GetTld() string {
@@ -16630,7 +16823,7 @@ type ZoneExportChunk struct {
 
 func (x *ZoneExportChunk) Reset() {
 	*x = ZoneExportChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16642,7 +16835,7 @@ func (x *ZoneExportChunk) String() string {
 func (*ZoneExportChunk) ProtoMessage() {}
 
 func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16655,7 +16848,7 @@ func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportChunk.ProtoReflect.Descriptor instead.
 func (*ZoneExportChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{253}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{256}
 }
 
 func (x *ZoneExportChunk) GetSerial() uint32 {
@@ -16698,7 +16891,7 @@ type ZoneImportRequest struct {
 
 func (x *ZoneImportRequest) Reset() {
 	*x = ZoneImportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16710,7 +16903,7 @@ func (x *ZoneImportRequest) String() string {
 func (*ZoneImportRequest) ProtoMessage() {}
 
 func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16723,7 +16916,7 @@ func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneImportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{254}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{257}
 }
 
 func (x *ZoneImportRequest) GetCommands() []*fsmpb.Command {
@@ -16757,7 +16950,7 @@ type ZoneImportResponse struct {
 
 func (x *ZoneImportResponse) Reset() {
 	*x = ZoneImportResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16769,7 +16962,7 @@ func (x *ZoneImportResponse) String() string {
 func (*ZoneImportResponse) ProtoMessage() {}
 
 func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16782,7 +16975,7 @@ func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportResponse.ProtoReflect.Descriptor instead.
 func (*ZoneImportResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{255}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{258}
 }
 
 func (x *ZoneImportResponse) GetResults() []*fsmpb.Result {
@@ -16800,7 +16993,7 @@ type ClockConfirmRequest struct {
 
 func (x *ClockConfirmRequest) Reset() {
 	*x = ClockConfirmRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16812,7 +17005,7 @@ func (x *ClockConfirmRequest) String() string {
 func (*ClockConfirmRequest) ProtoMessage() {}
 
 func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16825,7 +17018,7 @@ func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmRequest.ProtoReflect.Descriptor instead.
 func (*ClockConfirmRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{256}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{259}
 }
 
 type ClockConfirmResponse struct {
@@ -16838,7 +17031,7 @@ type ClockConfirmResponse struct {
 
 func (x *ClockConfirmResponse) Reset() {
 	*x = ClockConfirmResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16850,7 +17043,7 @@ func (x *ClockConfirmResponse) String() string {
 func (*ClockConfirmResponse) ProtoMessage() {}
 
 func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16863,7 +17056,7 @@ func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmResponse.ProtoReflect.Descriptor instead.
 func (*ClockConfirmResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{257}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{260}
 }
 
 func (x *ClockConfirmResponse) GetMovedMs() int64 {
@@ -16882,7 +17075,7 @@ type ExplainNameRequest struct {
 
 func (x *ExplainNameRequest) Reset() {
 	*x = ExplainNameRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16894,7 +17087,7 @@ func (x *ExplainNameRequest) String() string {
 func (*ExplainNameRequest) ProtoMessage() {}
 
 func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16907,7 +17100,7 @@ func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameRequest.ProtoReflect.Descriptor instead.
 func (*ExplainNameRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{258}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{261}
 }
 
 func (x *ExplainNameRequest) GetName() string {
@@ -16951,7 +17144,7 @@ type ExplainNameResponse struct {
 
 func (x *ExplainNameResponse) Reset() {
 	*x = ExplainNameResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16963,7 +17156,7 @@ func (x *ExplainNameResponse) String() string {
 func (*ExplainNameResponse) ProtoMessage() {}
 
 func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16976,7 +17169,7 @@ func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameResponse.ProtoReflect.Descriptor instead.
 func (*ExplainNameResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{259}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{262}
 }
 
 func (x *ExplainNameResponse) GetTld() string {
@@ -17112,7 +17305,7 @@ type DomainDeletion struct {
 
 func (x *DomainDeletion) Reset() {
 	*x = DomainDeletion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17124,7 +17317,7 @@ func (x *DomainDeletion) String() string {
 func (*DomainDeletion) ProtoMessage() {}
 
 func (x *DomainDeletion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17137,7 +17330,7 @@ func (x *DomainDeletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDeletion.ProtoReflect.Descriptor instead.
 func (*DomainDeletion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{260}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{263}
 }
 
 func (x *DomainDeletion) GetDeletedAtMs() int64 {
@@ -17193,7 +17386,7 @@ type DelegatedServer struct {
 
 func (x *DelegatedServer) Reset() {
 	*x = DelegatedServer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17205,7 +17398,7 @@ func (x *DelegatedServer) String() string {
 func (*DelegatedServer) ProtoMessage() {}
 
 func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17218,7 +17411,7 @@ func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegatedServer.ProtoReflect.Descriptor instead.
 func (*DelegatedServer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{261}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{264}
 }
 
 func (x *DelegatedServer) GetName() string {
@@ -17247,7 +17440,7 @@ type Delegation struct {
 
 func (x *Delegation) Reset() {
 	*x = Delegation{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17259,7 +17452,7 @@ func (x *Delegation) String() string {
 func (*Delegation) ProtoMessage() {}
 
 func (x *Delegation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17272,7 +17465,7 @@ func (x *Delegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delegation.ProtoReflect.Descriptor instead.
 func (*Delegation) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{262}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{265}
 }
 
 func (x *Delegation) GetName() string {
@@ -17308,7 +17501,7 @@ type DelegationTest struct {
 
 func (x *DelegationTest) Reset() {
 	*x = DelegationTest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17320,7 +17513,7 @@ func (x *DelegationTest) String() string {
 func (*DelegationTest) ProtoMessage() {}
 
 func (x *DelegationTest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17333,7 +17526,7 @@ func (x *DelegationTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationTest.ProtoReflect.Descriptor instead.
 func (*DelegationTest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{263}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{266}
 }
 
 func (x *DelegationTest) GetNode() string {
@@ -17369,7 +17562,7 @@ type ServerAnswer struct {
 
 func (x *ServerAnswer) Reset() {
 	*x = ServerAnswer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17381,7 +17574,7 @@ func (x *ServerAnswer) String() string {
 func (*ServerAnswer) ProtoMessage() {}
 
 func (x *ServerAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17394,7 +17587,7 @@ func (x *ServerAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerAnswer.ProtoReflect.Descriptor instead.
 func (*ServerAnswer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{264}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{267}
 }
 
 func (x *ServerAnswer) GetServer() string {
@@ -17440,7 +17633,7 @@ type ProbeRequest struct {
 
 func (x *ProbeRequest) Reset() {
 	*x = ProbeRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17452,7 +17645,7 @@ func (x *ProbeRequest) String() string {
 func (*ProbeRequest) ProtoMessage() {}
 
 func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17465,7 +17658,7 @@ func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeRequest.ProtoReflect.Descriptor instead.
 func (*ProbeRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{265}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{268}
 }
 
 func (x *ProbeRequest) GetDelegation() *Delegation {
@@ -17506,7 +17699,7 @@ type ProbeResponse struct {
 
 func (x *ProbeResponse) Reset() {
 	*x = ProbeResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17518,7 +17711,7 @@ func (x *ProbeResponse) String() string {
 func (*ProbeResponse) ProtoMessage() {}
 
 func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17531,7 +17724,7 @@ func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeResponse.ProtoReflect.Descriptor instead.
 func (*ProbeResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{266}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{269}
 }
 
 func (x *ProbeResponse) GetHasProber() bool {
@@ -17562,7 +17755,7 @@ type TestDelegationRequest struct {
 
 func (x *TestDelegationRequest) Reset() {
 	*x = TestDelegationRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17574,7 +17767,7 @@ func (x *TestDelegationRequest) String() string {
 func (*TestDelegationRequest) ProtoMessage() {}
 
 func (x *TestDelegationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17587,7 +17780,7 @@ func (x *TestDelegationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestDelegationRequest.ProtoReflect.Descriptor instead.
 func (*TestDelegationRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{267}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{270}
 }
 
 func (x *TestDelegationRequest) GetName() string {
@@ -17629,7 +17822,7 @@ type TestDelegationResponse struct {
 
 func (x *TestDelegationResponse) Reset() {
 	*x = TestDelegationResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17641,7 +17834,7 @@ func (x *TestDelegationResponse) String() string {
 func (*TestDelegationResponse) ProtoMessage() {}
 
 func (x *TestDelegationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17654,7 +17847,7 @@ func (x *TestDelegationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestDelegationResponse.ProtoReflect.Descriptor instead.
 func (*TestDelegationResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{268}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{271}
 }
 
 func (x *TestDelegationResponse) GetDelegation() *Delegation {
@@ -17685,7 +17878,7 @@ type ZoneHealthRequest struct {
 
 func (x *ZoneHealthRequest) Reset() {
 	*x = ZoneHealthRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17697,7 +17890,7 @@ func (x *ZoneHealthRequest) String() string {
 func (*ZoneHealthRequest) ProtoMessage() {}
 
 func (x *ZoneHealthRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17710,7 +17903,7 @@ func (x *ZoneHealthRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHealthRequest.ProtoReflect.Descriptor instead.
 func (*ZoneHealthRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{269}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{272}
 }
 
 func (x *ZoneHealthRequest) GetTld() string {
@@ -17756,7 +17949,7 @@ type ZoneHealthResponse struct {
 
 func (x *ZoneHealthResponse) Reset() {
 	*x = ZoneHealthResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17768,7 +17961,7 @@ func (x *ZoneHealthResponse) String() string {
 func (*ZoneHealthResponse) ProtoMessage() {}
 
 func (x *ZoneHealthResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17781,7 +17974,7 @@ func (x *ZoneHealthResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHealthResponse.ProtoReflect.Descriptor instead.
 func (*ZoneHealthResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{270}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{273}
 }
 
 func (x *ZoneHealthResponse) GetChecks() bool {
@@ -17827,7 +18020,7 @@ type FailingDelegation struct {
 
 func (x *FailingDelegation) Reset() {
 	*x = FailingDelegation{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17839,7 +18032,7 @@ func (x *FailingDelegation) String() string {
 func (*FailingDelegation) ProtoMessage() {}
 
 func (x *FailingDelegation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17852,7 +18045,7 @@ func (x *FailingDelegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailingDelegation.ProtoReflect.Descriptor instead.
 func (*FailingDelegation) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{271}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{274}
 }
 
 func (x *FailingDelegation) GetName() string {
@@ -17918,7 +18111,7 @@ type AuditRequest struct {
 
 func (x *AuditRequest) Reset() {
 	*x = AuditRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17930,7 +18123,7 @@ func (x *AuditRequest) String() string {
 func (*AuditRequest) ProtoMessage() {}
 
 func (x *AuditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17943,7 +18136,7 @@ func (x *AuditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRequest.ProtoReflect.Descriptor instead.
 func (*AuditRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{272}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{275}
 }
 
 func (x *AuditRequest) GetSinceMs() int64 {
@@ -18009,7 +18202,7 @@ type AuditResponse struct {
 
 func (x *AuditResponse) Reset() {
 	*x = AuditResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18021,7 +18214,7 @@ func (x *AuditResponse) String() string {
 func (*AuditResponse) ProtoMessage() {}
 
 func (x *AuditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18034,7 +18227,7 @@ func (x *AuditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditResponse.ProtoReflect.Descriptor instead.
 func (*AuditResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{273}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{276}
 }
 
 func (x *AuditResponse) GetChanges() []*AuditedChange {
@@ -18084,7 +18277,7 @@ type AuditedChange struct {
 
 func (x *AuditedChange) Reset() {
 	*x = AuditedChange{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18096,7 +18289,7 @@ func (x *AuditedChange) String() string {
 func (*AuditedChange) ProtoMessage() {}
 
 func (x *AuditedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18109,7 +18302,7 @@ func (x *AuditedChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditedChange.ProtoReflect.Descriptor instead.
 func (*AuditedChange) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{274}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{277}
 }
 
 func (x *AuditedChange) GetIndex() uint64 {
@@ -18228,7 +18421,7 @@ type ListParameter struct {
 
 func (x *ListParameter) Reset() {
 	*x = ListParameter{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18240,7 +18433,7 @@ func (x *ListParameter) String() string {
 func (*ListParameter) ProtoMessage() {}
 
 func (x *ListParameter) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18253,7 +18446,7 @@ func (x *ListParameter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParameter.ProtoReflect.Descriptor instead.
 func (*ListParameter) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{275}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{278}
 }
 
 func (x *ListParameter) GetName() string {
@@ -18281,7 +18474,7 @@ type ListObjectsRequest struct {
 
 func (x *ListObjectsRequest) Reset() {
 	*x = ListObjectsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18293,7 +18486,7 @@ func (x *ListObjectsRequest) String() string {
 func (*ListObjectsRequest) ProtoMessage() {}
 
 func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18306,7 +18499,7 @@ func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsRequest.ProtoReflect.Descriptor instead.
 func (*ListObjectsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{276}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{279}
 }
 
 func (x *ListObjectsRequest) GetKind() uint32 {
@@ -18336,7 +18529,7 @@ type ListObjectsChunk struct {
 
 func (x *ListObjectsChunk) Reset() {
 	*x = ListObjectsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18348,7 +18541,7 @@ func (x *ListObjectsChunk) String() string {
 func (*ListObjectsChunk) ProtoMessage() {}
 
 func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18361,7 +18554,7 @@ func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsChunk.ProtoReflect.Descriptor instead.
 func (*ListObjectsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{277}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{280}
 }
 
 func (x *ListObjectsChunk) GetColumns() []string {
@@ -18394,7 +18587,7 @@ type ListedObject struct {
 
 func (x *ListedObject) Reset() {
 	*x = ListedObject{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[281]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18406,7 +18599,7 @@ func (x *ListedObject) String() string {
 func (*ListedObject) ProtoMessage() {}
 
 func (x *ListedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[281]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18419,7 +18612,7 @@ func (x *ListedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedObject.ProtoReflect.Descriptor instead.
 func (*ListedObject) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{278}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{281}
 }
 
 func (x *ListedObject) GetCells() []string {
@@ -18440,7 +18633,7 @@ type SearchRequest struct {
 
 func (x *SearchRequest) Reset() {
 	*x = SearchRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[282]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18452,7 +18645,7 @@ func (x *SearchRequest) String() string {
 func (*SearchRequest) ProtoMessage() {}
 
 func (x *SearchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[282]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18465,7 +18658,7 @@ func (x *SearchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchRequest.ProtoReflect.Descriptor instead.
 func (*SearchRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{279}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{282}
 }
 
 func (x *SearchRequest) GetText() string {
@@ -18492,7 +18685,7 @@ type SearchResponse struct {
 
 func (x *SearchResponse) Reset() {
 	*x = SearchResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[283]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18504,7 +18697,7 @@ func (x *SearchResponse) String() string {
 func (*SearchResponse) ProtoMessage() {}
 
 func (x *SearchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[283]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18517,7 +18710,7 @@ func (x *SearchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchResponse.ProtoReflect.Descriptor instead.
 func (*SearchResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{280}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{283}
 }
 
 func (x *SearchResponse) GetDocument() []byte {
@@ -18536,7 +18729,7 @@ type CountDomainsRequest struct {
 
 func (x *CountDomainsRequest) Reset() {
 	*x = CountDomainsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[281]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[284]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18548,7 +18741,7 @@ func (x *CountDomainsRequest) String() string {
 func (*CountDomainsRequest) ProtoMessage() {}
 
 func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[281]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[284]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18561,7 +18754,7 @@ func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsRequest.ProtoReflect.Descriptor instead.
 func (*CountDomainsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{281}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{284}
 }
 
 func (x *CountDomainsRequest) GetParameters() []*ListParameter {
@@ -18580,7 +18773,7 @@ type CountDomainsResponse struct {
 
 func (x *CountDomainsResponse) Reset() {
 	*x = CountDomainsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[282]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[285]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18592,7 +18785,7 @@ func (x *CountDomainsResponse) String() string {
 func (*CountDomainsResponse) ProtoMessage() {}
 
 func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[282]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[285]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18605,7 +18798,7 @@ func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsResponse.ProtoReflect.Descriptor instead.
 func (*CountDomainsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{282}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{285}
 }
 
 func (x *CountDomainsResponse) GetCounts() []*DomainCount {
@@ -18628,7 +18821,7 @@ type DomainCount struct {
 
 func (x *DomainCount) Reset() {
 	*x = DomainCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[283]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[286]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18640,7 +18833,7 @@ func (x *DomainCount) String() string {
 func (*DomainCount) ProtoMessage() {}
 
 func (x *DomainCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[283]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[286]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18653,7 +18846,7 @@ func (x *DomainCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCount.ProtoReflect.Descriptor instead.
 func (*DomainCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{283}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{286}
 }
 
 func (x *DomainCount) GetTld() string {
@@ -18706,7 +18899,7 @@ type EscrowWriteRequest struct {
 
 func (x *EscrowWriteRequest) Reset() {
 	*x = EscrowWriteRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[284]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[287]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18718,7 +18911,7 @@ func (x *EscrowWriteRequest) String() string {
 func (*EscrowWriteRequest) ProtoMessage() {}
 
 func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[284]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[287]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18731,7 +18924,7 @@ func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteRequest.ProtoReflect.Descriptor instead.
 func (*EscrowWriteRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{284}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{287}
 }
 
 func (x *EscrowWriteRequest) GetTld() string {
@@ -18802,7 +18995,7 @@ type EscrowStatusRequest struct {
 
 func (x *EscrowStatusRequest) Reset() {
 	*x = EscrowStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[285]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[288]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18814,7 +19007,7 @@ func (x *EscrowStatusRequest) String() string {
 func (*EscrowStatusRequest) ProtoMessage() {}
 
 func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[285]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[288]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18827,7 +19020,7 @@ func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusRequest.ProtoReflect.Descriptor instead.
 func (*EscrowStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{285}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{288}
 }
 
 func (x *EscrowStatusRequest) GetTld() string {
@@ -18855,7 +19048,7 @@ type EscrowStatusResponse struct {
 
 func (x *EscrowStatusResponse) Reset() {
 	*x = EscrowStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[286]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[289]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18867,7 +19060,7 @@ func (x *EscrowStatusResponse) String() string {
 func (*EscrowStatusResponse) ProtoMessage() {}
 
 func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[286]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[289]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18880,7 +19073,7 @@ func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusResponse.ProtoReflect.Descriptor instead.
 func (*EscrowStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{286}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{289}
 }
 
 func (x *EscrowStatusResponse) GetRecipients() []*EscrowStanding {
@@ -18911,7 +19104,7 @@ type EscrowStanding struct {
 
 func (x *EscrowStanding) Reset() {
 	*x = EscrowStanding{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[287]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[290]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18923,7 +19116,7 @@ func (x *EscrowStanding) String() string {
 func (*EscrowStanding) ProtoMessage() {}
 
 func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[287]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[290]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18936,7 +19129,7 @@ func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStanding.ProtoReflect.Descriptor instead.
 func (*EscrowStanding) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{287}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{290}
 }
 
 func (x *EscrowStanding) GetTld() string {
@@ -18999,7 +19192,7 @@ type EscrowDeposit struct {
 
 func (x *EscrowDeposit) Reset() {
 	*x = EscrowDeposit{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[288]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[291]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19011,7 +19204,7 @@ func (x *EscrowDeposit) String() string {
 func (*EscrowDeposit) ProtoMessage() {}
 
 func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[288]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[291]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19024,7 +19217,7 @@ func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowDeposit.ProtoReflect.Descriptor instead.
 func (*EscrowDeposit) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{288}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{291}
 }
 
 func (x *EscrowDeposit) GetDayMs() int64 {
@@ -19152,7 +19345,7 @@ type EscrowWriteChunk struct {
 
 func (x *EscrowWriteChunk) Reset() {
 	*x = EscrowWriteChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[289]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[292]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19164,7 +19357,7 @@ func (x *EscrowWriteChunk) String() string {
 func (*EscrowWriteChunk) ProtoMessage() {}
 
 func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[289]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[292]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19177,7 +19370,7 @@ func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteChunk.ProtoReflect.Descriptor instead.
 func (*EscrowWriteChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{289}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{292}
 }
 
 func (x *EscrowWriteChunk) GetData() []byte {
@@ -19216,7 +19409,7 @@ type EscrowSummary struct {
 
 func (x *EscrowSummary) Reset() {
 	*x = EscrowSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[290]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[293]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19228,7 +19421,7 @@ func (x *EscrowSummary) String() string {
 func (*EscrowSummary) ProtoMessage() {}
 
 func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[290]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[293]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19241,7 +19434,7 @@ func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSummary.ProtoReflect.Descriptor instead.
 func (*EscrowSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{290}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{293}
 }
 
 func (x *EscrowSummary) GetId() string {
@@ -19289,7 +19482,7 @@ type EscrowCount struct {
 
 func (x *EscrowCount) Reset() {
 	*x = EscrowCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[291]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[294]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19301,7 +19494,7 @@ func (x *EscrowCount) String() string {
 func (*EscrowCount) ProtoMessage() {}
 
 func (x *EscrowCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[291]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[294]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19314,7 +19507,7 @@ func (x *EscrowCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowCount.ProtoReflect.Descriptor instead.
 func (*EscrowCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{291}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{294}
 }
 
 func (x *EscrowCount) GetUri() string {
@@ -19339,7 +19532,7 @@ type CheckRequest struct {
 
 func (x *CheckRequest) Reset() {
 	*x = CheckRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[292]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[295]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19351,7 +19544,7 @@ func (x *CheckRequest) String() string {
 func (*CheckRequest) ProtoMessage() {}
 
 func (x *CheckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[292]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[295]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19364,7 +19557,7 @@ func (x *CheckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckRequest.ProtoReflect.Descriptor instead.
 func (*CheckRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{292}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{295}
 }
 
 type CheckChunk struct {
@@ -19385,7 +19578,7 @@ type CheckChunk struct {
 
 func (x *CheckChunk) Reset() {
 	*x = CheckChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[293]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[296]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19397,7 +19590,7 @@ func (x *CheckChunk) String() string {
 func (*CheckChunk) ProtoMessage() {}
 
 func (x *CheckChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[293]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[296]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19410,7 +19603,7 @@ func (x *CheckChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckChunk.ProtoReflect.Descriptor instead.
 func (*CheckChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{293}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{296}
 }
 
 func (x *CheckChunk) GetNodeId() string {
@@ -19476,7 +19669,7 @@ type CheckProblem struct {
 
 func (x *CheckProblem) Reset() {
 	*x = CheckProblem{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[294]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[297]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19488,7 +19681,7 @@ func (x *CheckProblem) String() string {
 func (*CheckProblem) ProtoMessage() {}
 
 func (x *CheckProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[294]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[297]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19501,7 +19694,7 @@ func (x *CheckProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckProblem.ProtoReflect.Descriptor instead.
 func (*CheckProblem) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{294}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{297}
 }
 
 func (x *CheckProblem) GetKind() string {
@@ -19550,7 +19743,7 @@ type InPartsRequest struct {
 
 func (x *InPartsRequest) Reset() {
 	*x = InPartsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[295]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[298]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19562,7 +19755,7 @@ func (x *InPartsRequest) String() string {
 func (*InPartsRequest) ProtoMessage() {}
 
 func (x *InPartsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[295]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[298]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19575,7 +19768,7 @@ func (x *InPartsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InPartsRequest.ProtoReflect.Descriptor instead.
 func (*InPartsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{295}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{298}
 }
 
 func (x *InPartsRequest) GetMethod() string {
@@ -19604,7 +19797,7 @@ type AnswerPart struct {
 
 func (x *AnswerPart) Reset() {
 	*x = AnswerPart{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[296]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[299]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19616,7 +19809,7 @@ func (x *AnswerPart) String() string {
 func (*AnswerPart) ProtoMessage() {}
 
 func (x *AnswerPart) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[296]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[299]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19629,7 +19822,7 @@ func (x *AnswerPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerPart.ProtoReflect.Descriptor instead.
 func (*AnswerPart) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{296}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{299}
 }
 
 func (x *AnswerPart) GetData() []byte {
@@ -20505,7 +20698,22 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"ObjectFact\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value\"0\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"O\n" +
+	"\x0fAuctionsRequest\x12\x10\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x14\n" +
+	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
+	"\x05limit\x18\x03 \x01(\rR\x05limit\"`\n" +
+	"\x10AuctionsResponse\x128\n" +
+	"\bauctions\x18\x01 \x03(\v2\x1c.cadastre.cluster.v1.AuctionR\bauctions\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\"\x8e\x01\n" +
+	"\aAuction\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05state\x18\x02 \x01(\tR\x05state\x12 \n" +
+	"\fopened_at_ms\x18\x03 \x01(\x03R\n" +
+	"openedAtMs\x12\x1c\n" +
+	"\n" +
+	"free_at_ms\x18\x04 \x01(\x03R\bfreeAtMs\x12\x19\n" +
+	"\btoken_id\x18\x05 \x01(\tR\atokenId\"0\n" +
 	"\x17AllocationTokensRequest\x12\x15\n" +
 	"\x05after\x18\x8e\a \x01(\fR\x05after\"i\n" +
 	"\x15AllocationTokensChunk\x12<\n" +
@@ -21213,7 +21421,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04Meet\x12 .cadastre.cluster.v1.MeetRequest\x1a!.cadastre.cluster.v1.MeetResponse\x12T\n" +
 	"\aHasCopy\x12#.cadastre.cluster.v1.HasCopyRequest\x1a$.cadastre.cluster.v1.HasCopyResponse\x12N\n" +
 	"\x05Reach\x12!.cadastre.cluster.v1.ReachRequest\x1a\".cadastre.cluster.v1.ReachResponse\x12N\n" +
-	"\x05Probe\x12!.cadastre.cluster.v1.ProbeRequest\x1a\".cadastre.cluster.v1.ProbeResponse2\xa4@\n" +
+	"\x05Probe\x12!.cadastre.cluster.v1.ProbeRequest\x1a\".cadastre.cluster.v1.ProbeResponse2\xfd@\n" +
 	"\x05Admin\x12T\n" +
 	"\aExecute\x12#.cadastre.cluster.v1.ExecuteRequest\x1a$.cadastre.cluster.v1.ExecuteResponse\x12T\n" +
 	"\aMembers\x12#.cadastre.cluster.v1.MembersRequest\x1a$.cadastre.cluster.v1.MembersResponse\x12W\n" +
@@ -21243,7 +21451,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"ReportSend\x12\".cadastre.cluster.v1.ReportRequest\x1a'.cadastre.cluster.v1.ReportSendResponse\x12Z\n" +
 	"\tKeyImport\x12%.cadastre.cluster.v1.KeyImportRequest\x1a&.cadastre.cluster.v1.KeyImportResponse\x12S\n" +
 	"\aHistory\x12#.cadastre.cluster.v1.HistoryRequest\x1a!.cadastre.cluster.v1.HistoryChunk0\x01\x12n\n" +
-	"\x10AllocationTokens\x12,.cadastre.cluster.v1.AllocationTokensRequest\x1a*.cadastre.cluster.v1.AllocationTokensChunk0\x01\x12b\n" +
+	"\x10AllocationTokens\x12,.cadastre.cluster.v1.AllocationTokensRequest\x1a*.cadastre.cluster.v1.AllocationTokensChunk0\x01\x12W\n" +
+	"\bAuctions\x12$.cadastre.cluster.v1.AuctionsRequest\x1a%.cadastre.cluster.v1.AuctionsResponse\x12b\n" +
 	"\fApplications\x12(.cadastre.cluster.v1.ApplicationsRequest\x1a&.cadastre.cluster.v1.ApplicationsChunk0\x01\x12W\n" +
 	"\bFeatures\x12$.cadastre.cluster.v1.FeaturesRequest\x1a%.cadastre.cluster.v1.FeaturesResponse\x12]\n" +
 	"\n" +
@@ -21328,7 +21537,7 @@ func file_cluster_clusterpb_cluster_proto_rawDescGZIP() []byte {
 }
 
 var file_cluster_clusterpb_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 300)
+var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 303)
 var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(GossipKeyChange)(0),               // 0: cadastre.cluster.v1.GossipKeyChange
 	(Event_Kind)(0),                    // 1: cadastre.cluster.v1.Event.Kind
@@ -21504,188 +21713,191 @@ var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(*RefusedCount)(nil),               // 171: cadastre.cluster.v1.RefusedCount
 	(*UsedCertificate)(nil),            // 172: cadastre.cluster.v1.UsedCertificate
 	(*ObjectFact)(nil),                 // 173: cadastre.cluster.v1.ObjectFact
-	(*AllocationTokensRequest)(nil),    // 174: cadastre.cluster.v1.AllocationTokensRequest
-	(*AllocationTokensChunk)(nil),      // 175: cadastre.cluster.v1.AllocationTokensChunk
-	(*AllocationToken)(nil),            // 176: cadastre.cluster.v1.AllocationToken
-	(*ApplicationsRequest)(nil),        // 177: cadastre.cluster.v1.ApplicationsRequest
-	(*ApplicationsChunk)(nil),          // 178: cadastre.cluster.v1.ApplicationsChunk
-	(*Application)(nil),                // 179: cadastre.cluster.v1.Application
-	(*TmchStatusRequest)(nil),          // 180: cadastre.cluster.v1.TmchStatusRequest
-	(*TmchStatusResponse)(nil),         // 181: cadastre.cluster.v1.TmchStatusResponse
-	(*TmchList)(nil),                   // 182: cadastre.cluster.v1.TmchList
-	(*LordnSeries)(nil),                // 183: cadastre.cluster.v1.LordnSeries
-	(*LordnResult)(nil),                // 184: cadastre.cluster.v1.LordnResult
-	(*TmchEntriesRequest)(nil),         // 185: cadastre.cluster.v1.TmchEntriesRequest
-	(*TmchEntriesResponse)(nil),        // 186: cadastre.cluster.v1.TmchEntriesResponse
-	(*FeaturesRequest)(nil),            // 187: cadastre.cluster.v1.FeaturesRequest
-	(*MemberFeatures)(nil),             // 188: cadastre.cluster.v1.MemberFeatures
-	(*FeaturesResponse)(nil),           // 189: cadastre.cluster.v1.FeaturesResponse
-	(*RaiseLevelRequest)(nil),          // 190: cadastre.cluster.v1.RaiseLevelRequest
-	(*RaiseLevelResponse)(nil),         // 191: cadastre.cluster.v1.RaiseLevelResponse
-	(*MaintenanceListRequest)(nil),     // 192: cadastre.cluster.v1.MaintenanceListRequest
-	(*MaintenanceListResponse)(nil),    // 193: cadastre.cluster.v1.MaintenanceListResponse
-	(*MaintenanceShowRequest)(nil),     // 194: cadastre.cluster.v1.MaintenanceShowRequest
-	(*MaintenanceShowResponse)(nil),    // 195: cadastre.cluster.v1.MaintenanceShowResponse
-	(*MaintenanceRecord)(nil),          // 196: cadastre.cluster.v1.MaintenanceRecord
-	(*MaintenanceVersion)(nil),         // 197: cadastre.cluster.v1.MaintenanceVersion
-	(*ChangeRoleRequest)(nil),          // 198: cadastre.cluster.v1.ChangeRoleRequest
-	(*ChangeRoleResponse)(nil),         // 199: cadastre.cluster.v1.ChangeRoleResponse
-	(*SetRoleRequest)(nil),             // 200: cadastre.cluster.v1.SetRoleRequest
-	(*AnnounceRequest)(nil),            // 201: cadastre.cluster.v1.AnnounceRequest
-	(*AnnounceResponse)(nil),           // 202: cadastre.cluster.v1.AnnounceResponse
-	(*RevokeOperatorRequest)(nil),      // 203: cadastre.cluster.v1.RevokeOperatorRequest
-	(*RevokeOperatorResponse)(nil),     // 204: cadastre.cluster.v1.RevokeOperatorResponse
-	(*ListRevokedRequest)(nil),         // 205: cadastre.cluster.v1.ListRevokedRequest
-	(*APITokensRequest)(nil),           // 206: cadastre.cluster.v1.APITokensRequest
-	(*APITokensResponse)(nil),          // 207: cadastre.cluster.v1.APITokensResponse
-	(*APIToken)(nil),                   // 208: cadastre.cluster.v1.APIToken
-	(*ListPeopleRequest)(nil),          // 209: cadastre.cluster.v1.ListPeopleRequest
-	(*ListCasesRequest)(nil),           // 210: cadastre.cluster.v1.ListCasesRequest
-	(*ListCasesResponse)(nil),          // 211: cadastre.cluster.v1.ListCasesResponse
-	(*CaseFile)(nil),                   // 212: cadastre.cluster.v1.CaseFile
-	(*CaseNamesRequest)(nil),           // 213: cadastre.cluster.v1.CaseNamesRequest
-	(*CaseNamesResponse)(nil),          // 214: cadastre.cluster.v1.CaseNamesResponse
-	(*CaseName)(nil),                   // 215: cadastre.cluster.v1.CaseName
-	(*ListProposalsRequest)(nil),       // 216: cadastre.cluster.v1.ListProposalsRequest
-	(*ListProposalsResponse)(nil),      // 217: cadastre.cluster.v1.ListProposalsResponse
-	(*Proposal)(nil),                   // 218: cadastre.cluster.v1.Proposal
-	(*DecideProposalRequest)(nil),      // 219: cadastre.cluster.v1.DecideProposalRequest
-	(*DecideProposalResponse)(nil),     // 220: cadastre.cluster.v1.DecideProposalResponse
-	(*Person)(nil),                     // 221: cadastre.cluster.v1.Person
-	(*ListPeopleResponse)(nil),         // 222: cadastre.cluster.v1.ListPeopleResponse
-	(*RevokedCertificate)(nil),         // 223: cadastre.cluster.v1.RevokedCertificate
-	(*ListRevokedResponse)(nil),        // 224: cadastre.cluster.v1.ListRevokedResponse
-	(*TrustRequest)(nil),               // 225: cadastre.cluster.v1.TrustRequest
-	(*MemberTrust)(nil),                // 226: cadastre.cluster.v1.MemberTrust
-	(*TrustResponse)(nil),              // 227: cadastre.cluster.v1.TrustResponse
-	(*PutTrustRequest)(nil),            // 228: cadastre.cluster.v1.PutTrustRequest
-	(*PutTrustResponse)(nil),           // 229: cadastre.cluster.v1.PutTrustResponse
-	(*RequestCertificateRequest)(nil),  // 230: cadastre.cluster.v1.RequestCertificateRequest
-	(*RequestCertificateResponse)(nil), // 231: cadastre.cluster.v1.RequestCertificateResponse
-	(*InstallCertificateRequest)(nil),  // 232: cadastre.cluster.v1.InstallCertificateRequest
-	(*InstallCertificateResponse)(nil), // 233: cadastre.cluster.v1.InstallCertificateResponse
-	(*RenewCertificateRequest)(nil),    // 234: cadastre.cluster.v1.RenewCertificateRequest
-	(*RenewCertificateResponse)(nil),   // 235: cadastre.cluster.v1.RenewCertificateResponse
-	(*OverviewRequest)(nil),            // 236: cadastre.cluster.v1.OverviewRequest
-	(*OverviewResponse)(nil),           // 237: cadastre.cluster.v1.OverviewResponse
-	(*LastHourRequest)(nil),            // 238: cadastre.cluster.v1.LastHourRequest
-	(*NodeHour)(nil),                   // 239: cadastre.cluster.v1.NodeHour
-	(*Figures)(nil),                    // 240: cadastre.cluster.v1.Figures
-	(*Event)(nil),                      // 241: cadastre.cluster.v1.Event
-	(*ChangeGossipKeyRequest)(nil),     // 242: cadastre.cluster.v1.ChangeGossipKeyRequest
-	(*ChangeGossipKeyResponse)(nil),    // 243: cadastre.cluster.v1.ChangeGossipKeyResponse
-	(*GossipKeysRequest)(nil),          // 244: cadastre.cluster.v1.GossipKeysRequest
-	(*GossipKeysResponse)(nil),         // 245: cadastre.cluster.v1.GossipKeysResponse
-	(*RotateGossipRequest)(nil),        // 246: cadastre.cluster.v1.RotateGossipRequest
-	(*RotateGossipResponse)(nil),       // 247: cadastre.cluster.v1.RotateGossipResponse
-	(*ZoneSecondariesRequest)(nil),     // 248: cadastre.cluster.v1.ZoneSecondariesRequest
-	(*ZoneSecondariesResponse)(nil),    // 249: cadastre.cluster.v1.ZoneSecondariesResponse
-	(*ZoneSecondary)(nil),              // 250: cadastre.cluster.v1.ZoneSecondary
-	(*ZoneStatusRequest)(nil),          // 251: cadastre.cluster.v1.ZoneStatusRequest
-	(*ZoneStatusResponse)(nil),         // 252: cadastre.cluster.v1.ZoneStatusResponse
-	(*ZoneStatus)(nil),                 // 253: cadastre.cluster.v1.ZoneStatus
-	(*ZoneExportRequest)(nil),          // 254: cadastre.cluster.v1.ZoneExportRequest
-	(*ZoneExportChunk)(nil),            // 255: cadastre.cluster.v1.ZoneExportChunk
-	(*ZoneImportRequest)(nil),          // 256: cadastre.cluster.v1.ZoneImportRequest
-	(*ZoneImportResponse)(nil),         // 257: cadastre.cluster.v1.ZoneImportResponse
-	(*ClockConfirmRequest)(nil),        // 258: cadastre.cluster.v1.ClockConfirmRequest
-	(*ClockConfirmResponse)(nil),       // 259: cadastre.cluster.v1.ClockConfirmResponse
-	(*ExplainNameRequest)(nil),         // 260: cadastre.cluster.v1.ExplainNameRequest
-	(*ExplainNameResponse)(nil),        // 261: cadastre.cluster.v1.ExplainNameResponse
-	(*DomainDeletion)(nil),             // 262: cadastre.cluster.v1.DomainDeletion
-	(*DelegatedServer)(nil),            // 263: cadastre.cluster.v1.DelegatedServer
-	(*Delegation)(nil),                 // 264: cadastre.cluster.v1.Delegation
-	(*DelegationTest)(nil),             // 265: cadastre.cluster.v1.DelegationTest
-	(*ServerAnswer)(nil),               // 266: cadastre.cluster.v1.ServerAnswer
-	(*ProbeRequest)(nil),               // 267: cadastre.cluster.v1.ProbeRequest
-	(*ProbeResponse)(nil),              // 268: cadastre.cluster.v1.ProbeResponse
-	(*TestDelegationRequest)(nil),      // 269: cadastre.cluster.v1.TestDelegationRequest
-	(*TestDelegationResponse)(nil),     // 270: cadastre.cluster.v1.TestDelegationResponse
-	(*ZoneHealthRequest)(nil),          // 271: cadastre.cluster.v1.ZoneHealthRequest
-	(*ZoneHealthResponse)(nil),         // 272: cadastre.cluster.v1.ZoneHealthResponse
-	(*FailingDelegation)(nil),          // 273: cadastre.cluster.v1.FailingDelegation
-	(*AuditRequest)(nil),               // 274: cadastre.cluster.v1.AuditRequest
-	(*AuditResponse)(nil),              // 275: cadastre.cluster.v1.AuditResponse
-	(*AuditedChange)(nil),              // 276: cadastre.cluster.v1.AuditedChange
-	(*ListParameter)(nil),              // 277: cadastre.cluster.v1.ListParameter
-	(*ListObjectsRequest)(nil),         // 278: cadastre.cluster.v1.ListObjectsRequest
-	(*ListObjectsChunk)(nil),           // 279: cadastre.cluster.v1.ListObjectsChunk
-	(*ListedObject)(nil),               // 280: cadastre.cluster.v1.ListedObject
-	(*SearchRequest)(nil),              // 281: cadastre.cluster.v1.SearchRequest
-	(*SearchResponse)(nil),             // 282: cadastre.cluster.v1.SearchResponse
-	(*CountDomainsRequest)(nil),        // 283: cadastre.cluster.v1.CountDomainsRequest
-	(*CountDomainsResponse)(nil),       // 284: cadastre.cluster.v1.CountDomainsResponse
-	(*DomainCount)(nil),                // 285: cadastre.cluster.v1.DomainCount
-	(*EscrowWriteRequest)(nil),         // 286: cadastre.cluster.v1.EscrowWriteRequest
-	(*EscrowStatusRequest)(nil),        // 287: cadastre.cluster.v1.EscrowStatusRequest
-	(*EscrowStatusResponse)(nil),       // 288: cadastre.cluster.v1.EscrowStatusResponse
-	(*EscrowStanding)(nil),             // 289: cadastre.cluster.v1.EscrowStanding
-	(*EscrowDeposit)(nil),              // 290: cadastre.cluster.v1.EscrowDeposit
-	(*EscrowWriteChunk)(nil),           // 291: cadastre.cluster.v1.EscrowWriteChunk
-	(*EscrowSummary)(nil),              // 292: cadastre.cluster.v1.EscrowSummary
-	(*EscrowCount)(nil),                // 293: cadastre.cluster.v1.EscrowCount
-	(*CheckRequest)(nil),               // 294: cadastre.cluster.v1.CheckRequest
-	(*CheckChunk)(nil),                 // 295: cadastre.cluster.v1.CheckChunk
-	(*CheckProblem)(nil),               // 296: cadastre.cluster.v1.CheckProblem
-	(*InPartsRequest)(nil),             // 297: cadastre.cluster.v1.InPartsRequest
-	(*AnswerPart)(nil),                 // 298: cadastre.cluster.v1.AnswerPart
-	nil,                                // 299: cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
-	nil,                                // 300: cadastre.cluster.v1.OverviewResponse.KeysEntry
-	nil,                                // 301: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	(*fsmpb.Command)(nil),              // 302: cadastre.fsm.v1.Command
-	(*fsmpb.Result)(nil),               // 303: cadastre.fsm.v1.Result
-	(*fsmpb.Node)(nil),                 // 304: cadastre.fsm.v1.Node
-	(*fsmpb.Actor)(nil),                // 305: cadastre.fsm.v1.Actor
-	(*fsmpb.ContactErase)(nil),         // 306: cadastre.fsm.v1.ContactErase
-	(*fsmpb.Erasure)(nil),              // 307: cadastre.fsm.v1.Erasure
-	(*fsmpb.RetentionSet)(nil),         // 308: cadastre.fsm.v1.RetentionSet
-	(*fsmpb.TLDPolicy)(nil),            // 309: cadastre.fsm.v1.TLDPolicy
-	(*fsmpb.PremiumName)(nil),          // 310: cadastre.fsm.v1.PremiumName
-	(*fsmpb.Account)(nil),              // 311: cadastre.fsm.v1.Account
-	(*fsmpb.RegistrarPublic)(nil),      // 312: cadastre.fsm.v1.RegistrarPublic
-	(*fsmpb.PinnedCertificate)(nil),    // 313: cadastre.fsm.v1.PinnedCertificate
-	(*fsmpb.DisclosureGrant)(nil),      // 314: cadastre.fsm.v1.DisclosureGrant
-	(*fsmpb.WebhookAttempt)(nil),       // 315: cadastre.fsm.v1.WebhookAttempt
-	(*fsmpb.EventTypes)(nil),           // 316: cadastre.fsm.v1.EventTypes
-	(*fsmpb.OutboxLease)(nil),          // 317: cadastre.fsm.v1.OutboxLease
-	(*fsmpb.PortalHolder)(nil),         // 318: cadastre.fsm.v1.PortalHolder
-	(*fsmpb.ActivityBatch)(nil),        // 319: cadastre.fsm.v1.ActivityBatch
-	(*fsmpb.BillingImport)(nil),        // 320: cadastre.fsm.v1.BillingImport
-	(*fsmpb.TmchEntry)(nil),            // 321: cadastre.fsm.v1.TmchEntry
-	(*fsmpb.MaintenanceItem)(nil),      // 322: cadastre.fsm.v1.MaintenanceItem
-	(*fsmpb.ApprovalRules)(nil),        // 323: cadastre.fsm.v1.ApprovalRules
-	(*fsmpb.HostAttribute)(nil),        // 324: cadastre.fsm.v1.HostAttribute
-	(*fsmpb.DelegationSigner)(nil),     // 325: cadastre.fsm.v1.DelegationSigner
-	(*fsmpb.DelegationFinding)(nil),    // 326: cadastre.fsm.v1.DelegationFinding
+	(*AuctionsRequest)(nil),            // 174: cadastre.cluster.v1.AuctionsRequest
+	(*AuctionsResponse)(nil),           // 175: cadastre.cluster.v1.AuctionsResponse
+	(*Auction)(nil),                    // 176: cadastre.cluster.v1.Auction
+	(*AllocationTokensRequest)(nil),    // 177: cadastre.cluster.v1.AllocationTokensRequest
+	(*AllocationTokensChunk)(nil),      // 178: cadastre.cluster.v1.AllocationTokensChunk
+	(*AllocationToken)(nil),            // 179: cadastre.cluster.v1.AllocationToken
+	(*ApplicationsRequest)(nil),        // 180: cadastre.cluster.v1.ApplicationsRequest
+	(*ApplicationsChunk)(nil),          // 181: cadastre.cluster.v1.ApplicationsChunk
+	(*Application)(nil),                // 182: cadastre.cluster.v1.Application
+	(*TmchStatusRequest)(nil),          // 183: cadastre.cluster.v1.TmchStatusRequest
+	(*TmchStatusResponse)(nil),         // 184: cadastre.cluster.v1.TmchStatusResponse
+	(*TmchList)(nil),                   // 185: cadastre.cluster.v1.TmchList
+	(*LordnSeries)(nil),                // 186: cadastre.cluster.v1.LordnSeries
+	(*LordnResult)(nil),                // 187: cadastre.cluster.v1.LordnResult
+	(*TmchEntriesRequest)(nil),         // 188: cadastre.cluster.v1.TmchEntriesRequest
+	(*TmchEntriesResponse)(nil),        // 189: cadastre.cluster.v1.TmchEntriesResponse
+	(*FeaturesRequest)(nil),            // 190: cadastre.cluster.v1.FeaturesRequest
+	(*MemberFeatures)(nil),             // 191: cadastre.cluster.v1.MemberFeatures
+	(*FeaturesResponse)(nil),           // 192: cadastre.cluster.v1.FeaturesResponse
+	(*RaiseLevelRequest)(nil),          // 193: cadastre.cluster.v1.RaiseLevelRequest
+	(*RaiseLevelResponse)(nil),         // 194: cadastre.cluster.v1.RaiseLevelResponse
+	(*MaintenanceListRequest)(nil),     // 195: cadastre.cluster.v1.MaintenanceListRequest
+	(*MaintenanceListResponse)(nil),    // 196: cadastre.cluster.v1.MaintenanceListResponse
+	(*MaintenanceShowRequest)(nil),     // 197: cadastre.cluster.v1.MaintenanceShowRequest
+	(*MaintenanceShowResponse)(nil),    // 198: cadastre.cluster.v1.MaintenanceShowResponse
+	(*MaintenanceRecord)(nil),          // 199: cadastre.cluster.v1.MaintenanceRecord
+	(*MaintenanceVersion)(nil),         // 200: cadastre.cluster.v1.MaintenanceVersion
+	(*ChangeRoleRequest)(nil),          // 201: cadastre.cluster.v1.ChangeRoleRequest
+	(*ChangeRoleResponse)(nil),         // 202: cadastre.cluster.v1.ChangeRoleResponse
+	(*SetRoleRequest)(nil),             // 203: cadastre.cluster.v1.SetRoleRequest
+	(*AnnounceRequest)(nil),            // 204: cadastre.cluster.v1.AnnounceRequest
+	(*AnnounceResponse)(nil),           // 205: cadastre.cluster.v1.AnnounceResponse
+	(*RevokeOperatorRequest)(nil),      // 206: cadastre.cluster.v1.RevokeOperatorRequest
+	(*RevokeOperatorResponse)(nil),     // 207: cadastre.cluster.v1.RevokeOperatorResponse
+	(*ListRevokedRequest)(nil),         // 208: cadastre.cluster.v1.ListRevokedRequest
+	(*APITokensRequest)(nil),           // 209: cadastre.cluster.v1.APITokensRequest
+	(*APITokensResponse)(nil),          // 210: cadastre.cluster.v1.APITokensResponse
+	(*APIToken)(nil),                   // 211: cadastre.cluster.v1.APIToken
+	(*ListPeopleRequest)(nil),          // 212: cadastre.cluster.v1.ListPeopleRequest
+	(*ListCasesRequest)(nil),           // 213: cadastre.cluster.v1.ListCasesRequest
+	(*ListCasesResponse)(nil),          // 214: cadastre.cluster.v1.ListCasesResponse
+	(*CaseFile)(nil),                   // 215: cadastre.cluster.v1.CaseFile
+	(*CaseNamesRequest)(nil),           // 216: cadastre.cluster.v1.CaseNamesRequest
+	(*CaseNamesResponse)(nil),          // 217: cadastre.cluster.v1.CaseNamesResponse
+	(*CaseName)(nil),                   // 218: cadastre.cluster.v1.CaseName
+	(*ListProposalsRequest)(nil),       // 219: cadastre.cluster.v1.ListProposalsRequest
+	(*ListProposalsResponse)(nil),      // 220: cadastre.cluster.v1.ListProposalsResponse
+	(*Proposal)(nil),                   // 221: cadastre.cluster.v1.Proposal
+	(*DecideProposalRequest)(nil),      // 222: cadastre.cluster.v1.DecideProposalRequest
+	(*DecideProposalResponse)(nil),     // 223: cadastre.cluster.v1.DecideProposalResponse
+	(*Person)(nil),                     // 224: cadastre.cluster.v1.Person
+	(*ListPeopleResponse)(nil),         // 225: cadastre.cluster.v1.ListPeopleResponse
+	(*RevokedCertificate)(nil),         // 226: cadastre.cluster.v1.RevokedCertificate
+	(*ListRevokedResponse)(nil),        // 227: cadastre.cluster.v1.ListRevokedResponse
+	(*TrustRequest)(nil),               // 228: cadastre.cluster.v1.TrustRequest
+	(*MemberTrust)(nil),                // 229: cadastre.cluster.v1.MemberTrust
+	(*TrustResponse)(nil),              // 230: cadastre.cluster.v1.TrustResponse
+	(*PutTrustRequest)(nil),            // 231: cadastre.cluster.v1.PutTrustRequest
+	(*PutTrustResponse)(nil),           // 232: cadastre.cluster.v1.PutTrustResponse
+	(*RequestCertificateRequest)(nil),  // 233: cadastre.cluster.v1.RequestCertificateRequest
+	(*RequestCertificateResponse)(nil), // 234: cadastre.cluster.v1.RequestCertificateResponse
+	(*InstallCertificateRequest)(nil),  // 235: cadastre.cluster.v1.InstallCertificateRequest
+	(*InstallCertificateResponse)(nil), // 236: cadastre.cluster.v1.InstallCertificateResponse
+	(*RenewCertificateRequest)(nil),    // 237: cadastre.cluster.v1.RenewCertificateRequest
+	(*RenewCertificateResponse)(nil),   // 238: cadastre.cluster.v1.RenewCertificateResponse
+	(*OverviewRequest)(nil),            // 239: cadastre.cluster.v1.OverviewRequest
+	(*OverviewResponse)(nil),           // 240: cadastre.cluster.v1.OverviewResponse
+	(*LastHourRequest)(nil),            // 241: cadastre.cluster.v1.LastHourRequest
+	(*NodeHour)(nil),                   // 242: cadastre.cluster.v1.NodeHour
+	(*Figures)(nil),                    // 243: cadastre.cluster.v1.Figures
+	(*Event)(nil),                      // 244: cadastre.cluster.v1.Event
+	(*ChangeGossipKeyRequest)(nil),     // 245: cadastre.cluster.v1.ChangeGossipKeyRequest
+	(*ChangeGossipKeyResponse)(nil),    // 246: cadastre.cluster.v1.ChangeGossipKeyResponse
+	(*GossipKeysRequest)(nil),          // 247: cadastre.cluster.v1.GossipKeysRequest
+	(*GossipKeysResponse)(nil),         // 248: cadastre.cluster.v1.GossipKeysResponse
+	(*RotateGossipRequest)(nil),        // 249: cadastre.cluster.v1.RotateGossipRequest
+	(*RotateGossipResponse)(nil),       // 250: cadastre.cluster.v1.RotateGossipResponse
+	(*ZoneSecondariesRequest)(nil),     // 251: cadastre.cluster.v1.ZoneSecondariesRequest
+	(*ZoneSecondariesResponse)(nil),    // 252: cadastre.cluster.v1.ZoneSecondariesResponse
+	(*ZoneSecondary)(nil),              // 253: cadastre.cluster.v1.ZoneSecondary
+	(*ZoneStatusRequest)(nil),          // 254: cadastre.cluster.v1.ZoneStatusRequest
+	(*ZoneStatusResponse)(nil),         // 255: cadastre.cluster.v1.ZoneStatusResponse
+	(*ZoneStatus)(nil),                 // 256: cadastre.cluster.v1.ZoneStatus
+	(*ZoneExportRequest)(nil),          // 257: cadastre.cluster.v1.ZoneExportRequest
+	(*ZoneExportChunk)(nil),            // 258: cadastre.cluster.v1.ZoneExportChunk
+	(*ZoneImportRequest)(nil),          // 259: cadastre.cluster.v1.ZoneImportRequest
+	(*ZoneImportResponse)(nil),         // 260: cadastre.cluster.v1.ZoneImportResponse
+	(*ClockConfirmRequest)(nil),        // 261: cadastre.cluster.v1.ClockConfirmRequest
+	(*ClockConfirmResponse)(nil),       // 262: cadastre.cluster.v1.ClockConfirmResponse
+	(*ExplainNameRequest)(nil),         // 263: cadastre.cluster.v1.ExplainNameRequest
+	(*ExplainNameResponse)(nil),        // 264: cadastre.cluster.v1.ExplainNameResponse
+	(*DomainDeletion)(nil),             // 265: cadastre.cluster.v1.DomainDeletion
+	(*DelegatedServer)(nil),            // 266: cadastre.cluster.v1.DelegatedServer
+	(*Delegation)(nil),                 // 267: cadastre.cluster.v1.Delegation
+	(*DelegationTest)(nil),             // 268: cadastre.cluster.v1.DelegationTest
+	(*ServerAnswer)(nil),               // 269: cadastre.cluster.v1.ServerAnswer
+	(*ProbeRequest)(nil),               // 270: cadastre.cluster.v1.ProbeRequest
+	(*ProbeResponse)(nil),              // 271: cadastre.cluster.v1.ProbeResponse
+	(*TestDelegationRequest)(nil),      // 272: cadastre.cluster.v1.TestDelegationRequest
+	(*TestDelegationResponse)(nil),     // 273: cadastre.cluster.v1.TestDelegationResponse
+	(*ZoneHealthRequest)(nil),          // 274: cadastre.cluster.v1.ZoneHealthRequest
+	(*ZoneHealthResponse)(nil),         // 275: cadastre.cluster.v1.ZoneHealthResponse
+	(*FailingDelegation)(nil),          // 276: cadastre.cluster.v1.FailingDelegation
+	(*AuditRequest)(nil),               // 277: cadastre.cluster.v1.AuditRequest
+	(*AuditResponse)(nil),              // 278: cadastre.cluster.v1.AuditResponse
+	(*AuditedChange)(nil),              // 279: cadastre.cluster.v1.AuditedChange
+	(*ListParameter)(nil),              // 280: cadastre.cluster.v1.ListParameter
+	(*ListObjectsRequest)(nil),         // 281: cadastre.cluster.v1.ListObjectsRequest
+	(*ListObjectsChunk)(nil),           // 282: cadastre.cluster.v1.ListObjectsChunk
+	(*ListedObject)(nil),               // 283: cadastre.cluster.v1.ListedObject
+	(*SearchRequest)(nil),              // 284: cadastre.cluster.v1.SearchRequest
+	(*SearchResponse)(nil),             // 285: cadastre.cluster.v1.SearchResponse
+	(*CountDomainsRequest)(nil),        // 286: cadastre.cluster.v1.CountDomainsRequest
+	(*CountDomainsResponse)(nil),       // 287: cadastre.cluster.v1.CountDomainsResponse
+	(*DomainCount)(nil),                // 288: cadastre.cluster.v1.DomainCount
+	(*EscrowWriteRequest)(nil),         // 289: cadastre.cluster.v1.EscrowWriteRequest
+	(*EscrowStatusRequest)(nil),        // 290: cadastre.cluster.v1.EscrowStatusRequest
+	(*EscrowStatusResponse)(nil),       // 291: cadastre.cluster.v1.EscrowStatusResponse
+	(*EscrowStanding)(nil),             // 292: cadastre.cluster.v1.EscrowStanding
+	(*EscrowDeposit)(nil),              // 293: cadastre.cluster.v1.EscrowDeposit
+	(*EscrowWriteChunk)(nil),           // 294: cadastre.cluster.v1.EscrowWriteChunk
+	(*EscrowSummary)(nil),              // 295: cadastre.cluster.v1.EscrowSummary
+	(*EscrowCount)(nil),                // 296: cadastre.cluster.v1.EscrowCount
+	(*CheckRequest)(nil),               // 297: cadastre.cluster.v1.CheckRequest
+	(*CheckChunk)(nil),                 // 298: cadastre.cluster.v1.CheckChunk
+	(*CheckProblem)(nil),               // 299: cadastre.cluster.v1.CheckProblem
+	(*InPartsRequest)(nil),             // 300: cadastre.cluster.v1.InPartsRequest
+	(*AnswerPart)(nil),                 // 301: cadastre.cluster.v1.AnswerPart
+	nil,                                // 302: cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
+	nil,                                // 303: cadastre.cluster.v1.OverviewResponse.KeysEntry
+	nil,                                // 304: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	(*fsmpb.Command)(nil),              // 305: cadastre.fsm.v1.Command
+	(*fsmpb.Result)(nil),               // 306: cadastre.fsm.v1.Result
+	(*fsmpb.Node)(nil),                 // 307: cadastre.fsm.v1.Node
+	(*fsmpb.Actor)(nil),                // 308: cadastre.fsm.v1.Actor
+	(*fsmpb.ContactErase)(nil),         // 309: cadastre.fsm.v1.ContactErase
+	(*fsmpb.Erasure)(nil),              // 310: cadastre.fsm.v1.Erasure
+	(*fsmpb.RetentionSet)(nil),         // 311: cadastre.fsm.v1.RetentionSet
+	(*fsmpb.TLDPolicy)(nil),            // 312: cadastre.fsm.v1.TLDPolicy
+	(*fsmpb.PremiumName)(nil),          // 313: cadastre.fsm.v1.PremiumName
+	(*fsmpb.Account)(nil),              // 314: cadastre.fsm.v1.Account
+	(*fsmpb.RegistrarPublic)(nil),      // 315: cadastre.fsm.v1.RegistrarPublic
+	(*fsmpb.PinnedCertificate)(nil),    // 316: cadastre.fsm.v1.PinnedCertificate
+	(*fsmpb.DisclosureGrant)(nil),      // 317: cadastre.fsm.v1.DisclosureGrant
+	(*fsmpb.WebhookAttempt)(nil),       // 318: cadastre.fsm.v1.WebhookAttempt
+	(*fsmpb.EventTypes)(nil),           // 319: cadastre.fsm.v1.EventTypes
+	(*fsmpb.OutboxLease)(nil),          // 320: cadastre.fsm.v1.OutboxLease
+	(*fsmpb.PortalHolder)(nil),         // 321: cadastre.fsm.v1.PortalHolder
+	(*fsmpb.ActivityBatch)(nil),        // 322: cadastre.fsm.v1.ActivityBatch
+	(*fsmpb.BillingImport)(nil),        // 323: cadastre.fsm.v1.BillingImport
+	(*fsmpb.TmchEntry)(nil),            // 324: cadastre.fsm.v1.TmchEntry
+	(*fsmpb.MaintenanceItem)(nil),      // 325: cadastre.fsm.v1.MaintenanceItem
+	(*fsmpb.ApprovalRules)(nil),        // 326: cadastre.fsm.v1.ApprovalRules
+	(*fsmpb.HostAttribute)(nil),        // 327: cadastre.fsm.v1.HostAttribute
+	(*fsmpb.DelegationSigner)(nil),     // 328: cadastre.fsm.v1.DelegationSigner
+	(*fsmpb.DelegationFinding)(nil),    // 329: cadastre.fsm.v1.DelegationFinding
 }
 var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	8,   // 0: cadastre.cluster.v1.MeetRequest.nodes:type_name -> cadastre.cluster.v1.NodeAddress
 	8,   // 1: cadastre.cluster.v1.FindPeersRequest.peers:type_name -> cadastre.cluster.v1.NodeAddress
 	8,   // 2: cadastre.cluster.v1.FindPeersResponse.found:type_name -> cadastre.cluster.v1.NodeAddress
-	302, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
+	305, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
 	19,  // 4: cadastre.cluster.v1.ProposeResponse.outcomes:type_name -> cadastre.cluster.v1.ProposeOutcome
-	303, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
+	306, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
 	2,   // 6: cadastre.cluster.v1.ProposeOutcome.error:type_name -> cadastre.cluster.v1.ErrorDetail
 	3,   // 7: cadastre.cluster.v1.ProposeOutcome.not_leader:type_name -> cadastre.cluster.v1.NotLeader
-	304, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
-	305, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	307, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
+	308, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
 	41,  // 10: cadastre.cluster.v1.StatusResponse.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
 	57,  // 11: cadastre.cluster.v1.StatusResponse.backup:type_name -> cadastre.cluster.v1.BackupState
 	40,  // 12: cadastre.cluster.v1.StatusResponse.old_clients:type_name -> cadastre.cluster.v1.SeenClient
 	39,  // 13: cadastre.cluster.v1.StatusResponse.refused_clones:type_name -> cadastre.cluster.v1.RefusedClone
 	36,  // 14: cadastre.cluster.v1.StatusResponse.health:type_name -> cadastre.cluster.v1.NodeHealth
 	35,  // 15: cadastre.cluster.v1.StatusResponse.location:type_name -> cadastre.cluster.v1.Location
-	299, // 16: cadastre.cluster.v1.Location.round_trip_microseconds:type_name -> cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
+	302, // 16: cadastre.cluster.v1.Location.round_trip_microseconds:type_name -> cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
 	37,  // 17: cadastre.cluster.v1.NodeHealth.findings:type_name -> cadastre.cluster.v1.NodeFinding
 	38,  // 18: cadastre.cluster.v1.NodeHealth.clients:type_name -> cadastre.cluster.v1.ClientCertificate
 	37,  // 19: cadastre.cluster.v1.NodeHealth.coming_findings:type_name -> cadastre.cluster.v1.NodeFinding
 	44,  // 20: cadastre.cluster.v1.MailNoticesResponse.notices:type_name -> cadastre.cluster.v1.MailNotice
-	306, // 21: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
+	309, // 21: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
 	51,  // 22: cadastre.cluster.v1.ErasurePlanResponse.contacts:type_name -> cadastre.cluster.v1.PlannedErasure
 	54,  // 23: cadastre.cluster.v1.ErasuresResponse.erasures:type_name -> cadastre.cluster.v1.ErasureRecord
-	307, // 24: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
-	308, // 25: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
-	308, // 26: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
+	310, // 24: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
+	311, // 25: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
+	311, // 26: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
 	60,  // 27: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
 	63,  // 28: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
 	72,  // 29: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
@@ -21696,352 +21908,355 @@ var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	75,  // 34: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
 	75,  // 35: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
 	85,  // 36: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
-	302, // 37: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
+	305, // 37: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
 	87,  // 38: cadastre.cluster.v1.ExecuteRequest.keep:type_name -> cadastre.cluster.v1.KeptOfPerson
-	303, // 39: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
-	221, // 40: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
+	306, // 39: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
+	224, // 40: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
 	41,  // 41: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
 	57,  // 42: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
 	40,  // 43: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
 	36,  // 44: cadastre.cluster.v1.Member.health:type_name -> cadastre.cluster.v1.NodeHealth
 	35,  // 45: cadastre.cluster.v1.Member.location:type_name -> cadastre.cluster.v1.Location
 	92,  // 46: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
-	309, // 47: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	310, // 48: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
-	309, // 49: cadastre.cluster.v1.CountMisfitsRequest.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	312, // 47: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	313, // 48: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
+	312, // 49: cadastre.cluster.v1.CountMisfitsRequest.policy:type_name -> cadastre.fsm.v1.TLDPolicy
 	101, // 50: cadastre.cluster.v1.CountMisfitsResponse.misfits:type_name -> cadastre.cluster.v1.Misfit
 	104, // 51: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
 	94,  // 52: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
-	311, // 53: cadastre.cluster.v1.Registrar.other_accounts:type_name -> cadastre.fsm.v1.Account
-	312, // 54: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	313, // 55: cadastre.cluster.v1.Registrar.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	314, // 53: cadastre.cluster.v1.Registrar.other_accounts:type_name -> cadastre.fsm.v1.Account
+	315, // 54: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	316, // 55: cadastre.cluster.v1.Registrar.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
 	107, // 56: cadastre.cluster.v1.Registrar.checklist:type_name -> cadastre.cluster.v1.ChecklistItem
 	107, // 57: cadastre.cluster.v1.Registrar.tests:type_name -> cadastre.cluster.v1.ChecklistItem
 	112, // 58: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
-	314, // 59: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	317, // 59: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
 	115, // 60: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
 	120, // 61: cadastre.cluster.v1.WebhooksResponse.webhooks:type_name -> cadastre.cluster.v1.Webhook
-	315, // 62: cadastre.cluster.v1.Webhook.log:type_name -> cadastre.fsm.v1.WebhookAttempt
-	316, // 63: cadastre.cluster.v1.SetWebhookRequest.types:type_name -> cadastre.fsm.v1.EventTypes
+	318, // 62: cadastre.cluster.v1.Webhook.log:type_name -> cadastre.fsm.v1.WebhookAttempt
+	319, // 63: cadastre.cluster.v1.SetWebhookRequest.types:type_name -> cadastre.fsm.v1.EventTypes
 	120, // 64: cadastre.cluster.v1.SetWebhookResponse.webhook:type_name -> cadastre.cluster.v1.Webhook
-	317, // 65: cadastre.cluster.v1.OutboxStatusResponse.senders:type_name -> cadastre.fsm.v1.OutboxLease
+	320, // 65: cadastre.cluster.v1.OutboxStatusResponse.senders:type_name -> cadastre.fsm.v1.OutboxLease
 	128, // 66: cadastre.cluster.v1.PortalRequestsResponse.requests:type_name -> cadastre.cluster.v1.PortalRequest
-	318, // 67: cadastre.cluster.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	321, // 67: cadastre.cluster.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
 	131, // 68: cadastre.cluster.v1.AbuseReportsResponse.reports:type_name -> cadastre.cluster.v1.AbuseReport
 	134, // 69: cadastre.cluster.v1.DataRequestsResponse.requests:type_name -> cadastre.cluster.v1.DataRequest
 	106, // 70: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
-	303, // 71: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
+	306, // 71: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
 	155, // 72: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
 	155, // 73: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	319, // 74: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
-	320, // 75: cadastre.cluster.v1.BillingRequest.statement:type_name -> cadastre.fsm.v1.BillingImport
+	322, // 74: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
+	323, // 75: cadastre.cluster.v1.BillingRequest.statement:type_name -> cadastre.fsm.v1.BillingImport
 	164, // 76: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
 	167, // 77: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
 	173, // 78: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
 	170, // 79: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
 	171, // 80: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
 	172, // 81: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
-	176, // 82: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
-	179, // 83: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
-	182, // 84: cadastre.cluster.v1.TmchStatusResponse.lists:type_name -> cadastre.cluster.v1.TmchList
-	183, // 85: cadastre.cluster.v1.TmchStatusResponse.reports:type_name -> cadastre.cluster.v1.LordnSeries
-	184, // 86: cadastre.cluster.v1.LordnSeries.results:type_name -> cadastre.cluster.v1.LordnResult
-	321, // 87: cadastre.cluster.v1.TmchEntriesResponse.entries:type_name -> cadastre.fsm.v1.TmchEntry
-	188, // 88: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
-	196, // 89: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	196, // 90: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	197, // 91: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
-	322, // 92: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	196, // 93: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	305, // 94: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	208, // 95: cadastre.cluster.v1.APITokensResponse.tokens:type_name -> cadastre.cluster.v1.APIToken
-	212, // 96: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
-	215, // 97: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
-	218, // 98: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
-	323, // 99: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	221, // 100: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
-	223, // 101: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
-	226, // 102: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
-	93,  // 103: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
-	239, // 104: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
-	253, // 105: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	300, // 106: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
-	250, // 107: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	240, // 108: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
-	241, // 109: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
-	301, // 110: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	92,  // 111: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
-	1,   // 112: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
-	0,   // 113: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
-	305, // 114: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	250, // 115: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	253, // 116: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	302, // 117: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
-	303, // 118: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
-	263, // 119: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
-	262, // 120: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
-	273, // 121: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	324, // 122: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	325, // 123: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	266, // 124: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
-	326, // 125: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	264, // 126: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
-	265, // 127: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	324, // 128: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	325, // 129: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	264, // 130: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
-	265, // 131: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	273, // 132: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	326, // 133: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	276, // 134: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
-	277, // 135: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	280, // 136: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
-	277, // 137: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	285, // 138: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
-	289, // 139: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
-	290, // 140: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
-	292, // 141: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
-	293, // 142: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
-	293, // 143: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
-	296, // 144: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
-	79,  // 145: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
-	17,  // 146: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
-	20,  // 147: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
-	22,  // 148: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
-	24,  // 149: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
-	27,  // 150: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
-	29,  // 151: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
-	142, // 152: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	31,  // 153: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
-	33,  // 154: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
-	168, // 155: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
-	238, // 156: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
-	234, // 157: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	198, // 158: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
-	201, // 159: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
-	242, // 160: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
-	244, // 161: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
-	58,  // 162: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
-	61,  // 163: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
-	64,  // 164: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
-	66,  // 165: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
-	68,  // 166: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
-	70,  // 167: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
-	13,  // 168: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
-	15,  // 169: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
-	157, // 170: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
-	159, // 171: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
-	9,   // 172: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
-	6,   // 173: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
-	4,   // 174: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
-	267, // 175: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
-	86,  // 176: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
-	91,  // 177: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
-	236, // 178: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
-	234, // 179: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	95,  // 180: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
-	96,  // 181: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
-	97,  // 182: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
-	99,  // 183: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
-	102, // 184: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
-	137, // 185: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
-	108, // 186: cadastre.cluster.v1.Admin.HouseOrder:input_type -> cadastre.cluster.v1.HouseOrderRequest
-	138, // 187: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
-	140, // 188: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
-	142, // 189: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	144, // 190: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
-	146, // 191: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
-	148, // 192: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
-	150, // 193: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
-	152, // 194: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
-	162, // 195: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
-	153, // 196: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
-	153, // 197: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
-	80,  // 198: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
-	165, // 199: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
-	174, // 200: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
-	177, // 201: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
-	187, // 202: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
-	190, // 203: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
-	110, // 204: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
-	113, // 205: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
-	161, // 206: cadastre.cluster.v1.Admin.Billing:input_type -> cadastre.cluster.v1.BillingRequest
-	116, // 207: cadastre.cluster.v1.Admin.Events:input_type -> cadastre.cluster.v1.EventsRequest
-	118, // 208: cadastre.cluster.v1.Admin.Webhooks:input_type -> cadastre.cluster.v1.WebhooksRequest
-	121, // 209: cadastre.cluster.v1.Admin.SetWebhook:input_type -> cadastre.cluster.v1.SetWebhookRequest
-	123, // 210: cadastre.cluster.v1.Admin.OutboxStatus:input_type -> cadastre.cluster.v1.OutboxStatusRequest
-	132, // 211: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
-	125, // 212: cadastre.cluster.v1.Admin.PortalRequests:input_type -> cadastre.cluster.v1.PortalRequestsRequest
-	127, // 213: cadastre.cluster.v1.Admin.PortalRequestShow:input_type -> cadastre.cluster.v1.PortalRequestShowRequest
-	129, // 214: cadastre.cluster.v1.Admin.AbuseReports:input_type -> cadastre.cluster.v1.AbuseReportsRequest
-	42,  // 215: cadastre.cluster.v1.Admin.MailNotices:input_type -> cadastre.cluster.v1.MailNoticesRequest
-	45,  // 216: cadastre.cluster.v1.Admin.MailSettings:input_type -> cadastre.cluster.v1.MailSettingsRequest
-	47,  // 217: cadastre.cluster.v1.Admin.MailTest:input_type -> cadastre.cluster.v1.MailTestRequest
-	135, // 218: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
-	192, // 219: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
-	194, // 220: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
-	200, // 221: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
-	203, // 222: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
-	205, // 223: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
-	209, // 224: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
-	206, // 225: cadastre.cluster.v1.Admin.APITokens:input_type -> cadastre.cluster.v1.APITokensRequest
-	89,  // 226: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
-	210, // 227: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
-	213, // 228: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
-	216, // 229: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
-	219, // 230: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
-	225, // 231: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
-	228, // 232: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
-	246, // 233: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
-	230, // 234: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
-	232, // 235: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
-	73,  // 236: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
-	76,  // 237: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
-	78,  // 238: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
-	83,  // 239: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
-	248, // 240: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
-	251, // 241: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
-	254, // 242: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
-	256, // 243: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
-	258, // 244: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
-	260, // 245: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
-	274, // 246: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
-	11,  // 247: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
-	278, // 248: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
-	283, // 249: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
-	281, // 250: cadastre.cluster.v1.Admin.Search:input_type -> cadastre.cluster.v1.SearchRequest
-	269, // 251: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
-	271, // 252: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
-	287, // 253: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
-	180, // 254: cadastre.cluster.v1.Admin.TmchStatus:input_type -> cadastre.cluster.v1.TmchStatusRequest
-	185, // 255: cadastre.cluster.v1.Admin.TmchEntries:input_type -> cadastre.cluster.v1.TmchEntriesRequest
-	286, // 256: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
-	294, // 257: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
-	49,  // 258: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
-	52,  // 259: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
-	55,  // 260: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
-	297, // 261: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
-	18,  // 262: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
-	21,  // 263: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
-	23,  // 264: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
-	25,  // 265: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
-	28,  // 266: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
-	30,  // 267: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
-	143, // 268: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	32,  // 269: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
-	34,  // 270: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
-	169, // 271: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
-	239, // 272: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
-	235, // 273: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	199, // 274: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	202, // 275: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
-	243, // 276: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
-	245, // 277: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
-	59,  // 278: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
-	62,  // 279: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
-	65,  // 280: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
-	67,  // 281: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
-	69,  // 282: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
-	71,  // 283: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
-	14,  // 284: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
-	16,  // 285: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
-	158, // 286: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
-	160, // 287: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
-	10,  // 288: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
-	7,   // 289: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
-	5,   // 290: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
-	268, // 291: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
-	88,  // 292: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
-	93,  // 293: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
-	237, // 294: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
-	235, // 295: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	94,  // 296: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
-	105, // 297: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
-	98,  // 298: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
-	100, // 299: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
-	103, // 300: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
-	106, // 301: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
-	109, // 302: cadastre.cluster.v1.Admin.HouseOrder:output_type -> cadastre.cluster.v1.HouseOrderResponse
-	139, // 303: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
-	141, // 304: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
-	143, // 305: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	145, // 306: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
-	147, // 307: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
-	149, // 308: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
-	151, // 309: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
-	26,  // 310: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
-	163, // 311: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
-	154, // 312: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
-	156, // 313: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
-	82,  // 314: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
-	166, // 315: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
-	175, // 316: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
-	178, // 317: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
-	189, // 318: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
-	191, // 319: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
-	111, // 320: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
-	114, // 321: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
-	154, // 322: cadastre.cluster.v1.Admin.Billing:output_type -> cadastre.cluster.v1.ReportChunk
-	117, // 323: cadastre.cluster.v1.Admin.Events:output_type -> cadastre.cluster.v1.EventsResponse
-	119, // 324: cadastre.cluster.v1.Admin.Webhooks:output_type -> cadastre.cluster.v1.WebhooksResponse
-	122, // 325: cadastre.cluster.v1.Admin.SetWebhook:output_type -> cadastre.cluster.v1.SetWebhookResponse
-	124, // 326: cadastre.cluster.v1.Admin.OutboxStatus:output_type -> cadastre.cluster.v1.OutboxStatusResponse
-	133, // 327: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
-	126, // 328: cadastre.cluster.v1.Admin.PortalRequests:output_type -> cadastre.cluster.v1.PortalRequestsResponse
-	128, // 329: cadastre.cluster.v1.Admin.PortalRequestShow:output_type -> cadastre.cluster.v1.PortalRequest
-	130, // 330: cadastre.cluster.v1.Admin.AbuseReports:output_type -> cadastre.cluster.v1.AbuseReportsResponse
-	43,  // 331: cadastre.cluster.v1.Admin.MailNotices:output_type -> cadastre.cluster.v1.MailNoticesResponse
-	46,  // 332: cadastre.cluster.v1.Admin.MailSettings:output_type -> cadastre.cluster.v1.MailSettingsResponse
-	48,  // 333: cadastre.cluster.v1.Admin.MailTest:output_type -> cadastre.cluster.v1.MailTestResponse
-	136, // 334: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
-	193, // 335: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
-	195, // 336: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
-	199, // 337: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	204, // 338: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
-	224, // 339: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
-	222, // 340: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
-	207, // 341: cadastre.cluster.v1.Admin.APITokens:output_type -> cadastre.cluster.v1.APITokensResponse
-	90,  // 342: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
-	211, // 343: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
-	214, // 344: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
-	217, // 345: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
-	220, // 346: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
-	227, // 347: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
-	229, // 348: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
-	247, // 349: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
-	231, // 350: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
-	233, // 351: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
-	74,  // 352: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
-	77,  // 353: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
-	79,  // 354: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
-	84,  // 355: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
-	249, // 356: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
-	252, // 357: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
-	255, // 358: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
-	257, // 359: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
-	259, // 360: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
-	261, // 361: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
-	275, // 362: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
-	12,  // 363: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
-	279, // 364: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
-	284, // 365: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
-	282, // 366: cadastre.cluster.v1.Admin.Search:output_type -> cadastre.cluster.v1.SearchResponse
-	270, // 367: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
-	272, // 368: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
-	288, // 369: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
-	181, // 370: cadastre.cluster.v1.Admin.TmchStatus:output_type -> cadastre.cluster.v1.TmchStatusResponse
-	186, // 371: cadastre.cluster.v1.Admin.TmchEntries:output_type -> cadastre.cluster.v1.TmchEntriesResponse
-	291, // 372: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
-	295, // 373: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
-	50,  // 374: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
-	53,  // 375: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
-	56,  // 376: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
-	298, // 377: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
-	262, // [262:378] is the sub-list for method output_type
-	146, // [146:262] is the sub-list for method input_type
-	146, // [146:146] is the sub-list for extension type_name
-	146, // [146:146] is the sub-list for extension extendee
-	0,   // [0:146] is the sub-list for field type_name
+	176, // 82: cadastre.cluster.v1.AuctionsResponse.auctions:type_name -> cadastre.cluster.v1.Auction
+	179, // 83: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
+	182, // 84: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
+	185, // 85: cadastre.cluster.v1.TmchStatusResponse.lists:type_name -> cadastre.cluster.v1.TmchList
+	186, // 86: cadastre.cluster.v1.TmchStatusResponse.reports:type_name -> cadastre.cluster.v1.LordnSeries
+	187, // 87: cadastre.cluster.v1.LordnSeries.results:type_name -> cadastre.cluster.v1.LordnResult
+	324, // 88: cadastre.cluster.v1.TmchEntriesResponse.entries:type_name -> cadastre.fsm.v1.TmchEntry
+	191, // 89: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
+	199, // 90: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	199, // 91: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	200, // 92: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
+	325, // 93: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	199, // 94: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	308, // 95: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	211, // 96: cadastre.cluster.v1.APITokensResponse.tokens:type_name -> cadastre.cluster.v1.APIToken
+	215, // 97: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
+	218, // 98: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
+	221, // 99: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
+	326, // 100: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	224, // 101: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
+	226, // 102: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
+	229, // 103: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
+	93,  // 104: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
+	242, // 105: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
+	256, // 106: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	303, // 107: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
+	253, // 108: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	243, // 109: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
+	244, // 110: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
+	304, // 111: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	92,  // 112: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
+	1,   // 113: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
+	0,   // 114: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
+	308, // 115: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	253, // 116: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	256, // 117: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	305, // 118: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
+	306, // 119: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
+	266, // 120: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
+	265, // 121: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
+	276, // 122: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	327, // 123: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	328, // 124: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	269, // 125: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
+	329, // 126: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	267, // 127: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
+	268, // 128: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	327, // 129: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	328, // 130: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	267, // 131: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
+	268, // 132: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	276, // 133: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	329, // 134: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	279, // 135: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
+	280, // 136: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	283, // 137: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
+	280, // 138: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	288, // 139: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
+	292, // 140: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
+	293, // 141: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
+	295, // 142: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
+	296, // 143: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
+	296, // 144: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
+	299, // 145: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
+	79,  // 146: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
+	17,  // 147: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
+	20,  // 148: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
+	22,  // 149: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
+	24,  // 150: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
+	27,  // 151: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
+	29,  // 152: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
+	142, // 153: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	31,  // 154: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
+	33,  // 155: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
+	168, // 156: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
+	241, // 157: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
+	237, // 158: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	201, // 159: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
+	204, // 160: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
+	245, // 161: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
+	247, // 162: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
+	58,  // 163: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
+	61,  // 164: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
+	64,  // 165: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
+	66,  // 166: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
+	68,  // 167: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
+	70,  // 168: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
+	13,  // 169: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
+	15,  // 170: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
+	157, // 171: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
+	159, // 172: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
+	9,   // 173: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
+	6,   // 174: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
+	4,   // 175: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
+	270, // 176: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
+	86,  // 177: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
+	91,  // 178: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
+	239, // 179: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
+	237, // 180: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	95,  // 181: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
+	96,  // 182: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
+	97,  // 183: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
+	99,  // 184: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
+	102, // 185: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
+	137, // 186: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
+	108, // 187: cadastre.cluster.v1.Admin.HouseOrder:input_type -> cadastre.cluster.v1.HouseOrderRequest
+	138, // 188: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
+	140, // 189: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
+	142, // 190: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	144, // 191: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
+	146, // 192: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
+	148, // 193: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
+	150, // 194: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
+	152, // 195: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
+	162, // 196: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
+	153, // 197: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
+	153, // 198: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
+	80,  // 199: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
+	165, // 200: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
+	177, // 201: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
+	174, // 202: cadastre.cluster.v1.Admin.Auctions:input_type -> cadastre.cluster.v1.AuctionsRequest
+	180, // 203: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
+	190, // 204: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
+	193, // 205: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
+	110, // 206: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
+	113, // 207: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
+	161, // 208: cadastre.cluster.v1.Admin.Billing:input_type -> cadastre.cluster.v1.BillingRequest
+	116, // 209: cadastre.cluster.v1.Admin.Events:input_type -> cadastre.cluster.v1.EventsRequest
+	118, // 210: cadastre.cluster.v1.Admin.Webhooks:input_type -> cadastre.cluster.v1.WebhooksRequest
+	121, // 211: cadastre.cluster.v1.Admin.SetWebhook:input_type -> cadastre.cluster.v1.SetWebhookRequest
+	123, // 212: cadastre.cluster.v1.Admin.OutboxStatus:input_type -> cadastre.cluster.v1.OutboxStatusRequest
+	132, // 213: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
+	125, // 214: cadastre.cluster.v1.Admin.PortalRequests:input_type -> cadastre.cluster.v1.PortalRequestsRequest
+	127, // 215: cadastre.cluster.v1.Admin.PortalRequestShow:input_type -> cadastre.cluster.v1.PortalRequestShowRequest
+	129, // 216: cadastre.cluster.v1.Admin.AbuseReports:input_type -> cadastre.cluster.v1.AbuseReportsRequest
+	42,  // 217: cadastre.cluster.v1.Admin.MailNotices:input_type -> cadastre.cluster.v1.MailNoticesRequest
+	45,  // 218: cadastre.cluster.v1.Admin.MailSettings:input_type -> cadastre.cluster.v1.MailSettingsRequest
+	47,  // 219: cadastre.cluster.v1.Admin.MailTest:input_type -> cadastre.cluster.v1.MailTestRequest
+	135, // 220: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
+	195, // 221: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
+	197, // 222: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
+	203, // 223: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
+	206, // 224: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
+	208, // 225: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
+	212, // 226: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
+	209, // 227: cadastre.cluster.v1.Admin.APITokens:input_type -> cadastre.cluster.v1.APITokensRequest
+	89,  // 228: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
+	213, // 229: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
+	216, // 230: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
+	219, // 231: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
+	222, // 232: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
+	228, // 233: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
+	231, // 234: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
+	249, // 235: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
+	233, // 236: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
+	235, // 237: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
+	73,  // 238: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
+	76,  // 239: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
+	78,  // 240: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
+	83,  // 241: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
+	251, // 242: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
+	254, // 243: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
+	257, // 244: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
+	259, // 245: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
+	261, // 246: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
+	263, // 247: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
+	277, // 248: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
+	11,  // 249: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
+	281, // 250: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
+	286, // 251: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
+	284, // 252: cadastre.cluster.v1.Admin.Search:input_type -> cadastre.cluster.v1.SearchRequest
+	272, // 253: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
+	274, // 254: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
+	290, // 255: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
+	183, // 256: cadastre.cluster.v1.Admin.TmchStatus:input_type -> cadastre.cluster.v1.TmchStatusRequest
+	188, // 257: cadastre.cluster.v1.Admin.TmchEntries:input_type -> cadastre.cluster.v1.TmchEntriesRequest
+	289, // 258: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
+	297, // 259: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
+	49,  // 260: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
+	52,  // 261: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
+	55,  // 262: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
+	300, // 263: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
+	18,  // 264: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
+	21,  // 265: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
+	23,  // 266: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
+	25,  // 267: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
+	28,  // 268: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
+	30,  // 269: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
+	143, // 270: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	32,  // 271: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
+	34,  // 272: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
+	169, // 273: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
+	242, // 274: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
+	238, // 275: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	202, // 276: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	205, // 277: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
+	246, // 278: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
+	248, // 279: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
+	59,  // 280: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
+	62,  // 281: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
+	65,  // 282: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
+	67,  // 283: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
+	69,  // 284: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
+	71,  // 285: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
+	14,  // 286: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
+	16,  // 287: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
+	158, // 288: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
+	160, // 289: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
+	10,  // 290: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
+	7,   // 291: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
+	5,   // 292: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
+	271, // 293: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
+	88,  // 294: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
+	93,  // 295: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
+	240, // 296: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
+	238, // 297: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	94,  // 298: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
+	105, // 299: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
+	98,  // 300: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
+	100, // 301: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
+	103, // 302: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
+	106, // 303: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
+	109, // 304: cadastre.cluster.v1.Admin.HouseOrder:output_type -> cadastre.cluster.v1.HouseOrderResponse
+	139, // 305: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
+	141, // 306: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
+	143, // 307: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	145, // 308: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
+	147, // 309: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
+	149, // 310: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
+	151, // 311: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
+	26,  // 312: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
+	163, // 313: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
+	154, // 314: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
+	156, // 315: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
+	82,  // 316: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
+	166, // 317: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
+	178, // 318: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
+	175, // 319: cadastre.cluster.v1.Admin.Auctions:output_type -> cadastre.cluster.v1.AuctionsResponse
+	181, // 320: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
+	192, // 321: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
+	194, // 322: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
+	111, // 323: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
+	114, // 324: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
+	154, // 325: cadastre.cluster.v1.Admin.Billing:output_type -> cadastre.cluster.v1.ReportChunk
+	117, // 326: cadastre.cluster.v1.Admin.Events:output_type -> cadastre.cluster.v1.EventsResponse
+	119, // 327: cadastre.cluster.v1.Admin.Webhooks:output_type -> cadastre.cluster.v1.WebhooksResponse
+	122, // 328: cadastre.cluster.v1.Admin.SetWebhook:output_type -> cadastre.cluster.v1.SetWebhookResponse
+	124, // 329: cadastre.cluster.v1.Admin.OutboxStatus:output_type -> cadastre.cluster.v1.OutboxStatusResponse
+	133, // 330: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
+	126, // 331: cadastre.cluster.v1.Admin.PortalRequests:output_type -> cadastre.cluster.v1.PortalRequestsResponse
+	128, // 332: cadastre.cluster.v1.Admin.PortalRequestShow:output_type -> cadastre.cluster.v1.PortalRequest
+	130, // 333: cadastre.cluster.v1.Admin.AbuseReports:output_type -> cadastre.cluster.v1.AbuseReportsResponse
+	43,  // 334: cadastre.cluster.v1.Admin.MailNotices:output_type -> cadastre.cluster.v1.MailNoticesResponse
+	46,  // 335: cadastre.cluster.v1.Admin.MailSettings:output_type -> cadastre.cluster.v1.MailSettingsResponse
+	48,  // 336: cadastre.cluster.v1.Admin.MailTest:output_type -> cadastre.cluster.v1.MailTestResponse
+	136, // 337: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
+	196, // 338: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
+	198, // 339: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
+	202, // 340: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	207, // 341: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
+	227, // 342: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
+	225, // 343: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
+	210, // 344: cadastre.cluster.v1.Admin.APITokens:output_type -> cadastre.cluster.v1.APITokensResponse
+	90,  // 345: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
+	214, // 346: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
+	217, // 347: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
+	220, // 348: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
+	223, // 349: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
+	230, // 350: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
+	232, // 351: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
+	250, // 352: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
+	234, // 353: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
+	236, // 354: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
+	74,  // 355: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
+	77,  // 356: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
+	79,  // 357: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
+	84,  // 358: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
+	252, // 359: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
+	255, // 360: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
+	258, // 361: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
+	260, // 362: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
+	262, // 363: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
+	264, // 364: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
+	278, // 365: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
+	12,  // 366: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
+	282, // 367: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
+	287, // 368: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
+	285, // 369: cadastre.cluster.v1.Admin.Search:output_type -> cadastre.cluster.v1.SearchResponse
+	273, // 370: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
+	275, // 371: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
+	291, // 372: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
+	184, // 373: cadastre.cluster.v1.Admin.TmchStatus:output_type -> cadastre.cluster.v1.TmchStatusResponse
+	189, // 374: cadastre.cluster.v1.Admin.TmchEntries:output_type -> cadastre.cluster.v1.TmchEntriesResponse
+	294, // 375: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
+	298, // 376: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
+	50,  // 377: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
+	53,  // 378: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
+	56,  // 379: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
+	301, // 380: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
+	264, // [264:381] is the sub-list for method output_type
+	147, // [147:264] is the sub-list for method input_type
+	147, // [147:147] is the sub-list for extension type_name
+	147, // [147:147] is the sub-list for extension extendee
+	0,   // [0:147] is the sub-list for field type_name
 }
 
 func init() { file_cluster_clusterpb_cluster_proto_init() }
@@ -22059,14 +22274,14 @@ func file_cluster_clusterpb_cluster_proto_init() {
 	file_cluster_clusterpb_cluster_proto_msgTypes[92].OneofWrappers = []any{}
 	file_cluster_clusterpb_cluster_proto_msgTypes[114].OneofWrappers = []any{}
 	file_cluster_clusterpb_cluster_proto_msgTypes[119].OneofWrappers = []any{}
-	file_cluster_clusterpb_cluster_proto_msgTypes[174].OneofWrappers = []any{}
+	file_cluster_clusterpb_cluster_proto_msgTypes[177].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_clusterpb_cluster_proto_rawDesc), len(file_cluster_clusterpb_cluster_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   300,
+			NumMessages:   303,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

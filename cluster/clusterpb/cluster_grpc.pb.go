@@ -1331,6 +1331,7 @@ const (
 	Admin_KeyImport_FullMethodName          = "/cadastre.cluster.v1.Admin/KeyImport"
 	Admin_History_FullMethodName            = "/cadastre.cluster.v1.Admin/History"
 	Admin_AllocationTokens_FullMethodName   = "/cadastre.cluster.v1.Admin/AllocationTokens"
+	Admin_Auctions_FullMethodName           = "/cadastre.cluster.v1.Admin/Auctions"
 	Admin_Applications_FullMethodName       = "/cadastre.cluster.v1.Admin/Applications"
 	Admin_Features_FullMethodName           = "/cadastre.cluster.v1.Admin/Features"
 	Admin_RaiseLevel_FullMethodName         = "/cadastre.cluster.v1.Admin/RaiseLevel"
@@ -1448,6 +1449,8 @@ type AdminClient interface {
 	History(ctx context.Context, in *HistoryRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[HistoryChunk], error)
 	// AllocationTokens sends all allocation tokens: their hashes and what they are for.
 	AllocationTokens(ctx context.Context, in *AllocationTokensRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[AllocationTokensChunk], error)
+	// Auctions returns a page of the names that are held for an auction, by TLD and name.
+	Auctions(ctx context.Context, in *AuctionsRequest, opts ...grpc.CallOption) (*AuctionsResponse, error)
 	// Applications sends the applications of the launch of TLDs, by identifier.
 	Applications(ctx context.Context, in *ApplicationsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ApplicationsChunk], error)
 	// Features tells the cluster's feature level and what each member's program supports.
@@ -1874,6 +1877,16 @@ func (c *adminClient) AllocationTokens(ctx context.Context, in *AllocationTokens
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_AllocationTokensClient = grpc.ServerStreamingClient[AllocationTokensChunk]
+
+func (c *adminClient) Auctions(ctx context.Context, in *AuctionsRequest, opts ...grpc.CallOption) (*AuctionsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(AuctionsResponse)
+	err := c.cc.Invoke(ctx, Admin_Auctions_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
 
 func (c *adminClient) Applications(ctx context.Context, in *ApplicationsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ApplicationsChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
@@ -2602,6 +2615,8 @@ type AdminServer interface {
 	History(*HistoryRequest, grpc.ServerStreamingServer[HistoryChunk]) error
 	// AllocationTokens sends all allocation tokens: their hashes and what they are for.
 	AllocationTokens(*AllocationTokensRequest, grpc.ServerStreamingServer[AllocationTokensChunk]) error
+	// Auctions returns a page of the names that are held for an auction, by TLD and name.
+	Auctions(context.Context, *AuctionsRequest) (*AuctionsResponse, error)
 	// Applications sends the applications of the launch of TLDs, by identifier.
 	Applications(*ApplicationsRequest, grpc.ServerStreamingServer[ApplicationsChunk]) error
 	// Features tells the cluster's feature level and what each member's program supports.
@@ -2808,6 +2823,9 @@ func (UnimplementedAdminServer) History(*HistoryRequest, grpc.ServerStreamingSer
 }
 func (UnimplementedAdminServer) AllocationTokens(*AllocationTokensRequest, grpc.ServerStreamingServer[AllocationTokensChunk]) error {
 	return status.Error(codes.Unimplemented, "method AllocationTokens not implemented")
+}
+func (UnimplementedAdminServer) Auctions(context.Context, *AuctionsRequest) (*AuctionsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Auctions not implemented")
 }
 func (UnimplementedAdminServer) Applications(*ApplicationsRequest, grpc.ServerStreamingServer[ApplicationsChunk]) error {
 	return status.Error(codes.Unimplemented, "method Applications not implemented")
@@ -3427,6 +3445,24 @@ func _Admin_AllocationTokens_Handler(srv interface{}, stream grpc.ServerStream) 
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_AllocationTokensServer = grpc.ServerStreamingServer[AllocationTokensChunk]
+
+func _Admin_Auctions_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(AuctionsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).Auctions(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_Auctions_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).Auctions(ctx, req.(*AuctionsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
 
 func _Admin_Applications_Handler(srv interface{}, stream grpc.ServerStream) error {
 	m := new(ApplicationsRequest)
@@ -4563,6 +4599,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "KeyImport",
 			Handler:    _Admin_KeyImport_Handler,
+		},
+		{
+			MethodName: "Auctions",
+			Handler:    _Admin_Auctions_Handler,
 		},
 		{
 			MethodName: "Features",

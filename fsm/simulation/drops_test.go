@@ -25,8 +25,9 @@ type dropBooks struct {
 
 type release struct {
 	// age is the time without a freeze since the name became free, negative while it is held.
-	age    time.Duration
-	winner []byte
+	age        time.Duration
+	winner     []byte
+	variantKey string
 	// mayBeForgotten is set once the name was free under a policy without fees.
 	mayBeForgotten bool
 }
@@ -72,13 +73,20 @@ func (r *release) fee(table []registry.DropFee) int64 {
 	return 0
 }
 
-// dropFee returns what the executed create owes on top of its price.
-func (b *books) dropFee(e *event, name registry.DomainName) int64 {
-	r := b.dropped.released[name]
-	if _, isKept := e.tx.ReleasedName(name); e.does != "domain_create" || r != nil && r.mayBeForgotten && !isKept {
+// dropFee returns what the executed create owes on top of its price: the highest fee of the name
+// and of its free variants, unless it was won.
+func (b *books) dropFee(e *event, name registry.DomainName) (most int64) {
+	d, own := e.is.domain(name), b.dropped.released[name]
+	if d == nil || e.does == "launch_application_create" || own != nil && own.age < 0 {
 		return 0
 	}
-	return r.fee(e.is.policyOf(name).DropFees)
+	for other, r := range b.dropped.released {
+		isFreeVariant := other.Parent() == d.TLD && policy.OffersIDNs(e.is.tldOf(name)) && r.variantKey == policy.VariantKey(name, d.IDN) && e.is.domain(other) == nil
+		if _, isKept := e.tx.ReleasedName(other); (other == name || isFreeVariant) && (isKept || !r.mayBeForgotten) {
+			most = max(most, r.fee(e.is.policyOf(name).DropFees))
+		}
+	}
+	return most
 }
 
 func dropFeesIn(rows []store.LedgerRow) (minor int64) {
@@ -128,7 +136,7 @@ func (b *books) drops(e *event) {
 }
 
 func (b *books) caught(e *event, name registry.DomainName) {
-	if r := b.dropped.released[name]; r != nil && r.age < 0 && e.does != "object_import" {
+	if r := b.dropped.released[name]; r != nil && r.age < 0 {
 		b.require(e, r.winner != nil && bytes.Equal(r.winner, createOf(e.executed).GetAllocationTokenSha256()), drops, "%s is held, and went to another than the winner", name)
 	}
 	if e.does == "domain_create" && e.result.GetCode() == uint32(registry.CodeOK) {
@@ -146,7 +154,7 @@ func (b *books) released(e *event, d *registry.Domain) {
 	if p.AuctionDays == 0 && len(p.DropFees) == 0 {
 		return
 	}
-	r := &release{age: e.is.now.Sub(at)}
+	r := &release{age: e.is.now.Sub(at), variantKey: policy.VariantKey(d.Name, d.IDN)}
 	if record, found := e.tx.ReleasedName(d.Name); found && record.FreeAt.After(record.PurgedAt) { // unless nobody could have it
 		r.age -= time.Duration(p.AuctionDays) * day
 	}

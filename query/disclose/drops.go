@@ -27,7 +27,7 @@ func Drops(ctx context.Context, tx *store.ReadTx, tld *registry.TLD) ([]policy.D
 		return len(drops) <= maxDrops && ctx.Err() == nil
 	}
 	tx.EachDeletedDomain(tld.Name, add)
-	tx.EachReleasedName(tld.Name, func(n *registry.ReleasedName) bool { return tx.HasDomain(n.Name) || add(n.Name) })
+	tx.EachReleasedName(tld.Name, "", func(n *registry.ReleasedName) bool { return tx.HasDomain(n.Name) || add(n.Name) })
 	if len(drops) > maxDrops {
 		return nil, &registry.Error{Code: registry.CodeUnavailable, Reason: fmt.Sprintf("more than %d names are being deleted, which is more than a list holds", maxDrops)}
 	}

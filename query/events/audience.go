@@ -16,6 +16,8 @@ type Audience struct {
 	tlds    []registry.DomainName
 	// isOutside keeps secret cases from a receiver that the staff has set up.
 	isOutside bool
+	// onlyAuctions keeps all other events from an auction service.
+	onlyAuctions bool
 
 	registrar            registry.RegistrarID
 	seesNames, seesMoney bool
@@ -24,7 +26,7 @@ type Audience struct {
 // AudienceOf returns what a person may see.
 func AudienceOf(p *registry.Person) Audience {
 	if p.Registrar == "" {
-		return Audience{isStaff: !p.ReadsZoneOnly(), name: p.Name, tlds: p.TLDs}
+		return Audience{isStaff: !p.ReadsZoneOnly(), onlyAuctions: p.Has(registry.AuctionRole), name: p.Name, tlds: p.TLDs}
 	}
 	isManager := p.Has(registry.ManagerRole)
 	return Audience{registrar: p.Registrar, seesNames: isManager || p.Has(registry.TechnicalRole), seesMoney: isManager || p.Has(registry.BillingRole)}
@@ -61,6 +63,8 @@ func (a *Audience) shape(tx *store.ReadTx, f *fact) bool {
 
 func (a *Audience) showsStaff(tx *store.ReadTx, f *fact) bool {
 	switch kind := kindOf(f.Type); {
+	case a.onlyAuctions && kind != "auction":
+		return false
 	case a.isOutside:
 		return kind != "case" || !f.isSecret
 	case len(a.tlds) == 0:

@@ -16,7 +16,7 @@ const maxOffers = 10
 // Offer is a free name with the price of its registration.
 type Offer struct {
 	Name       string `json:"name"`
-	Price      string `json:"price" doc:"It is for the shortest period, without tax."`
+	Price      string `json:"price" doc:"It is for the shortest period, with any drop fee and without tax."`
 	Currency   string `json:"currency"`
 	Years      uint32 `json:"years"`
 	Class      string `json:"class,omitempty" doc:"The price class of a premium name."`
@@ -47,7 +47,8 @@ func Offers(tx *store.ReadTx, p *registry.Person, text string) (offers []Offer) 
 			continue
 		}
 		quote := policy.Price(tx, tld, policy.Sale{Operation: registry.OperationCreate, Name: name, Registrar: p.Registrar, Years: years, At: tx.Now()})
-		offer := Offer{Name: string(name), Price: registry.FormatMinorUnits(quote.Minor), PriceMinor: quote.Minor, Currency: tld.Policy.Currency, Years: years, Promotion: quote.Promotion}
+		minor := quote.Minor + policy.DropFeeMinor(tx, tld, name)
+		offer := Offer{Name: string(name), Price: registry.FormatMinorUnits(minor), PriceMinor: minor, Currency: tld.Policy.Currency, Years: years, Promotion: quote.Promotion}
 		if quote.List.IsPremium() {
 			offer.Class = quote.List.Class
 		}

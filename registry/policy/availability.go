@@ -21,6 +21,8 @@ type Names interface {
 	IsAppliedFor(tld registry.DomainName, common string) bool
 	// IsInCase reports whether an open case is about the name.
 	IsInCase(name registry.DomainName) bool
+	// IsInKnownCase leaves out the secret ones.
+	IsInKnownCase(name registry.DomainName) bool
 	// FeatureLevel returns the level by whose rules it is decided.
 	FeatureLevel() uint32
 }
@@ -43,6 +45,8 @@ type NameRequest struct {
 	Token *registry.AllocationToken
 	// IsAfterDrop asks as if the name's registration had been purged and any auction were over.
 	IsAfterDrop bool
+	// IsAnnouncement asks what can be told ahead of time, and so leaves out secret cases.
+	IsAnnouncement bool
 	// IsApplication is set if the name is applied for, or such an application is allocated: others
 	// may have applied too.
 	IsApplication bool
@@ -110,8 +114,8 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	if _, found := names.Domain(req.Name); found && !req.IsAfterDrop {
 		return hinder(UnavailableRegistered, &registry.Error{Code: registry.CodeObjectExists, Field: "name", Value: string(req.Name), Reason: "the name is registered"})
 	}
-	if names.IsInCase(req.Name) {
-		return hinder(UnavailableReserved, &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(req.Name), Reason: "the name is reserved"})
+	if err := checkNotInCase(names, req); err != nil {
+		return registry.IDN{}, err
 	}
 	tld := req.TLD
 	if req.OnlyAsks && tld.Policy.IDNTableRequired {
@@ -145,6 +149,20 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 		return registry.IDN{}, err
 	}
 	return named, nil
+}
+
+// checkNotInCase refuses a name that an open case keeps. A secret case shows only to somebody who
+// would otherwise get the name.
+func checkNotInCase(names Names, req *NameRequest) error {
+	if !names.IsInCase(req.Name) {
+		return nil
+	}
+	if !names.IsInKnownCase(req.Name) {
+		if err := checkNotHeld(names, req, registry.IDN{}); err != nil || req.IsAnnouncement {
+			return err
+		}
+	}
+	return &unavailable{reason: UnavailableReserved, err: &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(req.Name), Reason: "the name is reserved"}}
 }
 
 func checkLabelOffered(names Names, req *NameRequest) error {

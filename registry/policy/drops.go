@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/idn"
 )
 
 const (
@@ -112,12 +113,12 @@ func DropOf(names Names, tld *registry.TLD, name registry.DomainName) (Drop, boo
 }
 
 // IsOpenAfterDrop reports whether nothing but its present registration, or its auction, keeps
-// registrars from the name at a time.
+// registrars from the name at a time, as far as they may know: it ignores secret cases.
 func IsOpenAfterDrop(names Names, tld *registry.TLD, name registry.DomainName, at time.Time) bool {
 	if _, err := OpenPhase(tld, at); err != nil {
 		return false
 	}
-	_, err := CheckName(names, &NameRequest{TLD: tld, Name: name, OnlyAsks: true, IsAfterDrop: true})
+	_, err := CheckName(names, &NameRequest{TLD: tld, Name: name, OnlyAsks: true, IsAfterDrop: true, IsAnnouncement: true})
 	return err == nil
 }
 
@@ -128,10 +129,16 @@ func HeldName(names Names, name registry.DomainName) (*registry.ReleasedName, ti
 	if !found {
 		return nil, time.Time{}
 	}
-	if until := afterFree(names, released, 0); until.After(names.Now()) {
+	if until, isHeld := HeldUntil(names, released); isHeld {
 		return released, until
 	}
 	return nil, time.Time{}
+}
+
+// HeldUntil returns when the hold of a released name ends, and reports whether that is still to come.
+func HeldUntil(clock Clock, n *registry.ReleasedName) (time.Time, bool) {
+	until := afterFree(clock, n, 0)
+	return until, until.After(clock.Now())
 }
 
 // afterFree returns when so many days without a freeze have passed since the name became free.
@@ -181,6 +188,23 @@ func DropFeeMinor(names Names, tld *registry.TLD, name registry.DomainName) int6
 		}
 		return fees[0].AmountMinor
 	}
+	if held, _ := HeldName(names, name); held != nil {
+		return 0
+	}
+	most := feeSinceRelease(names, fees, name)
+	if OffersIDNs(tld) { // whoever has a variant keeps all others from the name until its fee has ended
+		names.EachReleasedVariant(tld.Name, variantKeyOf(tld, name), func(other registry.DomainName) bool {
+			if _, isTaken := names.Domain(other); !isTaken {
+				most = max(most, feeSinceRelease(names, fees, other))
+			}
+			return true
+		})
+	}
+	return most
+}
+
+// feeSinceRelease returns the step of the table that the name has reached, 0 for none.
+func feeSinceRelease(names Names, fees []registry.DropFee, name registry.DomainName) int64 {
 	released, found := names.ReleasedName(name)
 	if !found || names.Now().Before(afterFree(names, released, 0)) {
 		return 0
@@ -191,6 +215,20 @@ func DropFeeMinor(names Names, tld *registry.TLD, name registry.DomainName) int6
 		}
 	}
 	return 0
+}
+
+// variantKeyOf is VariantKey for a name that is not registered. The key is the same in all tables.
+func variantKeyOf(tld *registry.TLD, name registry.DomainName) string {
+	label := name.FirstLabel()
+	if !idn.HasPrefix(label) {
+		return label
+	}
+	set, errSet := IDNSet(tld)
+	uLabel, errLabel := idn.ULabel(label)
+	if errSet != nil || errLabel != nil { // nobody can register it
+		return label
+	}
+	return set.Key(uLabel)
 }
 
 // ForgetsRelease reports whether neither an auction nor a drop fee follows from the record any more.

@@ -59,7 +59,7 @@ by OpenID.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringSliceVar(&given.roles, "role", nil, "viewer, support, policy, finance, keeper, zone; for a registrar's people technical, billing, manager (repeatable)")
+	f.StringSliceVar(&given.roles, "role", nil, "viewer, support, policy, finance, keeper, zone, auction; for a registrar's people technical, billing, manager (repeatable)")
 	f.StringSliceVar(&given.person.Tlds, "tld", nil, "TLD to which the roles of a member of staff are limited (repeatable; a new person has all)")
 	f.BoolVar(&given.allTLDs, "all-tlds", false, "remove the limit to some TLDs")
 	f.BoolVar(&given.others, "others", false, "every operator who has no roles")

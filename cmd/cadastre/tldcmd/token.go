@@ -31,7 +31,7 @@ price. It is shown once; the cluster keeps only its hash, and names it by the st
 		Example: "  cadastre token create --name nic.example --unlocks-reserved --registrar acme\n  cadastre token list",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(newTokenCreateCommand(a, flags), newTokenListCommand(a, flags), newTokenRevokeCommand(a, flags))
+	cmd.AddCommand(newTokenCreateCommand(a, flags), newTokenListCommand(a, flags), newTokenRevokeCommand(a, flags), newTokenAuctionsCommand(a, flags))
 	return cmd
 }
 
