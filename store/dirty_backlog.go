@@ -1,7 +1,9 @@
 package store
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
 	"cadastre/registry"
 )
@@ -100,7 +102,7 @@ func (tx *ReadTx) backlog(tld registry.DomainName, limit int) (owners []registry
 }
 
 // withBacklog sorts a list of dirty owners from memory and fills it up to limit with those of the
-// backlog, which get at least half of the places.
+// backlog. The two alternate, so that each gets its turn if only the first of the list are published.
 func (tx *ReadTx) withBacklog(tld registry.DomainName, owners []registry.DomainName, limit int) []registry.DomainName {
 	more := tx.backlog(tld, max(limit-len(owners), limit/2))
 	owners = owners[:min(len(owners), limit-len(more))]
@@ -113,5 +115,30 @@ func (tx *ReadTx) withBacklog(tld registry.DomainName, owners []registry.DomainN
 		_, found := slices.BinarySearch(owners, owner)
 		return found
 	})
-	return append(owners, more...)
+	both := min(len(owners), len(more))
+	all := make([]registry.DomainName, 0, len(owners)+len(more))
+	for i := range both {
+		all = append(all, owners[i], more[i])
+	}
+	return append(append(all, owners[both:]...), more[both:]...)
+}
+
+// forgetDirty has up to limit names of the backlog, and as many in memory, no longer wait for a zone
+// that is gone. It reports whether there may be more.
+func (tx *Tx) forgetDirty(tld registry.DomainName, limit int) (more bool) {
+	left := tx.countBacklog(tld) - uint64(tx.delSome(tableBacklog.key().str(string(tld)), limit))
+	tx.setBacklogCount(tld, left)
+	prefix := string(tableDirty.key().str(string(tld))[1:])
+	for _, index := range slices.Sorted(maps.Keys(tx.cache.dirtyEntries)) {
+		for _, name := range tx.cache.dirtyEntries[index] {
+			if !strings.HasPrefix(name, prefix) {
+				continue
+			}
+			if limit--; limit < 0 {
+				return true
+			}
+			tx.del(tableDirty.key().tail(name))
+		}
+	}
+	return left > 0
 }

@@ -3,6 +3,7 @@ package store_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -148,6 +149,69 @@ func TestJournalIsKeptForADay(t *testing.T) {
 		tx.RemoveTLD(&registry.TLD{Name: "example", ROID: "T1-EX"})
 		if !tx.ForgetLists("example", 10) || tx.ForgetLists("example", 10) || tx.OldestPublication("example") != 0 {
 			t.Errorf("the journal of a removed TLD begins at %d", tx.OldestPublication("example"))
+		}
+	})
+}
+
+// TestJournalIsBoundedInBytes publishes rows of a little over 1000 bytes, all at the same time.
+func TestJournalIsBoundedInBytes(t *testing.T) {
+	const window, rowBytes = 8192, 1000
+	st, serial := open(t, store.InMemory), uint32(0)
+	write(t, st, 1, func(tx *store.Tx) {
+		tx.SetFeatureLevel(registry.LevelLargeZones)
+		tx.SetNow(now())
+		publish := func(times int) (kept uint64) {
+			for range times {
+				serial++
+				tx.Publish("example", serial, "", []store.OwnerRecords{{Owner: "example", RRs: make([]byte, rowBytes/2)}}) // and as much before
+				tx.Keep()
+			}
+			return uint64(serial) + 1 - tx.OldestPublication("example")
+		}
+		publish(10)
+		tx.LeaveJournalRoom("example", 0)
+		if kept := publish(window - 10); kept != window {
+			t.Errorf("%d publications are kept, want the last %d however large they are", kept, window)
+		}
+		tx.LeaveJournalRoom("example", 100*rowBytes)
+		if kept := publish(300); kept < window+90 || kept > window+100 {
+			t.Errorf("%d more are kept where a little less than 100 fit", kept-window)
+		}
+	})
+}
+
+// TestBacklogBesideOtherZones has one zone fill the memory, as one that is held may, and then go.
+func TestBacklogBesideOtherZones(t *testing.T) {
+	st := open(t, store.InMemory)
+	write(t, st, 1, func(tx *store.Tx) {
+		tx.SetFeatureLevel(registry.LevelLargeZones)
+		markDirty(tx, "m", dirtyInMemory)
+	})
+	write(t, st, 2, func(tx *store.Tx) { markDirty(tx, "b", 600); tx.MarkDirty("example2", "z.example2") })
+	write(t, st, 3, func(tx *store.Tx) { tx.MarkDirty("example2", "a.example2") })
+	view(t, st, func(tx *store.ReadTx) {
+		if index, found := tx.OldestDirty("example2"); index != 2 || !found {
+			t.Errorf("the oldest change that waits is of entry %d (%v), want 2", index, found)
+		}
+		if index, found := tx.OldestDirty("example"); index > 1 || !found {
+			t.Errorf("behind a long backlog, the oldest change is of entry %d (%v), want at most 1", index, found)
+		}
+		first := tx.Dirty("example", 1000)[:100] // a publication of signed names takes no more than some hundred
+		if backlog := slices.DeleteFunc(first, func(name registry.DomainName) bool { return !strings.HasPrefix(string(name), "b") }); len(backlog) != 50 {
+			t.Errorf("the backlog has %d of the first 100 places", len(backlog))
+		}
+	})
+	index := uint64(4)
+	for more := true; more && index < 20; index++ {
+		write(t, st, index, func(tx *store.Tx) { more = tx.ForgetLists("example", 20_000) })
+	}
+	write(t, st, index, func(tx *store.Tx) { tx.MarkDirty("example3", "a.example3") })
+	view(t, st, func(tx *store.ReadTx) {
+		if gone, other := tx.CountDirty("example"), tx.CountDirty("example2"); gone != 0 || other != 2 || tx.HasBacklog("example3") {
+			t.Errorf("%d names of a removed zone wait and %d of another; memory is full: %v", gone, other, tx.HasBacklog("example3"))
+		}
+		if !slices.Equal(tx.VerifyStateHash(), tx.StateHash()) {
+			t.Error("the state hash is wrong")
 		}
 	})
 }

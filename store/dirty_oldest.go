@@ -2,13 +2,24 @@ package store
 
 import "cadastre/registry"
 
+// maxBacklogSearched is up to how many names a backlog is searched for its oldest.
+const maxBacklogSearched = 256
+
 // OldestDirty returns the index of the entry that changed the owner which has waited longest for
-// its publication.
+// its publication. With a long backlog that is not known, and it returns 0.
 func (tx *ReadTx) OldestDirty(tld registry.DomainName) (index uint64, found bool) {
-	for _, owner := range tx.Dirty(tld, 1) {
-		if value, found := tx.dirty.get(tableDirty.key().str(string(tld)).tail(string(owner))); found {
-			return decodeUint("dirty name", value), true
+	if tx.countBacklog(tld) > maxBacklogSearched {
+		return 0, true
+	}
+	for _, k := range tx.dirty.list(string(tableDirty.key().str(string(tld))), 1) {
+		if value, isDirty := tx.dirty.get([]byte(k)); isDirty {
+			index, found = decodeUint("dirty name", value), true
 		}
 	}
-	return 0, false
+	for _, owner := range tx.backlog(tld, maxBacklogSearched) {
+		if since, _ := tx.backlogged(tld, owner); !found || since < index {
+			index, found = since, true
+		}
+	}
+	return index, found
 }

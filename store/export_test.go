@@ -54,3 +54,10 @@ func (tx *ReadTx) SearchRows() (kept, wanted []string) {
 	slices.Sort(wanted)
 	return kept, wanted
 }
+
+// LeaveJournalRoom counts the zone's journal as so large that so many further bytes fit.
+func (tx *Tx) LeaveJournalRoom(tld registry.DomainName, bytes uint64) {
+	span := tx.journalSpan(tld, tx.ZoneState(tld).Publications)
+	span.bytes = journalBytes - bytes
+	tx.set(tableJournalSpan.key().tail(string(tld)), writeRow(&span, journalSpanFields))
+}

@@ -36,8 +36,8 @@ func (tx *Tx) RemoveTLD(t *registry.TLD) {
 	tx.PutZoneGuard(t.Name, &ZoneGuard{})
 }
 
-// ForgetLists deletes up to limit rows of the lists of labels of a TLD that is gone, and some of
-// what is left of a long journal. It reports whether there are more.
+// ForgetLists deletes up to limit rows of the lists of labels of a TLD that is gone, of its names
+// that wait for publication, and some of what is left of a long journal. It reports whether there are more.
 func (tx *Tx) ForgetLists(tld registry.DomainName, limit int) (more bool) {
 	for _, list := range []table{tablePremium, tablePremiumChanges, tableReserved, tableReservedWas} {
 		more = tx.delSome(list.key().str(string(tld)), limit) == limit || more
@@ -45,6 +45,7 @@ func (tx *Tx) ForgetLists(tld registry.DomainName, limit int) (more bool) {
 	if tx.FeatureLevel() >= registry.LevelLargeZones {
 		const rows = 100 // of up to 400 kB each
 		more = tx.delSome(tableJournal.key().str(string(tld)), rows) == rows || more
+		more = tx.forgetDirty(tld, limit) || more
 	}
 	return more
 }

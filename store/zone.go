@@ -59,8 +59,8 @@ func (tx *Tx) MarkDirty(tld, owner registry.DomainName) {
 	}
 }
 
-// Dirty returns up to limit owners of the zone whose publication may be outdated, by name, and
-// behind them those of a backlog; if there are more, those that have waited longest. It may know of some that became so after the view.
+// Dirty returns up to limit owners of the zone whose publication may be outdated, by name unless it has
+// a backlog; if there are more, those that have waited longest. It may know of some that became so after the view.
 func (tx *ReadTx) Dirty(tld registry.DomainName, limit int) []registry.DomainName {
 	prefix := string(tableDirty.key().str(string(tld)))
 	var owners []registry.DomainName
