@@ -135,7 +135,7 @@ func (p *planner) key(k *registry.ZoneKey) {
 		if successor := p.successor(k); successor != nil && k.Role.IsEntryPoint() {
 			p.plan.AskParent = append(p.plan.AskParent, successor.ID) // it may go back
 		}
-		if p.observed(k, isWhole(p.Shown.SignedAs) && !p.signs(k), "all of the zone to be signed by its successor") &&
+		if p.observed(k, p.signsNoMore(k), "all of the zone to be signed by its successor") &&
 			p.over(k, p.recordsCached(k), "its signatures to leave caches") && p.parentFollowed(k) {
 			p.move(k, registry.KeyRemoved)
 		}
@@ -400,6 +400,14 @@ func (p *planner) recordsCached(k *registry.ZoneKey) time.Time {
 
 func (p *planner) signs(k *registry.ZoneKey) bool {
 	return isWhole(p.Shown.SignedAs) && SignsAs(p.Shown.SignedAs, Record(p.TLD, k))
+}
+
+// signsNoMore reports whether an active key has signed all of the zone in place of k. That the fingerprint
+// lacks k is not enough: a key that was replaced before it had signed everything never appears there.
+func (p *planner) signsNoMore(k *registry.ZoneKey) bool {
+	return !p.signs(k) && p.find(func(o *registry.ZoneKey) bool {
+		return o.State == registry.KeyActive && o.Role.SignsZone() && p.signs(o)
+	}) != nil
 }
 
 func (p *planner) inKeySet(k *registry.ZoneKey) bool { return slices.Contains(p.Shown.Tags, k.Tag) }
