@@ -62,14 +62,13 @@ func (c *computation) renewUntil(b *budget) time.Time {
 }
 
 // mayWait reports whether a sweep may take its time: the zone validates meanwhile, and no key is
-// distrusted or out of reach. A change of opt-out does not, because the state has no record of how
-// far it has come.
-func (c *computation) mayWait(p *signingPlan) bool {
+// distrusted or out of reach.
+func (c *computation) mayWait() bool {
 	current := c.current.SignedAs
 	if !isWhole(current) || c.keys == nil || len(c.keys.Away) > 0 || dnssec.LacksSignatures(current) {
 		return false
 	}
-	had, _, _, signers := chainsOf(current)
+	_, _, _, signers := chainsOf(current)
 	shown := 0
 	for _, key := range c.keys.Published {
 		if dnssec.SignsAs(current, key) {
@@ -77,10 +76,6 @@ func (c *computation) mayWait(p *signingPlan) bool {
 		}
 	}
 	if shown < len(strings.Fields(signers)) {
-		return false
-	}
-	gets, _, _, _ := chainsOf(p.goal)
-	if had != gets && kindOf(had) == kindOf(gets) {
 		return false
 	}
 	keys := c.tx.ZoneKeys(c.tld.Name)

@@ -175,7 +175,7 @@ func (c *computation) resign(sweeps *sweeps) {
 		sweeps.of[c.tld.Name] = s
 	}
 	c.command.SignedAs = p.meanwhile
-	mayWait, before := c.mayWait(&p), c.requested()
+	mayWait, before := c.mayWait(), c.requested()
 	if c.waits = mayWait && sweeps.budget.isSpent(c.tld.Name); c.waits {
 		return
 	}

@@ -52,8 +52,8 @@ func wayOf(chain string) dnssec.Way {
 
 func isOptOut(fingerprint string) bool { return strings.HasPrefix(fingerprint, "nsec3-opt-out") }
 
-// filled names a chain that holds all names while its records still say opt-out: the step between the two, so that no
-// name is ever without its record when the records say that all are there.
+// filled names a chain that holds all names while its records may say opt-out: the step between the two in either
+// direction, so that no name is ever without its record when the records say that all are there.
 func filled(want string) string { return "nsec3-filled" + strings.TrimPrefix(want, "nsec3") }
 
 // signingPlan is the next step from how the zone is signed to how it should be.
@@ -87,6 +87,9 @@ func (c *computation) plan(want string) signingPlan {
 		p := signingPlan{goal: want, meanwhile: current}
 		if isOptOut(primary) && !isOptOut(wanted) && kindOf(wanted) == registry.DenialNSEC3.String() {
 			p.goal, p.keepOptOut = filled(want), true
+		}
+		if !isOptOut(primary) && isOptOut(wanted) { // no name is left out before all records say opt-out
+			p.primary, p.keepOptOut, p.meanwhile = wayOf(primary), true, filled("nsec3 "+keys)
 		}
 		return p
 	case mark == dropMark, kindOf(primary) == kindOf(wanted): // what is left of the other chain goes first

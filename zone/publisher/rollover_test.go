@@ -93,6 +93,12 @@ func (n *rollingNode) advance(t *testing.T, span time.Duration) {
 // roll makes the successor of each of the keys.
 func (n *rollingNode) roll(t *testing.T, algorithm uint8, emergency bool, roles ...registry.KeyRole) {
 	t.Helper()
+	n.addSuccessors(t, algorithm, emergency, roles...)
+	n.rest(t)
+}
+
+func (n *rollingNode) addSuccessors(t *testing.T, algorithm uint8, emergency bool, roles ...registry.KeyRole) {
+	t.Helper()
 	for _, old := range n.zoneKeys(t) {
 		if old.State != registry.KeyActive || !slices.Contains(roles, old.Role) {
 			continue
@@ -105,7 +111,6 @@ func (n *rollingNode) roll(t *testing.T, algorithm uint8, emergency bool, roles 
 			Tld: "example", Id: k.ID, Role: uint32(k.Role), Algorithm: uint32(k.Algorithm), PublicKey: k.PublicKey, Rolling: true, Replaces: old.ID, Emergency: emergency,
 		}}})
 	}
-	n.rest(t)
 }
 
 // operate has an operator's command done.
