@@ -16,8 +16,8 @@ import (
 // the repetition before, which is how a version goes on after a field in which it differs from the
 // last. All numbers are varints.
 //
-// Blocks are part of the state hash, so every program must make the same bytes of the same rows. No
-// library promises that, and a change of compress needs a feature level.
+// The state hash covers the text, and only sizes of the text decide which rows share a block. So
+// programs may compress differently, as long as each can expand the blocks of the others.
 const (
 	// matchBytes are hashed to find repetitions, into 1<<matchHashBits lists, of which the latest
 	// matchTries places are tried.
@@ -63,6 +63,15 @@ func decodeBlock(last, block []byte) (rows []storedRow) {
 		corrupt("block of the archive", errRow)
 	}
 	return rows
+}
+
+// hashedBlock returns what the state hash covers of a block. A damaged one counts as it is, and so
+// gives a wrong hash.
+func hashedBlock(block []byte) []byte {
+	if text, ok := expand(block); ok {
+		return text
+	}
+	return block
 }
 
 func sizeOfRows(rows []storedRow) (size int) {

@@ -2,7 +2,7 @@ package store
 
 import (
 	"bytes"
-	"crypto/sha256"
+	"encoding/binary"
 	"encoding/hex"
 	"flag"
 	"fmt"
@@ -26,20 +26,61 @@ func TestArchivedTablesAgree(t *testing.T) {
 	}
 }
 
-// TestBlockFormat fixes the bytes of blocks, which the state hash covers.
+// TestBlockFormat fixes the format of blocks, which stay on disk for ever.
 func TestBlockFormat(t *testing.T) {
 	// 9 bytes as they are; 8 from 9 back; "Y"; 8 more at the same distance; nothing.
-	text, want := "abcdefgh-abcdefghYabcdefgh", "\x1a\x09abcdefgh-\x11\x09\x01Y\x10\x00"
-	if got := string(compress([]byte(text))); got != want {
-		t.Errorf("%q becomes %q, want %q", text, got, want)
+	text, block := "abcdefgh-abcdefghYabcdefgh", "\x1a\x09abcdefgh-\x11\x09\x01Y\x10\x00"
+	if got := string(compress([]byte(text))); got != block {
+		t.Errorf("%q becomes %q, want %q", text, got, block)
 	}
-	random, sum := rand.New(rand.NewPCG(1, 1)), sha256.New()
-	for range 200 {
-		sum.Write(compress(similarValue(random, 3000)))
+	if got, ok := expand([]byte(block)); !ok || string(got) != text {
+		t.Errorf("%q comes back as %q", block, got)
 	}
-	const fixed = "fb5ea3ddcdb51e01"
-	if got := hex.EncodeToString(sum.Sum(nil)[:8]); got != fixed {
-		t.Errorf("compress makes other bytes than before (%s, not %s): nodes of two versions would get different state hashes", got, fixed)
+}
+
+// TestHashIgnoresCompression gives one node a block as another program might have written it, with no
+// repetitions. The two agree before and after a row in it is replaced, and a damaged block does not.
+func TestHashIgnoresCompression(t *testing.T) {
+	rows := []storedRow{
+		{key: tableChanges.key().uint(2), value: bytes.Repeat([]byte("row"), 50)},
+		{key: tableChanges.key().uint(4), value: bytes.Repeat([]byte("row"), 60)},
+	}
+	ours := encodeBlock(rows)
+	text, _ := expand(ours)
+	theirs := append(binary.AppendUvarint(binary.AppendUvarint(nil, uint64(len(text))), uint64(len(text))), text...)
+	hashes := func(block []byte) (all []string) {
+		st, err := Open(InMemory)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer st.Close()
+		for i, write := range []func(*Tx){
+			func(tx *Tx) { tx.insert(blockKey(rows[1].key), block) },
+			func(tx *Tx) { tx.set(rows[0].key, []byte("erased")) },
+		} {
+			errWrite := st.Update(func(tx *Tx) error {
+				tx.BeginEntry(uint64(i+1), 1)
+				write(tx)
+				tx.EndEntry()
+				return nil
+			})
+			errRead := st.View(func(tx *ReadTx) error {
+				all = append(all, hex.EncodeToString(tx.StateHash()), hex.EncodeToString(tx.VerifyStateHash()))
+				return nil
+			})
+			if errWrite != nil || errRead != nil {
+				t.Fatal(errWrite, errRead)
+			}
+		}
+		return all
+	}
+	if a, b := hashes(ours), hashes(theirs); !slices.Equal(a, b) || a[0] != a[1] || a[2] != a[3] || a[0] == a[2] {
+		t.Errorf("the kept and the computed hashes are\n%q and\n%q", a, b)
+	}
+	k, otherText := string(blockKey(rows[1].key)), slices.Clone(theirs)
+	otherText[len(otherText)-1]++
+	if hashRow(k, ours) == hashRow(k, otherText) || hashRow(k, ours) == hashRow(k, ours[:len(ours)-2]) {
+		t.Error("a damaged block has the hash of the whole one")
 	}
 }
 

@@ -43,6 +43,9 @@ func (h *StateHash) remove(key string, value []byte) {
 
 // hashRow hashes one row; the key's length goes first so that no two rows run together.
 func hashRow(key string, value []byte) StateHash {
+	if table(key[0]) == tableArchive {
+		value = hashedBlock(value)
+	}
 	var scratch [shortRowOctets]byte
 	buf := binary.BigEndian.AppendUint32(scratch[:0], uint32(len(key)))
 	buf = append(buf, key...)
