@@ -51,7 +51,14 @@ func TestStoryIncrementalBackup(t *testing.T) {
 	must(os.RemoveAll(folder))
 
 	requireLines(t, "verify", o.must("backup", "verify", elsewhere+"/"), "in 2 files", "new in it", "It can be restored")
-	o.must("check", "--backup", elsewhere)
+	copied, err := os.Stat(elsewhere)
+	must(err)
+	o.must("check", "--backup", elsewhere+"/")
+	rehearsed := devtest.Run(t, program(t), "rehearse", "--days", "1", "--backup", elsewhere+"/")
+	requireLines(t, "rehearse", rehearsed.Stdout, "the backup "+elsewhere)
+	if now, err := os.Stat(elsewhere); err != nil || !now.ModTime().Equal(copied.ModTime()) {
+		t.Errorf("a temporary copy was made inside the backup, not beside it (%v)", err)
+	}
 	o.loseData("n1")
 	must(os.WriteFile(n.Config, plain, 0o600))
 	o.must("restore", "--new-cluster", "--from", elsewhere+"/", "--config", n.Config)
