@@ -196,6 +196,24 @@ func TestDamagedIncrement(t *testing.T) {
 	}
 }
 
+// TestIncrementWithoutLinks has a link fail after another was made. All rows are written then, and
+// the part that was linked is left as it was.
+func TestIncrementWithoutLinks(t *testing.T) {
+	b := newBackedUp(t)
+	b.nextDay()
+	first, firstRows := b.last, rowsOf(t, b.store)
+	b.nextDay()
+	if err := os.Remove(filepath.Join(b.last, partName(1))); err != nil {
+		t.Fatal(err)
+	}
+	var linkErr *os.LinkError
+	if info := b.nextDay(); len(info.Files) != 1 || len(b.unusable) != 1 || !errors.As(b.unusable[0], &linkErr) {
+		t.Errorf("the backup has %d parts: %v", len(info.Files), b.unusable)
+	}
+	b.expectRestore(b.last, rowsOf(t, b.store))
+	b.expectRestore(first, firstRows)
+}
+
 func FuzzPart(f *testing.F) {
 	f.Add([]byte("\x01k\x02v\x01l\x00"))
 	f.Add([]byte("\x01k\x09v"))

@@ -315,6 +315,39 @@ func TestStoryConversionKeepsThePast(t *testing.T) {
 	w.check()
 }
 
+// TestStoryPastStaysAsItWas asks about the end of each year at once, when nothing has changed since,
+// and again after the last year, when the rows are in blocks and the answers come from the indexes
+// of the past.
+func TestStoryPastStaysAsItWas(t *testing.T) {
+	w := newWorld(t, registry.MaxFeatureLevel)
+	ask := func(before uint64, midnight time.Time) map[string]string {
+		answers := w.past(before, []time.Time{midnight.Add(-35 * day)})
+		var out bytes.Buffer
+		w.deposit(escrow.Full, midnight, &out)
+		answers["deposit of the last midnight"] = out.String()
+		return answers
+	}
+	var again []func()
+	for year := range 3 {
+		w.passYear(100)
+		w.now = w.now.Truncate(day).Add(day)
+		w.settle()
+		before, midnight := w.index+1, w.now
+		then := ask(before, midnight)
+		again = append(again, func() {
+			for question, answer := range ask(before, midnight) {
+				if answer != then[question] || answer == "" {
+					t.Errorf("year %d: %s has changed", year, question)
+				}
+			}
+		})
+	}
+	w.passYear(100)
+	for _, compare := range again {
+		compare()
+	}
+}
+
 // TestErasureReachesIntoBlocks erases a contact whose versions were compressed with those of others.
 func TestErasureReachesIntoBlocks(t *testing.T) {
 	w := newWorld(t, registry.MaxFeatureLevel)
