@@ -25,6 +25,7 @@ func (r *applier) numbersRaise(c *fsmpb.NumbersRaise) (*fsmpb.Result, error) {
 	r.noteRestore(c.GetFloor())
 	r.suspendAPITokens(true) // the lost part may have revoked some
 	r.endInvitations()
+	r.endPortalAccess()
 	return ok(), nil
 }
 

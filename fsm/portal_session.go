@@ -3,6 +3,7 @@ package fsm
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -180,6 +181,39 @@ func (r *applier) carryOnPortal() bool {
 		}
 	}
 	return r.tx.PurgePortalSessions(now, tickPortalLimit) == tickPortalLimit || len(ended) == tickPortalLimit
+}
+
+// endPortalAccess ends all sessions, login links and offers of names, because a lost part of the log
+// may have ended some. The link of an application stays: it gives no right, and its use may be lost.
+func (r *applier) endPortalAccess() {
+	if !r.has(registry.LevelPortal) {
+		return
+	}
+	now := r.tx.LeaderNow()
+	r.tx.PurgePortalSessions(now.Add(registry.PortalSessionLife), math.MaxInt)
+	var logins []*registry.Notice
+	for _, queue := range store.NoticeQueues() {
+		r.tx.EachNoticeBack(queue, func(n *registry.Notice) bool {
+			if n.Kind == registry.NoticeLogin && len(n.Links) > 0 {
+				logins = append(logins, n)
+			}
+			return now.Sub(n.At) < registry.LoginLinkLife
+		})
+	}
+	for _, n := range logins {
+		n.Links = nil
+		r.tx.PutNotice(n)
+	}
+	var offers []*registry.PortalRequest
+	r.tx.EachPortalRequest(registry.RequestUnconfirmed, func(request *registry.PortalRequest) bool {
+		if request.Kind == registry.RequestHandover {
+			offers = append(offers, request)
+		}
+		return true
+	})
+	for _, offer := range offers {
+		r.tx.DeletePortalRequest(offer)
+	}
 }
 
 func (k *checker) sessionKey(session []byte) {

@@ -148,6 +148,21 @@ func TestSessionsEnd(t *testing.T) {
 	})
 }
 
+// The lost part of the log may have had a logout, a login and a withdrawal.
+func TestRestoreEndsSessionsLinksAndOffers(t *testing.T) {
+	w := newWorld(t)
+	holder := w.as("holder")
+	holder.post(shop+"/handover", "email", "next@mail.test")
+	w.client().post("/apply", person("name", "new.example", "years", "1", "email", "new@mail.test")...)
+	offer, application, login := w.link("next@mail.test", "/accept"), w.link("new@mail.test", "/confirm"), w.loginLink("bert@mail.test")
+	w.Must(`offline numbers_raise {"floor": 1000}`)
+	holder.get("/names").leadsTo("/login")
+	w.client().post(login).is(http.StatusNotFound)
+	w.client().post(offer, person()...).is(http.StatusNotFound)
+	w.client().post(application).is(http.StatusOK, "We have your application")
+	w.requireConsistent()
+}
+
 func TestLinksWorkOnceAndExpire(t *testing.T) {
 	w := newWorld(t)
 	holder := w.as("holder")
