@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,6 +27,7 @@ func portalKinds() []kind {
 		{name: registry.NoticeHandover, isAlone: true, isPrompt: true, daily: 2 * maxDailyToContact, describe: describeRequest},
 		{name: registry.NoticeApplied, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeRequest},
 		{name: registry.NoticeDecided, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeRequest},
+		{name: "request", daily: 2 * maxDailyToContact, find: findWaitingRequests, describe: describeWaitingRequest},
 	}
 }
 
@@ -98,4 +100,34 @@ func describeRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 		item.State, item.Text, item.Link, item.IsOver = string(r.State), r.Reason, s.Portal, !found || !d.Statuses.Has(registry.StatusPendingCreate)
 		return item, true
 	}
+}
+
+func decidesOnRequests(person *registry.Person) bool {
+	return person.Has(registry.SupportRole) && len(person.TLDs) == 0
+}
+
+// findWaitingRequests reads at most fsm.MaxOpenRequests.
+func findWaitingRequests(_ *Sender, tx *store.ReadTx) (found []occasion) {
+	staff := slices.DeleteFunc(mailedStaff(tx), func(person *registry.Person) bool { return !decidesOnRequests(person) })
+	if len(staff) == 0 {
+		return nil
+	}
+	tx.EachPortalRequest(registry.RequestWaiting, func(r *registry.PortalRequest) bool {
+		for _, person := range staff {
+			found = append(found, occasion{registry.StaffRecipient(person.Name), r.ID, r.ID})
+		}
+		return true
+	})
+	return found
+}
+
+// describeWaitingRequest leaves out who has asked.
+func describeWaitingRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
+	_, name := n.Recipient.Parts()
+	r, found := tx.PortalRequest(n.Subject)
+	person, isKnown := tx.Person("", name)
+	if !found || !isKnown || r.State != registry.RequestWaiting || !decidesOnRequests(person) {
+		return Item{}, false
+	}
+	return Item{Name: string(r.Name), Reference: r.ID, Date: r.CreatedAt}, true
 }

@@ -2,9 +2,13 @@ package mail
 
 import (
 	"context"
+	"encoding/base64"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
+
+	"cadastre/registry"
 )
 
 func TestLoginLinksDoNotWait(t *testing.T) {
@@ -36,4 +40,26 @@ func TestLoginLinksDoNotWait(t *testing.T) {
 			t.Errorf("want %q among %q", want, got)
 		}
 	}
+}
+
+func TestStaffHearOfRequestsThatWait(t *testing.T) {
+	w := newWorld(t, `, "portal_enabled": true`)
+	w.holder("jane", "Jane", "jane@mail.test", "jane.example")
+	w.sender.Portal = "https://my.nic.example/"
+	for name, rights := range map[string]string{"alice": `"roles": [2, 5]`, "bob": `"roles": [4]`, "carol": `"roles": [2], "tlds": ["example"]`} {
+		w.must(`operator "person_set": {"name": %q, %s}`, name, rights)
+		w.must(`%s "mail_set": {"recipient": "staff:%[1]s", "address": "%[1]s@nic.example"}`, name)
+	}
+	w.must(`system "portal_link": {"contact": "jane", "language": "en"}`)
+	secret := regexp.MustCompile(`code=(\w+)`).FindStringSubmatch(w.mails(0, 1)[0].Body)[1]
+	key := registry.NewSessionKey(registry.AddressKeyOf("jane@mail.test"), "cookie")
+	session := base64.StdEncoding.EncodeToString(key[:])
+	w.must(`system "portal_login": {"contact": "jane", "secret": %q, "session": %q}`, secret, session)
+	w.must(`system "portal_request": {"id": "K7M2QX9ABC", "kind": "erasure", "language": "en", "contact": "jane", "session": %q}`, session)
+	m := w.mails(0, 1)[0]
+	has(t, m, "alice@nic.example", "Subject: Request K7M2QX9ABC waits", "request for erasure", "https://console.nic.example/portal-requests")
+	if strings.Contains(strings.ToLower(m.Body), "jane") {
+		t.Errorf("the mail says who has asked:\n%s", m.Body)
+	}
+	w.mails(day, 0)
 }
