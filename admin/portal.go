@@ -6,6 +6,7 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -44,7 +45,7 @@ func (s *Service) PortalRequestShow(ctx context.Context, req *clusterpb.PortalRe
 			return cluster.Refuse(registry.CodeObjectDoesNotExist, "id", req.GetId(), "there is no such request; see: cadastre portal list --all")
 		}
 		reader, kind, key := s.reader(ctx, tx), registry.KindDomain, string(r.Name)
-		if reader.Purpose = "request " + r.ID; r.Kind == registry.RequestErasure {
+		if reader.Purpose = history.PurposeOfRequest(r.ID); r.Kind == registry.RequestErasure {
 			kind, key = registry.KindContact, string(r.Contact)
 		}
 		if err := reader.Record(ctx, kind, key, registry.ViaStatus); err != nil {

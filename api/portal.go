@@ -1,6 +1,8 @@
 package api
 
 import (
+	"strings"
+
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
@@ -39,7 +41,7 @@ type portalRequestPath struct {
 }
 
 func getPortalRequest(c *call, in *portalRequestPath) (*jsondoc.PortalRequest, error) {
-	response, err := c.admin().PortalRequestShow(c.ctx, &clusterpb.PortalRequestShowRequest{Id: in.ID})
+	response, err := c.admin().PortalRequestShow(c.ctx, &clusterpb.PortalRequestShowRequest{Id: strings.ToUpper(in.ID)})
 	return new(jsondoc.PortalRequestOf(response)), err
 }
 
@@ -50,6 +52,6 @@ type decideRequestInput struct {
 
 func decideRequest(decision fsmpb.PortalDecide_Decision) func(*call, *decideRequestInput) (*Outcome, error) {
 	return func(c *call, in *decideRequestInput) (*Outcome, error) {
-		return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_PortalDecide{PortalDecide: &fsmpb.PortalDecide{Id: in.ID, Decision: decision}}})
+		return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_PortalDecide{PortalDecide: &fsmpb.PortalDecide{Id: strings.ToUpper(in.ID), Decision: decision}}})
 	}
 }

@@ -186,29 +186,33 @@ func (r *applier) endPortalRequest(old *registry.PortalRequest, state registry.R
 	r.tellOfRequest(&next, registry.NoticeDecided)
 }
 
-// eraseRequestsOf deletes the requests with an address that an erasure of the contact removes. If
-// the contact keeps its address, its request for erasure is answered instead. Such requests for
-// other contacts stay, because staff must still answer them.
-func (r *applier) eraseRequestsOf(roid registry.ROID) {
-	last := r.tx.LastVersionOf(roid)
-	if last == nil || !r.has(registry.LevelPortal) {
-		return
-	}
-	var addresses []registry.AddressKey
-	r.tx.History(roid, func(v *store.Version) bool {
+// AddressesOf returns the addresses at which a contact gets or got mail.
+func AddressesOf(tx *store.ReadTx, roid registry.ROID) (addresses []registry.AddressKey) {
+	tx.History(roid, func(v *store.Version) bool {
 		if !v.Deleted && !slices.Contains(addresses, v.Contact().AddressKey()) {
 			addresses = append(addresses, v.Contact().AddressKey())
 		}
 		return true
 	})
+	return addresses
+}
+
+// eraseRequestsOf deletes the requests with an address that an erasure of the contact removes. If
+// the contact keeps its address, its request for erasure is answered instead. All else that waits
+// for staff stays: an application may have been paid for, and other requests must still be answered.
+func (r *applier) eraseRequestsOf(roid registry.ROID) {
+	last := r.tx.LastVersionOf(roid)
+	if last == nil || !r.has(registry.LevelPortal) {
+		return
+	}
 	id := registry.ContactID(last.Key)
 	present, stays := r.tx.Contact(id)
-	for _, address := range addresses {
+	for _, address := range AddressesOf(&r.tx.ReadTx, roid) {
 		isKept := stays && present.ROID == roid && present.AddressKey() == address
 		for _, request := range r.tx.PortalRequestsOf(address) {
-			asksForErasure := request.Kind == registry.RequestErasure && request.IsOpen()
+			asksForErasure := request.Kind == registry.RequestErasure && request.IsOpen() && request.Contact.Key() == id.Key()
 			switch {
-			case asksForErasure && request.Contact.Key() != id.Key():
+			case request.State == registry.RequestWaiting && !asksForErasure:
 			case !isKept:
 				r.tx.DeletePortalRequest(request)
 			case asksForErasure:

@@ -41,8 +41,7 @@ func showServers(v *visit) (*page, error) {
 
 // parseServers reads names, each followed by its addresses.
 func (v *visit) parseServers() (servers []registry.HostAttribute, err error) {
-	for _, word := range slices.Concat(v.lines("servers")...) {
-		word = strings.Trim(word, ",;")
+	for _, word := range strings.FieldsFunc(v.value("servers"), func(r rune) bool { return r == ' ' || r == ',' || r == ';' }) {
 		if address, err := netip.ParseAddr(word); err == nil && len(servers) > 0 && address.Zone() == "" {
 			last := &servers[len(servers)-1]
 			last.Addresses = append(last.Addresses, address)

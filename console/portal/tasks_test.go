@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"cadastre/query/check"
+	"cadastre/query/contactcopy"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -129,7 +131,9 @@ func TestOwnDataAndErasure(t *testing.T) {
 	w.Must(`staff contact_erase {"id": "bert", "former": true}`)
 	w.mail("anna@mail.test", "erased your former data")
 
-	w.apply("new.example", "anna@mail.test")
+	paid := w.apply("new.example", "anna@mail.test")
+	w.client().post("/apply", person("name", "more.example", "years", "1", "email", "anna@mail.test")...).is(http.StatusOK)
+	c.get("/data/bert/download").is(http.StatusOK, paid, "more.example", "Jürg Müller", `"erasure"`).lacks("staff")
 	c.post("/names/bert.example/delete", "again", "shop.example").is(http.StatusUnprocessableEntity, "nothing was deleted")
 	c.post("/names/bert.example/delete", "again", "bert.example").leadsTo("/names?done=deleted")
 	w.mail("anna@mail.test", "The name was deleted")
@@ -137,11 +141,35 @@ func TestOwnDataAndErasure(t *testing.T) {
 	w.Must(`staff contact_erase {"id": "bert"}`)
 	c.get("/data").leadsTo("/login")
 	w.View(func(tx *store.ReadTx) {
-		if left := tx.PortalRequestsOf(registry.AddressKeyOf("anna@mail.test")); len(left) > 0 {
-			t.Errorf("the erasure has left %+v", left[0])
+		if left := tx.PortalRequestsOf(registry.AddressKeyOf("anna@mail.test")); len(left) != 1 || left[0].ID != paid {
+			t.Errorf("the erasure has left %+v, want only the application that waits", left)
 		}
 	})
+	must(t, w.decide(paid, "APPROVE"))
 	w.requireConsistent()
+}
+
+func TestCopyHasTheApplicationAndWhoSawIt(t *testing.T) {
+	w := newWorld(t)
+	w.apply("other.example", "other@mail.test")
+	id := w.apply("new.example", "juerg@mail.test")
+	clerk := &history.Reader{Cluster: w.Registry, Node: "n1", Staff: "clerk", Level: registry.LevelPortal, Purpose: history.PurposeOfRequest(id)}
+	must(t, clerk.Record(t.Context(), registry.KindDomain, "new.example", registry.ViaStatus))
+	w.pass(time.Hour)
+	must(t, w.decide(id, "APPROVE"))
+	contact := w.domain("new.example").Registrant
+	w.Must(fmt.Sprintf(`nic contact_update {"id": %q, "email": "moved@mail.test"}`, contact))
+	w.View(func(tx *store.ReadTx) {
+		made, err := contactcopy.Make(t.Context(), tx, string(contact), &history.Reader{}) // which records nothing
+		must(t, err)
+		if len(made.SiteRequests) != 1 || made.SiteRequests[0].Reference != id || len(made.Looks) != 1 || made.Looks[0].Who != "clerk" {
+			t.Errorf("got the requests %+v and the looks %+v", made.SiteRequests, made.Looks)
+		}
+		var page strings.Builder
+		if must(t, made.WriteHTML(&page)); !strings.Contains(page.String(), "price: 25.00 EUR") {
+			t.Errorf("the page lacks the application:\n%s", &page)
+		}
+	})
 }
 
 func TestChangesByRole(t *testing.T) {
@@ -156,7 +184,7 @@ func TestChangesByRole(t *testing.T) {
 	tech.post(shop+"/servers", "servers", "ns1.hoster.test\nns1.shop.example 93.184.216.35").leadsTo(saved)
 	tech.get(shop+"/servers").is(http.StatusOK, "ns1.hoster.test ns1.shop.example 93.184.216.35")
 	w.mail("holder@mail.test", "by the contact tech", "The name servers were changed")
-	tech.post(shop+"/servers", "servers", "ns1.hoster.test, ns2.hoster.test").leadsTo(saved)
+	tech.post(shop+"/servers", "servers", "ns1.hoster.test,ns2.hoster.test ;").leadsTo(saved)
 	w.View(func(tx *store.ReadTx) {
 		if tx.HasHost("ns1.shop.example") {
 			t.Error("the host that nothing uses stays")

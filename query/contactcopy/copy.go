@@ -32,6 +32,8 @@ type Copy struct {
 	Looks    []Look    `json:"looks"`
 	// Mail lists what the registry has mailed to the contact lately, or is about to.
 	Mail []Mail `json:"mail"`
+	// SiteRequests are those with an address that the contact has or had.
+	SiteRequests []SiteRequest `json:"site_requests"`
 	// Transfers sums up the deposits and backups that staff took.
 	Transfers []BulkLook `json:"deposits_and_backups"`
 	// SecretRecords counts what is left out because of secret cases. It is for staff only.
@@ -142,6 +144,7 @@ func Make(ctx context.Context, tx *store.ReadTx, idOrROID string, reader *histor
 	g.addMentions(ctx)
 	g.addRequests()
 	g.addMail()
+	g.addSiteRequests(look, fsm.AddressesOf(tx, roid)...)
 	g.addLooks(ctx)
 	return g.out, ctx.Err()
 }

@@ -19,6 +19,8 @@ type Own struct {
 	Versions []Version `json:"versions"`
 	Uses     []Use     `json:"uses"`
 	Mail     []Mail    `json:"mail"`
+	// SiteRequests are those with the present address.
+	SiteRequests []SiteRequest `json:"site_requests"`
 }
 
 // MakeOwn gathers that part. The caller has made sure who asks.
@@ -43,6 +45,7 @@ func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
 	}
 	g.addUses()
 	g.addMail()
+	g.addSiteRequests(history.OwnLook(c), c.AddressKey())
 	mail := slices.DeleteFunc(g.out.Mail, func(m Mail) bool { return foreign > 0 && m.At.Before(g.from) })
-	return &Own{Contact: string(c.ID), ROID: string(c.ROID), MadeAt: tx.Now(), Versions: versions, Uses: g.out.Uses, Mail: mail}
+	return &Own{Contact: string(c.ID), ROID: string(c.ROID), MadeAt: tx.Now(), Versions: versions, Uses: g.out.Uses, Mail: mail, SiteRequests: g.out.SiteRequests}
 }

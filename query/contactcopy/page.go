@@ -48,6 +48,7 @@ func (c *Copy) Sections() []Section {
 			}),
 		section("Mail from the registry", "None is on record.", []string{"Time", "Notice", "About", "State", "Problem"}, c.Mail,
 			func(m Mail) []string { return []string{minute(m.At), words(m.Kind), m.Subject, m.State, m.Problem} }),
+		section("Requests on the site for registrants", "None is on record.", []string{"Time", "Reference", "Kind", "Name", "State", "Data"}, c.SiteRequests, SiteRequest.cells),
 		section("Requests for your data", "None is on record.", []string{"Received", "From", "About", "Purpose", "State"}, c.Requests,
 			func(r Request) []string { return []string{minute(r.At), r.Requester, r.Subject, r.Purpose, r.State} }),
 		section("Who was shown your data", "Nobody is on record.", []string{"Time", "Who", "About", "How", "Purpose"}, c.Looks,

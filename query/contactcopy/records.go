@@ -77,15 +77,19 @@ func (g *gathering) addMail() {
 	slices.SortStableFunc(g.out.Mail, func(a, b Mail) int { return a.At.Compare(b.At) })
 }
 
-// addLooks reads the log of disclosures back to the contact's creation.
+// addLooks reads the log of disclosures back to the contact's creation, or to an application before it.
 func (g *gathering) addLooks(ctx context.Context) {
+	since := g.from
+	if requests := g.out.SiteRequests; len(requests) > 0 && requests[0].At.Before(since) {
+		since = requests[0].At
+	}
 	for before := uint64(0); ctx.Err() == nil; {
 		entries := g.tx.Disclosures("", before, looksStep)
 		for i := range entries {
 			before = entries[i].Number
 			g.addLook(&entries[i])
 		}
-		if len(entries) < looksStep || entries[looksStep-1].At.Before(g.from) {
+		if len(entries) < looksStep || entries[looksStep-1].At.Before(since) {
 			break
 		}
 	}
@@ -94,14 +98,14 @@ func (g *gathering) addLooks(ctx context.Context) {
 
 func (g *gathering) addLook(d *registry.Disclosure) {
 	switch {
-	case d.At.Before(g.from):
+	case d.At.Before(g.from) && !g.isOfSiteRequest(d):
 	case d.Via == registry.ViaBackup, d.Via == registry.ViaText && d.Key == "", d.Via == registry.ViaDeposit && g.isUsedIn(d.Key):
 		at := slices.IndexFunc(g.out.Transfers, func(b BulkLook) bool { return b.Who == d.Requester && b.Via == string(d.Via) })
 		if at < 0 {
 			at, g.out.Transfers = len(g.out.Transfers), append(g.out.Transfers, BulkLook{Who: d.Requester, Via: string(d.Via), Last: d.At})
 		}
 		g.out.Transfers[at].Count, g.out.Transfers[at].First = g.out.Transfers[at].Count+1, d.At
-	case d.Via != registry.ViaDeposit && g.isAbout(d.Key, d.At) && !g.isSecret(d.Key):
+	case d.Via != registry.ViaDeposit && (g.isAbout(d.Key, d.At) || g.isOfSiteRequest(d)) && !g.isSecret(d.Key):
 		via := cmp.Or(string(d.Via), "console")
 		if d.GrantID != "" {
 			via = "rdap"

@@ -71,6 +71,9 @@ type Reader struct {
 	Purpose string
 }
 
+// PurposeOfRequest returns the purpose of a look at a request from the site for registrants.
+func PurposeOfRequest(id string) string { return "request " + id }
+
 // Open records that the reader sees the contact, and only then returns the look.
 func (r *Reader) Open(ctx context.Context, id registry.ContactID, via registry.Via) (Look, error) {
 	if err := r.Record(ctx, registry.KindContact, string(id), via); err != nil {
