@@ -63,7 +63,7 @@ func TestStoryStaffRegisterDirectly(t *testing.T) {
 	t.Run("with a second person", func(t *testing.T) {
 		s.askSecondFor(t, "'names'")
 		clerk.get("/domains/inside.example").follow("Change").submit(showChanges, "ns", "ns.second.invalid").submit("Change").has("Not done yet")
-		clerk.get("/approvals/1/approve").submit("Approve", "reason", "my own").has("a second person must approve this order")
+		clerk.get("/approvals/1/approve").submit("Approve", "reason", "my own").has("A second person must approve this order")
 		s.run(t, "approval", "approve", "1")
 		holdsAll(t, s.run(t, "domain", "list", "--registrar", "nic"), "ns.second.invalid")
 	})
