@@ -165,8 +165,11 @@ func (f *finder) findBeginnings() error {
 		}
 	}
 	limit := len(f.hits) + hitsPerKind
-	f.tx.EachCaseFile(func(c *store.CaseFile) bool {
-		if beginsAny(f.text, c.ID) {
+	f.tx.EachCaseID(func(id []byte) bool {
+		if !beginsAny(f.text, string(id)) {
+			return true
+		}
+		if c, found := f.tx.CaseFile(string(id)); found {
 			f.addOther(registry.KindCase, c.ID, "", caseMeasures(c))
 		}
 		return len(f.hits) < limit
@@ -205,6 +208,9 @@ func (f *finder) findParts() error {
 	}
 	if found.NextContacts != "" {
 		f.further = append(f.further, link{Text: "Further contacts", URL: withQuery("/search", "q", f.text, "next", found.NextContacts)})
+	}
+	if found.NextContacts != "" && len(found.Contacts) == 0 {
+		f.note = " Not all contacts have been searched yet: follow “Further contacts”."
 	}
 	if !found.SearchedContacts {
 		f.note = " People and companies were not searched: that needs the support role for all TLDs, and a cluster that can record it."

@@ -6,9 +6,6 @@ import (
 	"cadastre/store"
 )
 
-// maxScannedCases bounds the cases that the overview reads.
-const maxScannedCases = 10_000
-
 // queue is a kind of work that waits for staff. It is shown to those whom the route of URL admits.
 type queue struct {
 	URL string
@@ -50,16 +47,10 @@ func (req *request) waitingTasks(tx *store.ReadTx) (tasks []task) {
 func countWaitingPayments(_ *request, tx *store.ReadTx) int { return tx.CountWaitingPayments() }
 
 func countOverdueCases(req *request, tx *store.ReadTx) (overdue int) {
-	open, read := tx.OpenCases(), 0
-	tx.EachCaseFile(func(c *store.CaseFile) bool {
-		if c.ClosedAt.IsZero() {
-			open--
-		}
+	tx.EachOpenCaseFile(func(c *store.CaseFile) {
 		if isOverdue(c, req.now) && req.seesCase(tx, c) {
 			overdue++
 		}
-		read++
-		return open > 0 && read < maxScannedCases
 	})
 	return overdue
 }

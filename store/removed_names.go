@@ -1,6 +1,10 @@
 package store
 
-import "cadastre/registry"
+import (
+	"encoding/binary"
+
+	"cadastre/registry"
+)
 
 // tableRemovedNames counts the names that left the register. The ledger has those that came, so a
 // create writes nothing here. A row without a TLD marks the month in which the counting began.
@@ -43,5 +47,39 @@ func (tx *ReadTx) EachNameCount(fn func(tld registry.DomainName, registrar regis
 		tld, registrar := cutKey("count of names", rest)
 		fn(registry.DomainName(tld), registry.RegistrarID(registrar), decodeUint("count of names", value))
 		return true
+	})
+}
+
+// checkedRemovalMonths are the months that the overview shows. Earlier counts are not checked, so
+// that the check does not grow with the registry's age.
+const checkedRemovalMonths = 12
+
+// removedNames counts the removals again from the history of the domains that lost their names.
+func (c *counterCheck) removedNames() {
+	first, actual := registry.MonthOf(c.tx.Now()).Add(1-checkedRemovalMonths), map[string]uint64{}
+	c.tx.scanBack(tableEndedName.key(), nil, func(rest, _ []byte) bool {
+		_, roid := cutKey("ended name", skipBytes(rest, 8+1))
+		if registry.ObjectKind(rest[8]) != registry.KindDomain {
+			return c.next()
+		}
+		var end *Version
+		c.tx.VersionsBack(registry.ROID(roid), decodeUint("ended name", rest[:8])+1, 0, func(v *Version) bool {
+			if v.Deleted {
+				end = v
+			} else if d := v.Domain(); end != nil && registry.MonthOf(end.At) >= first && !d.Statuses.Has(registry.StatusPendingCreate) {
+				actual[string(removedNamesKey(registry.MonthOf(end.At)).tail(string(d.TLD)))]++
+			}
+			return v.Deleted
+		})
+		return c.next() && (end == nil || registry.MonthOf(end.At) >= first)
+	})
+	c.tx.scan(tableRemovedNames.key(), removedNamesKey(first), func(rest, _ []byte) bool {
+		if len(rest) > 4 { // not the mark of the beginning
+			actual[string(tableRemovedNames.key().bytes(rest))] += 0 // so that a counter of nothing is compared too
+		}
+		return c.next()
+	})
+	c.compareTables(actual, func(k string) string {
+		return "names deleted under ." + k[1+4:] + " in " + registry.Month(binary.BigEndian.Uint32([]byte(k[1:]))).String()
 	})
 }

@@ -99,3 +99,31 @@ func appendContactTexts(texts [][]byte, row []byte) [][]byte {
 	d.end("contact")
 	return texts
 }
+
+// EachCaseID calls fn for the ids of all cases, in order, until it returns false.
+func (tx *ReadTx) EachCaseID(fn func(id []byte) bool) { tx.scanKeys(tableCase.key(), "", fn) }
+
+// EachOpenCaseFile calls fn for the open cases, by id. It passes over closed ones without decoding
+// them, and ends with the last open one.
+func (tx *ReadTx) EachOpenCaseFile(fn func(*CaseFile)) {
+	left := tx.OpenCases()
+	tx.withIterator(tableCase.key(), "", func(cases *pebble.Iterator) {
+		for valid := left > 0 && cases.First(); valid; valid = left > 0 && cases.Next() {
+			if tx.recordRead(); !isClosedCase(cases.Value()) {
+				left--
+				fn(decodeCase(string(cases.Key()[1:]), bytes.Clone(cases.Value())))
+			}
+		}
+	})
+}
+
+// isClosedCase picks one field of caseFields out of a row.
+func isClosedCase(row []byte) bool {
+	const closedAt = 7
+	for d := (decoder{b: row}); d.next(); {
+		if d.num == closedAt {
+			return !d.time().IsZero()
+		}
+	}
+	return false
+}

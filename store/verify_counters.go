@@ -48,6 +48,7 @@ func (tx *ReadTx) VerifyCounters(next func() bool, report func(CounterMismatch))
 	}
 	c.registrants()
 	c.patterns()
+	c.removedNames()
 	var openCases uint64
 	tx.EachCaseFile(func(file *CaseFile) bool {
 		if file.ClosedAt.IsZero() {
