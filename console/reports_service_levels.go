@@ -1,6 +1,7 @@
 package console
 
 import (
+	"strconv"
 	"strings"
 
 	"cadastre/query/report"
@@ -22,6 +23,19 @@ func (req *request) chosenMonth() (report.Month, error) {
 	return month, nil
 }
 
+// figureCell shows a figure such as "at most 500" with its unit, and whole minutes as such.
+func figureCell(figure, unit string) cell {
+	const minuteMs = 60_000
+	if figure == "" {
+		return cell{}
+	}
+	at := strings.LastIndexByte(figure, ' ') + 1
+	if ms, err := strconv.Atoi(figure[at:]); err == nil && unit == "ms" && ms%minuteMs == 0 {
+		figure, unit = figure[:at]+strconv.Itoa(ms/minuteMs), "min"
+	}
+	return cell{Text: figure + " " + unit, Class: "nw"}
+}
+
 func listServiceLevels(req *request) (*list, error) {
 	month, err := req.chosenMonth()
 	if err != nil {
@@ -40,14 +54,8 @@ func listServiceLevels(req *request) (*list, error) {
 	}
 	_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 		for _, level := range report.ServiceLevelsOf(tx, tld.Name, month) {
-			withUnit := func(figure string) cell {
-				if figure == "" {
-					return cell{}
-				}
-				return cell{Text: figure + " " + level.Unit, Class: "nw"}
-			}
 			l.Rows = append(l.Rows, row{Cells: []cell{
-				{Text: level.Service}, {Text: strings.TrimSpace(level.Parameter + " " + level.Node)}, withUnit(level.Limit), withUnit(level.Measured), {Text: level.Percent},
+				{Text: level.Service}, {Text: strings.TrimSpace(level.Parameter + " " + level.Node)}, figureCell(level.Limit, level.Unit), figureCell(level.Measured, level.Unit), {Text: level.Percent},
 				{Text: keyText(level.Met), Value: level.Met, Class: map[string]string{"yes": "st", "no": "st stop", "unknown": "soft"}[level.Met]}, {Text: level.Note, Class: "soft"},
 			}})
 		}

@@ -73,7 +73,11 @@ func TestEachChangeThatWaitsForAStalledZoneCounts(t *testing.T) {
 		apply(100*i, func(tx *store.Tx) { tx.MarkDirty("example", name) })
 		m.probe(waiting, true, second(100*i))
 	}
-	apply(203, func(tx *store.Tx) { tx.Clean("example", "a.example", 100); tx.Clean("example", "b.example", 100) })
+	apply(203, func(tx *store.Tx) {
+		tx.Publish("example", 1, "", nil)
+		tx.Clean("example", "a.example", 100)
+		tx.Clean("example", "b.example", 100)
+	})
 	m.probe(waiting, false, second(203))
 	m.probe(waiting, false, second(4000)) // the last one is given up
 	key := func(tld registry.DomainName, timing registry.Timing, took time.Duration) subject {
@@ -86,5 +90,17 @@ func TestEachChangeThatWaitsForAStalledZoneCounts(t *testing.T) {
 	}
 	if !maps.Equal(m.open, want) || len(waiting) != 0 {
 		t.Errorf("counted %v, want %v; still waiting: %v", m.open, want, waiting)
+	}
+}
+
+func TestNameThatChangesAgainIsNotPublishedByThat(t *testing.T) {
+	m, apply := newTestMeter(t, nil)
+	waiting := probes{}
+	for i := range 3 {
+		apply(i, func(tx *store.Tx) { tx.MarkDirty("example", "a.example") })
+		m.probe(waiting, true, second(i))
+	}
+	if len(waiting["example"]) != 3 {
+		t.Errorf("of 3 changes, these wait: %v", waiting)
 	}
 }

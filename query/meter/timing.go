@@ -39,6 +39,15 @@ func keepsRealTimes(tx *store.ReadTx) bool {
 type probe struct {
 	index uint64
 	at    time.Time
+	// publications is how many the zone has had. A name that changes again while it waits looks
+	// younger than the probe, although nothing was published.
+	publications uint64
+}
+
+// isPublished reports whether the zone has the change.
+func (p probe) isPublished(tx *store.ReadTx, tld registry.DomainName) bool {
+	oldest, isBehind := tx.OldestDirty(tld)
+	return !isBehind || oldest > p.index && tx.ZoneState(tld).Publications > p.publications
 }
 
 // probes holds those of each zone, oldest first. None is kept beyond the last bound of the classes,
@@ -85,8 +94,7 @@ func (m *Meter) probe(waiting probes, isChanged bool, now time.Time) {
 			m.add(subject{month: report.MonthOf(now), tld: tld, activity: timing.Activity(registry.TimingClass(took))}, 1)
 		}
 		for tld, list := range waiting {
-			oldest, isBehind := tx.OldestDirty(tld)
-			for len(list) > 0 && (!isBehind || oldest > list[0].index || registry.TimingClass(now.Sub(list[0].at)) == registry.TimingClasses-1) {
+			for len(list) > 0 && (list[0].isPublished(tx, tld) || registry.TimingClass(now.Sub(list[0].at)) == registry.TimingClasses-1) {
 				count(tld, registry.TimingZoneUpdate, now.Sub(list[0].at))
 				list = list[1:]
 			}
@@ -101,7 +109,7 @@ func (m *Meter) probe(waiting probes, isChanged bool, now time.Time) {
 		index, _ := tx.Applied()
 		for _, tld := range tx.TLDs() {
 			if _, isBehind := tx.OldestDirty(tld.Name); isBehind {
-				waiting[tld.Name] = append(waiting[tld.Name], probe{index, tx.Now()})
+				waiting[tld.Name] = append(waiting[tld.Name], probe{index, tx.Now(), tx.ZoneState(tld.Name).Publications})
 			}
 		}
 		return nil

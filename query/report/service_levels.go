@@ -47,7 +47,7 @@ func ServiceLevelsOf(tx *store.ReadTx, tld registry.DomainName, month Month) []S
 	}
 	available := func(name string, service registry.Service) ServiceLevel {
 		u := readUptimes(tx, month, service)
-		line := ServiceLevel{Service: name, Parameter: "downtime", Note: "No node offered the service."}
+		line := ServiceLevel{Service: name, Parameter: "downtime", Note: "It is the time in which no node offered the service."}
 		return downtimeLevel(line, u.month, u.covered(u.month, u.nodes(tx), 1), maxServiceDowntime)
 	}
 	return append(nameServerLevels(tx, month),
@@ -73,15 +73,15 @@ func ServiceLevelsOf(tx *store.ReadTx, tld registry.DomainName, month Month) []S
 func nameServerLevels(tx *store.ReadTx, month Month) []ServiceLevel {
 	u := readUptimes(tx, month, registry.ServiceDNS)
 	nodes := u.nodes(tx)
-	whole, needed, within := ServiceLevel{Service: "DNS", Parameter: "downtime", Note: "Fewer than two nodes answered. Secondaries are not included."}, 2, u.month
+	whole, needed, within := ServiceLevel{Service: "DNS", Parameter: "downtime", Note: "It is the time in which fewer than two nodes answered. Secondaries are not included."}, 2, u.month
 	if len(nodes) < needed {
-		whole.Note, needed = "The only node did not answer. ICANN asks for two servers; secondaries are not included.", 1
+		whole.Note, needed = "It is the time in which the only node did not answer. ICANN asks for two servers; secondaries are not included.", 1
 	}
 	lines := []ServiceLevel{{}}
 	var first, second time.Time // when the first two nodes began
 	for _, node := range nodes {
 		duty := u.dutyOf(tx, node)
-		line := ServiceLevel{Service: "DNS", Parameter: "downtime of a name server", Node: node, Note: "The node did not run, or could not serve all zones."}
+		line := ServiceLevel{Service: "DNS", Parameter: "downtime of a name server", Node: node, Note: "It is the time in which the node did not run, or could not serve all zones."}
 		lines = append(lines, downtimeLevel(line, duty, u.covered(duty, []string{node}, 1), maxNameServerDowntime))
 		switch {
 		case first.IsZero() || duty.from.Before(first):
