@@ -18,6 +18,8 @@ type NamePart struct {
 	// hasDot has it looked for in the whole name. Otherwise it is looked for in the first label,
 	// since every name contains its TLD.
 	hasDot bool
+	// isPlain is set for ASCII without a dot. A label has that only if its A-label has it too.
+	isPlain bool
 }
 
 // ParseNamePart reads a part of a name as people type it, and reports whether a name can have it.
@@ -26,16 +28,20 @@ func ParseNamePart(typed string) (*NamePart, bool) {
 	isOdd := func(r rune) bool {
 		return r < 0x80 && (r < 'a' || r > 'z') && (r < '0' || r > '9') && r != '-' && r != '.'
 	}
-	return &NamePart{text: []byte(text), hasDot: strings.Contains(text, ".")}, text != "" && !strings.ContainsFunc(text, isOdd)
+	isPlain := !strings.ContainsFunc(text, func(r rune) bool { return r >= 0x80 || r == '.' })
+	return &NamePart{text: []byte(text), hasDot: strings.Contains(text, "."), isPlain: isPlain}, text != "" && !strings.ContainsFunc(text, isOdd)
 }
 
 // Index returns where the part is in a stored name, or in its Unicode form, and otherwise -1.
 func (p *NamePart) Index(name []byte) int {
-	if bytes.HasPrefix(name, []byte(idn.Prefix)) && !bytes.HasPrefix(p.text, []byte(idn.Prefix)) {
-		name = []byte(idn.Display(string(name)))
-	}
 	if dot := bytes.IndexByte(name, '.'); dot >= 0 && !p.hasDot {
 		name = name[:dot]
+	}
+	if bytes.HasPrefix(name, []byte(idn.Prefix)) && !bytes.HasPrefix(p.text, []byte(idn.Prefix)) {
+		if p.isPlain && !bytes.Contains(name, p.text) {
+			return -1
+		}
+		name = []byte(idn.DisplayValid(string(name)))
 	}
 	return bytes.Index(name, p.text)
 }

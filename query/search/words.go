@@ -14,16 +14,26 @@ type words struct {
 	words [][]byte
 	// folded is the buffer for the texts of one contact.
 	folded []byte
+	// letters remembers how characters are folded, each at its number modulo the length. Folding one
+	// takes a hundred times as long as looking it up, and the names of a country have few.
+	letters [1 << 13]letter
+}
+
+type letter struct {
+	typed  rune
+	folded string
 }
 
 func newWords(text string) *words {
-	return &words{words: bytes.FieldsFunc(appendFolded(nil, []byte(text)), func(r rune) bool { return r <= ' ' || r == ',' })}
+	w := &words{}
+	w.words = bytes.FieldsFunc(w.appendFolded(nil, []byte(text)), func(r rune) bool { return r <= ' ' || r == ',' })
+	return w
 }
 
 func (w *words) areIn(texts [][]byte) bool {
 	w.folded = w.folded[:0]
 	for _, text := range texts {
-		w.folded = append(appendFolded(w.folded, text), ' ')
+		w.folded = append(w.appendFolded(w.folded, text), ' ')
 	}
 	for _, word := range w.words {
 		if !beginsWord(w.folded, word) {
@@ -49,16 +59,21 @@ func beginsWord(text, word []byte) bool {
 }
 
 // appendFolded appends the text in lower case and without accents.
-func appendFolded(folded, text []byte) []byte {
-	start := len(folded)
-	folded = append(folded, text...)
-	for i, c := range folded[start:] {
-		switch {
-		case c >= utf8.RuneSelf || c == '`':
-			return appendPlain(folded[:start], registry.FoldName(string(text)))
-		case c >= 'A' && c <= 'Z':
-			folded[start+i] = c + 'a' - 'A'
+func (w *words) appendFolded(folded, text []byte) []byte {
+	for at := 0; at < len(text); {
+		if c := text[at]; c < utf8.RuneSelf && c != '`' {
+			if c >= 'A' && c <= 'Z' {
+				c += 'a' - 'A'
+			}
+			folded, at = append(folded, c), at+1
+			continue
 		}
+		r, size := utf8.DecodeRune(text[at:])
+		known := &w.letters[int(r)%len(w.letters)]
+		if known.typed != r {
+			*known = letter{r, foldLetter(r)}
+		}
+		folded, at = append(folded, known.folded...), at+size
 	}
 	return folded
 }
@@ -66,9 +81,11 @@ func appendFolded(folded, text []byte) []byte {
 // plainLetters has the Latin letters that Unicode does not decompose, as people type them elsewhere.
 var plainLetters = map[rune]string{'ß': "ss", 'æ': "ae", 'œ': "oe", 'ø': "o", 'ł': "l", 'đ': "d", 'ð': "d", 'þ': "th", 'ı': "i", 'ħ': "h"}
 
-func appendPlain(folded []byte, text string) []byte {
+func foldLetter(typed rune) string {
 	const firstAccent, lastAccent = 0x300, 0x36f
-	for _, r := range norm.NFD.String(text) {
+	var folded []byte
+	text := registry.FoldName("0" + string(typed) + "0") // a blank is kept only between other characters
+	for _, r := range norm.NFD.String(text[1 : len(text)-1]) {
 		switch {
 		case r < utf8.RuneSelf:
 			folded = append(folded, byte(r))
@@ -79,5 +96,5 @@ func appendPlain(folded []byte, text string) []byte {
 			folded = utf8.AppendRune(folded, r)
 		}
 	}
-	return folded
+	return string(folded)
 }

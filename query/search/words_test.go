@@ -9,10 +9,11 @@ import (
 )
 
 func TestWords(t *testing.T) {
-	texts := [][]byte{[]byte("Zoë O’Brien-Weiß"), []byte("Łódź Bank S.A."), []byte("Z.OBrien+Home@Mail.Example"), []byte("山田太郎")}
+	texts := [][]byte{[]byte("Zoë O’Brien-Weiß"), []byte("Łódź Bank S.A."), []byte("Z.OBrien+Home@Mail.Example"), []byte("山田太郎"), []byte("İsmail\u00a0Пётр ΟΔΟΣ")}
 	for text, want := range map[string]bool{
 		"zoe": true, "ZOË": true, "Zoe\u0308": true, "weiss": true, "o'brien": true, "Weiß, Zoë": true, "lodz bank": true, "ban": true, "太郎": true,
 		"z.obrien+home@mail.example": true, "@mail.example": true, "mail.example": true, "zoe bank": true,
+		"ismail": true, "петр": true, "οδος": true, "o`brien": true, "ＺＯＥ\u3000bank": true, "\u7c71": false, // it shares its place in letters with 山
 		"oe": false, "ank": false, "zoe smith": false, "weisslodz": false, "ail.example": false, "obrien@mail.example": false,
 	} {
 		if got := newWords(text).areIn(texts); got != want {

@@ -120,6 +120,21 @@ func Display(name string) string {
 	return strings.Join(labels, ".")
 }
 
+// DisplayValid is Display for a name that is known to be valid, such as a registered one. It checks
+// nothing, and so is several times faster.
+func DisplayValid(name string) string {
+	label, rest, hasRest := strings.Cut(name, ".")
+	if encoded, isEncoded := strings.CutPrefix(label, Prefix); isEncoded {
+		if u, valid := decodePunycode(encoded); valid {
+			label = u
+		}
+	}
+	if !hasRest {
+		return label
+	}
+	return label + "." + DisplayValid(rest)
+}
+
 // ASCII returns a name that people typed with A-labels for all labels that are not ASCII, after
 // MapTyped. ASCII labels stay as they are. The error is an *Error.
 func ASCII(name string) (string, error) {
