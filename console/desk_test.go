@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"cadastre/internal/devcluster"
 )
@@ -139,6 +140,25 @@ func TestStoryADayAtTheDesk(t *testing.T) {
 	})
 	t.Run("in a browser", func(t *testing.T) { checkDeskPages(t, s) })
 	t.Run("through the API", func(t *testing.T) { checkDeskAPI(t, s) })
+}
+
+func TestStoryOverviewWarnsOfCertificates(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1, "--clock", "system")
+	pin := func(end time.Time) {
+		cert, _ := selfSigned(t, end)
+		s.run(t, "registrar", "set", "acme", "--add-own-cert", cert.Certificate)
+	}
+	password := filepath.Join(t.TempDir(), "password")
+	must(t, os.WriteFile(password, []byte("Xq7-long-Enough4"), 0o600))
+	s.run(t, "registrar", "create", "acme", "--name", "Acme Ltd", "--tld", "example", "--password-file", password)
+	operator, soon := s.as(t, "operator"), time.Now().UTC().AddDate(0, 0, 10)
+	eventually(t, "the nodes have answered", func() bool { return !strings.Contains(operator.get("/overview").Text, "have not said yet") })
+	operator.get("/overview").lacks("Its certificate")
+	pin(soon)
+	operator.get("/overview").has("Acme Ltd Its certificate is valid until " + soon.Format("2 Jan 2006"))
+	pin(soon.AddDate(1, 0, 0))
+	operator.get("/overview").lacks("Its certificate")
 }
 
 func checkDeskAPI(t *testing.T, s *site) {

@@ -28,10 +28,10 @@ import (
 var httpsLink = regexp.MustCompile(`https://\S+`)
 
 // selfSigned writes a certificate that no CA has issued, and returns it in PEM.
-func selfSigned(t *testing.T) (paths identity.Paths, content string) {
+func selfSigned(t *testing.T, end time.Time) (paths identity.Paths, content string) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	must(t, err)
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "epp.acme.test"}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().AddDate(1, 0, 0)}
+	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "epp.acme.test"}, NotBefore: time.Now().Add(-time.Hour), NotAfter: end}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	must(t, err)
 	private, err := x509.MarshalPKCS8PrivateKey(key)
@@ -116,7 +116,7 @@ func TestStoryRegistrarFromInvitationToItsFirstName(t *testing.T) {
 	b.has("maria can log in as its manager", "0 of 12 operations")
 	s.newClient(t, devcluster.PortConsole).post(link, nil).is(http.StatusForbidden).has("was used before")
 
-	cert, content := selfSigned(t)
+	cert, content := selfSigned(t, time.Now().AddDate(1, 0, 0))
 	b.click("Pin a certificate")
 	b.upload("Certificate", content)
 	b.click(showChanges)
@@ -232,8 +232,8 @@ func TestInvitationLink(t *testing.T) {
 
 func TestOwnCertificateIsForEPPOnly(t *testing.T) {
 	s := sample(t)
-	cert, _ := selfSigned(t)
-	other, _ := selfSigned(t)
+	cert, _ := selfSigned(t, time.Now().AddDate(1, 0, 0))
+	other, _ := selfSigned(t, time.Now().AddDate(1, 0, 0))
 	password := filepath.Join(t.TempDir(), "password")
 	must(t, os.WriteFile(password, []byte("a-long-password"), 0o600))
 	s.run(t, "registrar", "create", "own-cert", "--own-cert", cert.Certificate, "--password-file", password, "--tld", "example")

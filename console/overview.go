@@ -142,7 +142,7 @@ func (page *overviewPage) addRevenue(report *ledger.RevenueReport, now registry.
 
 func shortageTasks(tx *store.ReadTx, registrars []*registry.Registrar) (tasks []task) {
 	for _, r := range registrars {
-		if shortage := shortageOf(tx, r); shortage != "" && !r.House {
+		if shortage := shortageOf(tx, r); shortage != "" {
 			tasks = append(tasks, registrarTask(r, "", upperFirst(shortage)+"."))
 		}
 	}

@@ -2,7 +2,6 @@ package console
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -35,14 +34,14 @@ type overviewMemory struct {
 func (page *overviewPage) addAnswersOfNodes(req *request, registrars []*registry.Registrar) {
 	ctx, cancel := context.WithTimeout(req.ctx, firstAnswerTimeout)
 	defer cancel()
+	if req.may("/cluster") { // first, since a dead node can make the question about certificates use up the time
+		page.Cluster = req.clusterTask(ctx)
+	}
 	if page.SeesRegistrars {
 		page.Registrars = append(req.certificateTasks(ctx, registrars), page.Registrars...)
 	}
 	if more := len(page.Registrars) - maxWatchedRegistrars; more > 0 {
 		page.Registrars = append(page.Registrars[:maxWatchedRegistrars], task{Class: "warn", Link: link{Text: counted(more, "more warning", "more warnings"), URL: "/registrars"}})
-	}
-	if req.may("/cluster") {
-		page.Cluster = req.clusterTask(ctx)
 	}
 }
 
@@ -78,15 +77,10 @@ func (req *request) certificateTasks(ctx context.Context, registrars []*registry
 		return []task{{Class: "wait", Text: "The nodes have not said yet which certificates are in use."}}
 	}
 	for _, r := range registrars {
-		certificates := admittingCertificates(r, activity[r.ID])
-		for _, own := range r.OwnCertificates {
-			certificates = append(certificates, registrarCertificate{ExpiresAt: own.ExpiresAt})
-		}
-		if len(certificates) == 0 {
-			continue
-		}
-		end := slices.MaxFunc(certificates, func(a, b registrarCertificate) int { return a.ExpiresAt.Compare(b.ExpiresAt) }).ExpiresAt
-		if !end.IsZero() && time.Until(end) < certificateWarningDays*24*time.Hour {
+		switch end, isNear := lastCertificateEnd(admittingCertificates(r, activity[r.ID]), time.Now()); {
+		case isNear && end.Before(time.Now()):
+			tasks = append(tasks, registrarTask(r, "/access", "Its certificate expired on "+formatDay(end)+"."))
+		case isNear:
 			tasks = append(tasks, registrarTask(r, "/access", "Its certificate is valid until "+formatDay(end)+"."))
 		}
 	}

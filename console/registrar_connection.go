@@ -127,6 +127,17 @@ func admittingCertificates(r *registry.Registrar, nodes nodeActivities) []regist
 	return slices.SortedFunc(maps.Values(known), func(a, b registrarCertificate) int { return cmp.Compare(a.SHA256, b.SHA256) })
 }
 
+// lastCertificateEnd returns the latest end that is known of the certificates, and whether it is near
+// enough for a warning.
+func lastCertificateEnd(certificates []registrarCertificate, now time.Time) (end time.Time, isNear bool) {
+	for _, c := range certificates {
+		if c.ExpiresAt.After(end) {
+			end = c.ExpiresAt
+		}
+	}
+	return end, !end.IsZero() && !end.After(now.AddDate(0, 0, certificateWarningDays))
+}
+
 func certificateWarning(r *registry.Registrar, certificates []registrarCertificate, now time.Time) string {
 	if len(certificates) == 0 {
 		if r.PinsCertificates {
@@ -134,9 +145,8 @@ func certificateWarning(r *registry.Registrar, certificates []registrarCertifica
 		}
 		return ""
 	}
-	end := slices.MaxFunc(certificates, func(a, b registrarCertificate) int { return a.ExpiresAt.Compare(b.ExpiresAt) }).ExpiresAt
-	switch {
-	case end.IsZero() || end.After(now.AddDate(0, 0, certificateWarningDays)):
+	switch end, isNear := lastCertificateEnd(certificates, now); {
+	case !isNear:
 		return ""
 	case slices.ContainsFunc(certificates, func(c registrarCertificate) bool { return c.UsedAt.IsZero() }):
 		return "The certificate in use is valid until " + formatDay(end) + ". Another one is pinned and not in use yet."
