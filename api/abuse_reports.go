@@ -55,7 +55,7 @@ func getAbuseReport(c *call, in *abuseReportPath) (*jsondoc.AbuseReport, error) 
 type addAbuseReportInput struct {
 	Name     registry.DomainName `json:"name" example:"meadow.example"`
 	Category string              `json:"category" enum:"phishing,malware,botnet,pharming,spam,other"`
-	Details  string              `json:"details" max:"4000" example:"The page /login imitates a bank." doc:"What was seen, where and when."`
+	Details  string              `json:"details" max:"4000" lines:"true" example:"The page /login imitates a bank." doc:"What was seen, where and when. It may have several lines."`
 	Reporter string              `json:"reporter,omitempty" max:"255" doc:"Who reports, and how to reach them."`
 }
 
@@ -68,7 +68,7 @@ func addAbuseReport(c *call, in *addAbuseReportInput) (*Outcome, error) {
 type decideAbuseReportInput struct {
 	abuseReportPath
 	Decision string `json:"decision" enum:"case,referred,dismissed"`
-	Case     string `json:"case,omitempty" doc:"The id of a new case, or of an open one that has the name. The default is abuse- and the report's id."`
+	Case     string `json:"case,omitempty" doc:"The id of a new case, or of an open one that has the name. The default is the open abuse case that has the name, or else abuse- and the report's id."`
 	reasoned
 }
 

@@ -74,13 +74,15 @@ type rules struct {
 	limit int64
 	// needsValue refuses an empty text or list.
 	needsValue bool
+	// hasLines admits line breaks and tabs in a text.
+	hasLines bool
 }
 
 func (m *member) rules() rules {
 	limit, _ := strconv.ParseInt(m.Tag.Get("max"), 10, 64) // 0 without the tag
 	return rules{
 		enum:    strings.FieldsFunc(m.Tag.Get("enum"), func(r rune) bool { return r == ',' }),
-		pattern: m.Tag.Get("pattern"), limit: limit,
+		pattern: m.Tag.Get("pattern"), limit: limit, hasLines: m.Tag.Get("lines") != "",
 		// An empty filter would select everything. Only the cursor of the first page is empty.
 		needsValue: m.isRequired || m.place == inQuery && m.name != "after",
 	}

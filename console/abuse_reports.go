@@ -131,7 +131,7 @@ func showAbuseReport(req *request) error {
 	var details table
 	r, err := req.viewAbuseReport(func(tx *store.ReadTx, r *registry.AbuseReport) {
 		r.Reason = req.texts(tx).Show(tx, registry.KindDomain, string(r.Name), r.Reason)
-		details = table{Label: "What the reporter wrote", Columns: []column{{Label: "Nobody has checked this text. Be careful with addresses in it."}}}
+		details = table{Label: "What the reporter wrote", Columns: []column{{Label: "Be careful with addresses in it."}}}
 		for line := range strings.FieldsFuncSeq(req.texts(tx).Show(tx, registry.KindDomain, string(r.Name), r.Details), func(c rune) bool { return c == '\n' }) {
 			details.Rows = append(details.Rows, row{Cells: []cell{{Text: line, Class: "brk"}}})
 		}
@@ -153,7 +153,7 @@ func showAbuseReport(req *request) error {
 	if r.CaseID != "" {
 		section.Links = append(section.Links, link{Text: "The case " + r.CaseID, URL: pathTo("cases", r.CaseID)})
 	}
-	return req.render("sections.html", h, []recordSection{section, {Title: "Details", Tables: []table{details}}})
+	return req.render("sections.html", h, []recordSection{section, {Title: "Details, which nobody has checked", Tables: []table{details}}})
 }
 
 func addAbuseReport(req *request) (*change, error) {
@@ -182,13 +182,7 @@ func addAbuseReport(req *request) (*change, error) {
 
 func decideAbuseReport(req *request) (*change, error) {
 	var existing string
-	r, err := req.viewAbuseReport(func(tx *store.ReadTx, r *registry.AbuseReport) {
-		for _, file := range tx.CasesOf(r.Name) {
-			if file.Type == registry.CaseAbuse {
-				existing = file.ID
-			}
-		}
-	})
+	r, err := req.viewAbuseReport(func(tx *store.ReadTx, r *registry.AbuseReport) { existing = tx.OpenAbuseCase(r.Name) })
 	if err != nil {
 		return nil, err
 	}

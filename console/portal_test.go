@@ -168,6 +168,7 @@ func TestStoryPortal(t *testing.T) {
 	p.mail("juerg@mail.test", "The name servers were changed")
 	wantMatch(t, p.run(t, "history", "bakery.example"), `(?s)support.*contact:w`)
 	p.reachesNoStaffPage(t)
+	p.reportsAbuse(t)
 	p.manages()
 	p.run(t, "check")
 }

@@ -70,7 +70,7 @@ func (r *applier) abuseReportDecide(c *fsmpb.AbuseReportDecide) (*fsmpb.Result, 
 	next := *old
 	next.Decision, next.DecidedAt, next.DecidedBy, next.Reason = c.GetDecision(), r.now, r.actor.GetId(), r.reason
 	if next.Decision == registry.AbuseCase {
-		next.CaseID = cmp.Or(c.GetCaseId(), old.DefaultCaseID())
+		next.CaseID = cmp.Or(c.GetCaseId(), r.tx.OpenAbuseCase(old.Name), old.DefaultCaseID())
 		if err := r.caseForReport(&next); err != nil {
 			return nil, err
 		}
@@ -82,6 +82,9 @@ func (r *applier) abuseReportDecide(c *fsmpb.AbuseReportDecide) (*fsmpb.Result, 
 // caseForReport opens the report's case, unless that has the name already. It adds no name to an
 // open case, whose measures may need a second person.
 func (r *applier) caseForReport(report *registry.AbuseReport) error {
+	if d, found := r.tx.Domain(report.Name); found && d.CreatedAt.After(report.ReceivedAt) {
+		return refuse(registry.CodeStatusProhibits, "name", string(report.Name), "the name was deleted and registered again after this report came; dismiss the report, and record a new one if the abuse goes on")
+	}
 	file, found := r.tx.CaseFile(report.CaseID)
 	switch {
 	case !found:

@@ -40,7 +40,7 @@ func TestAbuseReportLeadsToACase(t *testing.T) {
 	w.wantAnswer(decide(first, ""), "already")
 	w.must(`operator! case_open {"id": "other", "type": "court"}`)
 	w.wantAnswer(decide(second, `, "case_id": "other"`), "is not in this case")
-	w.must(decide(second, fmt.Sprintf(`, "case_id": %q`, caseID)))
+	w.must(decide(second, "")) // it joins the case of the first
 	w.view(func(tx *store.ReadTx) {
 		if cases := tx.CasesOf("one.example"); len(cases) != 1 || cases[0].ID != caseID || cases[0].Type != registry.CaseAbuse || cases[0].Holds {
 			t.Errorf("the name has the cases %+v", cases)
@@ -62,6 +62,17 @@ func TestAbuseReportLeadsToACase(t *testing.T) {
 	if kept := w.abuseReports(true); len(kept) != 0 {
 		t.Errorf("after the retention period, %d reports are kept", len(kept))
 	}
+}
+
+func TestAbuseReportDoesNotReachTheNextHolder(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must("system" + phishingReport)
+	w.must(`reg-a domain_delete {"name": "one.example"}`)
+	w.onDay(100)
+	w.must(`reg-a domain_create {"name": "one.example", "registrant": "c-two", ` + twoServers + `, "auth_info": $AUTH}`)
+	id := w.abuseReports(false)[0].ID
+	w.wantAnswer(fmt.Sprintf(`operator! abuse_report_decide {"id": %q, "decision": "case"}`, id), "registered again")
+	w.must(fmt.Sprintf(`operator! abuse_report_decide {"id": %q, "decision": "dismissed"}`, id))
 }
 
 func TestPublicCannotFillTheQueueWithOneName(t *testing.T) {

@@ -121,6 +121,16 @@ func (tx *Tx) dropOldAbuseReports(period registry.RetentionPeriod, after string,
 	return max(cursor, after), false
 }
 
+// OpenAbuseCase returns the id of an open case of the type abuse that has the name, "" if none has.
+func (tx *ReadTx) OpenAbuseCase(name registry.DomainName) string {
+	for _, file := range tx.CasesOf(name) {
+		if file.Type == registry.CaseAbuse {
+			return file.ID
+		}
+	}
+	return ""
+}
+
 // IsAbuseCaseOpen reports whether the report has led to a case that is not closed.
 func (tx *ReadTx) IsAbuseCaseOpen(r *registry.AbuseReport) bool {
 	if r.CaseID == "" {

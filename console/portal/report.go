@@ -64,7 +64,7 @@ func sendReport(v *visit) (*page, error) {
 // reportedName returns the registered name in the entry, which may be a pasted address of a page or
 // of a mailbox.
 func (v *visit) reportedName() (registered registry.DomainName, err error) {
-	host := v.value("name")
+	host := strings.ReplaceAll(v.value("name"), "[.]", ".") // security teams write dots so, to keep addresses from becoming links
 	if _, rest, isURL := strings.Cut(host, "://"); isURL {
 		host = rest
 	}

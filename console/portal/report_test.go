@@ -18,7 +18,7 @@ func TestAbuseReport(t *testing.T) {
 	send(w.client(), "shop.example", " ").is(http.StatusUnprocessableEntity, "Please fill in")
 	send(w.client(), "shop.example", strings.Repeat("ä", registry.MaxAbuseDetailsChars+1)).is(http.StatusUnprocessableEntity, "more than 4000")
 	c := w.client()
-	for _, name := range []string{"Shop.example", "https://bank.test@www.shop.example:8443/login?a=b@c", "www.shop.example/x", "anna@shop.example", "shop.example."} {
+	for _, name := range []string{"Shop.example", "https://bank.test@www.shop.example:8443/login?a=b@c", "hxxp://www.shop[.]example/x", "anna@shop.example", "shop.example."} {
 		send(c, name, "A false bank.\r\nSee /login.").is(http.StatusOK, "your report about shop.example")
 	}
 	send(c, "shop.example", "once more").is(http.StatusTooManyRequests)

@@ -158,23 +158,25 @@ dismissed  records that nothing is to be done.`,
 				return &cli.UsageError{Reason: "--reason is missing"}
 			}
 			decide.Id, decide.Decision = args[0], args[1]
-			done := fmt.Sprintf("The report %s is %s.", args[0], args[1])
-			if decide.GetDecision() == registry.AbuseCase {
-				if decide.GetCaseId() == "" {
-					decide.CaseId = (&registry.AbuseReport{ID: args[0]}).DefaultCaseID()
-				}
-				done = fmt.Sprintf("The report %s is in the case %s.", args[0], decide.GetCaseId())
-			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_AbuseReportDecide{AbuseReportDecide: decide}})
 				if err != nil {
 					return err
 				}
-				return a.PrintResult(map[string]any{"id": args[0], "state": args[1], "case": decide.GetCaseId(), "raft_index": result.GetIndex()}, done)
+				done, caseID := fmt.Sprintf("The report %s is %s.", args[0], args[1]), ""
+				if decide.GetDecision() == registry.AbuseCase {
+					response, err := client.AbuseReports(ctx, &clusterpb.AbuseReportsRequest{Id: args[0]})
+					if err != nil {
+						return fmt.Errorf("the decision is recorded, but its case could not be read: %w", cli.UserError(err))
+					}
+					caseID = response.GetReports()[0].GetCaseId()
+					done = fmt.Sprintf("The report %s is in the case %s.", args[0], caseID)
+				}
+				return a.PrintResult(map[string]any{"id": args[0], "state": args[1], "case": caseID, "raft_index": result.GetIndex()}, done)
 			})
 		},
 	}
-	cmd.Flags().StringVar(&decide.CaseId, "case", "", "the id of a new case, or of an open one that has the name (default: abuse-REFERENCE)")
+	cmd.Flags().StringVar(&decide.CaseId, "case", "", "the id of a new case, or of an open one that has the name (default: the name's open abuse case, or abuse-REFERENCE)")
 	cmd.Flags().StringVar(&reason, "reason", "", "why it is decided so")
 	return cmd
 }
