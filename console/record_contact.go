@@ -11,17 +11,13 @@ import (
 
 // contactColumns are what the list of contacts shows beside the columns of the command line.
 func contactColumns() []column {
-	return []column{{Label: "Domains"}, {Label: "Country"}, {Label: "Verification"}}
+	return []column{{Label: "Domains"}, {Label: "Verification"}}
 }
 
 func (req *request) contactCells(tx *store.ReadTx, id registry.ContactID) []cell {
 	c, found := tx.Contact(id)
 	if !found {
 		return make([]cell, len(contactColumns()))
-	}
-	country := ""
-	if len(c.Postal) > 0 {
-		country = c.Postal[0].CountryCode
 	}
 	uses, domains := search.UsesOf(tx, id, req.Registrar), cell{Text: "none", Class: "soft"}
 	if uses.Count > 0 {
@@ -30,7 +26,7 @@ func (req *request) contactCells(tx *store.ReadTx, id registry.ContactID) []cell
 	if uses.HasMore {
 		domains.Text = "at least " + counted(uses.Count, "name", "names")
 	}
-	return []cell{domains, {Text: country}, verificationCell(c.Checks)}
+	return []cell{domains, verificationCell(c.Checks)}
 }
 
 func verificationCell(checks registry.ContactChecks) cell {
