@@ -3,6 +3,7 @@ package store
 import (
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"cadastre/registry"
 )
@@ -20,6 +21,8 @@ type dirtyNames struct {
 	order []string          // the keys, oldest first; may hold some that are clean by now
 	// cleaned is the owner that left each zone's backlog last; a hint that a restart forgets.
 	cleaned map[registry.DomainName]registry.DomainName
+	// hadBacklog is false only if no zone has a backlog, which spares every change a look for one.
+	hadBacklog atomic.Bool
 }
 
 func newDirtyNames() *dirtyNames {

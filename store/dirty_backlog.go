@@ -40,6 +40,7 @@ func (tx *Tx) setBacklogCount(tld registry.DomainName, count uint64) {
 		tx.del(k)
 	} else {
 		tx.set(k, uintRow(count))
+		tx.cache.dirty.hadBacklog.Store(true)
 	}
 }
 
@@ -58,6 +59,9 @@ func (tx *ReadTx) backlogged(tld, owner registry.DomainName) (since uint64, foun
 // markInBacklog marks an owner as dirty in the backlog if it belongs there, and reports whether it
 // does. inMemory is its key in tableDirty.
 func (tx *Tx) markInBacklog(tld, owner registry.DomainName, inMemory key) bool {
+	if tx.cache.dirtyCount < maxDirtyInMemory && !tx.cache.dirty.hadBacklog.Load() {
+		return false
+	}
 	if _, found := tx.backlogged(tld, owner); found {
 		tx.set(backlogKey(tld, owner), uintRow(tx.at.Index))
 		return true

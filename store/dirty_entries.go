@@ -83,5 +83,6 @@ func loadDirty(tx *ReadTx) (*dirtyNames, dirtyEntries) {
 		names.committed(rows)
 		return true
 	})
+	tx.scan(tableBacklogCount.key(), nil, func(_, _ []byte) bool { names.hadBacklog.Store(true); return false })
 	return names, entries
 }
