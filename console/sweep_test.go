@@ -64,6 +64,11 @@ func furnished(t *testing.T) *site {
 	} {
 		s.run(t, line...)
 	}
+	report := func() string {
+		return regexp.MustCompile(`[A-Z2-7]{8}`).FindString(s.run(t, "abuse", "add", "meadow.example", "--category", "spam", "--details", hostile, "--reporter", hostile))
+	}
+	report()
+	s.run(t, "abuse", "decide", report(), "dismissed", "--reason", hostile)
 	s.askSecondFor(t, "'hold'")
 	s.as(t, "support").get("/domains/secret-b.test").follow("Take out").submit("Take", "reason", hostile)
 	s.loggedIn(t, "operator")

@@ -39,7 +39,7 @@ func TestFilesOfAConfiguration(t *testing.T) {
 	c.resolvePaths("/etc/cadastre")
 	eachText(reflect.ValueOf(&c).Elem(), "", func(key string, _ reflect.StructTag, text *string) {
 		last := key[strings.LastIndex(key, ".")+1:]
-		isFile := slices.Contains([]string{"data_dir", "dir", "icann_password_dir", "login_dir", "template_dir", "ca", "cert", "folder", "module", "tls_cert", "tls_key", "dnstap_socket"}, last) ||
+		isFile := slices.Contains([]string{"data_dir", "dir", "icann_password_dir", "login_dir", "logo", "text_dir", "template_dir", "ca", "cert", "folder", "module", "tls_cert", "tls_key", "dnstap_socket"}, last) ||
 			strings.HasSuffix(last, "_file") || key == "tls.key"
 		if filepath.IsAbs(*text) != isFile {
 			t.Errorf("%s becomes %s", key, *text)
