@@ -30,11 +30,14 @@ type keyFilter struct {
 	seed  maphash.Seed
 	full  atomic.Bool
 	parts atomic.Pointer[[]*filterPart]
+	// listParts has the keys of the clearinghouse's lists. Among the others, a million of them would
+	// fill a part, which every other lookup would then have to read too.
+	listParts atomic.Pointer[[]*filterPart]
 	// hasKeys spares the look at the blocks, which are seldom in the processor's cache, for the tables of
 	// features that the registry does not use.
 	hasKeys [256]atomic.Bool
 	mu      sync.Mutex // guards adding
-	// maxBytes bounds the parts. Beyond it the last one gets more keys than it is made for, and
+	// maxBytes bounds each of the two sets of parts. Beyond it the last one gets more keys than it is made for, and
 	// excludes fewer.
 	maxBytes int64
 }
@@ -51,7 +54,15 @@ const filterBlockBytes = 64
 func newKeyFilter(maxBytes int64) *keyFilter {
 	f := &keyFilter{seed: maphash.MakeSeed(), maxBytes: maxBytes}
 	f.parts.Store(&[]*filterPart{newFilterPart(firstFilterKeys)})
+	f.listParts.Store(&[]*filterPart{})
 	return f
+}
+
+func (f *keyFilter) partsOf(t table) *atomic.Pointer[[]*filterPart] {
+	if t == tableTrademarkEntry {
+		return &f.listParts
+	}
+	return &f.parts
 }
 
 func newFilterPart(keys int) *filterPart {
@@ -80,7 +91,7 @@ func (f *keyFilter) excludes(k []byte) bool {
 		return true
 	}
 	hash := maphash.Bytes(f.seed, k)
-	for _, part := range *f.parts.Load() {
+	for _, part := range *f.partsOf(table(k[0])).Load() {
 		if part.mayContain(hash) {
 			return false
 		}
@@ -103,7 +114,11 @@ func (f *keyFilter) addOne(k string) {
 	hash := maphash.String(f.seed, k)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	parts := *f.parts.Load()
+	own := f.partsOf(table(k[0]))
+	if len(*own.Load()) == 0 {
+		own.Store(&[]*filterPart{newFilterPart(firstFilterKeys)})
+	}
+	parts := *own.Load()
 	for _, part := range parts {
 		if part.mayContain(hash) {
 			return
@@ -113,7 +128,7 @@ func (f *keyFilter) addOne(k string) {
 	if last.room == 0 && 4*int64(len(last.blocks))*filterBlockBytes <= f.maxBytes { // all parts together
 		last = newFilterPart(2 * filterKeysPerBlock * len(last.blocks))
 		grown := append(append([]*filterPart{}, parts...), last)
-		f.parts.Store(&grown)
+		own.Store(&grown)
 	}
 	last.room--
 	last.add(hash)
