@@ -101,7 +101,7 @@ func (g *dice) isInLaunch(tld *registry.TLD) bool {
 
 func (g *dice) domainCreate() proto.Message {
 	if name := g.freeName(false); name != "" {
-		return g.catchDrop(g.newDomain(name))
+		return g.catchDrop(g.withNotice(g.newDomain(name)))
 	}
 	return nil
 }

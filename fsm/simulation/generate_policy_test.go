@@ -254,6 +254,9 @@ func changeLaunch(g *dice, tld registry.DomainName, p *registry.TLDPolicy) {
 		p.LaunchPhases = []registry.LaunchPhase{
 			{Phase: registry.Phase{Type: registry.PhaseSunrise}, EndsAt: ends, Applications: true}, {Phase: registry.Phase{Type: registry.PhaseOpen}, StartsAt: ends},
 		}
+		if g.level >= registry.LevelEvents && !g.oneIn(3) {
+			p.LaunchPhases = append(p.LaunchPhases, registry.LaunchPhase{Phase: registry.Phase{Type: registry.PhaseClaims}, StartsAt: ends})
+		}
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/tmchtest"
 )
 
 // reported: each registration on a mark or a notice has exactly one line for the clearinghouse.
@@ -18,14 +19,13 @@ const reported invariant = "reported"
 func trademarkGenerators() []generator {
 	keeper := byStaff(registry.KeeperRole)
 	return []generator{
-		{"tmch_authority", "launches", 2, keeper, func(*dice) proto.Message { return &fsmpb.TmchAuthority{Certificate: []byte("ca")} }},
+		{"tmch_authority", "launches", 2, keeper, (*dice).tmchAuthority},
 		{"tmch_load", "launches", 3, keeper, (*dice).tmchLoad},
 		{"launch_application_create", "launches", 8, byRegistrar(), (*dice).applicationWithMark},
-		{"outbox_lease", "launches", 1, byCluster(), func(*dice) proto.Message { return &fsmpb.OutboxLease{Job: "lordn", Node: "n1"} }},
 		{"lordn_step", "launches", 4, byCluster(), (*dice).lordnStep},
 		{"lordn_decide", "launches", 2, keeper, func(g *dice) (c proto.Message) {
 			g.w.view(func(tx *store.ReadTx) {
-				if s := pick(g, tx.AllLordnSeries()...); s != nil {
+				if s := find(g, tx.AllLordnSeries(), func(s *registry.LordnSeries) bool { return s.Rejected > 0 }); s != nil {
 					c = &fsmpb.LordnDecide{Tld: string(s.TLD), Dismiss: g.oneIn(3)}
 				}
 			})
@@ -34,14 +34,50 @@ func trademarkGenerators() []generator {
 	}
 }
 
+// tmchAuthority is followed by the loads without which no mark and no claim is judged.
+func (g *dice) tmchAuthority() proto.Message {
+	g.following = []string{"tmch_load"}
+	return &fsmpb.TmchAuthority{Certificate: []byte("ca")}
+}
+
+// tmchLoad goes on until each list is there, and from then on changes one at random.
 func (g *dice) tmchLoad() proto.Message {
 	var s registry.TrademarkListState
-	g.w.view(func(tx *store.ReadTx) { s = tx.TrademarkList(registry.RevokedMarks) })
-	c := &fsmpb.TmchLoad{List: string(registry.RevokedMarks), Load: s.Load, CreatedAtMs: g.now.UnixMilli(), Entries: s.Entries, Step: fsmpb.TmchLoad_END}
-	if s.Load == 0 {
+	list := pick(g, registry.RevokedMarks, registry.ClaimsList)
+	g.w.view(func(tx *store.ReadTx) {
+		for _, other := range []registry.TrademarkList{registry.RevokedSigners, registry.RevokedMarks, registry.ClaimsList} {
+			if !tx.HasTrademarkList(other) {
+				list, g.following = other, []string{"tmch_load"}
+			}
+		}
+		s = tx.TrademarkList(list)
+	})
+	if g.oneIn(30) { // the loads may be refused for ever, as in a freeze
+		g.following = nil
+	}
+	c := &fsmpb.TmchLoad{List: string(list), Load: s.Load, CreatedAtMs: g.now.UnixMilli(), Entries: s.Entries, Step: fsmpb.TmchLoad_END}
+	switch {
+	case s.Load == 0:
 		c.Step = fsmpb.TmchLoad_BEGIN
-	} else if !g.oneIn(3) {
+	case list == registry.ClaimsList && (s.Entries == 0 || g.oneIn(2)):
+		c.Step = fsmpb.TmchLoad_CHANGE
+		for _, label := range some(g, 2, labels()...) {
+			c.Put = append(c.Put, &fsmpb.TmchEntry{Key: label, LookupKey: "key", ListedAtMs: g.inDays(-g.IntN(3))})
+		}
+	case list == registry.RevokedMarks && g.oneIn(2):
 		c.Step, c.Put, c.Remove = fsmpb.TmchLoad_CHANGE, []*fsmpb.TmchEntry{{Key: pick(g, "1-1", "2-1")}}, some(g, 2, "1-1")
+	}
+	return c
+}
+
+// withNotice adds the notice that a listed label needs, most of the time, and has the reports go out.
+func (g *dice) withNotice(c *fsmpb.DomainCreate) *fsmpb.DomainCreate {
+	label, isListed := registry.DomainName(c.GetName()).FirstLabel(), false
+	g.w.view(func(tx *store.ReadTx) { _, isListed = tx.TrademarkEntry(registry.ClaimsList, label) })
+	if isListed && !g.oneIn(8) {
+		notAfter := g.w.now.Add(100 * day)
+		c.ClaimsNotices = []*fsmpb.ClaimsNotice{{Id: tmchtest.NoticeID(label, notAfter), NotAfterMs: notAfter.UnixMilli(), AcceptedAtMs: g.w.now.UnixMilli()}}
+		g.following = append(g.following, "lordn_step")
 	}
 	return c
 }
@@ -60,10 +96,18 @@ func (g *dice) applicationWithMark() proto.Message {
 	return c
 }
 
+// lordnStep takes the lease if nobody has it, and most of the time goes on until a file has its log.
 func (g *dice) lordnStep() (step proto.Message) {
 	g.w.view(func(tx *store.ReadTx) {
-		s, lease := pick(g, tx.AllLordnSeries()...), tx.OutboxLease("lordn")
+		s, lease := find(g, tx.AllLordnSeries(), func(s *registry.LordnSeries) bool { return s.Waiting+s.InFile > 0 }), tx.OutboxLease("lordn")
 		if s == nil {
+			return
+		}
+		if !g.oneIn(6) && (s.InFile > 0 || s.IsDue(g.now)) {
+			g.following = append(g.following, "lordn_step")
+		}
+		if lease.Attempt == 0 {
+			g.planned = append(g.planned, command(cluster(), &fsmpb.OutboxLease{Job: "lordn", Node: "n1"}, "outbox_lease"))
 			return
 		}
 		c := &fsmpb.LordnStep{
@@ -79,6 +123,7 @@ func (g *dice) lordnStep() (step proto.Message) {
 		default:
 			c.Step = pick(g, fsmpb.LordnStep_NO_LOG, fsmpb.LordnStep_ACCEPTED, fsmpb.LordnStep_REJECTED)
 			c.Results = []*fsmpb.LordnStep_Result{{Roid: string(tx.LordnLines(s, registry.LordnInFile, 1)[0].ROID), Code: pick[uint32](g, 2000, 3610, 4606)}}
+			g.following = append(g.following, some(g, 2, "lordn_decide")...)
 		}
 	})
 	return step
