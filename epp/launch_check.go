@@ -26,6 +26,9 @@ func (c *call) launchClaimsCheck(ctx context.Context, q *eppxml.DomainCheck) (*c
 	data := &eppxml.LaunchChkData{Phase: asked.Phase}
 	err := c.view(ctx, func(tx *store.ReadTx) error {
 		for _, name := range q.Names {
+			if err := policy.RequireTrademarkLists(tx, name, registry.ClaimsList); err != nil {
+				return err
+			}
 			key := claimKey(tx, name)
 			data.Names = append(data.Names, eppxml.LaunchClaim{Name: name, Exists: key != "", Key: key})
 		}

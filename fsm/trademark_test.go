@@ -24,6 +24,11 @@ func (w *world) applyWithMark(label, registrant, text string) string {
 func TestErasureReachesMarksAndNotices(t *testing.T) {
 	w := newJaneWorld(t, registry.MaxFeatureLevel, "@tld_launch.json")
 	w.must(`operator tmch_authority {"certificate": "Y2E="}`)
+	for _, list := range registry.TrademarkLists() {
+		load := fmt.Sprintf(`{"list": %q, "created_at_ms": 1000, "step": `, list)
+		begun := w.because("", "operator", "tmch_load", load+`"BEGIN"}`).GetIndex()
+		w.must(fmt.Sprintf(`operator tmch_load %s"END", "load": %d}`, load, begun))
+	}
 	w.createNamedContact("reg-a", "other", "Somebody Else", "")
 	w.createNamedContact("reg-a", "escaped", "Mrk&Co Mrk&Co", "")
 	w.passDays(2) // sunrise

@@ -81,8 +81,9 @@ const (
 	ClearinghouseShrunken
 	ClearinghouseNoAuthority
 	ClearinghouseLostFile
+	ClearinghouseExpiredCRL
 
-	LastClearinghouseProblem = ClearinghouseLostFile
+	LastClearinghouseProblem = ClearinghouseExpiredCRL
 )
 
 // String returns the problem in words, "" for none.
@@ -97,6 +98,7 @@ func (p ClearinghouseProblem) String() string {
 		"the download is older or much shorter than the list that is loaded",
 		"the certificate of the clearinghouse's CA is not loaded",
 		"the clearinghouse does not know the file that it has taken",
+		"the download is the CRL that is loaded, and its successor is overdue",
 	}
 	if int(p) < len(texts) {
 		return texts[p]

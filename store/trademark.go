@@ -45,6 +45,16 @@ func (tx *ReadTx) TrademarkList(list registry.TrademarkList) registry.TrademarkL
 	return readValue("trademark list", value, trademarkListFields)
 }
 
+// HasTrademarkList reports whether a file of the list was ever loaded to its end. Each create of a
+// claims phase asks, so the answer is kept.
+func (tx *ReadTx) HasTrademarkList(list registry.TrademarkList) bool {
+	k := tableMeta.key().tail(metaTrademarkList).tail(string(list))
+	value, found := tx.get(k)
+	return found && decoded(tx, k, value, func(row []byte) bool {
+		return !readValue("trademark list", row, trademarkListFields).CreatedAt.IsZero()
+	})
+}
+
 // PutTrademarkList writes the state of a list.
 func (tx *Tx) PutTrademarkList(list registry.TrademarkList, s *registry.TrademarkListState) {
 	tx.set(trademarkListKey(list), writeRow(s, trademarkListFields))

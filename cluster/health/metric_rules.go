@@ -78,7 +78,7 @@ var metricRules = []metricRule{
 
 	// The Trademark Clearinghouse and ICANN.
 	{alert: "CadastreTrademarkListStale", urgency: Soon, series: []string{"cadastre_tmch_list_stale"}, by: []string{"list"}, op: "==", limit: 1,
-		about: "cluster", text: "the trademark list {list} is missing or stale, and a running phase needs it", command: "cadastre tmch status"},
+		about: "cluster", text: "the trademark list {list} is missing or stale, and a running or near phase needs it", command: "cadastre tmch status"},
 	{alert: "CadastreTrademarkReportsLate", urgency: Soon, series: []string{"cadastre_tmch_report_waited_seconds"}, op: ">", limit: 21600,
 		about: "cluster", text: "the Trademark Clearinghouse has not taken the report of a registration after six hours, of 26 allowed", command: "cadastre tmch status"},
 	{alert: "CadastreTrademarkReportsRejected", urgency: Now, series: []string{"cadastre_tmch_rejected_reports"}, op: ">", limit: 0,

@@ -37,7 +37,7 @@ type offer struct {
 	terms []option
 }
 
-// offerOf returns nil for a name that is taken, reserved or not allowed. The public is not told which.
+// offerOf returns nil for a name that is taken, reserved, claimed or not allowed. The public is not told which.
 func (v *visit) offerOf(name registry.DomainName) (o *offer, err error) {
 	err = v.view(func(tx *store.ReadTx) error {
 		tld, found := tx.TLDOf(name)
@@ -48,8 +48,7 @@ func (v *visit) offerOf(name registry.DomainName) (o *offer, err error) {
 		if !isOffered {
 			return nil
 		}
-		_, closed := policy.OpenPhase(tld, tx.Now())
-		if _, taken := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, Registrar: house.ID, OnlyAsks: true}); closed == nil && taken == nil {
+		if _, taken := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, Registrar: house.ID, OnlyAsks: true}); taken == nil && isOpenWithoutNotice(tx, tld, name) {
 			o = &offer{tld: tld}
 			for years := tld.Policy.MinPeriodYears; years <= tld.Policy.MaxPeriodYears; years++ {
 				o.terms = append(o.terms, option{strconv.Itoa(int(years)), v.term(years, fsm.HousePrice(tx, tld, house.ID, name, years), tld.Policy.Currency)})
@@ -58,6 +57,18 @@ func (v *visit) offerOf(name registry.DomainName) (o *offer, err error) {
 		return nil
 	})
 	return o, err
+}
+
+// isOpenWithoutNotice reports whether the name can be had without naming a phase and without a
+// claims notice, which the site cannot show. A label that was just listed needs one by the time that
+// the payment comes.
+func isOpenWithoutNotice(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bool {
+	phase, err := policy.OpenPhase(tld, tx.Now())
+	if err != nil || phase.NoticeRequired {
+		return false
+	}
+	proof, err := policy.CheckTrademarks(tx, &policy.TrademarkRequest{TLD: tld, Phase: phase, Name: name, At: tx.Now()})
+	return proof == nil && err == nil
 }
 
 func (v *visit) term(years uint32, minor int64, currency string) string {

@@ -229,3 +229,7 @@ func FuzzVerify(f *testing.F) {
 		}
 	})
 }
+
+func (*clearinghouse) UsesClearinghouse() bool { return true }
+
+func (*clearinghouse) HasTrademarkList(registry.TrademarkList) bool { return true }

@@ -53,8 +53,10 @@ func (f *fetcher) step(ctx context.Context, turn *outbox.Turn) error {
 	var name registry.TrademarkList
 	var tlds []*registry.TLD
 	var authority []byte
+	var now, loadedOf time.Time
 	err := f.sender.Store.View(func(tx *store.ReadTx) error {
 		name, tlds, authority = f.due(tx), tx.TLDs(), tx.TrademarkAuthority()
+		now, loadedOf = tx.Now(), tx.TrademarkList(name).CreatedAt
 		return nil
 	})
 	if err != nil || name == "" {
@@ -69,6 +71,10 @@ func (f *fetcher) step(ctx context.Context, turn *outbox.Turn) error {
 		list, err = f.fetchCRL(ctx, authority)
 	} else {
 		list, err = f.fetchList(ctx, name, tlds)
+	}
+	// The CRL comes over plain HTTP. Loading an expired one again would keep it current for ever.
+	if err == nil && !list.NextUpdate.IsZero() && now.After(list.NextUpdate) && list.CreatedAt.Equal(loadedOf) {
+		err = &failure{registry.ClearinghouseExpiredCRL, fmt.Errorf("the CRL was to be replaced by %s", list.NextUpdate.Format(time.RFC3339))}
 	}
 	if err == nil {
 		err = f.load(ctx, loader, list)

@@ -23,7 +23,9 @@ const MaxListBytes = 256 << 20
 type List struct {
 	Name      registry.TrademarkList
 	CreatedAt time.Time
-	IsSigned  bool
+	// NextUpdate is when a CRL is to be replaced; zero for the other lists.
+	NextUpdate time.Time
+	IsSigned   bool
 	// Entries are sorted by key, and each key is there once.
 	Entries []*fsmpb.TmchEntry
 }
@@ -134,7 +136,7 @@ func ParseCRL(file []byte, ca *x509.Certificate) (*List, error) {
 	if err := crl.CheckSignatureFrom(ca); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrCRLSignature, err)
 	}
-	list := &List{Name: registry.RevokedSigners, CreatedAt: crl.ThisUpdate, IsSigned: true}
+	list := &List{Name: registry.RevokedSigners, CreatedAt: crl.ThisUpdate, NextUpdate: crl.NextUpdate, IsSigned: true}
 	for _, revoked := range crl.RevokedCertificateEntries {
 		if err := list.add([]string{revoked.SerialNumber.Text(16), revoked.RevocationTime.Format(time.RFC3339)}, 2); err != nil {
 			return nil, err

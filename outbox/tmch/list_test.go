@@ -18,6 +18,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/outbox/tmch"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 	"cadastre/test/tmchtest"
 )
@@ -165,6 +166,22 @@ func TestListsAreFetchedTwiceADay(t *testing.T) {
 	if _, err := tmch.ParseCRL(tmchtest.NewAuthority(w.now()).CRL(), ca.Certificate); !errors.Is(err, tmch.ErrCRLSignature) {
 		t.Errorf("the CRL of another CA: %v", err)
 	}
+}
+
+func TestExpiredCRLDoesNotStayCurrent(t *testing.T) {
+	w := newWorld(t)
+	ca := tmchtest.NewAuthority(w.now().Add(-400 * day))
+	c := w.Command(`staff tmch_authority {}`)
+	c.GetTmchAuthority().Certificate, w.client.URL, w.client.CRLURL = ca.Certificate.Raw, "", w.db.URL+"/crl"
+	must(w.send(c))
+	w.db.Serve("/crl", string(ca.CRL()))
+	w.startNode("n1", w.client.FetchJob, nil)
+	w.await("the CRL, which is better than none", func(tx *store.ReadTx) bool { return tx.HasTrademarkList(registry.RevokedSigners) })
+	w.Pass(2 * day)
+	w.await("the problem", func(tx *store.ReadTx) bool {
+		s := tx.TrademarkList(registry.RevokedSigners)
+		return s.Problem == registry.ClearinghouseExpiredCRL && policy.IsStaleList(registry.RevokedSigners, &s, tx.Now())
+	})
 }
 
 func TestICANNsLists(t *testing.T) {

@@ -92,6 +92,7 @@ func TestSunriseIsJudgedAsOfTheEntry(t *testing.T) {
 	sunrise := phase("sunrise")
 	sunrise.IsFirstComeSunrise = true
 	w := newWorld(t, sunrise)
+	w.loadEmpty(registry.RevokedSigners, registry.RevokedMarks)
 	w.wantRefusal(w.create("reg-a", "shop", "sunrise"), registry.CodeParameterMissing, "needs a signed mark")
 	must(w.send(w.create("reg-a", "shop", "sunrise", w.withMark)))
 	w.wantLines(map[string]string{"shop": "sunrise 1-1,1001,T"})
@@ -108,6 +109,7 @@ func TestWhatWaitsIsReportedWhenItIsRegistered(t *testing.T) {
 	sunrise, qualified := phase("sunrise"), registry.LaunchPhase{Phase: registry.Phase{Type: "custom", Name: "qlp"}, Applications: true, IsQualifiedLaunch: true}
 	sunrise.Applications = true
 	w := newWorld(t, sunrise, qualified, phase("claims"))
+	w.loadEmpty(registry.RevokedSigners, registry.RevokedMarks)
 	w.listed("both", "marked", "reviewed", "refused")
 	w.load(registry.SunriseList, tmchtest.KeyList("DNL", w.now(), "both", "marked", "sunrise-only"))
 	w.apply(w.create("reg-b", "shop", "sunrise", w.withMark), "<rival/>")
@@ -135,4 +137,38 @@ func TestWhatWaitsIsReportedWhenItIsRegistered(t *testing.T) {
 		"shop": "sunrise 1-1,1001,T,T", "marked": "sunrise/qlp 1-1,1001,T,T", "both": "claims/qlp N,1001,T,T,T",
 		"sunrise-only": "sunrise/qlp 99999-99999,1001,T,T", "reviewed": "claims N,1001,T,T,T",
 	})
+}
+
+func TestMissingListRefusesAndStaleListServes(t *testing.T) {
+	sunrise, qualified := phase("sunrise"), registry.LaunchPhase{Phase: registry.Phase{Type: "custom", Name: "qlp"}, Applications: true, IsQualifiedLaunch: true}
+	sunrise.IsFirstComeSunrise = true
+	w := newWorld(t, sunrise, qualified, phase("claims"), phase("open"))
+	w.wantRefusal(w.create("reg-a", "shop", "sunrise", w.withMark), registry.CodeParameterPolicy, "not loaded the list of revoked certificates")
+	w.loadEmpty(registry.RevokedSigners)
+	w.wantRefusal(w.create("reg-a", "shop", "sunrise", w.withMark), registry.CodeParameterPolicy, "not loaded the list of revoked marks")
+	w.loadEmpty(registry.RevokedMarks)
+	w.Must(`staff tmch_load {"list": "dnl", "step": "BEGIN", "created_at_ms": 1000}`) // a first load that has not ended
+	for _, named := range []string{"claims", "open", ""} {
+		w.wantRefusal(w.create("reg-a", "free", named), registry.CodeParameterPolicy, "not loaded the claims list")
+	}
+	w.listed("bank")
+	w.wantRefusal(asApplication(w.create("reg-a", "free", "custom/qlp"), ""), registry.CodeParameterPolicy, "not loaded the sunrise list")
+	w.Pass(3 * day)
+	must(w.send(w.create("reg-a", "shop", "sunrise", w.withMark)))
+	must(w.send(w.create("reg-a", "free", "")))
+	w.wantRefusal(w.create("reg-a", "bank", ""), registry.CodeParameterMissing, "on the trademark claims list")
+	w.Must(`staff tmch_authority {"certificate": "bmV3"}`, `staff tmch_authority {"certificate": "Y2E="}`)
+	w.wantRefusal(w.create("reg-a", "other", "sunrise", w.withMark), registry.CodeParameterPolicy, "not loaded the list of revoked certificates")
+}
+
+func TestListIsNeededAWeekBeforeItsPhase(t *testing.T) {
+	claims, tld := phase("claims"), &registry.TLD{Name: "example"}
+	claims.StartsAt = time.Date(2027, 4, 1, 0, 0, 0, 0, time.UTC)
+	claims.EndsAt = claims.StartsAt.Add(90 * day)
+	tld.Policy.LaunchPhases = []registry.LaunchPhase{claims}
+	for days, want := range map[time.Duration]bool{-8: false, -7: true, 89: true, 90: false} {
+		if got := policy.NeedsTrademarkList([]*registry.TLD{tld}, registry.ClaimsList, true, claims.StartsAt.Add(days*day)); got != want {
+			t.Errorf("on day %d: %v", days, got)
+		}
+	}
 }

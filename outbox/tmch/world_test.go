@@ -104,6 +104,13 @@ func (w *world) load(name registry.TrademarkList, file string) {
 	must(w.loader().Load(context.Background(), must(tmch.ParseList(name, []byte(file)))))
 }
 
+// loadEmpty loads lists that have no entries.
+func (w *world) loadEmpty(names ...registry.TrademarkList) {
+	for _, name := range names {
+		must(w.loader().Load(context.Background(), &tmch.List{Name: name, CreatedAt: w.now().Add(-time.Minute)}))
+	}
+}
+
 func (w *world) listed(labels ...string) {
 	w.load(registry.ClaimsList, tmchtest.ClaimsList(w.now(), w.now().Add(-9*day), labels...))
 }
@@ -120,11 +127,15 @@ func (w *world) create(registrar, label, phase string, changes ...func(*fsmpb.Do
 	return c
 }
 
-// apply turns a create into an application, and returns its id.
+// apply sends a create as an application, and returns its id.
 func (w *world) apply(c *fsmpb.Command, mark string) string {
+	return must(w.send(asApplication(c, mark))).GetApplicationId()
+}
+
+func asApplication(c *fsmpb.Command, mark string) *fsmpb.Command {
 	create := c.GetDomainCreate()
 	c.Body = &fsmpb.Command_LaunchApplicationCreate{LaunchApplicationCreate: &fsmpb.LaunchApplicationCreate{Domain: create, ApplicationRoid: "A" + create.GetRoid(), Mark: []byte(mark)}}
-	return must(w.send(c)).GetApplicationId()
+	return c
 }
 
 func (w *world) allocate(id string) {

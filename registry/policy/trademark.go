@@ -21,6 +21,9 @@ const (
 	// MaxListAge is the age at which a list is stale. It must be fetched every 24 hours, and may be
 	// 12 hours old by then.
 	MaxListAge = 36 * time.Hour
+	// listLeadTime is how long before a phase its lists count as needed, so that operators hear of a
+	// missing one before registrars do.
+	listLeadTime = 7 * 24 * time.Hour
 	// LordnDeadline is how long after a registration the clearinghouse must have been told.
 	LordnDeadline = 26 * time.Hour
 	// LordnInterval is the time between two files.
@@ -38,6 +41,8 @@ const (
 // TrademarkState is what the rules read of the clearinghouse's data.
 type TrademarkState interface {
 	TrademarkAuthority() []byte
+	UsesClearinghouse() bool
+	HasTrademarkList(list registry.TrademarkList) bool
 	TrademarkEntry(list registry.TrademarkList, key string) (registry.TrademarkEntry, bool)
 }
 
@@ -68,15 +73,34 @@ func CheckTrademarks(state TrademarkState, q *TrademarkRequest) (*registry.Trade
 	case claimsPhase == nil:
 		return nil, nil
 	}
+	if err := RequireTrademarkLists(state, string(q.Name), registry.ClaimsList); err != nil {
+		return nil, err
+	}
 	if entry, isListed := state.TrademarkEntry(registry.ClaimsList, q.Name.FirstLabel()); isListed {
 		return checkClaims(q, &entry, claims, cmp.Or(claimsPhase.NoticeHours, defaultNoticeHours))
 	}
 	if q.Phase.IsQualifiedLaunch {
+		if err := RequireTrademarkLists(state, string(q.Name), registry.SunriseList); err != nil {
+			return nil, err
+		}
 		if _, isListed := state.TrademarkEntry(registry.SunriseList, q.Name.FirstLabel()); isListed {
 			return &registry.TrademarkProof{Kind: sunrise, ID: registry.NoSignedMark}, nil
 		}
 	}
 	return nil, nil
+}
+
+// RequireTrademarkLists refuses to judge a name by a list that was never loaded, which would pass
+// every label and every mark. A stale list serves, so that an outage of the clearinghouse does not
+// close the TLD. A registry without any data of the clearinghouse runs its phases without lists.
+func RequireTrademarkLists(state TrademarkState, name string, lists ...registry.TrademarkList) error {
+	for _, list := range lists {
+		if !state.HasTrademarkList(list) && state.UsesClearinghouse() {
+			return &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: name,
+				Reason: fmt.Sprintf("the registry has not loaded the %s of the Trademark Clearinghouse yet; tell its operator, and try again later", list.Title())}
+		}
+	}
+	return nil
 }
 
 // runningClaims returns the phase whose claims apply to a create in the named one, nil if none
@@ -117,7 +141,7 @@ func checkSignedMark(state TrademarkState, q *TrademarkRequest) error {
 	case !slices.Contains(m.Labels, q.Name.FirstLabel()):
 		return refuse("the mark does not have the label %s", q.Name.FirstLabel())
 	}
-	return nil
+	return RequireTrademarkLists(state, string(q.Name), registry.RevokedSigners, registry.RevokedMarks)
 }
 
 // checkClaims demands the clearinghouse's notice for a listed label. CheckNotices has checked the
@@ -173,14 +197,14 @@ func checkTrademarkSettings(p *registry.LaunchPhase) string {
 	return ""
 }
 
-// NeedsTrademarkList reports whether a phase that runs now depends on the list. A sunrise with
+// NeedsTrademarkList reports whether a phase that runs now or soon depends on the list. A sunrise with
 // applications and a country's claims phase can do without the clearinghouse, so they count only if
 // the registry has some of its data.
 func NeedsTrademarkList(tlds []*registry.TLD, list registry.TrademarkList, usesClearinghouse bool, now time.Time) bool {
 	for _, tld := range tlds {
 		for i := range tld.Policy.LaunchPhases {
 			switch p := &tld.Policy.LaunchPhases[i]; {
-			case !isRunning(p, now):
+			case now.Add(listLeadTime).Before(p.StartsAt) || !p.EndsAt.IsZero() && !now.Before(p.EndsAt):
 			case p.IsQualifiedLaunch,
 				p.Type == registry.PhaseClaims && list == registry.ClaimsList && (usesClearinghouse || !IsOfCountry(tld.Name)),
 				p.Type == registry.PhaseSunrise && (list == registry.RevokedMarks || list == registry.RevokedSigners) && (usesClearinghouse || p.IsFirstComeSunrise):

@@ -112,11 +112,14 @@ func checkRightsProtection(s *launchSite, m *rightsMaterial) {
 	s.want("tmch load --crl "+m.crl, "add --ca FILE")
 	s.want("tmch load --unsigned --ca "+m.ca+" --dnl "+m.smdrl, "line 2", "nothing was changed")
 	s.want("tmch status", "No CA is loaded")
+	s.MustCLI("tmch", "load", "--ca", m.ca)
+	s.setPhases(`{type = "claims"}`)
+	s.want("epp check domain "+m.labels[0]+".example --phase claims --claims", "2306", "not loaded the claims list")
+	s.want("epp create domain "+m.labels[0]+".example --phase claims", "2306", "not loaded the claims list")
 	s.MustCLI("tmch", "load", "--ca", m.ca, "--crl", m.crl, "--smdrl", m.smdrl, "--dnl", m.dnl, "--unsigned")
 	s.want("tmch load --unsigned --dnl "+m.dnl, "0 new or changed, 0 removed")
 	s.want("tmch load --unsigned --dnl "+clitest.TempFile(s.t, "short", tmchtest.ClaimsList(s.now(), s.now(), "one")), "--force")
 
-	s.setPhases(`{type = "claims"}`)
 	s.want("epp check domain "+m.labels[0]+".example --phase claims --claims", "exists=1", m.key)
 	if out := s.MustCLI("epp", "check", "domain", "unlisted.example", "--phase", "claims", "--claims"); !strings.Contains(out, "exists=0") || strings.Contains(out, "claimKey") {
 		s.t.Errorf("the check of an unlisted label: %s", out)
@@ -158,7 +161,7 @@ func (s *launchSite) awaitOutput(line string, texts ...string) {
 	s.t.Helper()
 	var passed time.Time
 	s.Eventually(3*time.Minute, line, func() error {
-		if time.Since(passed) < time.Second {
+		if time.Since(passed) < time.Second/2 {
 			return errors.New("not asked yet")
 		}
 		s.pass(time.Minute)
@@ -185,8 +188,10 @@ func (s *launchSite) connect(db *tmchtest.Database, icannURL string) {
 	s.Run()
 }
 
-// killAt waits until a request hangs at a point, and kills the leader and the node that sent it. The
-// sender stays down until the function is called that is returned, so that another has to take over.
+// killAt waits until a request hangs at a point, and kills the leader and the node that sent it. Once
+// the clearinghouse has taken a file, the sender stays down until the returned function is called, so
+// that another node has to send the same bytes. At the other points it starts again at once, which
+// spares the wait for its lease.
 func (s *launchSite) killAt(db *tmchtest.Database, point string, cause func()) (restart func()) {
 	var sender atomic.Pointer[string]
 	db.At(point, func(r *http.Request) int {
@@ -219,6 +224,10 @@ func (s *launchSite) killAt(db *tmchtest.Database, point string, cause func()) (
 	if leader != *sender.Load() {
 		s.KillNode(*sender.Load())
 		start(leader)
+	}
+	if point != tmchtest.AfterUpload {
+		start(*sender.Load())
+		return func() {}
 	}
 	return func() { start(*sender.Load()) }
 }

@@ -78,7 +78,7 @@ func newTMCHStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:   "status",
 		Short: "Show the age of the lists and the state of the reports",
 		Long: `Shows the CA, each list with its age, and for each TLD how many registrations wait to be reported, are in a
-file whose log has not come, were rejected or were accepted. NEEDED marks the lists on which a running phase
+file whose log has not come, were rejected or were accepted. NEEDED marks the lists on which a running or near phase
 depends. The first 100 rejected lines and the last 20 warnings of each kind of report follow.`,
 		Example: "  cadastre tmch status\n  cadastre tmch status --json",
 		Args:    cobra.NoArgs,
