@@ -445,7 +445,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the trademark list {{ $labels.list }} is missing or stale"
-          description: "A running launch phase needs it. `cadastre tmch status` shows why the last download failed. See docs/operators/clearinghouse.md, \"Keep the lists current\"."
+          description: "A launch phase that runs, or starts within a week, needs it. `cadastre tmch status` shows why the last download failed. See docs/operators/clearinghouse.md, \"Keep the lists current\"."
 
       - alert: CadastreTrademarkReportsLate
         expr: max by (job) (cadastre_tmch_report_waited_seconds) > 21600
