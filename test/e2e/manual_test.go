@@ -44,7 +44,7 @@ func operatorPages() []string {
 }
 
 func staffPages() []string {
-	return pagesIn("staff", "policy", "registrars", "prices", "launches", "direct-registration", "support", "cases", "billing", "invoices", "bank",
+	return pagesIn("staff", "policy", "registrars", "prices", "launches", "direct-registration", "support", "abuse", "cases", "billing", "invoices", "bank",
 		"verification", "data-requests", "erasure", "model-policies", "people", "approvals")
 }
 
