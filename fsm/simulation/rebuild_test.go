@@ -191,7 +191,8 @@ func questions(old *store.ReadTx) (all []question) {
 		all = append(all, question{"check", string(name), func(tx *store.ReadTx) string {
 			tld, _ := tx.TLD(tld.Name)
 			_, err := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, OnlyAsks: true})
-			return fmt.Sprint("available: ", err == nil || policy.ReasonOf(err) == policy.UnavailableAuction) // deposits only count auctions
+			isFree := err == nil || policy.ReasonOf(err) == policy.UnavailableAuction // deposits only count auctions
+			return fmt.Sprint("available: ", isFree && len(tx.CasesOf(name)) == 0)    // a secret case hides behind an auction, and is a reservation in a deposit
 		}})
 	}
 	return all
