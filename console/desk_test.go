@@ -44,7 +44,7 @@ func TestSearchFindsPeopleAndParts(t *testing.T) {
 	support.get("/domains?contains=verban").has("old-riverbank.example", "1 row").lacks("meadow")
 	own.get("/domains?contains=verban").has("old-riverbank.example").lacks("meadow")
 	support.get("/domains?contains=a_b").is(422)
-	support.get("/contacts?q=caller-7").has("In use", "1 name Not verified").lacks(">DE<")
+	support.get("/contacts?q=caller-7").has("In use", "1 name DE Not verified")
 	own.get("/search?q=unheard.example").has("Available: 10.00 EUR for 1 year").follow("Available").is(200)
 
 	holdsAll(t, s.run(t, "search", "renate", "quarry"), "contact  caller-7  registrar-a  old-riverbank.example")

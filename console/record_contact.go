@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/query/disclose"
 	"cadastre/query/search"
 	"cadastre/registry"
 	"cadastre/store"
@@ -11,7 +12,7 @@ import (
 
 // contactColumns are what the list of contacts shows beside the columns of the command line.
 func contactColumns() []column {
-	return []column{{Label: "Domains"}, {Label: "Verification"}}
+	return []column{{Label: "Domains"}, {Label: "Country"}, {Label: "Verification"}}
 }
 
 func (req *request) contactCells(tx *store.ReadTx, id registry.ContactID) []cell {
@@ -26,7 +27,11 @@ func (req *request) contactCells(tx *store.ReadTx, id registry.ContactID) []cell
 	if uses.HasMore {
 		domains.Text = "at least " + counted(uses.Count, "name", "names")
 	}
-	return []cell{domains, verificationCell(c.Checks)}
+	country := cell{Text: disclose.CountryOf(tx, c, disclose.Audience{Registrar: req.Registrar})}
+	if country.Text == "" { // the contact's page shows it, and records that
+		country = cell{Text: "not public", Class: "soft"}
+	}
+	return []cell{domains, country, verificationCell(c.Checks)}
 }
 
 func verificationCell(checks registry.ContactChecks) cell {

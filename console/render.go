@@ -50,11 +50,13 @@ type layout struct {
 	Search        string
 	// Registry is the name of the registry, and Help the address of the help for the page.
 	Registry, Help string
-	Assets         string
-	Now            time.Time
-	IsReadOnly     bool
-	IsStaff        bool
-	MaySearch      bool
+	// Logo is the address of the registry's logo, if it has one.
+	Logo       string
+	Assets     string
+	Now        time.Time
+	IsReadOnly bool
+	IsStaff    bool
+	MaySearch  bool
 }
 
 // render answers with the file of templates/, executed with the data, within the layout.
@@ -101,7 +103,7 @@ func (req *request) personalise(page *layout) error {
 		page.Search = req.value("q")
 	}
 	return req.view(func(tx *store.ReadTx) error {
-		page.Menu = req.menu(tx)
+		page.Menu, page.Logo = req.menu(tx), logoAddress(tx)
 		page.Registry, page.Help = cmp.Or(req.registryName(tx), page.Registry), helpAddress(page.Menu)
 		if registrar, found := tx.Registrar(req.Registrar); found {
 			page.Who += ", " + registrar.Name

@@ -123,6 +123,7 @@ func New(cfg Config) (_ *Server, err error) {
 		return nil, fmt.Errorf("read the console's files: %w", err)
 	}
 	s.mux.Handle("GET /assets/{version}/{file}", s.assets)
+	s.mux.HandleFunc("GET /logo/{revision}", s.serveLogo)
 	s.mux.Handle("/", s.handler(&route{Access: everybody()}, func(*request) error { return notFound("The console has no page at this address") }))
 	for _, r := range routes() {
 		s.add(&r)

@@ -206,6 +206,14 @@ func ContactResult(tx *store.ReadTx, id registry.ContactID, to Audience) (*Conta
 	return out, true
 }
 
+// CountryOf returns the country of a contact, or "" if the audience does not see it.
+func CountryOf(tx *store.ReadTx, c *registry.Contact, to Audience) string {
+	if !to.owns(c.Sponsor) && !domainsShow(tx, c.ID, to) {
+		return ""
+	}
+	return postalOf(c).CountryCode
+}
+
 // contactAlone shows a contact without a domain, and says whether the answer about any domain has it. Contacts belong to no TLD, so
 // that a field is shown to the public only if every TLD shows it.
 func contactAlone(tx *store.ReadTx, c *registry.Contact, to Audience) (out *Contact, isShown bool) {

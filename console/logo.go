@@ -1,0 +1,36 @@
+package console
+
+import (
+	"fmt"
+	"net/http"
+
+	"cadastre/store"
+)
+
+// logoAddress returns where the logo of the registry's invoices is, "" if there is none. The address
+// changes with the settings, so that browsers can keep the file.
+func logoAddress(tx *store.ReadTx) string {
+	if settings, found := tx.BillingSettings(0); found && len(settings.Logo) > 0 {
+		return fmt.Sprint("/logo/", settings.Revision)
+	}
+	return ""
+}
+
+// serveLogo needs no login, like the other files that pages load.
+func (s *Server) serveLogo(w http.ResponseWriter, r *http.Request) {
+	var logo []byte
+	_ = s.cfg.State.View(func(tx *store.ReadTx) error { // fails only while the node ends
+		if r.URL.Path == logoAddress(tx) {
+			settings, _ := tx.BillingSettings(0)
+			logo = settings.Logo
+		}
+		return nil
+	})
+	if logo == nil {
+		http.NotFound(w, r)
+		return
+	}
+	w.Header().Set("Content-Type", http.DetectContentType(logo)) // the state takes only PNG and JPEG
+	w.Header().Set("Cache-Control", "max-age=86400")
+	_, _ = w.Write(logo) // a browser that has left needs no answer
+}
