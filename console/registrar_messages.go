@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/epp/eppxml"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -165,6 +166,9 @@ func acknowledgeMessage(req *request) error {
 		})
 		return req.ctx.Err()
 	})
+	if err == nil && count <= 1 && !req.isStaff() { // EPP can do this, so it counts against the registrar's rate
+		steps, err = nil, req.acknowledgeFirst(req.path("number"))
+	}
 	for i := len(steps) - 1; i >= 0 && err == nil; i-- {
 		err = req.acknowledge(r, &fsmpb.PollAck{Sequence: steps[i], WithOlder: count > 1})
 	}
@@ -188,6 +192,14 @@ func (req *request) queueOwner() (*registry.Registrar, error) {
 		return nil, forbidden("Staff acknowledge only the messages of the house registrar")
 	}
 	return r, err
+}
+
+func (req *request) acknowledgeFirst(number string) error {
+	answer, err := req.exchange(nil, &eppxml.Poll{Op: eppxml.PollAck, MsgID: number})
+	if answer != nil && answer.Code() == eppNoSuchObject {
+		return registry.CodeObjectDoesNotExist
+	}
+	return err
 }
 
 func (req *request) acknowledge(r *registry.Registrar, ack *fsmpb.PollAck) error {
