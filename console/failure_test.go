@@ -20,6 +20,7 @@ func TestNodesFail(t *testing.T) {
 	hasLeader := func() bool { return !strings.Contains(c.get("/me").Text, noLeader) }
 	eventually(t, "the form is taken", func() bool { return preview.submit("Give", "reason", "before").Status == http.StatusOK })
 
+	b.open("/cluster")
 	must(t, s.KillNode(t.Context(), "n1"))
 	eventually(t, "the live page says that it is old", func() bool { return strings.Contains(b.text(), "The node does not answer") })
 	b.origin, c.origin = s.origin(1, devcluster.PortConsole), s.origin(1, devcluster.PortConsole)
@@ -36,7 +37,7 @@ func TestNodesFail(t *testing.T) {
 	} {
 		c.get(address).is(http.StatusOK).has(noLeader, text)
 	}
-	s.as(t, "support").get(s.origin(1, devcluster.PortConsoleCert)+"/login/certificate").has(noLeader, "n3")
+	s.as(t, "support").get(s.origin(1, devcluster.PortConsoleCert)+"/login/certificate").has(noLeader, "Overview")
 	b.open("/people/set?name=patient&role=viewer&preview=1")
 	b.enter("Why", "typed at night")
 	b.has(noLeader, "Not done: the cluster has no leader")

@@ -169,7 +169,7 @@ func TestTheFutureComesTrue(t *testing.T) {
 	long(t)
 	s := newSite(t, 1)
 	c, address := s.as(t, "auditor"), "/domains/meadow.example"
-	c.get(address).has("16 Mar 2028 Renews automatically.", "pays 10.00")
+	c.get(address).has("16 Mar 2028 09:41 Renews automatically.", "pays 10.00")
 	s.run(t, "clock", "advance", "370d")
 	c.get(address+"?by=money").has("Renewed automatically.", "paid 10.00", "+ until 16 Mar 2029")
 	for range 12 {
@@ -181,7 +181,7 @@ func TestTheFutureComesTrue(t *testing.T) {
 		t.Errorf("two pages have %d of 24 changes", got)
 	}
 	s.epp(t, "registrar-a", "delete", "domain", "meadow.example")
-	c.get(address).has("can be restored until 19 Apr 2028", "24 Apr 09:41 Becomes available.", "got back 10.00")
+	c.get(address).has("can be restored until 19 Apr 2028", "24 Apr 2028 09:41 Becomes available.", "got back 10.00")
 	s.run(t, "clock", "advance", "40d")
 	c.get(address).has("Gone since 24 Apr 2028")
 	s.epp(t, "registrar-b", "create", "domain", "meadow.example", "--registrant", "holder-b")

@@ -117,8 +117,8 @@ func TestOrdersCoverTheLifeOfAName(t *testing.T) {
 	}
 	b.get("/registrars/registrar-b/commands").has("Wrong transfer code", "manager-b").lacks("a wrong guess")
 	a.get("/registrars/registrar-a/commands").lacks("Wrong transfer code")
-	first := a.get("/registrars/registrar-a/messages").has("registrar-b asks for the transfer", "<domain:trStatus>pending")
-	first.submit("Acknowledge").has("Acknowledged.")
+	first := a.get("/registrars/registrar-a/messages").has("registrar-b asks for the transfer", "<contact:trStatus>pending")
+	first.submit("Acknowledge").has("Acknowledged 6 messages.")
 	first.submit("Acknowledge").has("has acknowledged it meanwhile")
 }
 

@@ -33,6 +33,7 @@ func TestKeyboardAloneWithoutScripts(t *testing.T) {
 	b.resize(320, 640)
 	b.open(s.ticket(t, "support"))
 	b.click("Log in")
+	b.open("/cluster")
 	if evaluate[bool](b, `document.getElementById("pause").checkVisibility()`) {
 		t.Error("the script has run")
 	}
