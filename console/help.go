@@ -16,7 +16,7 @@ type helpTopic struct{ Text, Manual string }
 // helpTopics has the topics by the texts of the menu's items.
 var helpTopics = map[string]helpTopic{
 	"Overview": {"The overview shows what waits for your roles, and the figures of the last twelve months. A name counts as deleted when it leaves the register, not when its redemption period begins.", "staff/console.md"},
-	"Cluster":  {"This page says whether the nodes are up and how many more may fail. “Worth doing” lists what needs an operator. A letter in a plot marks the event with that letter under “What happened”.", "operators/monitor.md"},
+	"Cluster":  {"This page shows whether the nodes are up and how many more may fail. “Worth doing” lists what needs an operator. A letter in a plot marks the event with that letter under “What happened”.", "operators/monitor.md"},
 	"Domains": {"Filter the list, sort it by clicking a heading, and tick names to act on several at once. The page of a name shows its registration, its locks, why it does not resolve, and all that has happened to it.",
 		"concepts/life-of-a-name.md"},
 	"Hosts":             {"Hosts are the name servers that names are delegated to. The page of a host lists the names that use it.", "concepts/dns.md"},

@@ -111,7 +111,7 @@ func (w *world) play(s *step) *fsmpb.Result {
 	}
 	c := s.command
 	if d := w.is.domain(registry.DomainName(createOf(c).GetName())); d != nil && !isLiving(d) && w.hasLevel(registry.LevelDrops) {
-		w.settle() // or the create would purge the name, and the books take each command for one deed
+		w.settle() // or the create would purge the name, and the books take each command for one action
 	}
 	if s.proposed != 0 {
 		c = withProposal(c, uint64(slices.Index(w.proposed, s.proposed)+1))
