@@ -475,9 +475,16 @@ func TestTCPBounds(t *testing.T) {
 		})
 		var open []net.Conn
 		for range 3 {
-			open = append(open, dialTCP(t, s))
+			// A connection counts for its client only once its own goroutine runs, which an answer proves.
+			conn := dialTCP(t, s)
+			if _, _, err := (&dns.Client{Timeout: testDeadline}).ExchangeWithConn(newQuery("a.example", dns.TypeA), &dns.Conn{Conn: conn}); err != nil {
+				t.Fatal(err)
+			}
+			open = append(open, conn)
 		}
-		eventually(t, "three connections", func() bool { return s.Stats().TCPConns == 3 })
+		if n := s.Stats().TCPConns; n != 3 {
+			t.Errorf("%d connections, want 3", n)
+		}
 		readToEnd(t, dialTCP(t, s))
 		if st := s.Stats(); st.TCPRejected != 1 {
 			t.Errorf("%d rejected, want 1", st.TCPRejected)
