@@ -2,7 +2,9 @@ package store
 
 import (
 	"bytes"
+	"hash/crc32"
 	"slices"
+	"sync/atomic"
 )
 
 // The tables of the past only grow, and their rows differ little from their neighbours: a version
@@ -27,11 +29,33 @@ func blockKey(last []byte) key { return tableArchive.key().bytes(last) }
 // keyAfter returns the first key after k.
 func keyAfter(k []byte) key { return append(slices.Clip(k), 0) }
 
+// recentBlocks keeps some of the blocks that a view has decoded. Those who read the past, such as the feed of
+// events, ask for one row after the other, and most lie in the block of the one before.
+type recentBlocks [16]atomic.Pointer[[]storedRow]
+
+// rowsOfBlock is decodeBlock. In a view, whose blocks never change, the rows are shared and must not be changed.
+func (tx *ReadTx) rowsOfBlock(last, block []byte) []storedRow {
+	if tx.cache != nil {
+		return decodeBlock(last, block)
+	}
+	if tx.blocks.Load() == nil {
+		tx.blocks.CompareAndSwap(nil, new(recentBlocks))
+	}
+	recent := tx.blocks.Load()
+	slot := &recent[crc32.ChecksumIEEE(last)%uint32(len(recent))]
+	if kept := slot.Load(); kept != nil && bytes.Equal((*kept)[len(*kept)-1].key, last) {
+		return *kept
+	}
+	rows := decodeBlock(last, block)
+	slot.Store(&rows)
+	return rows
+}
+
 // blockFrom returns the rows of the first block of a table that ends at or after a key of it.
 func (tx *ReadTx) blockFrom(t table, from []byte) (rows []storedRow) {
 	prefix := blockKey(t.key())
 	tx.scanStored(prefix[:1], blockKey(from), prefixEnd(prefix), func(last, block []byte) bool {
-		rows = decodeBlock(last, block)
+		rows = tx.rowsOfBlock(last, block)
 		return false
 	})
 	return rows
@@ -131,7 +155,7 @@ func (tx *ReadTx) scanArchivedBack(prefix, upper key, fn func(rest, value []byte
 		if hasMore {
 			lower = keyAfter(previous.key)
 		}
-		rows = rowsBetween(rows, lower, upper)
+		rows = slices.Clone(rowsBetween(rows, lower, upper))
 		slices.Reverse(rows)
 		tx.scanStoredBack(prefix, lower, upper, func(rest, value []byte) bool {
 			for ; goesOn && len(rows) > 0 && bytes.Compare(rows[0].key[len(prefix):], rest) > 0; rows = rows[1:] {
@@ -146,7 +170,7 @@ func (tx *ReadTx) scanArchivedBack(prefix, upper key, fn func(rest, value []byte
 		if !goesOn || !hasMore {
 			return
 		}
-		rows, upper, before = decodeBlock(previous.key, previous.value), lower, previous.key
+		rows, upper, before = tx.rowsOfBlock(previous.key, previous.value), lower, previous.key
 	}
 }
 

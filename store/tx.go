@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -54,6 +55,8 @@ type ReadTx struct {
 	// for.
 	rows    *rowCache
 	version uint64
+	// blocks are made when a view first reads the archive.
+	blocks atomic.Pointer[recentBlocks]
 	// passed is told of every scan between two keys; nil: nobody is.
 	passed func(iter *pebble.Iterator, lower, upper []byte)
 }
