@@ -18,7 +18,7 @@ import (
 	"cadastre/test/bench/load"
 )
 
-// keptFile is written into a node's directory once that is filled and published.
+// keptFile is written into a node's directory once that is filled, and again once it is published.
 const keptFile = "scale.json"
 
 type options struct {
@@ -26,7 +26,7 @@ type options struct {
 	signed, memoryMB, imported, sessions int
 	turns                                int
 	turn                                 time.Duration
-	check                                bool
+	check, fillOnly                      bool
 }
 
 // cost is what a piece of work took.
@@ -60,6 +60,7 @@ func Run(ctx context.Context, args []string) (err error) {
 	flags.IntVar(&o.turns, "turns", 5, "turns of each node for each rate; 0: no rates")
 	flags.DurationVar(&o.turn, "turn", 3*time.Second, "length of a turn")
 	flags.BoolVar(&o.check, "check", true, `run "cadastre check" on each node`)
+	flags.BoolVar(&o.fillOnly, "fill-only", false, "fill the nodes and leave all else to the next run, which may be of another build")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
 	}
@@ -86,6 +87,9 @@ func Run(ctx context.Context, args []string) (err error) {
 			return fmt.Errorf("%d names: %w", names, err)
 		}
 	}
+	if o.fillOnly {
+		return nil
+	}
 	if err := measure(ctx, &o, nodes); err != nil || o.imported == 0 {
 		return err
 	}
@@ -94,21 +98,24 @@ func Run(ctx context.Context, args []string) (err error) {
 
 // prepare fills and publishes the node unless an earlier run has, then times a start.
 func (n *node) prepare(ctx context.Context) error {
-	path := filepath.Join(n.home, keptFile)
-	content, err := os.ReadFile(path)
+	content, err := os.ReadFile(filepath.Join(n.home, keptFile))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		if err = n.fill(ctx); err == nil {
-			content, _ = json.Marshal(&n.kept) // it has only texts and numbers
-			err = os.WriteFile(path, content, 0o600)
-		}
+		err = n.fill(ctx)
 	case err == nil:
 		err = json.Unmarshal(content, &n.kept)
 	}
 	if err != nil {
 		return err
 	}
-	n.say("fill", "%.1f s", n.Fill.Seconds())
+	if n.say("fill", "%.1f s", n.Fill.Seconds()); n.fillOnly {
+		return nil
+	}
+	if n.Publication.Took == 0 {
+		if err := n.publish(ctx); err != nil {
+			return err
+		}
+	}
 	n.say("first publication", "%s", n.Publication)
 	start, err := n.watch(ctx, n.start, func() error {
 		_, err := load.WaitServed(ctx, n.Info.Nodes[0].DNS, n.name(0), time.Now())
@@ -133,10 +140,23 @@ func (n *node) fill(ctx context.Context) error {
 		return err
 	}
 	n.Fill = filled.Took
+	return n.keep()
+}
+
+func (n *node) keep() error {
+	content, _ := json.Marshal(&n.kept) // it has only texts and numbers
+	return os.WriteFile(filepath.Join(n.home, keptFile), content, 0o600)
+}
+
+// publish times the first publication. One that is cut off cannot be timed again, so the next run fills the node anew.
+func (n *node) publish(ctx context.Context) (err error) {
+	if err := os.Remove(filepath.Join(n.home, keptFile)); err != nil {
+		return err
+	}
 	if n.Publication, err = n.watch(ctx, n.start, func() error { return n.awaitPublished(ctx) }); err != nil {
 		return err
 	}
-	return errors.Join(n.awaitIdle(ctx), n.stop())
+	return errors.Join(n.keep(), n.awaitIdle(ctx), n.stop())
 }
 
 func (n *node) say(what, format string, args ...any) {
