@@ -12,6 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"cadastre/admin/labellist"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -39,8 +41,12 @@ type state struct {
 	name   string
 	change func(*node) error
 	node   *node
-	spent  [][]time.Duration // by kind of create, for each round
+	// process is the processor time of the whole process, and thread that of the thread that applies.
+	process, thread times
 }
+
+// times has, by kind of create, a time for each round.
+type times [][]time.Duration
 
 // kind is a command that makes an object.
 type kind struct {
@@ -66,7 +72,7 @@ func compareStates(ctx context.Context, dir string, creates int) (err error) {
 		defer func() { err = errors.Join(err, st.Close()) }()
 		defer func() { stop(); filled.Wait() }()
 		filled.Go(func() { _ = st.FillFilter(filling) }) // ends with its context only
-		s.node, s.spent = newNode(st), make([][]time.Duration, len(kinds))
+		s.node, s.process, s.thread = newNode(st), make(times, len(kinds)), make(times, len(kinds))
 		s.node.setUp()
 		if s.change != nil {
 			if err := s.change(s.node); err != nil {
@@ -74,36 +80,53 @@ func compareStates(ctx context.Context, dir string, creates int) (err error) {
 			}
 		}
 	}
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	batches := creates / stateRounds / (commandsPerEntry * entriesPerBatch)
 	for range stateRounds {
 		for k, objectKind := range kinds {
 			for _, s := range states {
 				runtime.GC()
-				start := cpuTime()
-				for range creates / stateRounds / (commandsPerEntry * entriesPerBatch) {
+				process, thread := cpuTime(), threadTime()
+				for range batches {
 					if ctx.Err() != nil {
 						return ctx.Err()
 					}
 					s.node.applyAll(objectKind.make)
 				}
-				s.spent[k] = append(s.spent[k], cpuTime()-start)
+				s.process[k], s.thread[k] = append(s.process[k], cpuTime()-process), append(s.thread[k], threadTime()-thread)
 			}
 		}
 	}
-	fmt.Printf("%-16s", "CPU of a create")
+	// The database writes its memory table to disk in the background every few turns. The same rows are written in all
+	// states, but in other turns, and the first table counts that work for the turn into which it falls.
+	perTurn := batches * commandsPerEntry * entriesPerBatch
+	printCosts("CPU of a create", states, perTurn, func(s *state) times { return s.process })
+	printCosts("applying alone", states, perTurn, func(s *state) times { return s.thread })
+	return nil
+}
+
+func printCosts(title string, states []*state, creates int, of func(*state) times) {
+	fmt.Printf("%-16s", title)
 	for _, k := range kinds {
 		fmt.Printf("%18s", k.name)
 	}
 	fmt.Println()
-	each := float64(creates / stateRounds / (commandsPerEntry * entriesPerBatch) * commandsPerEntry * entriesPerBatch)
 	for _, s := range states {
 		fmt.Printf("%-16s", s.name)
 		for k := range kinds {
-			own, baseline := median(s.spent[k]), median(states[0].spent[k])
-			fmt.Printf("%9.1f µs %4.2f×", float64(own.Microseconds())/each, float64(own)/float64(baseline))
+			own, baseline := median(of(s)[k]), median(of(states[0])[k])
+			fmt.Printf("%9.1f µs %4.2f×", float64(own.Microseconds())/float64(creates), float64(own)/float64(baseline))
 		}
 		fmt.Println()
 	}
-	return nil
+}
+
+// threadTime returns the processor time of the calling thread.
+func threadTime() time.Duration {
+	var used unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &used) // cannot fail for oneself
+	return time.Duration(used.Nano())
 }
 
 func median(all []time.Duration) time.Duration {
