@@ -24,6 +24,8 @@ const (
 	pollInterval = 50 * time.Millisecond
 	// readyTimeout bounds the start of a node, on a machine that has other things to do.
 	readyTimeout = 2 * time.Minute
+	// joinTimeout bounds a join, which copies the state: gigabytes in some benchmarks.
+	joinTimeout = 20 * time.Minute
 	// stopTimeout bounds an orderly end of a node.
 	stopTimeout = 60 * time.Second
 )

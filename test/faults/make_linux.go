@@ -213,7 +213,7 @@ func (c *Cluster) Join(ctx context.Context, id, peer string) error {
 	if err := json.Unmarshal([]byte(out), &answer); err != nil {
 		return fmt.Errorf("read the token: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	if _, err := c.RunAt(ctx, id, "cluster", "join", "--config", node.Config, "--peer", from.Admin, "--token", answer.Token); err != nil {
 		return err

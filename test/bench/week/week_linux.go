@@ -98,6 +98,7 @@ func (w *world) runWeek(ctx context.Context) ([]hour, error) {
 			return nil, fmt.Errorf("hour %d: %w", h, err)
 		}
 		week[h] = hour{bytes: float64(w.cluster.SentBytes(leader, far) - sent), took: time.Since(began), isRollover: zone.SignedAs != before.SignedAs}
+		fmt.Fprintf(os.Stderr, "hour %d: %.2f MB in %.1f s\n", h, week[h].bytes/1e6, week[h].took.Seconds())
 		before = zone
 	}
 	return week, nil
