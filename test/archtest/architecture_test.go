@@ -35,7 +35,7 @@ func TestTreeOfTheArchitecture(t *testing.T) {
 			parent, dir = line[2], line[2]
 		}
 		if listed = append(listed, dir); !exists(dir) {
-			t.Errorf("ARCHITECTURE.md shows the folder %s, which is not there", dir)
+			t.Errorf("ARCHITECTURE.md shows the directory %s, which is not there", dir)
 		}
 	}
 	for _, s := range sources(t) {

@@ -154,7 +154,7 @@ func TestFoldersImportDownwards(t *testing.T) {
 	}
 	for _, s := range sources(t) {
 		if layerOf(s.pkg) < 0 {
-			t.Errorf("%s: give the folder a layer in this test and a line in ARCHITECTURE.md", s.path)
+			t.Errorf("%s: give the directory a layer in this test and a line in ARCHITECTURE.md", s.path)
 		}
 	}
 	eachImport(t, func(s source, imported string) {

@@ -35,7 +35,7 @@ state hash. It changes nothing, and the node goes on working. It needs the keepe
 Each problem is printed with what to do about it. The exit status is 0 if everything holds, and 1
 if a problem was found or the check could not be finished.
 
-A backup is unpacked into a temporary folder, which needs room for the state.`,
+A backup is unpacked into a temporary directory, which needs room for the state.`,
 		Example: "  cadastre check --dev /tmp/cadastre\n  cadastre check --backup monday.backup --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
