@@ -29,6 +29,8 @@ type Config struct {
 	PinWorkers bool
 	// Source has the published zones.
 	Source Source
+	// Save has large zones saved for the next start; nil: none is.
+	Save *SaveConfig
 	// Published signals, coalesced, that the source may have something new.
 	Published <-chan struct{}
 	// Logger takes what goes wrong outside of single queries.

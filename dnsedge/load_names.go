@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
-	"hash/maphash"
 	"math/bits"
 )
 
@@ -55,7 +54,7 @@ func (b *bin) each(fn func(n binned)) {
 
 // namesPart has the names that one goroutine has loaded.
 type namesPart struct {
-	seed maphash.Seed
+	seed tableSeed
 	bins [maxGroups]bin
 	// belowApex counts the names right below the apex, and children those below other keys.
 	belowApex uint32
@@ -63,7 +62,7 @@ type namesPart struct {
 }
 
 func (p *namesPart) add(key []byte, rrs records) {
-	hash := maphash.Bytes(p.seed, key)
+	hash := p.seed.hash(key)
 	p.bins[hash%maxGroups].add(hash, key, rrs)
 	if len(key) == 0 {
 		return
@@ -90,7 +89,7 @@ type tableLoad struct {
 }
 
 // buildTable makes the pages of the parts' names, in groups of about so many octets, and empties the parts.
-func buildTable(seed maphash.Seed, parts []*namesPart, groupOctets int) (*table, error) {
+func buildTable(seed tableSeed, parts []*namesPart, groupOctets int) (*table, error) {
 	l := &tableLoad{table: &table{seed: seed}, parts: parts, parents: map[string]*parent{"": {}}}
 	if err := l.join(); err != nil {
 		return nil, err
@@ -148,7 +147,7 @@ func (l *tableLoad) join() error {
 		if p.isOwner {
 			continue
 		}
-		hash := maphash.String(l.table.seed, key)
+		hash := l.table.hash([]byte(key))
 		empty.bins[hash%maxGroups].add(hash, []byte(key), nil)
 		if key != "" {
 			l.parents[key[1+int(key[0]):]].children++

@@ -42,7 +42,8 @@ type Server struct {
 	limiter   atomic.Pointer[limiter] // nil: no limit
 	limited   atomic.Uint64           // replies that it held back
 	proxies   proxies
-	tap       *tap // nil: none
+	tap       *tap   // nil: none
+	saver     *saver // nil: none
 	// sourceSeed makes the sockets hash addresses alike.
 	sourceSeed maphash.Seed
 	view       atomic.Pointer[View]
@@ -103,6 +104,9 @@ func New(cfg Config) (*Server, error) {
 		panics:       panics.New(cfg.Logger),
 	}
 	s.setLimiter(limiter)
+	if cfg.Save != nil {
+		s.saver = newSaver(*cfg.Save, cfg.Logger, s.view.Load)
+	}
 	var handlers []slowHandler
 	if cfg.ChildNotified != nil {
 		handlers = append(handlers, cfg.ChildNotified)
@@ -219,6 +223,9 @@ func (s *Server) Run(ctx context.Context) error {
 	s.view.Store(NewView())
 	began := time.Now()
 	s.log.Info("loading the zones; queries are not answered until then")
+	if s.saver != nil {
+		s.show(s.saver.restore(ctx, s.cfg.Source, s.view.Load()), began)
+	}
 	retry := s.refresh(ctx, 0)
 	close(s.loaded)
 	if ctx.Err() != nil {
@@ -229,6 +236,9 @@ func (s *Server) Run(ctx context.Context) error {
 	group.Go(func() error { s.followSource(ctx, retry); return nil })
 	if s.primary != nil {
 		group.Go(func() error { s.primary.notifySecondaries(ctx); return nil })
+	}
+	if s.saver != nil {
+		group.Go(func() error { s.saver.run(ctx); return nil })
 	}
 	if s.tap != nil {
 		group.Go(func() error { s.tap.run(ctx); return nil })
@@ -247,14 +257,9 @@ func (s *Server) Run(ctx context.Context) error {
 
 // refresh swaps in a new view. It returns how long to wait before a retry, 0 if none is needed.
 func (s *Server) refresh(ctx context.Context, lastRetry time.Duration) time.Duration {
-	began, before := time.Now(), s.view.Load()
-	next, err := s.next(ctx, before)
-	s.numbers.assign(next)
-	s.view.Store(next)
-	if next != before {
-		s.loads.Add(1)
-		s.loadNanos.Add(int64(time.Since(began)))
-	}
+	began := time.Now()
+	next, err := s.next(ctx, s.view.Load())
+	s.show(next, began)
 	s.recordSerials()
 	s.lastFollow.Store(&err)
 	if err == nil || ctx.Err() != nil {
@@ -264,6 +269,15 @@ func (s *Server) refresh(ctx context.Context, lastRetry time.Duration) time.Dura
 	retry := min(max(2*lastRetry, refreshRetryMin), refreshRetryMax)
 	s.log.Error("published zones could not be followed, the last good ones stay", "error", err, "retry_in", retry)
 	return retry
+}
+
+// show swaps in a view, on which work began at the given time.
+func (s *Server) show(next *View, began time.Time) {
+	s.numbers.assign(next)
+	if s.view.Swap(next) != next {
+		s.loads.Add(1)
+		s.loadNanos.Add(int64(time.Since(began)))
+	}
 }
 
 // next returns the view that follows; after a fault of the program the present one stays.
@@ -334,7 +348,7 @@ func (s *Server) Stats() Stats {
 	}
 	if v := s.view.Load(); v != nil {
 		for _, z := range v.zones {
-			st.Zones = append(st.Zones, ZoneStats{TLD: z.tld, Serial: z.serial, Names: z.names.nodes, Octets: z.names.octets + z.chain.octets})
+			st.Zones = append(st.Zones, ZoneStats{TLD: z.tld, Serial: z.serial, Names: z.names.nodes, Octets: z.octets()})
 		}
 	}
 	slices.SortFunc(st.Zones, func(a, b ZoneStats) int { return cmp.Compare(a.TLD, b.TLD) })

@@ -1,7 +1,7 @@
 package dnsedge
 
 import (
-	"hash/maphash"
+	"crypto/rand"
 	"math/bits"
 )
 
@@ -14,10 +14,10 @@ const (
 type dir [pagesPerDir]page
 
 // table is an immutable hash table from keys to nodes, grown by linear hashing: the number of pages follows the number
-// of nodes one by one, so no update ever rebuilds the whole table. The hash is seeded per process, since names are
+// of nodes one by one, so no update ever rebuilds the whole table. The hash is seeded at random, since names are
 // chosen by strangers.
 type table struct {
-	seed  maphash.Seed
+	seed  tableSeed
 	dirs  []*dir
 	pages int // buckets in use, at least one
 	nodes int
@@ -28,10 +28,17 @@ type table struct {
 }
 
 func newTable() *table {
-	return &table{seed: maphash.MakeSeed(), dirs: []*dir{new(dir)}, pages: 1}
+	t := &table{dirs: []*dir{new(dir)}, pages: 1}
+	_, _ = rand.Read(t.seed[:]) // never fails
+	return t
 }
 
-func (t *table) hash(key []byte) uint64 { return maphash.Bytes(t.seed, key) }
+// tableSeed is the key of a table's hash. Unlike a seed of hash/maphash, it can be saved with the pages.
+type tableSeed [16]byte
+
+func (s *tableSeed) hash(key []byte) uint64 { return sipHash((*[16]byte)(s), key) }
+
+func (t *table) hash(key []byte) uint64 { return t.seed.hash(key) }
 
 func tagOf(hash uint64) uint16 { return uint16(hash >> 48) }
 

@@ -30,6 +30,8 @@ type Zone struct {
 	expire uint32 // the SOA's EXPIRE field
 	negTTL uint32 // of the SOA in negative answers: min(TTL, MINIMUM), RFC 2308 section 3
 	soa    records
+	// changes counts the owners that were applied since the zone was loaded or read from its file.
+	changes int
 	// The apex' records, and the signatures among them.
 	apexRRs, soaSigs records
 	names            *table
@@ -93,7 +95,7 @@ func (z *Zone) Apply(owners []Owner) (*Zone, error) {
 			return nil, fmt.Errorf("apply changes to zone %s at serial %d: %w", z.tld, z.serial, err)
 		}
 	}
-	next := &Zone{tld: z.tld, apex: z.apex, labels: z.labels}
+	next := &Zone{tld: z.tld, apex: z.apex, labels: z.labels, changes: z.changes + len(owners)}
 	x.commit(next)
 	next.compact()
 	if err := next.readApex(); err != nil {

@@ -121,10 +121,11 @@ func (n *node) newDNS() (*dnsedge.Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	source := &zoneSource{store: n.store}
 	cfg := dnsedge.Config{
 		Identity: dnsedge.Identity{NSID: c.NSID, Version: c.Version}, CookieSecrets: secrets, RateLimit: c.limit(), Proxies: c.Proxies,
 		Tap:    dnsedge.TapConfig{Socket: c.TapSocket},
-		Listen: c.Listen, ListenTLS: c.ListenTLS, Workers: c.Workers, PinWorkers: c.PinWorkers, Source: &zoneSource{store: n.store},
+		Listen: c.Listen, ListenTLS: c.ListenTLS, Workers: c.Workers, PinWorkers: c.PinWorkers, Source: source, Save: n.saveConfig(source),
 		Published: n.published.Published, Transfers: transfers, ChildNotified: n.notices.Add, Logger: n.logger.With("service", "dns"),
 	}
 	if len(c.ListenTLS) > 0 {

@@ -128,6 +128,9 @@ func (n *node) prepare(ctx context.Context) error {
 	if err := n.awaitIdle(ctx); err != nil {
 		return err
 	}
+	if err := n.timeRestart(ctx); err != nil {
+		return err
+	}
 	return n.sayFootprint("at rest")
 }
 

@@ -1,0 +1,306 @@
+package dnsedge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"cadastre/internal/durable"
+	"cadastre/internal/evenwrite"
+	"cadastre/internal/panics"
+	"cadastre/internal/pause"
+)
+
+// SaveConfig has large zones saved in files. A start reads those and the journal from there on,
+// which is many times faster than loading them from the source.
+type SaveConfig struct {
+	// Dir holds the files. It is made when the first is written.
+	Dir string
+	// Mark returns a text that identifies the publication of a serial, and the program: a file is
+	// used only while its mark is the one that it was written with. It is empty if the journal does not
+	// have the serial.
+	Mark func(tld string, serial uint32) (string, error)
+	// HasRoom reports whether a file of that size may be written.
+	HasRoom func(bytes uint64) bool
+}
+
+const (
+	savedSuffix = ".pages"
+	// minSavedOctets is the size from which a zone is saved. A smaller one loads in a quarter of a second.
+	minSavedOctets = 8 << 20
+	// saveInterval is how often the files are compared with the zones, and saveRetry the wait after a failure.
+	saveInterval = 5 * time.Second
+	saveRetry    = 10 * time.Minute
+	// savedBytesPerSecond leaves most of the disk to the log and the database.
+	savedBytesPerSecond = 64 << 20
+	// A file is written anew when one in staleShare of the zone's owners has changed, and at least
+	// minStaleOwners. That bounds what a start reads of the journal.
+	staleShare     = 128
+	minStaleOwners = 20_000
+	// While more than one in busyShare of that many change in a saveInterval, as during an import, a
+	// file would be stale as soon as it is written.
+	busyShare = 16
+	// uselessTimes that many changes take about as long to follow as the zone takes to load.
+	uselessTimes = 32
+	// A file is freed in steps, because a disk that is told what is free is busy with that.
+	freedBytes = 32 << 20
+	freedPause = 50 * time.Millisecond
+)
+
+var errZoneMovedOn = errors.New("the zone changed too much meanwhile")
+
+// zoneVersion tells how far a zone has come, without holding on to its pages.
+type zoneVersion struct {
+	seed    tableSeed // each load from the source has its own
+	changes int
+}
+
+func (z *Zone) version() zoneVersion { return zoneVersion{z.names.seed, z.changes} }
+
+// isWithin reports whether the zone came from the version by at most so many changes of owners.
+func (z *Zone) isWithin(changes int, of zoneVersion) bool {
+	return z != nil && z.names.seed == of.seed && z.changes-of.changes <= changes
+}
+
+// staleAfter returns after how many changes of owners a file of the zone is stale.
+func (z *Zone) staleAfter() int {
+	return max(minStaleOwners, (z.names.nodes+z.chain.records)/staleShare)
+}
+
+func (z *Zone) octets() int { return z.names.octets + z.chain.octets }
+
+// savedFile is what a file holds.
+type savedFile struct {
+	zoneVersion
+	serial uint32
+	mark   string
+}
+
+// saver reads the files at the start and then keeps them recent. One goroutine at a time uses it.
+type saver struct {
+	SaveConfig
+	log       *slog.Logger
+	served    func() *View
+	minOctets int
+	files     map[string]savedFile   // those that a start could use, by TLD
+	seen      map[string]zoneVersion // the zones at the last look
+}
+
+func newSaver(cfg SaveConfig, log *slog.Logger, served func() *View) *saver {
+	return &saver{SaveConfig: cfg, log: log, served: served, minOctets: minSavedOctets, files: map[string]savedFile{}}
+}
+
+func (s *saver) path(tld string) string { return filepath.Join(s.Dir, tld+savedSuffix) }
+
+// restore adds to a view the zones that their files and the journal bring up to date.
+func (s *saver) restore(ctx context.Context, source Source, view *View) *View {
+	states, _ := source.Zones(ctx) // the refresh that follows reports an error
+	for _, state := range states {
+		began := time.Now()
+		switch zone, err := s.restoreZone(ctx, source, state); {
+		case err == nil:
+			view = view.with(zone)
+			s.log.Info("zone read from its file", "zone", state.TLD, "changes_since", zone.changes, "took", time.Since(began).Round(time.Millisecond))
+		case !errors.Is(err, fs.ErrNotExist) && ctx.Err() == nil:
+			s.log.Info("the zone is loaded from the database, since its file is of no use", "file", s.path(state.TLD), "reason", err)
+		}
+	}
+	return view
+}
+
+func (s *saver) restoreZone(ctx context.Context, source Source, state ZoneState) (zone *Zone, err error) {
+	defer panics.Return(&err)
+	zone, file, err := s.read(ctx, state.TLD)
+	for err == nil && int32(zone.serial-state.Serial) < 0 {
+		if zone, err = applyJournal(ctx, source, zone); err == nil && zone == nil {
+			err = errors.New("the journal does not lead on from it")
+		}
+		err = errors.Join(err, ctx.Err())
+	}
+	if err != nil {
+		return nil, err
+	}
+	s.files[state.TLD] = file
+	return zone, nil
+}
+
+// read returns a zone as it was saved, if the source has published just that.
+func (s *saver) read(ctx context.Context, tld string) (*Zone, savedFile, error) {
+	f, err := os.Open(s.path(tld))
+	if err != nil {
+		return nil, savedFile{}, err
+	}
+	defer func() { _ = f.Close() }() // it was only read
+	info, err := f.Stat()
+	if err != nil {
+		return nil, savedFile{}, err
+	}
+	index, err := readSavedIndex(f, info.Size())
+	if err != nil {
+		return nil, savedFile{}, err
+	}
+	mark, err := s.Mark(tld, index.Serial)
+	switch {
+	case err != nil:
+		return nil, savedFile{}, err
+	case mark == "":
+		return nil, savedFile{}, fmt.Errorf("the journal does not have its serial %d", index.Serial)
+	case mark != index.Mark || tld != index.TLD:
+		return nil, savedFile{}, errors.New("it was written by another build of the program, or from another database")
+	}
+	zone, err := index.readZone(ctx, f)
+	return zone, savedFile{zoneVersion{seed: index.Seed}, index.Serial, mark}, err
+}
+
+// run keeps the files recent until the context ends.
+func (s *saver) run(ctx context.Context) {
+	for wait := time.Duration(0); pause.For(ctx, wait) == nil; {
+		wait = saveInterval
+		if err := s.look(ctx); err != nil && ctx.Err() == nil {
+			s.log.Warn("a zone could not be saved, so the next start may take longer", "error", err, "again_in", saveRetry)
+			wait = saveRetry
+		}
+	}
+}
+
+// look removes the files that no start would use, and writes those that are missing or stale.
+func (s *saver) look(ctx context.Context) (err error) {
+	defer panics.Return(&err)
+	due, err := s.due()
+	if err == nil {
+		err = s.sweep(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	for _, tld := range due {
+		if failed := s.write(ctx, tld); failed != nil && !errors.Is(failed, errZoneMovedOn) {
+			err = errors.Join(err, fmt.Errorf("save zone %s: %w", tld, failed))
+		}
+	}
+	return err
+}
+
+// due forgets the files that are of no use, and returns the TLDs whose files are to be written now.
+func (s *saver) due() (tlds []string, err error) {
+	files, seen := map[string]savedFile{}, map[string]zoneVersion{}
+	for _, z := range s.served().zones {
+		if z.octets() < s.minOctets {
+			continue
+		}
+		file, stale := s.files[z.tld], z.staleAfter()
+		isUseful := z.isWithin(uselessTimes*stale, file.zoneVersion)
+		if isUseful {
+			mark, err := s.Mark(z.tld, file.serial)
+			if err != nil {
+				return nil, err
+			}
+			isUseful = mark == file.mark
+		}
+		if isUseful {
+			files[z.tld] = file
+		}
+		if isCalm := z.isWithin(stale/busyShare, s.seen[z.tld]); isCalm && (!isUseful || !z.isWithin(stale, file.zoneVersion)) {
+			tlds = append(tlds, z.tld)
+		}
+		seen[z.tld] = z.version()
+	}
+	s.files, s.seen = files, seen
+	return tlds, nil
+}
+
+// sweep removes all files but the useful ones, and so those that a crash left half written.
+func (s *saver) sweep(ctx context.Context) error {
+	entries, err := os.ReadDir(s.Dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	for _, entry := range entries {
+		tld, isWhole := strings.CutSuffix(entry.Name(), savedSuffix)
+		isOurs := entry.Type().IsRegular() && strings.Contains(entry.Name(), savedSuffix)
+		if _, isUseful := s.files[tld]; isOurs && (!isWhole || !isUseful) {
+			path := filepath.Join(s.Dir, entry.Name())
+			err = errors.Join(err, freeSlowly(ctx, path, func() error { return os.Remove(path) }))
+		}
+	}
+	return err
+}
+
+// write saves a zone as it is served now. The former file stays until the new one is whole.
+func (s *saver) write(ctx context.Context, tld string) error {
+	zone, began := s.served().Zone(tld), time.Now()
+	if zone == nil {
+		return errZoneMovedOn
+	}
+	if !s.HasRoom(uint64(zone.octets())) {
+		return fmt.Errorf("the disk has too little room for %d MB", zone.octets()>>20)
+	}
+	mark, err := s.Mark(tld, zone.serial)
+	if err != nil {
+		return err
+	}
+	if mark == "" {
+		return errZoneMovedOn
+	}
+	if err := os.MkdirAll(s.Dir, 0o700); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(s.Dir, tld+savedSuffix+".*")
+	if err != nil {
+		return err
+	}
+	out, version, stale := evenwrite.New(f, 0), zone.version(), zone.staleAfter()
+	file := savedFile{version, zone.serial, mark}
+	err = zone.save(writerFunc(func(p []byte) (int, error) {
+		if !s.served().Zone(tld).isWithin(stale, version) { // the pages that were replaced since cannot be freed meanwhile
+			return 0, errZoneMovedOn
+		}
+		if err := pause.For(ctx, time.Duration(len(p))*time.Second/savedBytesPerSecond); err != nil {
+			return 0, err
+		}
+		return out.Write(p)
+	}), mark, groupOctets)
+	if err == nil {
+		err = f.Sync()
+	}
+	if err = errors.Join(err, f.Close()); err == nil {
+		err = freeSlowly(ctx, s.path(tld), func() error { return os.Rename(f.Name(), s.path(tld)) })
+	}
+	if err != nil {
+		_ = freeSlowly(ctx, f.Name(), func() error { return os.Remove(f.Name()) }) // or else the next sweep does
+		return err
+	}
+	s.files[tld] = file
+	s.log.Info("zone saved for the next start", "zone", tld, "serial", file.serial, "took", time.Since(began).Round(time.Millisecond))
+	return durable.SyncDir(s.Dir)
+}
+
+type writerFunc func(p []byte) (int, error)
+
+func (w writerFunc) Write(p []byte) (int, error) { return w(p) }
+
+// freeSlowly calls unlink, which removes or replaces the file at the path, and then frees that file in steps.
+func freeSlowly(ctx context.Context, path string, unlink func() error) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|syscall.O_NOFOLLOW, 0)
+	if err != nil {
+		return unlink()
+	}
+	defer func() { _ = f.Close() }() // which frees the rest
+	if err := unlink(); err != nil {
+		return err
+	}
+	if info, err := f.Stat(); err == nil {
+		size := info.Size() - freedBytes
+		for size > 0 && f.Truncate(size) == nil && pause.For(ctx, freedPause) == nil {
+			size -= freedBytes
+		}
+	}
+	return nil
+}
