@@ -24,7 +24,8 @@ func backlogKey(tld, owner registry.DomainName) key {
 	return tableBacklog.key().str(string(tld)).tail(string(owner))
 }
 
-func (tx *ReadTx) countBacklog(tld registry.DomainName) uint64 {
+// CountBacklog returns how many names of the zone wait on disk.
+func (tx *ReadTx) CountBacklog(tld registry.DomainName) uint64 {
 	value, found := tx.get(tableBacklogCount.key().tail(string(tld)))
 	if !found {
 		return 0
@@ -33,7 +34,7 @@ func (tx *ReadTx) countBacklog(tld registry.DomainName) uint64 {
 }
 
 // HasBacklog reports whether so many names of the zone wait for publication that some wait on disk.
-func (tx *ReadTx) HasBacklog(tld registry.DomainName) bool { return tx.countBacklog(tld) > 0 }
+func (tx *ReadTx) HasBacklog(tld registry.DomainName) bool { return tx.CountBacklog(tld) > 0 }
 
 func (tx *Tx) setBacklogCount(tld registry.DomainName, count uint64) {
 	if k := tableBacklogCount.key().tail(string(tld)); count == 0 {
@@ -46,7 +47,7 @@ func (tx *Tx) setBacklogCount(tld registry.DomainName, count uint64) {
 
 // backlogged returns the index since which an owner in the backlog is dirty.
 func (tx *ReadTx) backlogged(tld, owner registry.DomainName) (since uint64, found bool) {
-	if tx.countBacklog(tld) == 0 {
+	if tx.CountBacklog(tld) == 0 {
 		return 0, false
 	}
 	value, found := tx.get(backlogKey(tld, owner))
@@ -70,7 +71,7 @@ func (tx *Tx) markInBacklog(tld, owner registry.DomainName, inMemory key) bool {
 		return false
 	}
 	tx.set(backlogKey(tld, owner), uintRow(tx.at.Index))
-	tx.setBacklogCount(tld, tx.countBacklog(tld)+1)
+	tx.setBacklogCount(tld, tx.CountBacklog(tld)+1)
 	return true
 }
 
@@ -78,14 +79,14 @@ func (tx *Tx) markInBacklog(tld, owner registry.DomainName, inMemory key) bool {
 func (tx *Tx) cleanBacklog(tld, owner registry.DomainName, readIndex uint64) {
 	if since, found := tx.backlogged(tld, owner); found && since <= readIndex {
 		tx.del(backlogKey(tld, owner))
-		tx.setBacklogCount(tld, tx.countBacklog(tld)-1)
+		tx.setBacklogCount(tld, tx.CountBacklog(tld)-1)
 	}
 }
 
 // backlog returns up to limit owners of the backlog. It goes round, beginning behind the one that
 // was cleaned last: each gets its turn, and the deleted rows before that need not be passed.
 func (tx *ReadTx) backlog(tld registry.DomainName, limit int) (owners []registry.DomainName) {
-	limit = int(min(uint64(limit), tx.countBacklog(tld)))
+	limit = int(min(uint64(limit), tx.CountBacklog(tld)))
 	if limit == 0 {
 		return nil
 	}
@@ -105,17 +106,28 @@ func (tx *ReadTx) backlog(tld registry.DomainName, limit int) (owners []registry
 	return owners
 }
 
-// withBacklog sorts a list of dirty owners from memory and fills it up to limit with those of the
-// backlog. The two alternate, so that each gets its turn if only the first of the list are published.
-func (tx *ReadTx) withBacklog(tld registry.DomainName, owners []registry.DomainName, limit int) []registry.DomainName {
-	more := tx.backlog(tld, max(limit-len(owners), limit/2))
+// EachInBacklog calls fn for the owners of the zone's backlog from one on, by name, until it returns false.
+func (tx *ReadTx) EachInBacklog(tld, from registry.DomainName, fn func(owner []byte) bool) {
+	tx.scan(tableBacklog.key().str(string(tld)), backlogKey(tld, from), func(rest, _ []byte) bool { return fn(rest) })
+}
+
+// DirtyWith is Dirty for a caller that picks the owners of the backlog: pick returns up to as many as
+// it is asked for. They alternate with those from memory, so that each gets its turn if only the first
+// of the list are published.
+func (tx *ReadTx) DirtyWith(tld registry.DomainName, limit int, pick func(limit int) []registry.DomainName) []registry.DomainName {
+	prefix := string(tableDirty.key().str(string(tld)))
+	var owners []registry.DomainName
+	for _, k := range tx.dirty.list(prefix, limit) {
+		owners = append(owners, registry.DomainName(k[len(prefix):]))
+	}
+	more := pick(max(limit-len(owners), limit/2))
 	owners = owners[:min(len(owners), limit-len(more))]
 	slices.Sort(owners)
 	if len(more) == 0 {
 		return owners
 	}
 	// Memory may be newer than the view, in which the same name is still in the backlog.
-	more = slices.DeleteFunc(more, func(owner registry.DomainName) bool {
+	more = slices.DeleteFunc(slices.Clone(more), func(owner registry.DomainName) bool {
 		_, found := slices.BinarySearch(owners, owner)
 		return found
 	})
@@ -130,7 +142,7 @@ func (tx *ReadTx) withBacklog(tld registry.DomainName, owners []registry.DomainN
 // forgetDirty has up to limit names of the backlog, and as many in memory, no longer wait for a zone
 // that is gone. It reports whether there may be more.
 func (tx *Tx) forgetDirty(tld registry.DomainName, limit int) (more bool) {
-	left := tx.countBacklog(tld) - uint64(tx.delSome(tableBacklog.key().str(string(tld)), limit))
+	left := tx.CountBacklog(tld) - uint64(tx.delSome(tableBacklog.key().str(string(tld)), limit))
 	tx.setBacklogCount(tld, left)
 	prefix := string(tableDirty.key().str(string(tld))[1:])
 	for _, index := range slices.Sorted(maps.Keys(tx.cache.dirtyEntries)) {

@@ -8,7 +8,7 @@ const maxBacklogSearched = 256
 // OldestDirty returns the index of the entry that changed the owner which has waited longest for
 // its publication. With a long backlog that is not known, and it returns 0.
 func (tx *ReadTx) OldestDirty(tld registry.DomainName) (index uint64, found bool) {
-	if tx.countBacklog(tld) > maxBacklogSearched {
+	if tx.CountBacklog(tld) > maxBacklogSearched {
 		return 0, true
 	}
 	for _, k := range tx.dirty.list(string(tableDirty.key().str(string(tld))), 1) {

@@ -62,17 +62,12 @@ func (tx *Tx) MarkDirty(tld, owner registry.DomainName) {
 // Dirty returns up to limit owners of the zone whose publication may be outdated, by name unless it has
 // a backlog; if there are more, those that have waited longest. It may know of some that became so after the view.
 func (tx *ReadTx) Dirty(tld registry.DomainName, limit int) []registry.DomainName {
-	prefix := string(tableDirty.key().str(string(tld)))
-	var owners []registry.DomainName
-	for _, k := range tx.dirty.list(prefix, limit) {
-		owners = append(owners, registry.DomainName(k[len(prefix):]))
-	}
-	return tx.withBacklog(tld, owners, limit)
+	return tx.DirtyWith(tld, limit, func(limit int) []registry.DomainName { return tx.backlog(tld, limit) })
 }
 
 // CountDirty returns how many owners of the zone wait for their publication.
 func (tx *ReadTx) CountDirty(tld registry.DomainName) uint64 {
-	return tx.dirty.count(string(tableDirty.key().str(string(tld)))) + tx.countBacklog(tld)
+	return tx.dirty.count(string(tableDirty.key().str(string(tld)))) + tx.CountBacklog(tld)
 }
 
 // HasDirty says whether any zone has something to publish.

@@ -5,8 +5,6 @@ import (
 	"encoding/binary"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"cadastre/internal/dnswire"
 	"cadastre/registry"
 )
@@ -27,45 +25,6 @@ const (
 // ChainRow returns the row of the zone's denial chain at key.
 func (tx *ReadTx) ChainRow(tld registry.DomainName, key []byte) ([]byte, bool) {
 	return tx.get(tableZoneChain.key().str(string(tld)).bytes(key))
-}
-
-// ChainFrom returns the first row of the zone's denial chain at or after key.
-func (tx *ReadTx) ChainFrom(tld registry.DomainName, key []byte) (at, row []byte, ok bool) {
-	prefix := tableZoneChain.key().str(string(tld))
-	tx.scan(prefix, tableZoneChain.key().str(string(tld)).bytes(key), func(rest, value []byte) bool {
-		at, row, ok = rest, value, true
-		return false
-	})
-	return at, row, ok
-}
-
-// ChainBefore returns the last row of the zone's denial chain before key; nil stands for its end. It is
-// for views: rows of the entry being applied are not seen.
-func (tx *ReadTx) ChainBefore(tld registry.DomainName, before []byte) (at, row []byte, ok bool) {
-	prefix := tableZoneChain.key().str(string(tld))
-	upper := prefixEnd(prefix)
-	if before != nil {
-		upper = tableZoneChain.key().str(string(tld)).bytes(before)
-	}
-	iter, err := tx.source.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upper})
-	if err != nil {
-		panic(fault("scan", err))
-	}
-	defer func() {
-		if tx.passed != nil {
-			tx.passed(iter, prefix, upper)
-		}
-		if err := iter.Close(); err != nil {
-			panic(fault("scan", err))
-		}
-	}()
-	if iter.Last() {
-		return bytes.Clone(iter.Key()[len(prefix):]), bytes.Clone(iter.Value()), true
-	}
-	if err := iter.Error(); err != nil {
-		panic(fault("scan", err))
-	}
-	return nil, nil, false
 }
 
 // EachChainRow calls fn for the rows of the zone's denial chain from key on until it returns false.
@@ -221,5 +180,5 @@ func (tx *Tx) putChain(tld registry.DomainName, o *OwnerRecords) {
 		return
 	}
 	tx.set(of, want)
-	tx.set(at(want), []byte{})
+	tx.insert(at(want), []byte{}) // an owner has no row but the one that tableResignOf names
 }

@@ -62,6 +62,8 @@ type Request struct {
 	// KeepContent leaves what the zone says of the registry as it is published, and looks after keys, signatures and
 	// denial records alone. TLD is then to come from AsPublished.
 	KeepContent bool
+	// Tables make Verify faster; nil: none.
+	Tables *Tables
 }
 
 // Change is the whole new content of one owner name.

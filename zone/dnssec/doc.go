@@ -5,7 +5,8 @@
 // signature nears its end or comes from a key that no longer signs, are signed anew. The denial chain is kept by
 // neighbours: adding a name changes its own record and its predecessor's, nothing else.
 //
-// Signatures of P-256 keys are checked with a table (p256.go), which saves a sixth of the processor time of a zone's first signing.
+// Signatures of P-256 keys are checked in batches with tables (p256.go), in about a seventh of the standard library's time.
+// Private keys are used by the standard library alone.
 //
 // Start with build.go.
 package dnssec

@@ -61,6 +61,7 @@ func builtZone(t *testing.T, denial registry.Denial) (*emptyView, *dnssec.Reques
 	req := &dnssec.Request{
 		TLD: tld, Keys: &dnssec.KeySet{Published: []*dns.DNSKEY{csk.Record}, Apex: []dnssec.Key{csk}, Zone: []dnssec.Key{csk}},
 		Owners: []registry.DomainName{"a.example", "b.example"}, Serial: 42, Now: time.Now(), Announce: true, Apex: true,
+		Tables: &dnssec.Tables{}, // the first checks are too few for a table, and the later ones have it
 	}
 	changes, err := dnssec.Build(context.Background(), view, req)
 	if err != nil {

@@ -2,7 +2,9 @@ package dnssec
 
 import (
 	"crypto"
+	"crypto/ecdsa"
 	"crypto/ed25519"
+	"crypto/elliptic"
 	"crypto/rsa"
 	"crypto/sha256"
 	"crypto/sha512"
@@ -45,11 +47,15 @@ func newVerifier(record *dns.DNSKEY) (verifier, error) {
 }
 
 func ecdsaVerifier(record *dns.DNSKEY, key []byte) (verifier, error) {
-	v, err := newP256Verifier(key)
+	public, err := ecdsa.ParseUncompressedPublicKey(elliptic.P256(), append([]byte{4}, key...))
 	if err != nil {
-		return nil, fmt.Errorf("public key of %s: %w", keyName(record), err)
+		return nil, fmt.Errorf("public key of %s: ECDSA P-256: %w", keyName(record), err)
 	}
-	return v.verify, nil
+	return func(data, signature []byte) bool { // RFC 6605 section 4: r, then s
+		digest := sha256.Sum256(data)
+		return len(signature) == 2*p256Octets &&
+			ecdsa.Verify(public, digest[:], new(big.Int).SetBytes(signature[:p256Octets]), new(big.Int).SetBytes(signature[p256Octets:]))
+	}, nil
 }
 
 func rsaVerifier(record *dns.DNSKEY, key []byte) (verifier, error) {

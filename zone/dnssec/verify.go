@@ -29,10 +29,7 @@ func Verify(ctx context.Context, view View, req *Request, changes []Change) erro
 	if err := c.checkApex(); err != nil {
 		return err
 	}
-	if err := c.checkSignatures(ctx); err != nil {
-		return err
-	}
-	return c.checkChain()
+	return c.checkSigned(ctx)
 }
 
 // checker holds a publication while it is checked.
@@ -180,34 +177,75 @@ func (o *checkedOwner) mustSign(rrtype uint16) bool {
 	return !o.cut || rrtype == wireDS || rrtype == wireNSEC
 }
 
-// checkSignatures checks all signatures, on all processors.
-func (c *checker) checkSignatures(ctx context.Context) error {
+// ownersPerBatch is how many owners have their signatures checked together.
+const ownersPerBatch = 32
+
+// checkSigned checks all signatures, on all processors, and the chain meanwhile.
+func (c *checker) checkSigned(ctx context.Context) error {
 	zoneKeys, apexKeys, err := c.verifiers()
 	if err != nil {
 		return err
 	}
-	if c.req.Keys == nil { // there is nothing to compute
-		for _, owner := range c.changed {
-			if err := c.checkOwner(owner, nil, nil); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-	group, _ := errgroup.WithContext(ctx)
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	var failed error
+	var signed []*checkedOwner
 	for _, owner := range c.changed {
 		if len(owner.sigs) > 0 {
-			group.Go(func() (err error) {
-				defer panics.Return(&err)
-				return c.checkOwner(owner, zoneKeys, apexKeys)
-			})
-		} else if failed == nil { // there is nothing to compute
-			failed = c.checkOwner(owner, zoneKeys, apexKeys)
+			signed = append(signed, owner)
+		} else if err := c.checkOwner(owner, zoneKeys, apexKeys); err != nil { // there is nothing to compute
+			return err
 		}
 	}
-	return cmp.Or(failed, group.Wait())
+	for i := range zoneKeys {
+		zoneKeys[i].tables = c.req.Tables.get(zoneKeys[i].record, len(signed))
+	}
+	todo := make(chan []*checkedOwner, len(signed)/ownersPerBatch+1)
+	for owners := range slices.Chunk(signed, ownersPerBatch) {
+		todo <- owners
+	}
+	close(todo)
+	group, _ := errgroup.WithContext(ctx)
+	for range min(runtime.GOMAXPROCS(0), len(todo)) {
+		group.Go(func() (err error) {
+			defer panics.Return(&err)
+			return c.checkBatches(todo, zoneKeys, apexKeys)
+		})
+	}
+	chainErr := c.checkChain()
+	return cmp.Or(group.Wait(), chainErr)
+}
+
+// checkBatches checks the signatures of keys with tables together, after all else. If anything is
+// wrong, the owners are checked again one signature at a time, and that decides.
+func (c *checker) checkBatches(todo <-chan []*checkedOwner, zoneKeys, apexKeys []checkedKey) error {
+	var batches []*p256Batch
+	batched := slices.Clone(zoneKeys)
+	for i := range batched {
+		if batched[i].tables != nil {
+			batch := &p256Batch{p256Tables: batched[i].tables}
+			batches, batched[i].verify = append(batches, batch), batch.add
+		}
+	}
+	for owners := range todo {
+		isGood := c.checkOwners(owners, batched, apexKeys) == nil
+		for _, batch := range batches {
+			isGood = batch.areGood() && isGood
+		}
+		if isGood {
+			continue
+		}
+		if err := c.checkOwners(owners, zoneKeys, apexKeys); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *checker) checkOwners(owners []*checkedOwner, zoneKeys, apexKeys []checkedKey) error {
+	for _, owner := range owners {
+		if err := c.checkOwner(owner, zoneKeys, apexKeys); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // checkOwner checks all signatures at an owner.
@@ -243,6 +281,7 @@ type checkedKey struct {
 	record *dns.DNSKEY
 	tag    uint16
 	verify verifier
+	tables *p256Tables // nil: it has none
 }
 
 func (c *checker) verifiers() (zoneKeys, apexKeys []checkedKey, err error) {
@@ -274,7 +313,7 @@ func (c *checker) verifiers() (zoneKeys, apexKeys []checkedKey, err error) {
 
 // checkSet looks for a good signature of the set by the key.
 func (c *checker) checkSet(owner *checkedOwner, rrtype uint16, records []wireRecord, key checkedKey) error {
-	why := fmt.Errorf("there is no signature by key %s", keyName(key.record))
+	var why error
 	for _, sig := range owner.sigs[rrtype] {
 		if sig.keyTag != key.tag || sig.algorithm != key.record.Algorithm {
 			continue
@@ -296,6 +335,9 @@ func (c *checker) checkSet(owner *checkedOwner, rrtype uint16, records []wireRec
 		default:
 			return nil
 		}
+	}
+	if why == nil {
+		why = fmt.Errorf("there is no signature by key %s", keyName(key.record))
 	}
 	return fmt.Errorf("check %s %s: %w", owner.name, dns.TypeToString[rrtype], why)
 }

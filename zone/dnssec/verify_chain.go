@@ -3,6 +3,7 @@ package dnssec
 import (
 	"bytes"
 	"encoding/base32"
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -87,29 +88,37 @@ func (c *checker) checkLink(key string) error {
 
 // pointsTo checks that there is one denial record at key and that it points to next.
 func (c *checker) pointsTo(key, next string) error {
-	name := "the NSEC record of " + string(zone.NameOfCanonicalKey([]byte(key[1:])))
-	if isHashKey([]byte(key)) {
-		name = "the NSEC3 record of hash " + strings.ToLower(base32.HexEncoding.EncodeToString([]byte(key[1:])))
+	err := c.checkNext(key, next)
+	if err == nil {
+		return nil
 	}
+	if isHashKey([]byte(key)) {
+		return fmt.Errorf("check the NSEC3 record of hash %s: %w", strings.ToLower(base32.HexEncoding.EncodeToString([]byte(key[1:]))), err)
+	}
+	return fmt.Errorf("check the NSEC record of %s: %w", zone.NameOfCanonicalKey([]byte(key[1:])), err)
+}
+
+// checkNext is pointsTo without the record's name in the error.
+func (c *checker) checkNext(key, next string) error {
 	records := c.chainRecords(key)
 	if len(records) != 1 {
-		return fmt.Errorf("check %s: there are %d records, not 1", name, len(records))
+		return fmt.Errorf("there are %d records, not 1", len(records))
 	}
 	if next == "" {
-		return fmt.Errorf("check %s: nothing follows it", name)
+		return errors.New("nothing follows it")
 	}
 	rdata := records[0].rdata
 	if !isHashKey([]byte(key)) {
 		if !bytes.HasPrefix(rdata, dnswire.NameOf(string(zone.NameOfCanonicalKey([]byte(next[1:]))))) {
-			return fmt.Errorf("check %s: it does not point to the next name of the chain", name)
+			return errors.New("it does not point to the next name of the chain")
 		}
 		return nil
 	}
 	if len(rdata) < nsec3Head+hashOctets || rdata[0] != dns.SHA1 || rdata[2] != 0 || rdata[3] != 0 || rdata[4] != 0 || rdata[5] != hashOctets {
-		return fmt.Errorf("check %s: not SHA-1 without iterations and salt", name)
+		return errors.New("not SHA-1 without iterations and salt")
 	}
 	if string(rdata[nsec3Head:nsec3Head+hashOctets]) != next[1:] {
-		return fmt.Errorf("check %s: it does not point to the next hash of the chain", name)
+		return errors.New("it does not point to the next hash of the chain")
 	}
 	return nil
 }

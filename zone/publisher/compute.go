@@ -39,6 +39,8 @@ type computation struct {
 	paced int
 	// waits is set if a sweep waits for the budget.
 	waits bool
+	// backlog is how far the zone's backlog has come with this publication; nil if it is not put in order.
+	backlog *backlog
 }
 
 // compute returns the publication that brings the zone up to date, nil if it is; with keepContent, one that signs what
@@ -49,41 +51,53 @@ func compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD, keys *dns
 	current := tx.ZoneState(tld.Name)
 	readIndex, _ := tx.Applied()
 	state := newKnown(tx, tld.Name)
+	defer state.close()
 	c := &computation{tx: state, tld: tld, keys: keys, current: current}
 	c.command = &fsmpb.ZonePublish{
 		Tld: string(tld.Name), BaseSerial: current.Serial, Serial: current.NextSerial(uint32(tx.Now().Unix())), ReadIndex: readIndex, SignedAs: current.SignedAs,
 	}
 	c.request = dnssec.Request{TLD: tld, Keys: keys, Serial: c.command.GetSerial(), Now: tx.Now(), Announce: isWhole(current.SignedAs), KeepContent: keepContent}
+	c.request.Tables = &sweeps.tables
 	if !keepContent {
-		c.dirty()
+		c.dirty(sweeps)
 		c.repair(sweeps)
 	}
 	c.request.Apex = c.request.Apex || current.Beyond != 0 && current.Publications > 0
 	c.resign(sweeps)
-	more = sweeps.of[tld.Name] != nil && !c.waits
-	if c.idle() {
-		return nil, more, nil
-	}
-	changes, err := dnssec.Build(ctx, state, &c.request)
-	if err != nil {
+	if publication, err = c.build(ctx, sweeps.budget); err != nil {
 		return nil, false, err
 	}
+	if c.backlog != nil {
+		sweeps.backlogs[tld.Name] = *c.backlog
+	}
+	return publication, sweeps.of[tld.Name] != nil && !c.waits || c.backlog != nil, nil
+}
+
+// build signs and checks what is requested, and returns nil if that changes nothing.
+func (c *computation) build(ctx context.Context, budget *budget) (*fsmpb.ZonePublish, error) {
+	if c.idle() {
+		return nil, nil
+	}
+	changes, err := dnssec.Build(ctx, c.tx, &c.request)
+	if err != nil {
+		return nil, err
+	}
 	if len(changes) == 0 && len(c.command.GetCleaned()) == 0 {
-		return nil, more, nil
+		return nil, nil
 	}
 	if len(changes) > 0 {
-		if err := dnssec.Verify(ctx, state, &c.request, changes); err != nil {
-			return nil, false, err
+		if err := dnssec.Verify(ctx, c.tx, &c.request, changes); err != nil {
+			return nil, err
 		}
 		if err := c.limits(changes); err != nil {
-			return nil, false, err
+			return nil, err
 		}
 	}
 	for i := range changes {
 		c.command.Changes = append(c.command.Changes, c.ownerChange(&changes[i]))
 	}
-	sweeps.budget.spend(tld.Name, c.pacedBytes(changes))
-	return c.command, more, nil
+	budget.spend(c.tld.Name, c.pacedBytes(changes))
+	return c.command, nil
 }
 
 // idle says whether there is nothing to do.
@@ -92,10 +106,25 @@ func (c *computation) idle() bool {
 }
 
 // dirty asks for the owners whose publication is outdated.
-func (c *computation) dirty() {
+func (c *computation) dirty(sweeps *sweeps) {
+	if c.keys == nil || c.tld.Policy.Signing.Denial != registry.DenialNSEC3 || !c.tx.HasBacklog(c.tld.Name) {
+		delete(sweeps.backlogs, c.tld.Name)
+		c.clean(c.tx.Dirty(c.tld.Name, maxOwners))
+		return
+	}
+	b := sweeps.backlogs[c.tld.Name]
+	var peeked []registry.DomainName
+	c.clean(c.tx.DirtyWith(c.tld.Name, maxOwners, func(limit int) []registry.DomainName {
+		peeked = b.peek(c, limit, sweeps.bounds.ordered)
+		return peeked
+	}))
+	b.pass(peeked, c.request.Owners)
+	c.backlog = &b
+}
+
+// clean asks for as many of the owners as fit into a publication.
+func (c *computation) clean(owners []registry.DomainName) {
 	size := 0
-	owners := c.tx.Dirty(c.tld.Name, maxOwners)
-	c.tx.owners = make(map[registry.DomainName]knownOwner, len(owners))
 	for _, owner := range owners {
 		if size > maxRecordOctets {
 			return
@@ -129,15 +158,16 @@ const (
 // expectedOctets is about what the publication of an owner takes, which is the domain, or none (nil). A chain that leaves
 // insecure delegations out is not touched by them.
 func (c *computation) expectedOctets(domain *registry.Domain) int {
-	if c.keys == nil {
+	if c.keys == nil || c.isLeftOut(domain) {
 		return typicalRecordOctets
 	}
-	if signing := &c.tld.Policy.Signing; signing.Denial == registry.DenialNSEC3 && signing.OptOut {
-		if domain != nil && len(domain.DS) == 0 && !policy.IsParked(c.tld, domain) {
-			return typicalRecordOctets
-		}
-	}
 	return typicalSignedOctets
+}
+
+// isLeftOut reports whether there is a domain and opt-out leaves it out of the chain.
+func (c *computation) isLeftOut(domain *registry.Domain) bool {
+	signing := &c.tld.Policy.Signing
+	return signing.Denial == registry.DenialNSEC3 && signing.OptOut && domain != nil && len(domain.DS) == 0 && !policy.IsParked(c.tld, domain)
 }
 
 // resign asks for the owners whose signatures are to be made anew: those that near their end, and, while

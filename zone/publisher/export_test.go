@@ -17,7 +17,7 @@ func (p *Publisher) Compute(ctx context.Context, tx *store.ReadTx, tld *registry
 
 // BoundSweeps makes the steps of sweeps smaller, so that a small zone takes many.
 func (p *Publisher) BoundSweeps(owners, rows, waiting int) {
-	p.sweeps.bounds = sweepBounds{owners: owners, rows: rows, links: rows, waiting: waiting}
+	p.sweeps.bounds = sweepBounds{owners: owners, rows: rows, links: rows, waiting: waiting, ordered: waiting}
 }
 
 // Pace gives Settle a budget, with a clock of the test's.

@@ -41,6 +41,7 @@ func TestNeighboursAreThoseOfTheState(t *testing.T) {
 		}
 		err = st.View(func(tx *store.ReadTx) error {
 			k := newKnown(tx, "example")
+			defer k.close()
 			for range 2000 {
 				at := key()
 				wantKey, wantRow, want := tx.ChainFrom("example", at)

@@ -20,10 +20,12 @@ type known struct {
 	// What is known of the denial chain: a publication asks for the neighbours of hundreds of names, when it is made and when it is
 	// checked, and between them there may be nothing but rows that were deleted.
 	from, before gaps
+	chain        *store.ChainReader
 }
 
+// newKnown returns a state that must be closed.
 func newKnown(tx *store.ReadTx, tld registry.DomainName) *known {
-	k := &known{ReadTx: tx, tld: tld, owners: make(map[registry.DomainName]knownOwner), links: make(map[string][]byte)}
+	k := &known{ReadTx: tx, tld: tld, owners: make(map[registry.DomainName]knownOwner), links: make(map[string][]byte), chain: tx.ReadChain(tld)}
 	for _, other := range tx.TLDs() {
 		isServed := slices.ContainsFunc(other.Policy.ApexServers, func(s registry.ApexServer) bool { return s.Name.IsBelow(tld) })
 		if other.Name != tld && (isServed || other.Name.IsBelow(tld)) {
@@ -32,6 +34,8 @@ func newKnown(tx *store.ReadTx, tld registry.DomainName) *known {
 	}
 	return k
 }
+
+func (k *known) close() { k.chain.Close() }
 
 // TLDs returns those other ones that lie in this zone or have a name server there.
 func (k *known) TLDs() []*registry.TLD { return k.guests }
@@ -44,8 +48,16 @@ type knownOwner struct {
 
 // read returns what the state has at an owner and keeps it.
 func (k *known) read(owner registry.DomainName) knownOwner {
-	var o knownOwner
-	o.domain, _ = k.ReadTx.Domain(owner)
+	if o, ok := k.owners[owner]; ok {
+		return o
+	}
+	domain, _ := k.ReadTx.Domain(owner)
+	return k.keep(owner, domain)
+}
+
+// keep is read for a caller that has read the domain.
+func (k *known) keep(owner registry.DomainName, domain *registry.Domain) knownOwner {
+	o := knownOwner{domain: domain}
 	o.published, _ = k.ReadTx.Published(k.tld, owner)
 	k.owners[owner] = o
 	return o
@@ -64,10 +76,7 @@ func (k *known) Published(tld, owner registry.DomainName) ([]byte, bool) {
 	if tld != k.tld {
 		return k.ReadTx.Published(tld, owner)
 	}
-	o, ok := k.owners[owner]
-	if !ok {
-		o = k.read(owner)
-	}
+	o := k.read(owner)
 	return o.published, o.published != nil
 }
 
@@ -98,26 +107,32 @@ func (k *known) SubordinateHostsAfter(domain, after registry.DomainName, limit i
 }
 
 // ChainFrom returns the first row of the denial chain at or after key.
-func (k *known) ChainFrom(tld registry.DomainName, key []byte) (at, row []byte, ok bool) {
+func (k *known) ChainFrom(_ registry.DomainName, key []byte) (at, row []byte, ok bool) {
 	if g := k.from.find(key); g != nil {
 		return g.at, g.row, g.at != nil
 	}
-	at, row, ok = k.ReadTx.ChainFrom(tld, key)
-	at = slices.Clip(at)
+	at, row, ok = k.noted(k.chain.From(key))
 	k.from.add(gap{low: key, high: at, at: at, row: row})
 	return at, row, ok
 }
 
 // ChainBefore returns the last row of the denial chain before key, nil: of all.
-func (k *known) ChainBefore(tld registry.DomainName, key []byte) (at, row []byte, ok bool) {
+func (k *known) ChainBefore(_ registry.DomainName, key []byte) (at, row []byte, ok bool) {
 	if key == nil {
-		return k.ReadTx.ChainBefore(tld, key)
+		return k.chain.Before(nil)
 	}
 	if g := k.before.find(key); g != nil && !bytes.Equal(g.at, key) {
 		return g.at, g.row, g.at != nil
 	}
-	at, row, ok = k.ReadTx.ChainBefore(tld, key)
-	at = slices.Clip(at)
+	at, row, ok = k.noted(k.chain.Before(key))
 	k.before.add(gap{low: at, high: key, at: at, row: row})
 	return at, row, ok
+}
+
+// noted keeps the row that a search has found, which is usually asked for next.
+func (k *known) noted(at, row []byte, ok bool) ([]byte, []byte, bool) {
+	if ok {
+		k.links[string(at)] = row
+	}
+	return slices.Clip(at), row, ok
 }

@@ -112,7 +112,7 @@ func (p *Publisher) prepare(ctx context.Context, picks func(registry.DomainName)
 			publication, more, err := p.publicationOf(ctx, tx, tld)
 			p.report(tld.Name, err)
 			s := &step{tld: tld.Name, publication: publication, more: more}
-			s.isBehind = len(publication.GetCleaned()) > 0 && tx.HasBacklog(tld.Name)
+			s.isBehind = len(publication.GetCleaned()) > 0 && (tx.HasBacklog(tld.Name) || len(tx.Dirty(tld.Name, 2*maxOwners)) == 2*maxOwners)
 			if held, is := errors.AsType[*heldError](err); is {
 				s.hold = held.hold // an operator decides
 			} else if err != nil && !errors.Is(err, errNoKeyYet) { // a key is on its way

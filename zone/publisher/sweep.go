@@ -18,6 +18,9 @@ type sweeps struct {
 	budget *budget
 	// repaired are the zones that are known to hold no record that other name servers cannot read.
 	repaired map[registry.DomainName]bool
+	// backlogs are those that are published in the order of the chain.
+	backlogs map[registry.DomainName]backlog
+	tables   dnssec.Tables
 }
 
 // sweepBounds bound the steps of a sweep.
@@ -30,12 +33,14 @@ type sweepBounds struct {
 	links int
 	// waiting are the names that are gathered, some 100 octets each.
 	waiting int
+	// ordered are the names of a backlog that are gathered.
+	ordered int
 }
 
 func newSweeps() *sweeps {
 	return &sweeps{
-		of: make(map[registry.DomainName]*sweep), repaired: make(map[registry.DomainName]bool),
-		bounds: sweepBounds{owners: 250, rows: 50_000, links: 5000, waiting: 250_000},
+		of: make(map[registry.DomainName]*sweep), repaired: make(map[registry.DomainName]bool), backlogs: make(map[registry.DomainName]backlog),
+		bounds: sweepBounds{owners: 250, rows: 50_000, links: 5000, waiting: 250_000, ordered: maxOrdered},
 	}
 }
 

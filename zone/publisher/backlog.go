@@ -1,0 +1,146 @@
+package publisher
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"cadastre/registry"
+	"cadastre/zone"
+)
+
+const (
+	// maxOrdered bounds the names of a backlog that are put in order at a time, at some 30 bytes each.
+	maxOrdered = 2_000_000
+	// A step of a backlog looks at up to backlogRows names, or reads up to backlogDomains domains.
+	backlogRows    = 50_000
+	backlogDomains = 5000
+	// hashSpace counts the values of the first four bytes of a hash.
+	hashSpace = 1 << 32
+)
+
+// backlog picks the next names of a large backlog, such as an import's, in a zone with NSEC3.
+//
+// A name that enters the chain changes the record before it. In the order of their names, nearly each
+// would have that record looked up and signed again; in the order of the chain it is one of the same
+// publication. So a round first publishes the names that opt-out leaves out, by name, in which they
+// are cheapest to read and write, and then the others, for one range of hashes after the other.
+//
+// It holds only hints: a name that it misses, or whose publication is lost, comes in the next round.
+// A step works on a copy, which is kept if the step succeeds.
+type backlog struct {
+	phase backlogPhase
+	// next is where the walk through the backlog goes on.
+	next registry.DomainName
+	// low and high are the range of hashes that is gathered or published.
+	low, high uint64
+	// places has for each name the first four bytes of its hash, then its offset in names, where it follows its length.
+	places []uint64
+	names  []byte
+}
+
+type backlogPhase uint8
+
+const (
+	publishLeftOut backlogPhase = iota
+	gatherRange
+	publishRange
+)
+
+// peek returns up to limit names to publish next. There may be none although some wait.
+func (b *backlog) peek(c *computation, limit, maxNames int) (owners []registry.DomainName) {
+	if b.phase == publishLeftOut {
+		if owners = b.peekLeftOut(c, limit); b.phase == publishLeftOut {
+			return owners
+		}
+	}
+	if b.phase == gatherRange {
+		if b.gather(c, maxNames); b.phase == gatherRange {
+			return nil
+		}
+	}
+	for _, place := range b.places[:min(limit, len(b.places))] {
+		owners = append(owners, registry.DomainName(b.nameAt(place)))
+	}
+	return owners
+}
+
+func (b *backlog) nameAt(place uint64) []byte {
+	name := b.names[uint32(place):]
+	return name[1 : 1+int(name[0])]
+}
+
+// peekLeftOut returns the next names that do not touch the chain, and ends the phase when there are no more.
+func (b *backlog) peekLeftOut(c *computation, limit int) (owners []registry.DomainName) {
+	seen, isEnd := 0, true
+	if c.tld.Policy.Signing.OptOut {
+		c.tx.EachInBacklog(c.tld.Name, b.next, func(name []byte) bool {
+			owner := registry.DomainName(name)
+			if len(owners) == 0 {
+				b.next = owner
+			}
+			if isEnd = seen < backlogDomains && len(owners) < limit; !isEnd {
+				return false
+			}
+			seen++
+			if domain, _ := c.tx.ReadTx.Domain(owner); c.isLeftOut(domain) {
+				c.tx.keep(owner, domain)
+				owners = append(owners, owner)
+			}
+			return true
+		})
+	}
+	if isEnd && len(owners) == 0 {
+		b.phase, b.next = gatherRange, ""
+	}
+	return owners
+}
+
+// gather looks at the next names and, at the end of the backlog, sorts those of the range.
+func (b *backlog) gather(c *computation, maxNames int) {
+	if b.next == "" { // what waits lies from low on, evenly spread
+		ranges := c.tx.CountBacklog(c.tld.Name)/uint64(maxNames-maxNames/16) + 1
+		b.high = b.low + (hashSpace-b.low+ranges-1)/ranges
+	}
+	seen, isEnd := 0, true
+	c.tx.EachInBacklog(c.tld.Name, b.next, func(name []byte) bool {
+		if seen++; seen > backlogRows {
+			b.next, isEnd = registry.DomainName(name), false
+			return false
+		}
+		if hash := uint64(binary.BigEndian.Uint32(zone.NSEC3Hash(registry.DomainName(name)))); b.low <= hash && hash < b.high {
+			b.places = append(b.places, hash<<32|uint64(len(b.names)))
+			b.names = append(append(b.names, byte(len(name))), name...)
+		}
+		return len(b.places) < maxNames
+	})
+	if isEnd {
+		b.phase, b.places = publishRange, slices.Clone(b.places) // the original of this copy shares them
+		slices.Sort(b.places)
+	}
+}
+
+// pass goes on behind the first of the peeked names that are taken, and begins the next range, or the
+// next round, once a range is published.
+func (b *backlog) pass(peeked, taken []registry.DomainName) {
+	isTaken := make(map[registry.DomainName]bool, len(taken))
+	for _, owner := range taken {
+		isTaken[owner] = true
+	}
+	for _, owner := range peeked {
+		if !isTaken[owner] {
+			break
+		}
+		if b.phase == publishLeftOut {
+			b.next = owner + "\x00"
+		} else {
+			b.places = b.places[1:]
+		}
+	}
+	switch {
+	case b.phase != publishRange || len(b.places) > 0:
+	case b.high < hashSpace:
+		*b = backlog{phase: gatherRange, low: b.high}
+	default:
+		*b = backlog{}
+	}
+}

@@ -1,0 +1,82 @@
+package publisher_test
+
+import (
+	"fmt"
+	"testing"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// withBacklog has names wait on disk, of which two in three have a DS record: so many others wait for
+// another zone that memory is full.
+func (n *signingNode) withBacklog(t *testing.T, names int) {
+	t.Helper()
+	n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_HostCreate{HostCreate: &fsmpb.HostCreate{Name: "ns.shared.net", Roid: "HSHARED"}}})
+	n.index++
+	err := n.Update(func(tx *store.Tx) error {
+		tx.BeginEntry(n.index, 1)
+		tx.BeginCommand(0)
+		for i := range 50_000 {
+			tx.MarkDirty("other", registry.DomainName(fmt.Sprintf("n%d.other", i)))
+		}
+		tx.Keep()
+		tx.EndEntry()
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range names {
+		create := &fsmpb.DomainCreate{Name: fmt.Sprintf("n%d.example", i), Roid: fmt.Sprintf("N%d", i), NameServers: []string{"ns.shared.net"}}
+		if i%3 > 0 {
+			create.Ds = []*fsmpb.DelegationSigner{{KeyTag: 1, Algorithm: 13, DigestType: 2, Digest: make([]byte, 32)}}
+		}
+		n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}})
+	}
+}
+
+// TestBacklogIsPublishedInTheOrderOfTheChain counts the NSEC3 records that are signed: in the order of
+// names, there are half as many again as the chain has. One publication is lost on the way.
+func TestBacklogIsPublishedInTheOrderOfTheChain(t *testing.T) {
+	const names = 1200
+	for optOut, chained := range map[bool]int{true: names * 2 / 3, false: names} {
+		n := newSigningNode(t, registry.SigningPolicy{Denial: registry.DenialNSEC3, OptOut: optOut})
+		n.raiseLevel(t)
+		n.settle(t)
+		n.withBacklog(t, names)
+		n.pub.BoundSweeps(250, 1000, 500)
+		signed, cleaned, waiting := 0, 0, uint64(1)
+		for step := 0; step < 100 && waiting > 0; step++ {
+			var p *fsmpb.ZonePublish
+			err := n.View(func(tx *store.ReadTx) (err error) {
+				if waiting = tx.CountBacklog("example"); step == 0 && waiting != names {
+					t.Errorf("%d names are in the backlog, want %d", waiting, names)
+				}
+				tld, _ := tx.TLD("example")
+				p, err = n.pub.Compute(t.Context(), tx, tld)
+				return err
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if p == nil || step == 1 {
+				continue
+			}
+			cleaned += len(p.GetCleaned())
+			for _, change := range p.GetChanges() {
+				if change.GetNsec3() {
+					signed++
+				}
+			}
+			n.mustPropose(t, &fsmpb.Command{
+				Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "publisher"}, Body: &fsmpb.Command_ZonePublish{ZonePublish: p},
+			})
+		}
+		if waiting > 0 || cleaned != names || signed < chained || signed > chained+20 {
+			t.Errorf("opt-out %v: %d names wait, %d were published, and %d NSEC3 records signed for %d", optOut, waiting, cleaned, signed, chained)
+		}
+		n.validate(t)
+	}
+}
