@@ -26,6 +26,7 @@ import (
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/clustertest"
+	"cadastre/test/freeport"
 )
 
 // childEnv makes the test binary run one node; its value is a childSettings in JSON.
@@ -214,14 +215,9 @@ func prepareChild(t *testing.T, ca *identity.CA, id string) *child {
 	if err != nil {
 		t.Fatal(err)
 	}
-	raftL, grpcL := clustertest.Listen(t), clustertest.Listen(t)
-	c := &child{creds: creds, childSettings: childSettings{
-		ID: id, Dir: t.TempDir(), Certificates: certificates, Raft: raftL.Addr().String(), GRPC: grpcL.Addr().String(),
+	return &child{creds: creds, childSettings: childSettings{
+		ID: id, Dir: t.TempDir(), Certificates: certificates, Raft: freeport.Address(t), GRPC: freeport.Address(t),
 	}}
-	if err := errors.Join(raftL.Close(), grpcL.Close()); err != nil {
-		t.Fatal(err)
-	}
-	return c
 }
 
 func (c *child) start(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 
 	"cadastre/cluster/identity"
 	"cadastre/test/clustertest"
+	"cadastre/test/freeport"
 )
 
 // heldListener accepts connections at once and hands them to the server only when it is open: a
@@ -96,14 +97,11 @@ func TestCallersThatGiveUpLeaveTheConnection(t *testing.T) {
 
 // TestFailedConnectionIsNotTriedByEveryCall: nobody listens, and callers ask without a pause.
 func TestFailedConnectionIsNotTriedByEveryCall(t *testing.T) {
-	l := clustertest.Listen(t)
-	if err := l.Close(); err != nil {
-		t.Fatal(err)
-	}
+	closed := freeport.Address(t)
 	var looked atomic.Int64 // for an address, which every new connection needs
 	peers := NewPeers(clustertest.Credentials(t, clustertest.NewCA(t), identity.KindNode, "n1"), func(string) (string, bool) {
 		looked.Add(1)
-		return l.Addr().String(), true
+		return closed, true
 	})
 	begun, calls := time.Now(), 0
 	for ; calls < 200; calls++ {

@@ -14,6 +14,7 @@ import (
 	"cadastre/raftnode"
 	"cadastre/registry"
 	"cadastre/test/clustertest"
+	"cadastre/test/freeport"
 )
 
 // TestNoVoteWithoutRaft: two nodes that are to vote answer on their admin ports, but Raft does
@@ -107,11 +108,7 @@ func TestClosedRaftPort(t *testing.T) {
 	for _, id := range []string{"n2", "n3"} {
 		ch := prepareChild(t, c.ca, id)
 		cfg := c.joinConfig(t, ch, "n1", c.token(t, "n1", registry.RoleVoter, 0))
-		closed := clustertest.Listen(t)
-		cfg.RaftAddress = closed.Addr().String()
-		if err := closed.Close(); err != nil {
-			t.Fatal(err)
-		}
+		cfg.RaftAddress = freeport.Address(t) // nothing listens there
 		if _, err := JoinCluster(clustertest.Context(t), cfg); err != nil {
 			t.Fatal(err)
 		}

@@ -15,6 +15,7 @@ import (
 
 	"cadastre/cluster/identity"
 	"cadastre/registry"
+	"cadastre/test/freeport"
 )
 
 // preparedNode makes the certificates of a node and returns a function that writes its
@@ -143,14 +144,7 @@ func (w *startWatcher) Write(p []byte) (int, error) {
 // TestStopDuringStart has a start hang at a file that never comes.
 func TestStopDuringStart(t *testing.T) {
 	config := lonelyNode(t)
-	probe, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := probe.Addr().String()
-	if err := probe.Close(); err != nil {
-		t.Fatal(err)
-	}
+	address := freeport.Address(t)
 	cfg := mustLoad(t, config(map[string]string{"grpc": address}))
 	if err := os.Remove(cfg.Gossip.KeyFile); err != nil {
 		t.Fatal(err)

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+
+	"cadastre/test/freeport"
 )
 
 // TestServiceManager: the manager hears that a node is ready when it answers, that it reloads when
@@ -32,12 +34,7 @@ func TestServiceManager(t *testing.T) {
 		}
 	}
 	config := lonelyNode(t)
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := free.Addr().String()
-	_ = free.Close() // the node takes it
+	server := freeport.Address(t)
 	file := config(map[string]string{"dns": server})
 	right, err := os.ReadFile(file)
 	if err != nil {

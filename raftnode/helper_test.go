@@ -27,6 +27,7 @@ import (
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/await"
+	"cadastre/test/freeport"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -216,7 +217,7 @@ func newCluster(t *testing.T, tune func(*Config)) *cluster {
 
 func (c *cluster) add(id string) *testNode {
 	c.t.Helper()
-	n := &testNode{id: id, address: "127.0.0.1:0", dir: c.t.TempDir(), ca: c.ca, cert: c.ca.issue(c.t, id), net: c.net, tune: c.tune, fatal: make(chan error, 1)}
+	n := &testNode{id: id, address: freeport.Address(c.t), dir: c.t.TempDir(), ca: c.ca, cert: c.ca.issue(c.t, id), net: c.net, tune: c.tune, fatal: make(chan error, 1)}
 	c.nodes[id] = n
 	c.net.mu.Lock()
 	c.net.nodes[id] = n

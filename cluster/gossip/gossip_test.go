@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/base64"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,24 +14,8 @@ import (
 
 	"cadastre/cluster/identity"
 	"cadastre/test/clustertest"
+	"cadastre/test/freeport"
 )
-
-// freeUDPAndTCP returns a loopback address whose port is free for both.
-func freeUDPAndTCP(t *testing.T) string {
-	t.Helper()
-	for range 20 {
-		l := clustertest.Listen(t)
-		address := l.Addr().String()
-		p, err := net.ListenPacket("udp", address)
-		_ = l.Close() // only probed
-		if err == nil {
-			_ = p.Close() // only probed
-			return address
-		}
-	}
-	t.Fatal("no free port")
-	return ""
-}
 
 func startGossip(t *testing.T, cfg Config) (g *Gossip, stop func()) {
 	t.Helper()
@@ -59,7 +42,7 @@ func hintOf(g *Gossip, id string) (Hint, bool) {
 func TestGossipSpreadsHints(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	key := bytes.Repeat([]byte{7}, 32)
-	a, b := freeUDPAndTCP(t), freeUDPAndTCP(t)
+	a, b := freeport.Address(t), freeport.Address(t)
 	var applied atomic.Uint64
 	applied.Store(41)
 	g1, _ := startGossip(t, Config{NodeID: "n1", ClusterID: "cluster-one", Keys: [][]byte{key}, Bind: a, AppliedIndex: applied.Load,
@@ -84,12 +67,12 @@ func TestGossipSpreadsHints(t *testing.T) {
 
 func TestGossipAdmitsOnlyItsClusterAndKey(t *testing.T) {
 	key, other := bytes.Repeat([]byte{7}, 32), bytes.Repeat([]byte{8}, 32)
-	a := freeUDPAndTCP(t)
+	a := freeport.Address(t)
 	g1, _ := startGossip(t, Config{NodeID: "n1", ClusterID: "cluster-one", Keys: [][]byte{key}, Bind: a})
 	clustertest.Eventually(t, "n1 runs", func() bool { return len(g1.Peers()) == 1 })
 	intruders := []Config{
-		{NodeID: "n2", ClusterID: "cluster-one", Keys: [][]byte{other}, Bind: freeUDPAndTCP(t)},
-		{NodeID: "n3", ClusterID: "cluster-two", Keys: [][]byte{key}, Bind: freeUDPAndTCP(t)},
+		{NodeID: "n2", ClusterID: "cluster-one", Keys: [][]byte{other}, Bind: freeport.Address(t)},
+		{NodeID: "n3", ClusterID: "cluster-two", Keys: [][]byte{key}, Bind: freeport.Address(t)},
 	}
 	for _, cfg := range intruders {
 		g, _ := startGossip(t, cfg)

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"cadastre/test/clustertest"
+	"cadastre/test/freeport"
 )
 
 // cutTransport loses what goes to the other side while the cut lasts.
@@ -47,7 +48,7 @@ func TestGossipHealsAfterPartition(t *testing.T) {
 	sideOf := map[string]int{"n1": 0, "n2": 0, "n3": 1, "n4": 1}
 	addresses := map[string]string{}
 	for _, id := range ids {
-		addresses[id] = freeUDPAndTCP(t)
+		addresses[id] = freeport.Address(t)
 	}
 	var isCut atomic.Bool
 	nodes := map[string]*Gossip{}
@@ -108,7 +109,7 @@ func TestGossipHealsAfterPartition(t *testing.T) {
 // and forgets those that have left the cluster.
 func TestGossipFindsOthersAfterRestart(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	a, b := freeUDPAndTCP(t), freeUDPAndTCP(t)
+	a, b := freeport.Address(t), freeport.Address(t)
 	peersFile := filepath.Join(t.TempDir(), "gossip-peers.json")
 	cfg := Config{NodeID: "n2", ClusterID: "cluster-one", Keys: [][]byte{bytes.Repeat([]byte{7}, 32)}, Bind: b,
 		Members: func() []string { return []string{"n1", "n2"} }, PeersFile: peersFile}
@@ -138,11 +139,11 @@ func TestGossipFindsOthersAfterRestart(t *testing.T) {
 // finds the members all the same.
 func TestGossipAsksMembersWhereTheyAre(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	first := Config{NodeID: "n1", ClusterID: "cluster-one", Keys: [][]byte{bytes.Repeat([]byte{7}, 32)}, Bind: freeUDPAndTCP(t)}
+	first := Config{NodeID: "n1", ClusterID: "cluster-one", Keys: [][]byte{bytes.Repeat([]byte{7}, 32)}, Bind: freeport.Address(t)}
 	g1, _ := startGossip(t, first)
 	clustertest.Eventually(t, "n1 runs", func() bool { return g1.Address() != "" })
 	second := first
-	second.NodeID, second.Bind = "n2", freeUDPAndTCP(t)
+	second.NodeID, second.Bind = "n2", freeport.Address(t)
 	second.Members = func() []string { return []string{"n1", "n2", "n3"} }
 	second.AskAddress = func(id string) string {
 		if id == "n1" {
