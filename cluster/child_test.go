@@ -96,7 +96,8 @@ func runNode(ctx context.Context, cfg childSettings) error {
 		},
 		Fetch: fetcher.Fetch, RetainBytes: cfg.RetainBytes,
 		Store: st, Machine: fsm.New(st), Logger: log, Fatal: func(err error) { cancel(err) },
-		Timeouts: raftnode.Timeouts{Heartbeat: 300 * time.Millisecond, Election: 300 * time.Millisecond, LeaderLease: 150 * time.Millisecond},
+		// Election also bounds a transfer of leadership, which takes several writes to a busy disk.
+		Timeouts: raftnode.Timeouts{Heartbeat: 600 * time.Millisecond, Election: 1500 * time.Millisecond, LeaderLease: 600 * time.Millisecond},
 	})
 	if err != nil {
 		return err
