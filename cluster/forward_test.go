@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -136,8 +137,20 @@ func TestProposeGivesUpWithTheRightCode(t *testing.T) {
 	}
 	c.group.setLeader("n1")
 	c.group.loseNext = 1_000_000
-	_, err = c.nodes["n2"].forwarder.Propose(short(), registrarCommand())
-	if !errors.Is(err, registry.CodeOutcomeUnknown) {
+	ctx, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	done := make(chan error, 1)
+	go func() {
+		_, err := c.nodes["n2"].forwarder.Propose(ctx, registrarCommand())
+		done <- err
+	}()
+	clustertest.Eventually(t, "an answer is lost, and the command comes again", func() bool {
+		c.group.mu.Lock()
+		defer c.group.mu.Unlock()
+		return c.group.index >= 2
+	})
+	giveUp()
+	if err := <-done; !errors.Is(err, registry.CodeOutcomeUnknown) {
 		t.Errorf("lost answers: %v", err)
 	}
 	c.group.setLeader("n3") // which is nowhere
@@ -240,6 +253,10 @@ func TestConcurrentReadersShareRounds(t *testing.T) {
 // TestPanicInASharedCall has the calls that a node's clients share panic, for want of its peers: their answers are errors, and
 // the next call is made.
 func TestPanicInASharedCall(t *testing.T) {
+	synctest.Test(t, testPanicInASharedCall) // so that the hold cannot pass before the first attempt
+}
+
+func testPanicInASharedCall(t *testing.T) {
 	group := &fakeGroup{leader: "n1"}
 	guard := panics.New(clustertest.Logger(t))
 	f := NewForwarder(ForwarderConfig{NodeID: "n2", Raft: &fakeRaft{id: "n2", group: group}, Hold: 50 * time.Millisecond, Panics: guard})

@@ -155,17 +155,23 @@ func countingCluster(t *testing.T) (*cluster, *countingMachine) {
 
 func TestProposeDeadline(t *testing.T) {
 	t.Parallel() // it waits most of the time
-	c, counting := countingCluster(t)
+	machine := &slowMachine{gate: make(chan struct{})}
+	c := newCluster(t, func(cfg *Config) { machine.StateMachine, cfg.Machine = cfg.Machine, machine })
+	c.voters(1)
 	n := c.nodes["n1"]
-	n.propose(t, clusterInit())
-	counting.delay.Store(int64(300 * time.Millisecond))
-	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
+	before := n.propose(t, clusterInit()).GetIndex()
+	machine.held.Store(true)
+	release := sync.OnceFunc(func() { close(machine.gate) })
+	t.Cleanup(release)
+	wait := n.node.Submit(registrarCreate(1))
+	eventually(t, "the command is in the log", func() error { return errUnless(n.node.raft.Load().LastIndex() > before, "not yet") })
+	ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
 	defer cancel()
-	_, err := n.node.Propose(ctx, registrarCreate(1))
+	_, err := wait(ctx)
 	if !errors.Is(err, registry.CodeOutcomeUnknown) || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("past its deadline: %v", err)
 	}
-	counting.delay.Store(0)
+	release()
 	eventually(t, "the command lands all the same", func() error {
 		return errUnless(n.hasRegistrar(t, registrarID(1)), "not yet")
 	})

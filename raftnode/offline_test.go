@@ -1,17 +1,17 @@
 package raftnode
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"cadastre/raftnode/segments"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -40,18 +40,15 @@ func TestSoleVoterKeepsWhatItsLogHolds(t *testing.T) {
 	leader.propose(t, clusterInit())
 	c.register(1, 10)
 	c.agree("n1", "n2", "n3")
-	for id, n := range c.nodes {
-		if id != leader.id {
-			n.kill(t)
-		}
-	}
+	// The others are cut off first, since killing them can take longer than the leader's lease.
+	c.net.partition(leader.id, slices.DeleteFunc([]string{"n1", "n2", "n3"}, func(id string) bool { return id == leader.id })...)
 	// This one is in the leader's log only and never committed.
-	ctx, cancel := context.WithTimeout(context.Background(), 200*time.Millisecond)
-	defer cancel()
-	if _, err := leader.node.Propose(ctx, registrarCreate(99)); err == nil {
-		t.Fatal("a command was committed without a majority")
+	if _, err := leader.node.Propose(testContext(t), registrarCreate(99)); !errors.Is(err, registry.CodeOutcomeUnknown) {
+		t.Fatalf("a command without a majority: %v", err)
 	}
-	leader.kill(t)
+	for _, n := range c.nodes {
+		n.kill(t)
+	}
 
 	var before LocalState
 	stopped(t, leader, func(dir string, st *store.Store) {
