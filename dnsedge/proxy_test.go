@@ -163,8 +163,11 @@ func TestProxyUDP(t *testing.T) {
 	}
 	eventually(t, "two drops", func() bool { return s.Stats().UDP.Dropped == dropped+2 })
 	// The second reply in one second to the same client is not sent.
-	if _, err := conn.Write(append(proxyHeader(netip.MustParseAddrPort("198.51.100.7:999"), ""), pack(t, newQuery("b.example", dns.TypeA))...)); err != nil {
-		t.Fatal(err)
+	for port := range uint16(2) {
+		header := proxyHeader(netip.AddrPortFrom(netip.MustParseAddr("198.51.100.8"), 999+port), "")
+		if _, err := conn.Write(append(header, pack(t, newQuery("b.example", dns.TypeA))...)); err != nil {
+			t.Fatal(err)
+		}
 	}
 	eventually(t, "the rate limit", func() bool { return s.Stats().RateLimited == 1 })
 }

@@ -101,12 +101,15 @@ func repeated(n int, q func() *dns.Msg) (out []*dns.Msg) {
 
 // Answers of the slow path come when they are ready, and hold up no others (RFC 7766 sections 6.2.1.1 and 7), over TCP and TLS.
 func TestSlowPathPipelined(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	// The first queries must come within the idle timeout too.
+	const idle = 1500 * time.Millisecond
 	certs := newTestCertificate(t)
 	for _, encrypted := range []bool{false, true} {
 		h := &chaosHandler{gate: make(chan struct{})}
 		source := exampleSource(t)
 		s, err := New(Config{Listen: []string{"127.0.0.1:0"}, ListenTLS: []string{"127.0.0.1:0"}, TLS: certs.server, Workers: 1, Source: source,
-			Published: source.signal, Logger: slog.New(slog.DiscardHandler), TCPIdleTimeout: 300 * time.Millisecond})
+			Published: source.signal, Logger: slog.New(slog.DiscardHandler), TCPIdleTimeout: idle})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -137,7 +140,7 @@ func TestSlowPathPipelined(t *testing.T) {
 			}
 		}
 		// The idle timeout passes and ends nothing while answers are under way.
-		_ = conn.SetReadDeadline(time.Now().Add(time.Second))
+		_ = conn.SetReadDeadline(time.Now().Add(idle + 500*time.Millisecond))
 		if r, err := conn.ReadMsg(); !errors.Is(err, os.ErrDeadlineExceeded) {
 			t.Fatalf("before the gate opens: %v, %v", err, r)
 		}

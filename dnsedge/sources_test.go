@@ -26,6 +26,11 @@ func TestSources(t *testing.T) {
 	seed := maphash.MakeSeed()
 	near := func(got uint64, want float64) bool { return math.Abs(float64(got)-want) <= max(2, 0.08*want) } // five standard errors
 	const day = 20_000
+	// Two sources are counted as one if they share a register, which they do under one seed of 4096.
+	register := func(i int) uint64 { b := v4Of(i).As16(); return maphash.Bytes(seed, b[:]) >> (64 - sketchBits) }
+	for register(1) == register(2) {
+		seed = maphash.MakeSeed()
+	}
 	for _, n := range []int{0, 1, 40, 4000, 12_000, 300_000} {
 		a, b := new(sources), new(sources)
 		for i := range n {

@@ -176,6 +176,7 @@ func TestTransferWhole(t *testing.T) {
 	if want := 1 + 1 + 1 + 10000 + 1; len(rrs) != want || rrs[0] != rrs[want-1] || !strings.Contains(rrs[0], " SOA ") {
 		t.Fatalf("%d records, want %d with the SOA first and last", len(rrs), want)
 	}
+	eventually(t, "the transfer has ended, and is counted", func() bool { return s.Stats().Transfers.Active == 0 })
 	if st := s.Stats(); st.Transfers.AXFR != 1 || st.Transfers.Octets == 0 || st.TCP.Responses < 5 {
 		t.Errorf("stats %+v, %d messages", st.Transfers, st.TCP.Responses)
 	}

@@ -145,11 +145,12 @@ func TestASilentConnectionIsClosed(t *testing.T) {
 }
 
 func TestASilentSessionIsToldAndClosed(t *testing.T) {
+	t.Parallel() // it waits most of the time
 	h := newHarness(t, Limits{LoginTimeout: 50 * time.Millisecond}, io.Discard)
 	c := h.dial(t, registrarA)
 	wantFarewell(t, c, "no login came in time")
 
-	h = newHarness(t, Limits{IdleTimeout: 200 * time.Millisecond}, io.Discard)
+	h = newHarness(t, Limits{IdleTimeout: 2 * time.Second}, io.Discard) // the login must come within it too
 	c = h.login(t, registrarA, passwordA)
 	wantFarewell(t, c, "nothing came in time")
 }

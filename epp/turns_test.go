@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -85,26 +86,32 @@ func TestRegistrarsShareThePasswordChecks(t *testing.T) {
 	if err := checks.turns.take(t.Context(), "somebody"); err != nil {
 		t.Fatal(err)
 	}
-	done := make(chan string, 40)
+	var verifying sync.WaitGroup
 	verify := func(party, password string) {
-		if _, _, err := checks.verify(t.Context(), party, hash, password); err != nil {
-			t.Error(err)
-		}
-		done <- party
+		verifying.Go(func() {
+			if _, _, err := checks.verify(t.Context(), party, hash, password); err != nil {
+				t.Error(err)
+			}
+		})
 	}
 	for i := range 8 {
-		go verify("busy", string(rune('a'+i)))
+		verify("busy", string(rune('a'+i)))
 	}
 	waitFor(t, "all are queued", func() bool { return checks.turns.waiters() == 8 })
-	go verify("other", "right")
+	verify("other", "right")
 	waitFor(t, "the other one is queued", func() bool { return checks.turns.waiters() == 9 })
 	checks.turns.give()
-	var order []string
-	for range 9 {
-		order = append(order, <-done)
+	verifying.Wait()
+	// An outcome is dated during its turn, whereas the calls may return in any order.
+	other, isKnown := checks.known[checks.digest("other", hash, "right")]
+	earlier := 0
+	for _, outcome := range checks.known {
+		if outcome.until.Before(other.until) {
+			earlier++
+		}
 	}
-	if at := slices.Index(order, "other"); at > 1 {
-		t.Errorf("served in the order %v", order)
+	if !isKnown || len(checks.known) != 9 || earlier > 1 {
+		t.Errorf("%d of %d checks came before the other one's, which was made: %v", earlier, len(checks.known), isKnown)
 	}
 }
 

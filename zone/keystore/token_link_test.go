@@ -13,11 +13,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/miekg/pkcs11"
 
 	"cadastre/registry"
+	"cadastre/test/await"
 )
 
 // fakeModule is a module with one token and one key, which is in reach or not.
@@ -269,6 +271,10 @@ func TestLostLinkIsWoundUp(t *testing.T) {
 
 // TestModuleInUseIsNotFinalised: the module is left alone while a call into it has not returned.
 func TestModuleInUseIsNotFinalised(t *testing.T) {
+	synctest.Test(t, testModuleInUseIsNotFinalised) // so that only the call that hangs takes too long
+}
+
+func testModuleInUseIsNotFinalised(t *testing.T) {
 	m := newFakeModule(t)
 	token, err := openToken(pinConfig(t, "4711"), m.load, 50*time.Millisecond, 0)
 	if err != nil {
@@ -295,15 +301,11 @@ func TestModuleInUseIsNotFinalised(t *testing.T) {
 	m.mu.Lock()
 	m.away = nil
 	m.mu.Unlock()
-	close(held)
 	if <-hanging {
 		t.Error("a call that takes too long has an answer")
 	}
-	for deadline := time.Now().Add(10 * time.Second); !token.Has(m.key(t)); {
-		if time.Now().After(deadline) {
-			t.Fatal("the token is not reached again")
-		}
-	}
+	close(held)
+	await.True(t, 10*time.Second, "the token is reached again", func() bool { return token.Has(m.key(t)) })
 }
 
 // TestBarePoint: a public key is the same whether a module wraps it into an OCTET STRING or not,
