@@ -76,6 +76,7 @@ func TestStoryMail(t *testing.T) {
 	if due := c.MustCLI("domain", "list", "--verification", "due"); strings.Contains(due, "jane.example") {
 		t.Errorf("the deadline stays:\n%s", due)
 	}
+	await.True(t, time.Minute, "the result is recorded", func() bool { return strings.Contains(c.MustCLI("mail", "list", "contact:Jane"), "sent") })
 	requireLines(t, "list", c.MustCLI("mail", "list", "contact:Jane"), "sent", "verification", "jane.example")
 	requireLines(t, "export", c.MustCLI("contact", "export", "jane", "--json"), `"mail"`, `"sent"`)
 	c.MustCLI("mail", "set", "registrar:registrar-a", "--address", "noc@registrar.test")

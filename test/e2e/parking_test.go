@@ -10,6 +10,7 @@ import (
 
 	"github.com/miekg/dns"
 
+	"cadastre/cmd/cadastre/devcmd"
 	"cadastre/test/devtest"
 )
 
@@ -59,6 +60,14 @@ func TestStoryParking(t *testing.T) {
 	if out := c.CLI("tld", "apply", "-f", policyFile, "--yes"); out.Code != 0 || !strings.Contains(out.Stdout+out.Stderr, "does not allow a gTLD") {
 		t.Fatalf("tld apply: %+v", out)
 	}
+	// Under the old SOA record, the resolver would remember for minutes that a name is absent.
+	c.Eventually(catchUpTime, "the new SOA record", func() error {
+		reply, err := devcmd.QueryDNS(t.Context(), c.Node("n2").DNS, "example", dns.TypeSOA)
+		if err == nil && (len(reply.Answer) == 0 || reply.Answer[0].(*dns.SOA).Minttl != 1) {
+			err = fmt.Errorf("n2 answers\n%s", reply)
+		}
+		return err
+	})
 
 	resolver := newSecondary(t, "unbound", strings.Replace(unboundConfig, "ANCHOR", anchor, 1), strings.Replace(c.Node("n2").DNS, ":", "@", 1), "unbound", "-d", "-c")
 	resolver.start()

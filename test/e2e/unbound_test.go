@@ -49,6 +49,10 @@ func TestStoryUnboundValidates(t *testing.T) {
 	c.MustCLI(append(append(create, "secure.example"), append(servers, "--ds", "12345 13 2 "+strings.Repeat("ab", 32))...)...)
 	c.MustCLI(append(append(create, "insecure.example"), servers...)...)
 
+	// The resolver would remember that a name is absent, so it must not ask before the node has both.
+	waitReferral(t, c, "n2", "secure.example")
+	waitReferral(t, c, "n2", "insecure.example")
+
 	anchor := filepath.Join(t.TempDir(), "anchor")
 	if err := os.WriteFile(anchor, []byte(c.MustCLI("key", "ds", "example", "--dev", c.Dir)), 0o600); err != nil {
 		t.Fatal(err)
