@@ -121,9 +121,11 @@ const (
 	// LevelArchive moves the rows of the past into compressed blocks, and indexes by time the names
 	// that objects lose.
 	LevelArchive uint32 = 6
-	// LevelRegistrarIndex indexes hosts and requested transfers by registrar, and has the move of a
-	// registrar go by the indexes.
+	// LevelRegistrarIndex indexes hosts, organisations, applications and requested transfers by registrar,
+	// and has the move of a registrar go by the indexes.
 	LevelRegistrarIndex uint32 = 6
+	// LevelIdleUsers keeps apart, in the indexes by name server, the domains that need no addresses of it.
+	LevelIdleUsers uint32 = 6
 	// LevelLongPlaces names a copied contact by a hash where its place in the log is too long for an
 	// id, as it can be after a restore.
 	LevelLongPlaces uint32 = 6

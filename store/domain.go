@@ -36,6 +36,7 @@ func (tx *Tx) PutDomain(old, d *registry.Domain) {
 	tx.noteDomainLeft(old, d)
 	tx.moveGateIndexes(old, d)
 	tx.moveSearchRows(domainSearchKeys(old), domainSearchKeys(d))
+	tx.moveIdleUses(old, d)
 	tx.addHistory(registry.KindDomain, d.ROID, string(d.Name), row)
 }
 
@@ -53,6 +54,7 @@ func (tx *Tx) DeleteDomain(d *registry.Domain) {
 	tx.noteDomainLeft(d, nil)
 	tx.moveGateIndexes(d, nil)
 	tx.moveSearchRows(domainSearchKeys(d), nil)
+	tx.moveIdleUses(d, nil)
 	tx.addHistory(registry.KindDomain, d.ROID, string(d.Name), nil)
 }
 

@@ -34,21 +34,15 @@ func (tx *ReadTx) HostUsers(name registry.DomainName, limit int) []registry.Doma
 
 // EachHostUser calls fn for every domain that delegates to the host until it returns false.
 func (tx *ReadTx) EachHostUser(name registry.DomainName, fn func(registry.DomainName) bool) {
-	tx.scan(tableHostUse.key().str(string(name)), nil, func(rest, _ []byte) bool {
-		return fn(registry.DomainName(rest))
-	})
+	tx.eachServerUser(tableHostUse, name, "", fn)
 }
 
 // HostUsersAfter returns up to limit domains that delegate to the host, by name, after the
 // given one.
 func (tx *ReadTx) HostUsersAfter(name, after registry.DomainName, limit int) []registry.DomainName {
 	var users []registry.DomainName
-	var start key
-	if after != "" {
-		start = append(tableHostUse.key().str(string(name)).tail(string(after)), 0)
-	}
-	tx.scan(tableHostUse.key().str(string(name)), start, func(rest, _ []byte) bool {
-		users = append(users, registry.DomainName(rest))
+	tx.eachServerUser(tableHostUse, name, string(after), func(user registry.DomainName) bool {
+		users = append(users, user)
 		return len(users) < limit
 	})
 	return users

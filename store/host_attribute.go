@@ -25,7 +25,7 @@ func appendNewKey(keys []key, k key) []key {
 
 // EachAttributeUser calls fn for every domain that has the name server as an attribute, by name, until it returns false.
 func (tx *ReadTx) EachAttributeUser(server registry.DomainName, fn func(registry.DomainName) bool) {
-	tx.eachNameIn(tableAttributeOf.key().str(string(server)), "", fn)
+	tx.eachServerUser(tableAttributeOf, server, "", fn)
 }
 
 // HasAttributeUser reports whether a domain has the name server as an attribute.

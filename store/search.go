@@ -29,7 +29,7 @@ func (tx *ReadTx) eachName(t table, prefix, after string, fn func(registry.Domai
 // attribute, each by name.
 func (tx *ReadTx) Delegations(server registry.DomainName, after string) (objects, attributes iter.Seq[registry.DomainName]) {
 	in := func(t table) iter.Seq[registry.DomainName] {
-		return func(yield func(registry.DomainName) bool) { tx.eachNameIn(t.key().str(string(server)), after, yield) }
+		return func(yield func(registry.DomainName) bool) { tx.eachServerUser(t, server, after, yield) }
 	}
 	return in(tableHostUse), in(tableAttributeOf)
 }

@@ -53,8 +53,8 @@ func (tx *ReadTx) EachDomainOfAddress(addr netip.Addr, after string, fn func(reg
 // one: first those that name the host object, then those that have it as an attribute, each by name and
 // until fn returns false.
 func (tx *ReadTx) EachDelegatedTo(server registry.DomainName, after string, fn func(registry.DomainName) bool) {
-	tx.eachNameIn(tableHostUse.key().str(string(server)), after, fn)
-	tx.eachNameIn(tableAttributeOf.key().str(string(server)), after, fn)
+	tx.eachServerUser(tableHostUse, server, after, fn)
+	tx.eachServerUser(tableAttributeOf, server, after, fn)
 }
 
 // eachNameIn calls fn for what follows the prefix in keys.

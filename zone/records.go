@@ -20,10 +20,11 @@ import (
 type Objects interface {
 	Domain(name registry.DomainName) (*registry.Domain, bool)
 	Host(name registry.DomainName) (*registry.Host, bool)
-	// EachHostUser calls fn for every domain delegated to the host, until fn returns false.
-	EachHostUser(name registry.DomainName, fn func(registry.DomainName) bool)
-	// EachAttributeUser calls fn for every domain that has the name server as an attribute, until fn returns false.
-	EachAttributeUser(server registry.DomainName, fn func(registry.DomainName) bool)
+	// EachActiveHostUser calls fn for every domain delegated to the host, until fn returns false. It may
+	// leave out those that are redirected or not in the zone.
+	EachActiveHostUser(name registry.DomainName, fn func(registry.DomainName) bool)
+	// EachActiveAttributeUser does the same for those that have the name server as an attribute.
+	EachActiveAttributeUser(server registry.DomainName, fn func(registry.DomainName) bool)
 	// TLDs returns those served here, by name, or at least those that lie in the zone of another or have a name server there.
 	TLDs() []*registry.TLD
 	// KeysAtParent returns the keys of a TLD to which the DS records of the zone above point.
@@ -168,9 +169,9 @@ func isDelegatedTo(objects Objects, server registry.DomainName) (found bool) {
 		found = known && domain.Redirect == nil && domain.IsDelegated()
 		return !found
 	}
-	objects.EachHostUser(server, look)
+	objects.EachActiveHostUser(server, look)
 	if !found {
-		objects.EachAttributeUser(server, look)
+		objects.EachActiveAttributeUser(server, look)
 	}
 	return found
 }

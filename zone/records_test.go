@@ -33,7 +33,7 @@ func (o objects) Host(name registry.DomainName) (*registry.Host, bool) {
 	return h, ok
 }
 
-func (o objects) EachHostUser(name registry.DomainName, fn func(registry.DomainName) bool) {
+func (o objects) EachActiveHostUser(name registry.DomainName, fn func(registry.DomainName) bool) {
 	var users []registry.DomainName
 	for _, d := range o.domains {
 		if slices.Contains(d.NameServers, name) {
@@ -48,7 +48,7 @@ func (o objects) EachHostUser(name registry.DomainName, fn func(registry.DomainN
 	}
 }
 
-func (o objects) EachAttributeUser(server registry.DomainName, fn func(registry.DomainName) bool) {
+func (o objects) EachActiveAttributeUser(server registry.DomainName, fn func(registry.DomainName) bool) {
 	for _, name := range slices.Sorted(maps.Keys(o.domains)) {
 		has := slices.ContainsFunc(o.domains[name].HostAttributes, func(a registry.HostAttribute) bool { return a.Name == server })
 		if has && !fn(name) {

@@ -197,8 +197,8 @@ func (s *state) Host(name registry.DomainName) (*registry.Host, bool) {
 	return h, h != nil
 }
 
-// EachHostUser calls fn for the domains with the host.
-func (s *state) EachHostUser(name registry.DomainName, fn func(registry.DomainName) bool) {
+// EachActiveHostUser calls fn for the domains with the host.
+func (s *state) EachActiveHostUser(name registry.DomainName, fn func(registry.DomainName) bool) {
 	for _, d := range s.domains.rows {
 		if slices.Contains(d.NameServers, name) && !fn(d.Name) {
 			return
@@ -206,8 +206,8 @@ func (s *state) EachHostUser(name registry.DomainName, fn func(registry.DomainNa
 	}
 }
 
-// EachAttributeUser calls fn for the domains with the name server as an attribute.
-func (s *state) EachAttributeUser(name registry.DomainName, fn func(registry.DomainName) bool) {
+// EachActiveAttributeUser calls fn for the domains with the name server as an attribute.
+func (s *state) EachActiveAttributeUser(name registry.DomainName, fn func(registry.DomainName) bool) {
 	for _, d := range s.domains.rows {
 		if slices.ContainsFunc(d.HostAttributes, func(a registry.HostAttribute) bool { return a.Name == name }) && !fn(d.Name) {
 			return

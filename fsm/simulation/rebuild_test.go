@@ -210,11 +210,11 @@ func (s withPermanentRedirects) Domain(name registry.DomainName) (*registry.Doma
 	return d.Shown(), true
 }
 
-func (s withPermanentRedirects) EachHostUser(server registry.DomainName, fn func(registry.DomainName) bool) {
+func (s withPermanentRedirects) EachActiveHostUser(server registry.DomainName, fn func(registry.DomainName) bool) {
 	s.eachUser(s.ReadTx.EachHostUser, server, fn)
 }
 
-func (s withPermanentRedirects) EachAttributeUser(server registry.DomainName, fn func(registry.DomainName) bool) {
+func (s withPermanentRedirects) EachActiveAttributeUser(server registry.DomainName, fn func(registry.DomainName) bool) {
 	s.eachUser(s.ReadTx.EachAttributeUser, server, fn)
 }
 
