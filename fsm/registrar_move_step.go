@@ -28,6 +28,7 @@ func (r *applier) carryOnMoves() {
 	before := move.Part
 	isDone := true
 	isIndexed := r.tx.FindsByRegistrar(move.Cursor)
+	isOwned := (move.Part == registry.MoveOrgs || move.Part == registry.MoveApplications) && r.has(registry.LevelRegistrarIndex)
 	switch part := move.Part; {
 	case part == registry.MoveDomains && isIndexed:
 		isDone = moveIndexed(move, r.tx.EachDomainOf, r.moveDomain)
@@ -35,6 +36,13 @@ func (r *applier) carryOnMoves() {
 		isDone = moveIndexed(move, r.tx.EachHostOf, r.moveHost)
 	case part == registry.MoveContacts && isIndexed:
 		isDone = move.TLD != "" || moveIndexed(move, r.tx.EachContactOf, r.moveContact)
+	case isOwned && !r.tx.FindsOwned():
+		r.tx.CarryOnOwned()
+		isDone = false
+	case isOwned && part == registry.MoveOrgs:
+		isDone = moveIndexed(move, r.tx.EachOrgOf, r.moveOrg)
+	case isOwned:
+		isDone = moveIndexed(move, r.tx.EachApplicationOf, r.moveApplication)
 	case part == registry.MoveOrgs:
 		isDone = movePart(move, r.tx.EachOrgAfter, func(o *registry.Org) string { return o.ID.Key() }, r.moveOrg)
 	case part == registry.MoveDomains:

@@ -32,6 +32,7 @@ func (tx *ReadTx) EachApplicationFor(name registry.DomainName, fn func(*registry
 // PutApplication writes an application with its index and history.
 func (tx *Tx) PutApplication(a *registry.Application) {
 	tx.countApplication(a.ID, a)
+	tx.moveOwnedApplication(a.ID, a)
 	tx.noteApplied(a, tx.cause.At)
 	row := writeRow(a, applicationFields)
 	tx.set(tableApplication.key().tail(a.ID), row)
@@ -42,6 +43,7 @@ func (tx *Tx) PutApplication(a *registry.Application) {
 // DeleteApplication removes an application; its history stays.
 func (tx *Tx) DeleteApplication(a *registry.Application) {
 	tx.countApplication(a.ID, nil)
+	tx.moveOwnedApplication(a.ID, nil)
 	tx.del(tableApplication.key().tail(a.ID))
 	tx.del(tableMarkContent.key().tail(a.ID))
 	tx.del(tableApplicationName.key().str(string(a.Domain.Name)).tail(a.ID))

@@ -65,6 +65,7 @@ func (tx *Tx) moveOfRegistrar(before, after []key) {
 func (tx *Tx) BeginOfRegistrar() {
 	tx.PutTask(TaskOfRegistrar, "", string(tableContact.key()))
 	tx.CarryOnOfRegistrar()
+	tx.CarryOnOwned()
 }
 
 // CarryOnOfRegistrar indexes further ones. Those that changed meanwhile get the same row again.

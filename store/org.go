@@ -84,6 +84,7 @@ func (tx *Tx) PutOrg(old, o *registry.Org) {
 		tx.noteName(registry.KindOrg, o.ID.Key(), o.ROID)
 	}
 	tx.moveIndexes(orgIndexKeys(old), orgIndexKeys(o))
+	tx.moveOfRegistrar(ownedOrgKeys(old), ownedOrgKeys(o))
 	tx.noteOrgLeft(old, o)
 	tx.addHistory(registry.KindOrg, o.ROID, string(o.ID), row)
 }
@@ -92,6 +93,7 @@ func (tx *Tx) PutOrg(old, o *registry.Org) {
 func (tx *Tx) DeleteOrg(o *registry.Org) {
 	tx.del(tableOrg.key().tail(o.ID.Key()))
 	tx.moveIndexes(orgIndexKeys(o), nil)
+	tx.moveOfRegistrar(ownedOrgKeys(o), nil)
 	tx.noteOrgLeft(o, nil)
 	tx.addHistory(registry.KindOrg, o.ROID, string(o.ID), nil)
 }

@@ -117,6 +117,7 @@ func indexes() []index {
 			return kindNotice, string(to)
 		}},
 		{tableOfRegistrar, "hosts and requested transfers by registrar", objectOfRegistrarRow},
+		{tableOwned, "organisations and applications by registrar", objectOfRegistrarRow},
 		{tableAddress, "name servers by address", objectOfAddressRow},
 		{tableOrgUse, "objects by organisation", func(rest []byte) (registry.ObjectKind, string) {
 			if rest = afterSeparator(afterSeparator(rest)); len(rest) > 0 {
@@ -158,6 +159,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		{tableDomain, registry.KindDomain, func(_, value []byte) []key {
 			d := decodeDomain(value)
 			keys := slices.Concat(domainIndexKeys(d), domainSearchKeys(d), gateIndexKeys(d), requestedDomainKeys(d), []key{sponsoredKey(d)})
+			keys = tx.withIdleMarks(d, keys)
 			return slices.DeleteFunc(keys, func(k key) bool { return table(k[0]) == tableDue && tx.awaitsThaw(k, Due{Domain: d.Name}) })
 		}},
 		{tableHost, registry.KindHost, func(_, value []byte) []key {
@@ -176,10 +178,13 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 			}
 			return keys
 		}},
-		{tableOrg, registry.KindOrg, func(_, value []byte) []key { return orgIndexKeys(decodeOrg(value)) }},
+		{tableOrg, registry.KindOrg, func(_, value []byte) []key {
+			o := decodeOrg(value)
+			return append(orgIndexKeys(o), ownedOrgKeys(o)...)
+		}},
 		{tableApplication, registry.KindApplication, func(id, value []byte) []key {
 			a := decodeApplication(string(id), value)
-			return []key{tableApplicationName.key().str(string(a.Domain.Name)).tail(a.ID)}
+			return append(ownedApplicationKeys(a), tableApplicationName.key().str(string(a.Domain.Name)).tail(a.ID))
 		}},
 		{tableMaintenance, registry.KindMaintenance, func(_, value []byte) []key {
 			m := decodeMaintenance(value)
@@ -247,6 +252,8 @@ func (tx *ReadTx) isComplete(t table) bool {
 		return tx.HasNamesByRegistrar()
 	case tableOfRegistrar:
 		return tx.hasOfRegistrar()
+	case tableOwned:
+		return tx.FindsOwned()
 	case tableLockedUse, tableAttributeAbove, tableDeletedDomain:
 		return tx.hasGateIndexes()
 	case tableExternalHost:
