@@ -189,8 +189,8 @@ func firstChanges(index uint64, value []byte) (changes []Change) {
 	return changes
 }
 
-// laterChanges returns the changes of a row of tableChanges.
-func (tx *ReadTx) laterChanges(index uint64, row entryRow) (changes []Change) {
+// changesOfRow returns what a row of tableChanges holds itself.
+func changesOfRow(row entryRow) (changes []Change) {
 	if len(row.rest) == 0 {
 		var entry entryChanges
 		readRow("changes", row.value, &entry, entryChangesFields)
@@ -204,20 +204,32 @@ func (tx *ReadTx) laterChanges(index uint64, row entryRow) (changes []Change) {
 		}
 		changes = []Change{{InEntry: binary.BigEndian.Uint32(row.rest), ROID: registry.ROID(row.rest[4:])}}
 	}
+	return changes
+}
+
+// laterChanges returns the changes of a row of tableChanges, with their versions.
+func (tx *ReadTx) laterChanges(index uint64, row entryRow) []Change {
+	changes := changesOfRow(row)
 	for i := range changes {
 		c := &changes[i]
 		if c.Index = index; c.ROID == "" {
 			continue
 		}
-		value, found := tx.get(tableHistory.key().str(string(c.ROID)).uint(index).uint32(c.InEntry))
-		if !found {
-			corrupt("changes", errRow)
-		}
-		v := decodeVersion(value)
-		v.Index, v.InEntry = index, c.InEntry
+		v := tx.versionOfChange(index, c)
 		c.Cause, c.Kind, c.Key, c.Deleted, c.Content = v.Cause, v.Kind, v.Key, v.Deleted, v
 	}
 	return changes
+}
+
+// versionOfChange returns the version that a change in a row of tableChanges made.
+func (tx *ReadTx) versionOfChange(index uint64, c *Change) *Version {
+	value, found := tx.get(tableHistory.key().str(string(c.ROID)).uint(index).uint32(c.InEntry))
+	if !found {
+		corrupt("changes", errRow)
+	}
+	v := decodeVersion(value)
+	v.Index, v.InEntry = index, c.InEntry
+	return v
 }
 
 // entryRow is a row whose key begins with the index of an entry; rest is what follows.

@@ -39,6 +39,8 @@ type retentionWalk struct {
 	day   time.Time
 	stage uint8
 	row   string
+	// history goes on from one day to the next.
+	history historyWalk
 }
 
 // The stages of a walk.
@@ -49,6 +51,7 @@ const (
 	walkHistory
 	walkDataRequests
 	walkAbuseReports
+	walkHeldHistory
 	walkEnd
 )
 
@@ -56,6 +59,7 @@ func retentionWalkFields(f *fields, w *retentionWalk) {
 	f.time(1, &w.day)
 	number(f, 2, &w.stage)
 	text(f, 3, &w.row)
+	message(f, 1200, &w.history, w.history.row != "", historyWalkFields)
 }
 
 // dueRetentionWalk returns the walk that is to go on or to begin. One begins each day, unless the
@@ -70,7 +74,7 @@ func (tx *ReadTx) dueRetentionWalk() (walk retentionWalk, isDue bool) {
 			return walk, walk.stage < walkEnd
 		}
 	}
-	return retentionWalk{day: today}, true
+	return retentionWalk{day: today, history: walk.history}, true
 }
 
 // CarryOnRetention does about as much of today's walk as reading budget rows. It calls unused for
@@ -100,8 +104,10 @@ func (tx *Tx) CarryOnRetention(budget int, unused func(*registry.Contact) (cost 
 				return true
 			})
 		case walk.stage == walkHistory && periods.History.IsSet():
-			walk.row, isDone = tx.walkRows(contactROIDsPrefix(), walk.row, &budget, func(_, value []byte) bool {
-				return tx.eraseOldVersions(registry.ROID(value), periods.History, &budget)
+			isDone = tx.eraseOldHistory(&walk, periods.History, &budget)
+		case walk.stage == walkHeldHistory && periods.History.IsSet():
+			walk.row, isDone = tx.walkRows(taskKey(taskHeldHistory, ""), walk.row, &budget, func(roid, _ []byte) bool {
+				return tx.eraseOldVersions(registry.ROID(roid), periods.History, &budget)
 			})
 		}
 		if !isDone {
@@ -181,6 +187,7 @@ func (tx *ReadTx) oldVersion(roid registry.ROID, period registry.RetentionPeriod
 func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeriod, budget *int) (isDone bool) {
 	old, seen := tx.oldVersion(roid, period, tx.Now())
 	if *budget -= 1 + costScan + seen; old == nil {
+		tx.noteHeldHistory(roid, seen > 0)
 		return true
 	}
 	*budget -= 2 * costWrite
@@ -190,7 +197,11 @@ func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeri
 		tx.putErasureJob(job)
 		return false
 	}
-	return seen < maxComparedVersions
+	if seen == maxComparedVersions {
+		return false
+	}
+	tx.noteHeldHistory(roid, false)
+	return true
 }
 
 // UnusedNotice returns when the registrar of a contact was told that it would be deleted.

@@ -1,0 +1,84 @@
+package store
+
+import "cadastre/registry"
+
+// taskHeldHistory has a row for each contact whose old versions an open case keeps. Its subject is the
+// ROID.
+const taskHeldHistory TaskKind = 184
+
+// historyWalk is how far the retention of history has come. The first walk under some periods looks at
+// all contacts that there ever were. Later ones follow tableChanges as its versions grow old.
+type historyWalk struct {
+	// row is the key in tableChanges, without the table, from which on versions may be left, and done
+	// the number of its changes that are dealt with. It is empty if that is not known.
+	row  string
+	done uint32
+	// isFollowing is set once all before that are dealt with.
+	isFollowing bool
+}
+
+func historyWalkFields(f *fields, w *historyWalk) {
+	text(f, 1, &w.row)
+	number(f, 2, &w.done)
+	f.flag(3, &w.isFollowing)
+}
+
+// eraseOldHistory does the stage walkHistory, and reports whether it is done for today.
+func (tx *Tx) eraseOldHistory(walk *retentionWalk, period registry.RetentionPeriod, budget *int) (isDone bool) {
+	if walk.history.isFollowing {
+		return tx.followOldChanges(&walk.history, period, budget)
+	}
+	if walk.row == "" && tx.IsAuditComplete() {
+		// The walk leaves nothing that is old as it begins. Two more days allow for those that some
+		// years lack, and one more entry for a tick that passed through some time.
+		surelyOld := tx.Now().AddDate(-int(period.Years), 0, -int(period.Days)-2)
+		walk.history.row = string(uintRow(max(tx.EntryAfter(surelyOld), 1) - 1))
+	}
+	walk.row, isDone = tx.walkRows(contactROIDsPrefix(), walk.row, budget, func(_, value []byte) bool {
+		return tx.eraseOldVersions(registry.ROID(value), period, budget)
+	})
+	walk.history.isFollowing = isDone && walk.history.row != ""
+	return isDone
+}
+
+// followOldChanges looks at the contacts of the versions that have stood for the period by now.
+func (tx *Tx) followOldChanges(walk *historyWalk, period registry.RetentionPeriod, budget *int) (isDone bool) {
+	for ; *budget > 0; walk.row, walk.done = walk.row+"\x00", 0 {
+		*budget -= costScan
+		row, changes := "", []Change(nil) // an erasure rewrites such rows, and is not to disturb the scan
+		tx.scan(tableChanges.key(), tableChanges.key().tail(walk.row), func(rest, value []byte) bool {
+			row, changes = string(rest), changesOfRow(entryRow{rest: skipBytes(rest, 8), value: value})
+			return false
+		})
+		if row == "" {
+			return true
+		}
+		for walk.row = row; int(walk.done) < len(changes); walk.done++ {
+			c := &changes[walk.done]
+			if c.ROID == "" {
+				continue
+			}
+			if *budget -= costScan; *budget < 0 {
+				return false
+			}
+			v := tx.versionOfChange(decodeUint("changes", []byte(row[:8])), c)
+			if !period.IsOver(v.At, tx.Now()) {
+				return true
+			}
+			if v.Kind == registry.KindContact && !tx.eraseOldVersions(c.ROID, period, budget) {
+				return false
+			}
+		}
+	}
+	return false
+}
+
+// noteHeldHistory records whether a contact has to be looked at each day.
+func (tx *Tx) noteHeldHistory(roid registry.ROID, isHeld bool) {
+	switch _, wasHeld := tx.Task(taskHeldHistory, string(roid)); {
+	case isHeld && !wasHeld:
+		tx.PutTask(taskHeldHistory, string(roid), "")
+	case wasHeld && !isHeld:
+		tx.EndTask(taskHeldHistory, string(roid))
+	}
+}
