@@ -9,6 +9,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/query/invoice"
+	"cadastre/query/ledger"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -42,6 +43,9 @@ func (s *Service) writeBilling(ctx context.Context, req *clusterpb.BillingReques
 		answer = func(tx *store.ReadTx) (any, error) {
 			for !s.ledger.ReadOn(tx, ledgerStepRows) && ctx.Err() == nil {
 				continue
+			}
+			if err := s.ledger.Save(ledger.SaveRows); err != nil {
+				s.log.Warn("the next start will read more of the ledger", "error", err)
 			}
 			return s.ledger.Revenue(tx, cmp.Or(r.Month, registry.MonthOf(tx.Now()))), ctx.Err()
 		}

@@ -55,6 +55,9 @@ func (s *Service) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grpc.Ser
 	if request.Type, err = escrow.ParseType(req.GetType()); err != nil {
 		return err
 	}
+	if request.Type == escrow.Diff {
+		request.Memory = &s.depositMemory
+	}
 	if req.GetAtMs() != 0 {
 		request.At = time.UnixMilli(req.GetAtMs()).UTC()
 	}

@@ -9,6 +9,7 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
+	"cadastre/escrow"
 	"cadastre/outbox/webhook"
 	"cadastre/query/ledger"
 	"cadastre/registry"
@@ -38,7 +39,9 @@ type Config struct {
 	Exchange func(ctx context.Context, house registry.RegistrarID, staff, reason string, frame []byte) []byte
 	// WebhookKey is that of the node's key file for webhooks, if it has one.
 	WebhookKey webhook.Key
-	Log        *slog.Logger
+	// Ledger has the node's sums of the ledger; nil gives the service its own.
+	Ledger *ledger.Ledger
+	Log    *slog.Logger
 }
 
 // Service implements the whole Admin service: the calls about registry data itself, and
@@ -64,7 +67,9 @@ type Service struct {
 	webhookKey  webhook.Key
 	isStopping  atomic.Bool
 	// ledger is read only when somebody asks for the revenue.
-	ledger ledger.Ledger
+	ledger *ledger.Ledger
+	// depositMemory is for the differential deposits that operators ask for.
+	depositMemory escrow.Memory
 
 	// Semaphores that bound how many of the long calls run at once.
 	zoneExports, lists, deposits, reporting, checks, eventWaiters chan struct{}
@@ -91,6 +96,7 @@ func New(server *cluster.Server, cfg Config) *Service {
 		log:          cfg.Log,
 		surveys:      newSurveys(),
 		webhookKey:   cfg.WebhookKey,
+		ledger:       cmp.Or(cfg.Ledger, &ledger.Ledger{}),
 		eventWaiters: make(chan struct{}, maxEventWaiters),
 		zoneExports:  make(chan struct{}, maxZoneExports),
 		lists:        make(chan struct{}, maxLists),

@@ -30,8 +30,14 @@ const (
 func (s *Server) updateLedger(ctx context.Context) {
 	for wait := time.Duration(0); pause.For(ctx, wait) == nil; {
 		wait = bookStepPause
-		if isComplete, err := s.advanceLedger(); isComplete || err != nil { // pages tell of a state that cannot be read
+		isComplete, err := s.advanceLedger()
+		if isComplete || err != nil { // pages tell of a state that cannot be read
 			wait = bookIdlePause
+		}
+		if isComplete {
+			if err := s.ledger.Save(ledger.SaveRows); err != nil {
+				s.cfg.Logger.Warn("the next start will read more of the ledger", "error", err)
+			}
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"fmt"
@@ -79,6 +80,9 @@ type Config struct {
 	// OpenID is nil without providers.
 	OpenID *openid.Providers
 
+	// Ledger has the node's sums of the ledger; nil gives the console its own.
+	Ledger *ledger.Ledger
+
 	State   State
 	Cluster Cluster
 	Logger  *slog.Logger
@@ -87,7 +91,7 @@ type Config struct {
 
 // Server is the console of one node.
 type Server struct {
-	ledger                 ledger.Ledger
+	ledger                 *ledger.Ledger
 	connections            sync.Map // by registry.RegistrarID, of *lastAnswer[nodeActivities]
 	overview               overviewMemory
 	base                   *url.URL
@@ -107,7 +111,7 @@ type Server struct {
 // New returns a console that does not serve yet.
 func New(cfg Config) (_ *Server, err error) {
 	s := &Server{
-		cfg: cfg, mux: http.NewServeMux(), routes: map[string]*route{},
+		cfg: cfg, ledger: cmp.Or(cfg.Ledger, &ledger.Ledger{}), mux: http.NewServeMux(), routes: map[string]*route{},
 		exports: newSemaphore[registry.RegistrarID](maxExports, maxExportsPerParty), requests: newSemaphore[registry.RegistrarID](maxRequests, maxRequestsOfOne),
 		uploads: newSemaphore[registry.RegistrarID](maxUploads, maxUploadsOfOne), strangers: newSemaphore[netip.Addr](maxStrangers, maxRequestsOfOne),
 	}

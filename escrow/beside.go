@@ -11,11 +11,8 @@ import (
 // What the registry keeps beside its objects is counted as of the watermark, like the objects, so that
 // every node writes the same deposit of a midnight on whichever day it does so.
 
-// countsBeside reports whether this is the content of a whole deposit, and not that of the day before
-// with which a differential one compares it.
-func (c *content) countsBeside() bool {
-	return c.request.scope() == ScopeWhole && (c.request.At.IsZero() || c.request.At.Equal(c.watermark))
-}
+// countsBeside reports whether this is the content of a whole deposit.
+func (c *content) countsBeside() bool { return c.request.scope() == ScopeWhole }
 
 // hasHappened reports whether an instant is set and lies before the watermark.
 func (c *content) hasHappened(at time.Time) bool {

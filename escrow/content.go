@@ -26,31 +26,32 @@ const (
 // content selects the objects of a deposit as of its watermark. The kinds must be read in their
 // order.
 type content struct {
-	ctx       context.Context
-	tx        *store.ReadTx
-	register  register
+	ctx      context.Context
+	tx       *store.ReadTx
+	register register
+	// past is nil for the present.
+	past      *store.Past
 	request   *Request
 	watermark time.Time
 	tld       *registry.TLD
 	// isOnly is set if there is no other TLD: what nobody uses belongs to this one.
 	isOnly     bool
 	registrars map[registry.RegistrarID]*registry.Registrar
-	// named are the registrars, and tables the IDN tables, that written objects name.
-	named  map[registry.RegistrarID]bool
-	tables map[string]bool
+	// totals are those of what was written so far, and ofObjects those of the domains, hosts and
+	// contacts, once these are written.
+	totals
+	ofObjects totals
+	// timetable is nil unless the deposit is to be remembered.
+	timetable *timetable
 	// used are the hosts and contacts of written domains.
 	used usedKeys
 	// standIns are hosts for the servers of redirects, by name. A case has 13 at most.
 	standIns []*registry.Host
-	omitted  uint64
-	// notHeld counts what the objects have and the deposit has not, and notHeldNow what is known
-	// only of the present.
-	notHeld, notHeldNow tally
-	// lacksRegistrant is set if a written domain has none.
-	lacksRegistrant bool
-	scanned         int
-	err             error
-	w               writer
+	// notHeldNow is notHeld for what is known only of the present.
+	notHeldNow tally
+	scanned    int
+	err        error
+	w          writer
 }
 
 func newContent(ctx context.Context, tx *store.ReadTx, request *Request, at time.Time) (*content, error) {
@@ -64,9 +65,9 @@ func newContent(ctx context.Context, tx *store.ReadTx, request *Request, at time
 	}
 	c := &content{
 		ctx: ctx, tx: tx, register: reg, request: request, watermark: watermarkAt(tx, at), tld: tld, isOnly: len(reg.TLDs()) == 1 && request.Registrar == "",
-		registrars: map[registry.RegistrarID]*registry.Registrar{}, named: map[registry.RegistrarID]bool{}, tables: map[string]bool{},
-		notHeld: tally{}, notHeldNow: tally{},
+		registrars: map[registry.RegistrarID]*registry.Registrar{}, totals: newTotals(), notHeldNow: tally{},
 	}
+	c.past, _ = reg.(*store.Past)
 	for _, r := range reg.Registrars() {
 		c.registrars[r.ID] = r
 	}
@@ -117,6 +118,7 @@ func (c *content) objects(k kind) iter.Seq2[string, []byte] {
 		emit := func(key string) bool {
 			object := c.w.b
 			c.w.b = c.w.b[:0]
+			c.written[k]++
 			return c.err == nil && yield(key, object)
 		}
 		switch k {
@@ -127,6 +129,7 @@ func (c *content) objects(k kind) iter.Seq2[string, []byte] {
 		case kindContact:
 			c.eachContact(emit)
 		case kindRegistrar:
+			c.ofObjects = c.clone()
 			c.eachRegistrar(emit)
 		case kindIDN:
 			c.eachTable(emit)
@@ -136,7 +139,7 @@ func (c *content) objects(k kind) iter.Seq2[string, []byte] {
 			c.services()
 			emit("")
 		case kindPolicy:
-			if !c.lacksRegistrant {
+			if c.withoutRegistrant == 0 {
 				c.w.empty("policy", "scope", "//rde:deposit/rde:contents/rdeDomain:domain", "element", "rdeDomain:registrant")
 				emit("")
 			}
@@ -162,14 +165,14 @@ func (c *content) takesPart(id registry.RegistrarID) bool {
 // sponsor writes the registrar of an object.
 func (c *content) sponsor(id registry.RegistrarID) {
 	c.w.leaf("clID", string(id))
-	c.named[id] = true
+	c.named[id]++
 }
 
 // by writes who did something, if that is a registrar of the deposit.
 func (c *content) by(tag string, id registry.RegistrarID) {
 	if c.takesPart(id) {
 		c.w.leaf(tag, string(id))
-		c.named[id] = true
+		c.named[id]++
 	}
 }
 

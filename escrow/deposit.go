@@ -28,18 +28,24 @@ func Write(ctx context.Context, tx *store.ReadTx, request *Request, out io.Write
 	}
 	defer now.close()
 	d := &deposit{out: bufio.NewWriterSize(out, bufferBytes), request: request, content: now}
-	if request.Type == Diff {
-		before, err := newContent(ctx, tx, request, previous(now.watermark))
-		if err != nil {
-			return nil, err
-		}
-		defer before.close()
-		return d.writeDiff(before)
+	if request.isRemembered() {
+		now.timetable = newTimetable(now.watermark)
 	}
+	write := d.writeAll
+	if request.Type == Diff {
+		write = d.writeDiff
+	}
+	summary, err := write()
+	if err == nil && request.isRemembered() {
+		request.Memory.remember(now)
+	}
+	return summary, err
+}
+
+func (d *deposit) writeAll() (*Summary, error) {
 	d.open("")
-	for _, k := range now.kinds() {
-		for _, object := range now.objects(k) {
-			d.count(k)
+	for _, k := range d.content.kinds() {
+		for _, object := range d.content.objects(k) {
 			d.write(object)
 		}
 	}
@@ -51,11 +57,10 @@ type deposit struct {
 	request *Request
 	content *content
 	out     *bufio.Writer
-	counts  [kinds]uint64
 	w       writer
+	// isFromChanges is set if only the objects that changed are read.
+	isFromChanges bool
 }
-
-func (d *deposit) count(k kind) { d.counts[k]++ }
 
 func (d *deposit) write(object []byte) {
 	_, _ = d.out.Write(object) // Flush says what failed
@@ -106,9 +111,9 @@ func (d *deposit) open(since string) {
 func (d *deposit) end() (*Summary, error) {
 	summary := &Summary{ID: d.request.idOf(d.content.watermark), Type: d.request.Type, Watermark: d.content.watermark, Omitted: d.content.omitted}
 	for _, k := range d.content.kinds() {
-		summary.Counts = append(summary.Counts, Count{URI: k.uri(), Objects: d.counts[k]})
+		summary.Counts = append(summary.Counts, Count{URI: k.uri(), Objects: d.content.written[k]})
 	}
-	summary.NotHeld = d.content.allNotHeld()
+	summary.NotHeld, summary.IsFromChanges = d.content.allNotHeld(), d.isFromChanges
 	var only uint32 // the header can name a registrar by its IANA number alone
 	if r, found := d.content.registrars[d.request.Registrar]; found {
 		only = r.IANAID
@@ -121,7 +126,7 @@ func (d *deposit) end() (*Summary, error) {
 	d.w.close("contents")
 	d.w.close("deposit")
 	d.flush()
-	if err := cmp.Or(d.content.err, d.content.requireNames(d.counts[kindDomain])); err != nil {
+	if err := cmp.Or(d.content.err, d.content.requireNames(d.content.written[kindDomain])); err != nil {
 		return nil, err
 	}
 	if err := d.out.Flush(); err != nil {

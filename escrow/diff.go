@@ -9,9 +9,16 @@ import (
 	"os"
 )
 
-// writeDiff writes what makes the content of the deposit out of an earlier one. Deletions come
-// first in a deposit, and counts are those of the whole.
-func (d *deposit) writeDiff(before *content) (*Summary, error) {
+// writeDiff writes what makes the content of the deposit out of that of the midnight before.
+// Deletions come first in a deposit, and counts are those of the whole.
+func (d *deposit) writeDiff() (*Summary, error) {
+	now := d.content
+	before, err := newContent(now.ctx, now.tx, d.request, previous(now.watermark))
+	if err != nil {
+		return nil, err
+	}
+	defer before.close()
+	d.isFromChanges = d.request.isRemembered() && narrow(d.request.Memory.recall(now), before, now)
 	rest, err := os.CreateTemp(d.request.Dir, ".deposit-*")
 	if err != nil {
 		return nil, fmt.Errorf("write the deposit: %w", err)
@@ -65,7 +72,6 @@ func (d *deposit) compare(k kind, before *content, changed *bufio.Writer) {
 		d.flush()
 	}
 	for key, object := range d.content.objects(k) {
-		d.count(k)
 		for ; more && oldKey < key; oldKey, old, more = nextOld() {
 			gone()
 		}

@@ -27,6 +27,7 @@ func (c *content) eachDomain(emit func(key string) bool) {
 		}
 		c.domain(d)
 		c.countDomain(d)
+		c.timetable.noteDomain(d)
 		c.addRedirectServers(d)
 		if c.err = cmp.Or(c.err, c.recordUse(c.shown(d))); c.err != nil {
 			return false
@@ -37,19 +38,11 @@ func (c *content) eachDomain(emit func(key string) bool) {
 
 // recordUse notes the contacts and hosts of a domain.
 func (c *content) recordUse(d *registry.Domain) error {
-	c.lacksRegistrant = c.lacksRegistrant || d.Registrant == ""
-	if d.Registrant != "" {
-		if err := c.used.add(usedContact + d.Registrant.Key()); err != nil {
-			return err
-		}
+	if d.Registrant == "" {
+		c.withoutRegistrant++
 	}
-	for _, link := range d.Contacts {
-		if err := c.used.add(usedContact + link.ID.Key()); err != nil {
-			return err
-		}
-	}
-	for _, host := range d.NameServers {
-		if err := c.used.add(usedHost + string(host)); err != nil {
+	for key := range keysUsedBy(d) {
+		if err := c.used.add(key); err != nil {
 			return err
 		}
 	}
@@ -63,7 +56,7 @@ func (c *content) domain(own *registry.Domain) {
 	c.domainName(d)
 	if d.IDN.Table != "" {
 		w.leaf("idnTableId", d.IDN.Table)
-		c.tables[d.IDN.Table] = true
+		c.tables[d.IDN.Table]++
 	}
 	statuses(w, domainStatuses(d))
 	asOf := c.watermark

@@ -21,7 +21,7 @@ func (c *content) eachHost(emit func(key string) bool) {
 		if !c.canContinue() {
 			return false
 		}
-		isUsed := c.used.has(usedHost + string(h.Name))
+		isUsed := c.used.has(hostKey + string(h.Name))
 		isBelow := c.request.Registrar == "" && h.Superordinate.Parent() == c.tld.Name && c.takesPart(h.Sponsor)
 		if !isBelow && !c.isWanted(isUsed, h.Sponsor) {
 			if h.Superordinate == "" {
@@ -53,12 +53,13 @@ func (c *content) eachContact(emit func(key string) bool) {
 		if !c.canContinue() {
 			return false
 		}
-		isUsed := c.used.has(usedContact + contact.ID.Key())
+		isUsed := c.used.has(contactKey + contact.ID.Key())
 		if !c.isWanted(isUsed, contact.Sponsor) {
 			c.countUnused(registry.KindContact, contact.ID.Key())
 			return true
 		}
 		c.countContact(contact)
+		c.timetable.noteContact(contact)
 		c.contact(contact, isUsed)
 		return emit(contact.ID.Key())
 	})

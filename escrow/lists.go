@@ -22,7 +22,7 @@ func (c *content) eachTable(emit func(key string) bool) {
 		return
 	}
 	for _, tag := range set.Tags() {
-		c.tables[tag] = true
+		c.tables[tag]++
 	}
 	for _, tag := range slices.Sorted(maps.Keys(c.tables)) {
 		page := tablePages

@@ -46,6 +46,8 @@ type Request struct {
 	EPP Services
 	// Dir is the directory for temporary files; "" means the system's.
 	Dir string
+	// Memory, if set, has this deposit remembered, and makes a differential one faster.
+	Memory *Memory
 }
 
 // Services are the namespaces of objects and extensions that EPP servers offer.
@@ -66,6 +68,8 @@ type Summary struct {
 	Omitted uint64
 	// NotHeld counts what else the registry has and the deposit has not.
 	NotHeld []NotHeld
+	// IsFromChanges is set if the request's Memory made it needless to read all objects.
+	IsFromChanges bool
 }
 
 const secondsOfDayDigits = 5

@@ -82,8 +82,9 @@ func (t tally) sorted() (all []NotHeld) {
 }
 
 const (
-	transferCodes     = "transfer codes"
-	organisationLinks = "objects' links to organisations"
+	transferCodes      = "transfer codes"
+	organisationLinks  = "objects' links to organisations"
+	rightsToSkipReview = "contacts' rights to skip manual review"
 )
 
 func (c *content) countDomain(d *registry.Domain) {
@@ -106,7 +107,7 @@ func (c *content) countContact(contact *registry.Contact) {
 	c.countHistory(&contact.Provenance)
 	c.notHeld.count(transferCodes, contact.AuthInfo.IsSet(c.watermark))
 	c.notHeld.count(organisationLinks, len(contact.Orgs) > 0)
-	c.notHeld.count("contacts' rights to skip manual review", !contact.Verified.Until.IsZero())
+	c.notHeld.count(rightsToSkipReview, !contact.Verified.Until.IsZero())
 	c.notHeld.count("marks of contacts as copies from a transfer", contact.IsCopy)
 }
 

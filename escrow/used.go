@@ -5,11 +5,31 @@ import (
 	"iter"
 
 	"cadastre/internal/linesort"
+	"cadastre/registry"
 )
 
-// What the keys begin with. They sort as a deposit has them, so that both kinds share one bound on
-// memory.
-const usedHost, usedContact = "1", "2"
+// What the keys begin with. They sort as a deposit has them, so that hosts and contacts share one
+// bound on memory.
+const domainKey, hostKey, contactKey = "0", "1", "2"
+
+// keysUsedBy yields the keys of the contacts and hosts of a domain, some of them more than once.
+func keysUsedBy(d *registry.Domain) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		if d.Registrant != "" && !yield(contactKey+d.Registrant.Key()) {
+			return
+		}
+		for _, link := range d.Contacts {
+			if !yield(contactKey + link.ID.Key()) {
+				return
+			}
+		}
+		for _, host := range d.NameServers {
+			if !yield(hostKey + string(host)) {
+				return
+			}
+		}
+	}
+}
 
 // usedKeys holds the keys of the hosts and contacts that domains use. They are added in any order
 // and queried in key order.

@@ -1,6 +1,12 @@
 package node
 
-import "cadastre/admin"
+import (
+	"path/filepath"
+
+	"cadastre/admin"
+)
+
+func (c *Config) ledgerSumsFile() string { return filepath.Join(c.DataDir, "ledger-sums") }
 
 // newAdminService returns the operators' API, from the same parts as n.server.
 func (n *node) newAdminService() *admin.Service {
@@ -15,6 +21,7 @@ func (n *node) newAdminService() *admin.Service {
 		Recorder:      &n.recorder,
 		Secondaries:   n.secondaries,
 		Escrow:        n.escrowConfig(),
+		Ledger:        &n.ledger,
 		Reports:       n.reportConfig(),
 		TestMail:      n.mailTester(),
 		Exchange:      n.houseOrder,

@@ -60,7 +60,7 @@ func (j *RebuildJournal) SetAside(cfg *Config) error {
 	if err := os.MkdirAll(aside, 0o700); err != nil {
 		return fmt.Errorf("set the damaged data aside: %w", err)
 	}
-	for _, path := range []string{cfg.storeDir(), cfg.raftDir(), cfg.savedZonesDir(), cfg.fencedFile(), cfg.RemovedFile()} {
+	for _, path := range []string{cfg.storeDir(), cfg.raftDir(), cfg.ledgerSumsFile(), cfg.savedZonesDir(), cfg.fencedFile(), cfg.RemovedFile()} {
 		err := os.Rename(path, filepath.Join(aside, filepath.Base(path)))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // it was moved before, or never was
 			return fmt.Errorf("set the damaged data aside: %w", err)

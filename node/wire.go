@@ -31,6 +31,7 @@ import (
 	"cadastre/internal/webserver"
 	"cadastre/outbox/mail"
 	"cadastre/outbox/webhook"
+	"cadastre/query/ledger"
 	"cadastre/query/meter"
 	"cadastre/raftnode"
 	"cadastre/rdap"
@@ -113,6 +114,8 @@ type node struct {
 	backups *backups
 	// rehearsals run on copies of the state.
 	rehearsals rehearsals
+	// ledger has the sums that the console and the Admin service share.
+	ledger ledger.Ledger
 	// mailer is nil unless the node sends mail.
 	mailer *mail.Mailer
 	// recorder has the figures and events of the last hour.
@@ -142,6 +145,7 @@ func Run(ctx context.Context, cfg *Config, log io.Writer, before func(*fsmpb.Com
 	n := &node{
 		cfg: cfg, bootEpoch: uint64(time.Now().UnixNano()), beforeCommand: before,
 		fatal: make(chan error, 1), removed: make(chan string, 1), hangups: make(chan os.Signal, 1),
+		ledger: ledger.Ledger{File: cfg.ledgerSumsFile()},
 	}
 	signal.Notify(n.hangups, syscall.SIGHUP)
 	defer signal.Stop(n.hangups)

@@ -23,6 +23,9 @@ type Past struct {
 	knowsChanged bool
 	// removed are the TLDs of then that are gone.
 	removed []*registry.TLD
+	// These describe what was read so far.
+	lastLateEntry uint64
+	hasReadErased bool
 }
 
 // Before returns the past just before the instant.
@@ -86,6 +89,7 @@ func (p *Past) version(roid registry.ROID) (v *Version, isPresent bool) {
 	}
 	if next != nil && v.Kind == registry.KindDomain && !v.Deleted {
 		if due := v.Domain().FirstDueAt(); !due.IsZero() && due.Before(p.before) {
+			p.lastLateEntry = max(p.lastLateEntry, next.Index)
 			return next.unlessDeleted(), isLast && !next.Deleted
 		}
 	}
@@ -177,12 +181,8 @@ func (p *Past) Domain(name registry.DomainName) (*registry.Domain, bool) {
 // EachHost calls fn for the host objects, by name, until it returns false.
 func (p *Past) EachHost(fn func(*registry.Host) bool) {
 	p.eachHolder(registry.KindHost, func(name string, roid registry.ROID) bool {
-		v, isPresent := p.version(roid)
-		if v != nil {
-			return v.Key != name || fn(v.Host()) // else it had another name then
-		}
-		h, found := p.tx.Host(registry.DomainName(name))
-		return !isPresent || !found || fn(h)
+		h, found := p.hostNamed(name, roid)
+		return !found || fn(h)
 	})
 }
 

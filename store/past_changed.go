@@ -32,23 +32,41 @@ func (p *Past) findChanged() {
 		*word |= bit
 		return true
 	}
+	p.knowsChanged = p.eachEntrySince(func(_ uint64, changes []Change) bool {
+		for i := range changes {
+			mark(changes[i].ROID, nil)
+		}
+		return true
+	})
+	if p.knowsChanged {
+		p.eachMadeSince(mark)
+	}
+}
+
+// eachEntrySince calls fn with what each entry since the instant changed, the latest first. The changes
+// have only their ROID and place. It reports false if fn did, or if those may not be all.
+func (p *Past) eachEntrySince(fn func(index uint64, changes []Change) bool) (isComplete bool) {
 	// Only an entry from before the instant shows that changes were noted all the time since.
-	p.tx.scanBack(tableChanges.key(), nil, func(_, value []byte) bool {
+	p.tx.scanBack(tableChanges.key(), nil, func(rest, value []byte) bool {
 		if len(value) == 0 { // from before registry.LevelAuditIndex
 			return false
 		}
 		var entry entryChanges
 		readRow("changes", value, &entry, entryChangesFields)
-		if p.knowsChanged = entry.at.Before(p.before); p.knowsChanged {
-			return false
-		}
-		for i := range entry.changes {
-			mark(entry.changes[i].ROID, nil)
-		}
-		return true
+		isComplete = entry.at.Before(p.before)
+		return !isComplete && fn(decodeUint("changes", rest), entry.changes)
 	})
+	return isComplete
+}
+
+// eachMadeSince calls fn for the first versions since the instant, until it returns false.
+func (p *Past) eachMadeSince(fn func(registry.ROID, *Version) bool) {
+	goesOn := true
 	p.tx.scan(tableVersions.key(), tableVersions.key().uint(p.sure+1), func(_, value []byte) bool {
-		eachFirstVersion(value, mark)
-		return p.knowsChanged
+		eachFirstVersion(value, func(roid registry.ROID, v *Version) bool {
+			goesOn = fn(roid, v)
+			return goesOn
+		})
+		return goesOn
 	})
 }

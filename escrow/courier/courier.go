@@ -17,6 +17,7 @@ import (
 	"slices"
 	"time"
 
+	"cadastre/escrow"
 	"cadastre/escrow/icann"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
@@ -56,6 +57,8 @@ type Courier struct {
 	// Stall is how long an upload may make no progress; 0 means stallTimeout.
 	Stall time.Duration
 	Log   *slog.Logger
+
+	memory escrow.Memory
 }
 
 // Run sends deposits until ctx ends.

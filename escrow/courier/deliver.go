@@ -65,9 +65,14 @@ func (a *attempt) deliver(ctx context.Context) error {
 		if err != nil {
 			return failed(registry.ProblemRecipientKey, err)
 		}
-		if archive, err = a.Pack(ctx, a.request(), to, a.recipient.PartMB); err != nil {
+		request := a.request()
+		if a.recipient.Type == escrow.Diff { // its full deposits too
+			request.Memory = &a.memory
+		}
+		if archive, err = a.Pack(ctx, request, to, a.recipient.PartMB); err != nil {
 			return err
 		}
+		a.log.Info("deposit written", "from_changes", archive.IsFromChanges)
 		defer archive.Close()
 		if len(archive.Findings) > 0 && !a.deposit.AllRegistrars { // the code alone: texts may have personal data
 			a.log.Warn("ICANN's tests would find fault with the deposit; cadastre escrow write and verify say where", "first_code", archive.Findings[0].Code)

@@ -75,6 +75,8 @@ type run struct {
 	// goesOn has a world go on after a breach.
 	goesOn bool
 	ended  outcomes
+	// fromChanges counts the differential deposits that were made from changes, and compared.
+	fromChanges int
 }
 
 func newRun(seed uint64, level uint32) *run {
@@ -106,6 +108,7 @@ func (r *run) world(number uint64, steps int, kept *keptlog.History) (script, []
 		}
 		w.checkEverything()
 	})
+	r.fromChanges += w.jobs.fromChanges
 	return played, w.books.breaches
 }
 
@@ -154,7 +157,10 @@ func (r *run) checkSuccesses(t *testing.T, commands int) {
 			never = append(never, verb)
 		}
 	}
-	t.Logf("%8d commands in all", r.ended.total())
+	t.Logf("%8d commands in all, and %d differential deposits from changes", r.ended.total(), r.fromChanges)
+	if total := r.ended.total(); total >= max(commands, usualCommands) && r.fromChanges == 0 {
+		t.Error("no differential deposit was made from changes")
+	}
 	if total := r.ended.total(); total >= commands && (total >= manyCommands && len(never) > 0 || total >= usualCommands && len(never) > bodies().Len()/10) {
 		t.Errorf("these commands never succeeded: %s", strings.Join(never, ", "))
 	}

@@ -62,6 +62,7 @@ type world struct {
 	// watch, if it is set, sees every command with its answer.
 	watch func(*event)
 	kept  *keptlog.History
+	jobs  dayJobs
 }
 
 func must[T any](value T, err error) T {
@@ -96,7 +97,7 @@ func (w *world) hasLevel(level uint32) (has bool) {
 func (w *world) prepare(s *step) {
 	w.index, w.books.step = max(w.index, uint64(s.number)*entriesOfStep), s.number
 	if s.at.After(w.now) {
-		w.pass(s.at)
+		w.passDays(s.at)
 	} else if s.settles {
 		w.settle()
 	}

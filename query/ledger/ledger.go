@@ -1,6 +1,6 @@
 // Package ledger adds up the ledger in a node's memory, so that a page about an account reads a
-// bounded number of rows however many there are. The ledger only grows, so each row is read once
-// after a start. Nothing here is state: every node comes to the same sums by itself.
+// bounded number of rows however many there are. The ledger only grows, so each row is read once,
+// and a file keeps the sums for the next start. Nothing here is state: every node comes to the same sums by itself.
 //
 // Start with ledger.go.
 package ledger
@@ -68,8 +68,14 @@ type Account struct {
 
 // Ledger holds the accounts of all registrars. The zero value has read nothing.
 type Ledger struct {
-	mu       sync.Mutex // guards what follows
-	last     uint64
+	// File, if it is set before the first use, keeps the sums from one start to the next.
+	File string
+
+	mu   sync.Mutex // guards what follows
+	last uint64
+	// unsaved counts the rows that File lacks, of which lastRow is the last.
+	unsaved  uint64
+	lastRow  store.LedgerRow
 	accounts map[accountKey]*Account
 	// transfers are the pending ones, by the row that set the price aside.
 	transfers map[uint64]transfer
@@ -92,12 +98,13 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 	if b.accounts == nil {
 		b.accounts, b.transfers = map[accountKey]*Account{}, map[uint64]transfer{}
 		b.revenue, b.renewed, b.registered = map[revenueKey]int64{}, map[termKey]int64{}, map[termKey]int64{}
+		b.load(tx)
 	}
 	tx.LedgerAfter(b.last, func(row *store.LedgerRow) bool {
 		if limit--; limit < 0 {
 			return false
 		}
-		b.last = row.Number
+		b.last, b.lastRow, b.unsaved = row.Number, *row, b.unsaved+1
 		b.followTransfer(tx, row)
 		b.addRevenue(tx, row)
 		for _, name := range [...]store.Account{row.From, row.To} {

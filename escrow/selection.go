@@ -1,0 +1,184 @@
+package escrow
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxSelected bounds the objects that are selected in memory: what ten million names change in some
+// days. With more, all are read.
+const maxSelected = 1_000_000
+
+// selection has the domains, hosts and contacts whose deposit may differ between some midnights. All
+// others are the same at each of them, and as they are now.
+type selection struct {
+	// keys begin with domainKey, hostKey or contactKey.
+	keys map[string]bool
+	// sorted has the keys, and usedByOthers those of the hosts and contacts that a written domain uses
+	// which is not selected.
+	sorted, usedByOthers []string
+}
+
+// narrow limits the two contents of a differential deposit to the objects that may differ, and has
+// their totals begin with those of all other objects. It reports false, and leaves them whole, if
+// those totals do not follow from the memo.
+func narrow(known *memo, before, now *content) bool {
+	if known == nil || known.rules != before.rules() || known.rules != now.rules() {
+		return false
+	}
+	then, err := newContent(now.ctx, now.tx, now.request, known.watermark)
+	if err != nil {
+		return false
+	}
+	defer then.close()
+	contents := []*content{then, before, now}
+	slices.SortFunc(contents, func(a, b *content) int { return a.watermark.Compare(b.watermark) })
+	s, isBounded := selectObjects(known.timetable, slices.CompactFunc(contents, func(a, b *content) bool { return a.watermark.Equal(b.watermark) }))
+	if !isBounded {
+		return false
+	}
+	then.limit(s, newTotals())
+	for k := range kindRegistrar {
+		for range then.objects(k) { //nolint:revive // only their totals are needed
+		}
+	}
+	// The totals of then must be as they were when the memo was made. Two things change the past: what
+	// was due and is done after a freeze, and an erasure, which takes a contact's right with its evidence.
+	hasChanged := then.past.LastLateEntry() > known.applied || then.past.HasReadErased() && known.totals.notHeld[rightsToSkipReview] > 0
+	rest, isPart := known.totals.without(&then.totals)
+	if then.err != nil || hasChanged || !isPart {
+		return false
+	}
+	before.limit(s, rest.clone())
+	now.limit(s, rest)
+	now.timetable = known.timetable.without(s.keys, now.watermark)
+	return true
+}
+
+// selectObjects selects for the contents of some midnights, the earliest first. It reports false if
+// the objects are too many, or if the state does not tell which changed.
+func selectObjects(times *timetable, contents []*content) (*selection, bool) {
+	s, first, last := &selection{keys: map[string]bool{}}, contents[0], contents[len(contents)-1]
+	add := func(key string) bool {
+		s.keys[key] = true
+		return len(s.keys) <= maxSelected && last.canContinue()
+	}
+	isKnown := first.past.EachChanged(func(kind registry.ObjectKind, key string) bool {
+		switch {
+		case kind == registry.KindHost:
+			return add(hostKey + key)
+		case kind == registry.KindContact:
+			return add(contactKey + key)
+		case registry.DomainName(key).Parent() == last.tld.Name:
+			return add(domainKey + key)
+		default:
+			return last.canContinue()
+		}
+	})
+	if !isKnown {
+		return nil, false
+	}
+	for key := range times.between(first.watermark, last.watermark) {
+		if !add(key) {
+			return nil, false
+		}
+	}
+	for _, key := range slices.Collect(maps.Keys(s.keys)) {
+		if name, isDomain := strings.CutPrefix(key, domainKey); isDomain && !eachChangedUse(registry.DomainName(name), contents, add) {
+			return nil, false
+		}
+	}
+	s.sorted = slices.Sorted(maps.Keys(s.keys))
+	for _, key := range s.sorted {
+		if s.isUsedByOthers(last, key) {
+			s.usedByOthers = append(s.usedByOthers, key)
+		}
+	}
+	return s, last.err == nil
+}
+
+// eachChangedUse calls fn for the hosts and contacts that a domain uses in some of the contents and
+// not in all, and for the servers of its redirects. It reports false if fn or the context stopped it.
+func eachChangedUse(name registry.DomainName, contents []*content, fn func(key string) bool) bool {
+	usedIn := map[string]int{}
+	for _, c := range contents {
+		d, found := c.past.Domain(name)
+		if !found || !c.takesPart(d.Sponsor) {
+			continue
+		}
+		for _, key := range slices.Compact(slices.Sorted(keysUsedBy(c.shown(d)))) {
+			if d.Redirect == nil || !strings.HasPrefix(key, hostKey) {
+				usedIn[key]++
+			} else if !fn(key) { // a stand-in gives way to a host of its name
+				return false
+			}
+		}
+	}
+	for key, count := range usedIn {
+		if count < len(contents) && !fn(key) {
+			return false
+		}
+	}
+	return contents[len(contents)-1].canContinue()
+}
+
+// isUsedByOthers reports whether a written domain that is not selected uses the host or contact. Such
+// a domain has no redirect, so that it is deposited with what the indexes say it uses.
+func (s *selection) isUsedByOthers(c *content, key string) (isUsed bool) {
+	look := func(name registry.DomainName) bool {
+		if name.Parent() == c.tld.Name && !s.keys[domainKey+string(name)] {
+			d, found := c.tx.Domain(name)
+			isUsed = found && c.takesPart(d.Sponsor)
+		}
+		return !isUsed && c.canContinue()
+	}
+	if name, isHost := strings.CutPrefix(key, hostKey); isHost {
+		c.tx.EachHostUser(registry.DomainName(name), look)
+	} else if id, isContact := strings.CutPrefix(key, contactKey); isContact {
+		c.tx.EachContactUser(registry.ContactID(id), "", look)
+	}
+	return isUsed
+}
+
+// limit has the content read only the selected objects, and add them to the totals of the others.
+func (c *content) limit(s *selection, others totals) {
+	c.register, c.totals = selected{c.past, s.sorted}, others
+	for _, key := range s.usedByOthers {
+		if c.err == nil {
+			c.err = c.used.add(key)
+		}
+	}
+}
+
+// selected is a past register whose walks find only the objects with some keys, which are sorted.
+type selected struct {
+	*store.Past
+	keys []string
+}
+
+// EachDomain calls fn for the selected domains, by name, until it returns false.
+func (s selected) EachDomain(fn func(*registry.Domain) bool) {
+	eachSelected(s.keys, domainKey, s.Domain, fn)
+}
+
+// EachHost is EachDomain for hosts.
+func (s selected) EachHost(fn func(*registry.Host) bool) { eachSelected(s.keys, hostKey, s.Host, fn) }
+
+// EachContact is EachDomain for contacts.
+func (s selected) EachContact(fn func(*registry.Contact) bool) {
+	eachSelected(s.keys, contactKey, s.Contact, fn)
+}
+
+func eachSelected[Name ~string, T any](keys []string, prefix string, get func(Name) (*T, bool), fn func(*T) bool) {
+	for _, key := range keys {
+		if name, isOfKind := strings.CutPrefix(key, prefix); isOfKind {
+			if object, found := get(Name(name)); found && !fn(object) {
+				return
+			}
+		}
+	}
+}

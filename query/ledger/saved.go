@@ -1,0 +1,142 @@
+package ledger
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/gob"
+	"fmt"
+	"os"
+
+	"cadastre/internal/durable"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// SaveRows is the number of new rows that are worth a new file: a start reads so many in a second.
+	SaveRows = 100_000
+	// savedFormat changes whenever the sums do. A file of another format is passed over.
+	savedFormat = 1
+)
+
+// saved is the content of the file, which follows its SHA-256.
+type saved struct {
+	Format int
+	// Last is the number of the last row, and LastRow describes it: after a restore it may be another.
+	Last      uint64
+	LastRow   string
+	Accounts  []savedAccount
+	Transfers []savedTransfer
+	Revenue   []savedSum
+	Renewed   []savedSum
+	Created   []savedSum
+}
+
+type savedAccount struct {
+	Name     store.Account
+	Currency string
+	Account  Account
+	Marks    []savedMark
+	Rows     int
+	Kinds    uint64
+}
+
+type savedMark struct {
+	Number, Kinds uint64
+	BalanceMinor  int64
+}
+
+type savedTransfer struct {
+	Row    uint64
+	Name   registry.DomainName
+	Losing registry.RegistrarID
+}
+
+type savedSum struct {
+	Month         registry.Month
+	Currency, TLD string
+	Operation     store.LedgerKind
+	Sum           int64
+}
+
+func describe(row *store.LedgerRow) string {
+	return fmt.Sprintln(row.Index, row.At.UnixMilli(), uint64(row.Kind), row.From, row.To, row.AmountMinor, row.Currency)
+}
+
+// Save writes the sums to File, if there is one and it lacks at least so many of the rows that were read.
+func (b *Ledger) Save(minRows uint64) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.File == "" || b.unsaved < max(minRows, 1) {
+		return nil
+	}
+	b.unsaved = 0 // a disk that fails is not tried again at once
+	s := saved{Format: savedFormat, Last: b.last, LastRow: describe(&b.lastRow)}
+	for _, a := range b.accounts {
+		account := savedAccount{Name: a.name, Currency: a.currency, Account: *a, Rows: a.rows, Kinds: a.kinds}
+		for _, m := range a.marks {
+			account.Marks = append(account.Marks, savedMark{Number: m.number, Kinds: m.kinds, BalanceMinor: m.balanceMinor})
+		}
+		s.Accounts = append(s.Accounts, account)
+	}
+	for row, t := range b.transfers {
+		s.Transfers = append(s.Transfers, savedTransfer{row, t.name, t.losing})
+	}
+	for k, sum := range b.revenue {
+		s.Revenue = append(s.Revenue, savedSum{k.month, k.currency, k.tld, k.operation, sum})
+	}
+	s.Renewed, s.Created = savedTerms(b.renewed), savedTerms(b.registered)
+	var content bytes.Buffer
+	if err := gob.NewEncoder(&content).Encode(&s); err != nil {
+		return fmt.Errorf("save the sums of the ledger: %w", err)
+	}
+	sum := sha256.Sum256(content.Bytes())
+	if err := durable.WriteFile(b.File, append(sum[:], content.Bytes()...), 0o600); err != nil {
+		return fmt.Errorf("save the sums of the ledger: %w", err)
+	}
+	return nil
+}
+
+func savedTerms(counts map[termKey]int64) (all []savedSum) {
+	for k, count := range counts {
+		all = append(all, savedSum{Month: k.month, TLD: k.tld, Sum: count})
+	}
+	return all
+}
+
+// load takes the sums from File. Where that is missing, damaged or of another ledger, they begin with
+// the first row.
+func (b *Ledger) load(tx *store.ReadTx) {
+	content, err := os.ReadFile(b.File)
+	if err != nil || len(content) < sha256.Size || sha256.Sum256(content[sha256.Size:]) != [sha256.Size]byte(content) {
+		return
+	}
+	var s saved
+	if gob.NewDecoder(bytes.NewReader(content[sha256.Size:])).Decode(&s) != nil || s.Format != savedFormat {
+		return
+	}
+	if row, found := tx.LedgerRow(s.Last); !found || describe(row) != s.LastRow {
+		return
+	}
+	b.last = s.Last
+	for _, account := range s.Accounts {
+		a := &account.Account
+		a.accountKey, a.rows, a.kinds = accountKey{account.Name, account.Currency}, account.Rows, account.Kinds
+		for _, m := range account.Marks {
+			a.marks = append(a.marks, mark{m.Number, m.BalanceMinor, m.Kinds})
+		}
+		b.accounts[a.accountKey] = a
+	}
+	for _, t := range s.Transfers {
+		b.transfers[t.Row] = transfer{t.Name, t.Losing}
+	}
+	for _, r := range s.Revenue {
+		b.revenue[revenueKey{r.Month, r.Currency, r.TLD, r.Operation}] = r.Sum
+	}
+	for _, r := range s.Renewed {
+		b.renewed[termKey{r.Month, r.TLD}] = r.Sum
+	}
+	for _, r := range s.Created {
+		b.registered[termKey{r.Month, r.TLD}] = r.Sum
+	}
+}
