@@ -130,16 +130,18 @@ func (w *world) jobs() map[string]float64 {
 	jobs := map[string]float64{
 		"report of transactions, for each name": transactions / float64(len(w.names)),
 		"full deposit, for each object":         w.deposit(escrow.Full, w.now.Truncate(day), io.Discard) / w.objects(""),
-		"differential deposit, for each object": w.deposit(escrow.Diff, w.now.Truncate(day), io.Discard) / w.objects(""),
+		"first differential, for each object":   w.deposit(escrow.Diff, w.now.Truncate(day), io.Discard) / w.objects(""),
 	}
 	maps.Copy(jobs, w.jobsOfRegistrar())
+	maps.Copy(jobs, w.dailyJobs())
+	jobs["ticks of a day with retention"] = w.retentionOfADay()
 	return jobs
 }
 
 // compareJobs allows for chance: which names are due in a month, and what they went through.
 func compareJobs(t *testing.T, small, large map[string]float64, slack float64) {
 	for _, job := range slices.Sorted(maps.Keys(small)) {
-		t.Logf("rows read: %-40s %8.1f %8.1f", job, small[job], large[job])
+		t.Logf("rows read: %-45s %8.1f %8.1f", job, small[job], large[job])
 		if large[job] > slack*small[job] || small[job] == 0 {
 			t.Errorf("%s: %.1f rows have become %.1f", job, small[job], large[job])
 		}
