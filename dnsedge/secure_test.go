@@ -18,7 +18,7 @@ type oneDomain struct{ domain *registry.Domain }
 func (o oneDomain) Domain(name registry.DomainName) (*registry.Domain, bool) {
 	return o.domain, name == o.domain.Name
 }
-func (o oneDomain) Host(registry.DomainName) (*registry.Host, bool)                  { return nil, false }
+func (o oneDomain) Host(registry.DomainName) (*registry.Host, bool)                        { return nil, false }
 func (o oneDomain) EachActiveHostUser(registry.DomainName, func(registry.DomainName) bool) {}
 
 func (o oneDomain) EachActiveAttributeUser(registry.DomainName, func(registry.DomainName) bool) {}

@@ -23,11 +23,11 @@ func (v *emptyView) Domain(name registry.DomainName) (*registry.Domain, bool) {
 	d, ok := v.domains[name]
 	return d, ok
 }
-func (*emptyView) Host(registry.DomainName) (*registry.Host, bool)                       { return nil, false }
+func (*emptyView) Host(registry.DomainName) (*registry.Host, bool)                             { return nil, false }
 func (*emptyView) EachActiveHostUser(registry.DomainName, func(registry.DomainName) bool)      {}
 func (*emptyView) EachActiveAttributeUser(registry.DomainName, func(registry.DomainName) bool) {}
-func (*emptyView) Published(_, _ registry.DomainName) ([]byte, bool)                     { return nil, false }
-func (*emptyView) ChainRow(registry.DomainName, []byte) ([]byte, bool)                   { return nil, false }
+func (*emptyView) Published(_, _ registry.DomainName) ([]byte, bool)                           { return nil, false }
+func (*emptyView) ChainRow(registry.DomainName, []byte) ([]byte, bool)                         { return nil, false }
 func (*emptyView) ChainFrom(registry.DomainName, []byte) (at, row []byte, ok bool) {
 	return nil, nil, false
 }
