@@ -71,7 +71,7 @@ func (r *applier) importedOffer(o *offer, create *fsmpb.DomainCreate, c *fsmpb.D
 	if err := r.fillDomainLinks(o.tld, o.domain, create); err != nil {
 		return err
 	}
-	roid, err := r.newROID(create.GetRoid(), o.tld.Policy.ROIDSuffix)
+	roid, err := r.importedROID(create.GetRoid(), o.tld.Policy.ROIDSuffix)
 	if err != nil {
 		return err
 	}
@@ -81,6 +81,15 @@ func (r *applier) importedOffer(o *offer, create *fsmpb.DomainCreate, c *fsmpb.D
 		r.recordAgreedPrices(o.domain, &prices)
 	}
 	return nil
+}
+
+// importedROID names a domain from a zone file. Finding that a random ROID is free, and keeping its
+// first version in a row of its own, took a third of an import's time in the state machine.
+func (r *applier) importedROID(unique, suffix string) (registry.ROID, error) {
+	if r.has(registry.LevelImportPlaces) {
+		return r.objectROID("D", suffix), nil
+	}
+	return r.newROID(unique, suffix)
 }
 
 // importHosts makes the hosts below a domain that is about to be registered.

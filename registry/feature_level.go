@@ -131,6 +131,8 @@ const (
 	LevelLongPlaces uint32 = 6
 	// LevelServiceLevels records when nodes offered their services, and how long answers took.
 	LevelServiceLevels uint32 = 6
+	// LevelImportPlaces gives a domain from a zone file the ROID of its place in the log, as a create does.
+	LevelImportPlaces uint32 = 6
 )
 
 // CheckFeatureLevel says whether this program can take part in a cluster of the level.

@@ -29,7 +29,7 @@ type hotRows map[string][]byte
 // isHot says whether the table's rows are few, or some of them, and read all the time.
 func isHot(t table) bool {
 	switch t {
-	case tableMeta, tableRegistrar, tableTLD, tableBalance, tableHost, tableAddGrace, tableZoneState, tablePollQueue, tableDirtyEntry, tableBacklogCount, tableJournalSpan, tableTask, tableNameCount:
+	case tableMeta, tableRegistrar, tableTLD, tableBalance, tableHost, tableAddGrace, tableZoneState, tablePollQueue, tableDirtyEntry, tableBacklogCount, tableJournalSpan, tableTask, tableNameCount, tablePerson:
 		return true
 	}
 	return false
@@ -41,7 +41,7 @@ const appliedKey = string(rune(tableLocal)) + localApplied
 // isMissed says whether rows of the hot table are looked for though they are seldom there.
 // Names of hosts are not among them: there is no end of those that do not exist.
 func isMissed(t table) bool {
-	return t == tablePollQueue || t == tableAddGrace || t == tableMeta || t == tableTask || t == tableBacklogCount
+	return t == tablePollQueue || t == tableAddGrace || t == tableMeta || t == tableTask || t == tableBacklogCount || t == tablePerson
 }
 
 // txCache is what a transaction knows without asking the disk: its own writes, what the
