@@ -34,10 +34,7 @@ type zoneWatch struct {
 	sample     *caches.Zone
 	longestTTL uint32 // of the signatures in the sample
 	// model is nil until the stand-in keys have signed the zone.
-	model *caches.Model
-	// isNew is set until the first publications of a zone are done. They take no time, so caches
-	// have nothing of them.
-	isNew  bool
+	model  *caches.Model
 	parent parent
 	// keys has how people know each key, by its id.
 	keys map[string]*knownKey
@@ -85,7 +82,7 @@ func (r *run) startModel(z *zoneWatch) {
 	z.model = caches.New(z.sample, r.now, func(f caches.Fault) { r.findFault(z, f) })
 	r.view(func(tx *store.ReadTx) {
 		tld, _ := tx.TLD(z.name)
-		if z.isNew = len(z.sample.Owners) == 0; !z.isNew {
+		if len(z.sample.Owners) > 0 {
 			z.model.Look(r.now, policy.Propagation(tld))
 		}
 		r.beginParent(tx, z, tld)
@@ -151,7 +148,7 @@ func (r *run) published(z *zoneWatch, sampled []*fsmpb.OwnerChange) {
 		r.fail(z.sample.Put(c.GetOwner()+".", c.GetNsec3(), c.GetRrs()))
 	}
 	r.view(func(tx *store.ReadTx) {
-		if tld, found := tx.TLD(z.name); found && z.model != nil && !z.isNew {
+		if tld, found := tx.TLD(z.name); found && z.model != nil {
 			z.model.Look(r.now, policy.Propagation(tld))
 		}
 	})
@@ -170,10 +167,6 @@ func (r *run) tend(z *zoneWatch) (moved bool) {
 			r.find(date, date, calendar.KindHold, string(z.name), "the zone is held and no change is published: "+guard.Limit,
 				fmt.Sprintf("have the names renewed, raise the limits under [publication] before that day, or be there to run cadastre zone release %s", z.name))
 			commands = append(commands, &fsmpb.Command{Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: string(z.name)}}})
-		}
-		if z.isNew && len(z.sample.Owners) > 0 {
-			z.isNew = false
-			z.model.Look(r.now, policy.Propagation(tld))
 		}
 		r.listKeySteps(tx, z)
 		if !slices.Equal(z.sample.KeyTags(), z.surveyed) {

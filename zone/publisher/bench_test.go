@@ -22,8 +22,8 @@ const (
 	benchNew   = 400   // wait: what comes in 50 ms under load
 )
 
-// newBusyNode has a signed zone with new delegations that wait for their publication.
-func newBusyNode(b *testing.B) *signingNode {
+// newBusyNode has a signed zone with new delegations that wait for their publication. All have the DS records.
+func newBusyNode(b *testing.B, ds ...*fsmpb.DelegationSigner) *signingNode {
 	b.Helper()
 	n := &signingNode{node: newNode(b), keys: &fixed{set: newKeys(b, dns.ECDSAP256SHA256)}}
 	n.pub = publisher.New(n.node, n.node, n.keys, slog.New(slog.DiscardHandler))
@@ -38,23 +38,23 @@ func newBusyNode(b *testing.B) *signingNode {
 	for i := range 100 {
 		n.asRegistrar(b, &fsmpb.Command{Body: &fsmpb.Command_HostCreate{HostCreate: &fsmpb.HostCreate{Name: benchHost(i), Roid: fmt.Sprint("H", i)}}})
 	}
-	n.createMany(b, 0, benchNames)
-	n.settle(b)
-	n.createMany(b, benchNames, benchNames+benchNew)
+	n.createMany(b, 0, benchNames, ds)
+	n.settleAll(b)
+	n.createMany(b, benchNames, benchNames+benchNew, ds)
 	return n
 }
 
 func benchHost(i int) string { return fmt.Sprintf("ns%d.hoster.net", i%100) }
 
 // createMany creates domains with one or two name servers, many in an entry.
-func (n *signingNode) createMany(b *testing.B, from, to int) {
+func (n *signingNode) createMany(b *testing.B, from, to int, ds []*fsmpb.DelegationSigner) {
 	b.Helper()
 	const inEntry = 100
 	actor := &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: "reg-a"}
 	for ; from < to; from += inEntry {
 		envelope := &fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: time.Now().UnixMilli()}
 		for i := from; i < from+inEntry; i++ {
-			create := &fsmpb.DomainCreate{Name: fmt.Sprintf("name-%x.example", uint32(i)*2654435761), Roid: fmt.Sprint("D", i), NameServers: []string{benchHost(i)}}
+			create := &fsmpb.DomainCreate{Name: fmt.Sprintf("name-%x.example", uint32(i)*2654435761), Roid: fmt.Sprint("D", i), NameServers: []string{benchHost(i)}, Ds: ds}
 			if i%2 == 0 {
 				create.NameServers = append(create.NameServers, benchHost(i+1))
 			}
@@ -90,5 +90,25 @@ func BenchmarkCompute(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
+	}
+}
+
+// BenchmarkRenewal renews and applies all signatures of a zone of secure delegations, two for each.
+func BenchmarkRenewal(b *testing.B) {
+	n := newBusyNode(b, &fsmpb.DelegationSigner{KeyTag: 1, Algorithm: 13, DigestType: 2, Digest: make([]byte, 32)})
+	n.at = time.Now()
+	n.settleAll(b)
+	b.ReportAllocs()
+	for b.Loop() {
+		n.tickAfter(b, 11*day)
+		n.settleAll(b)
+	}
+}
+
+// settleAll is settle without a time limit.
+func (n *signingNode) settleAll(b *testing.B) {
+	b.Helper()
+	if err := n.pub.Settle(b.Context()); err != nil {
+		b.Fatal(err)
 	}
 }

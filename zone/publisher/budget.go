@@ -3,8 +3,9 @@ package publisher
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
+
+	"github.com/miekg/dns"
 
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -61,22 +62,17 @@ func (c *computation) renewUntil(b *budget) time.Time {
 	return c.tx.Now().Add(-min(maxRenewalDelay, policy.SignatureRefresh(c.tld)/renewalDelayShare))
 }
 
-// mayWait reports whether a sweep may take its time: the zone validates meanwhile, and no key is
-// distrusted or out of reach.
+// mayWait reports whether a sweep may take its time: the zone validates meanwhile, because a published
+// key of each algorithm has signed all of it, and no key is distrusted or out of reach.
 func (c *computation) mayWait() bool {
 	current := c.current.SignedAs
 	if !isWhole(current) || c.keys == nil || len(c.keys.Away) > 0 || dnssec.LacksSignatures(current) {
 		return false
 	}
-	_, _, _, signers := chainsOf(current)
-	shown := 0
-	for _, key := range c.keys.Published {
-		if dnssec.SignsAs(current, key) {
-			shown++
+	for _, key := range c.keys.Published { // signatures by keys that are not published do no harm
+		if !slices.ContainsFunc(c.keys.Published, func(k *dns.DNSKEY) bool { return k.Algorithm == key.Algorithm && dnssec.SignsAs(current, k) }) {
+			return false
 		}
-	}
-	if shown < len(strings.Fields(signers)) {
-		return false
 	}
 	keys := c.tx.ZoneKeys(c.tld.Name)
 	return !slices.ContainsFunc(keys, func(k registry.ZoneKey) bool {

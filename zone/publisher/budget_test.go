@@ -12,6 +12,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone/dnssec"
 )
 
 const pacedNames = 150
@@ -34,7 +35,7 @@ func newPacedNode(t *testing.T, denial registry.Denial) *signingNode {
 	return n
 }
 
-func (n *signingNode) tickAfter(t *testing.T, span time.Duration) {
+func (n *signingNode) tickAfter(t testing.TB, span time.Duration) {
 	t.Helper()
 	n.at = n.at.Add(span)
 	n.mustPropose(t, &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})
@@ -141,4 +142,30 @@ func TestRenewalCarriesOnlySignatures(t *testing.T) {
 		n.tickAfter(t, 10*day) // the first signatures have ended
 		n.validate(t)
 	}
+}
+
+// TestOldAlgorithmLeavesWithinTheBudget takes the last step of a change of algorithm: the old keys
+// have left the DNSKEY set, and now their signatures go.
+func TestOldAlgorithmLeavesWithinTheBudget(t *testing.T) {
+	const budget = 1000
+	n := newPacedNode(t, registry.DenialNSEC3)
+	old, next := n.keys.set.Zone[0], newKeys(t, dns.ED25519)
+	n.keys.set = &dnssec.KeySet{Published: next.Published, Apex: next.Apex, Zone: []dnssec.Key{old, next.Zone[0]}}
+	n.settle(t)
+	n.pub.BoundSweeps(10, 1000, 1000)
+	n.pub.Pace(budget, func() time.Time { return n.at })
+	n.keys.set = next
+	seconds := 0
+	for ; seconds < 1000; seconds += 10 {
+		n.settle(t)
+		if count, _ := n.signedBy(t, old.Record); count == 0 {
+			break
+		}
+		n.tickAfter(t, 10*time.Second)
+	}
+	// A name and its NSEC3 record have between 400 and 800 bytes; ten seconds were saved up.
+	if least, most := pacedNames*400/budget-20, pacedNames*800/budget+10; seconds < least || seconds > most {
+		t.Errorf("the old signatures left in %d s, want %d to %d", seconds, least, most)
+	}
+	n.validate(t)
 }

@@ -190,6 +190,12 @@ func (c *computation) resign(sweeps *sweeps) {
 		delete(sweeps.of, c.tld.Name)
 		return
 	}
+	if _, hasZone := c.tx.Published(c.tld.Name, c.tld.Name); !hasZone && want != "" {
+		// All of a new zone is signed with its first publication, so it never lacks its keys.
+		c.requestApex()
+		c.command.SignedAs, c.request.Announce = want, true
+		return
+	}
 	p := c.plan(want)
 	c.request.Primary, c.request.Beside, c.request.KeepOptOut = p.primary, p.beside, p.keepOptOut
 	if p.unsign {

@@ -88,7 +88,8 @@ func (s *sweep) clone() *sweep {
 // step adds the next names of the sweep to the request and says whether they are the last.
 func (s *sweep) step(c *computation, bounds *sweepBounds) (done bool) {
 	if !s.begun {
-		s.begin(c)
+		s.begun = true
+		c.requestApex()
 	}
 	if !s.owners && !s.isSorted {
 		s.gather(c, bounds)
@@ -134,9 +135,8 @@ func (s *sweep) links(c *computation, bounds *sweepBounds) (done bool) {
 	return done
 }
 
-// begin has the apex and the TLD's own name servers signed.
-func (s *sweep) begin(c *computation) {
-	s.begun = true
+// requestApex has the apex and the TLD's own name servers signed.
+func (c *computation) requestApex() {
 	c.request.Apex = true
 	for _, server := range c.tld.Policy.ApexServers {
 		if server.Name.IsBelow(c.tld.Name) {
