@@ -43,7 +43,7 @@ func narrow(known *memo, before, now *content) bool {
 	}
 	then.limit(s, newTotals())
 	for k := range kindRegistrar {
-		for range then.objects(k) { //nolint:revive // only their totals are needed
+		for range then.objects(k) { // only their totals are needed
 		}
 	}
 	// The totals of then must be as they were when the memo was made. Two things change the past: what
