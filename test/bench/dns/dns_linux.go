@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,13 +17,14 @@ import (
 
 	"github.com/miekg/dns"
 
+	"cadastre/internal/pause"
 	"cadastre/test/bench/load"
 	"cadastre/test/nameserver"
 )
 
 const (
 	clients     = "8"
-	startWait   = 3 * time.Minute // a million delegations take NSD half a minute
+	startWait   = 3 * time.Minute // for each million delegations, which take NSD half a minute
 	clockTick   = 100             // of /proc/PID/stat, fixed on Linux
 	zoneFile    = "example.zone"
 	queriesFile = "queries"
@@ -35,7 +37,7 @@ const (
 
 type settings struct {
 	delegations, runs, seconds, echoSize int
-	dir, only, serverCPU, loadCPU        string
+	dir, only, serverCPU, loadCPU, hold  string
 }
 
 // Run is the subcommand "dns"; args are its flags.
@@ -47,7 +49,8 @@ func Run(ctx context.Context, args []string) error {
 	flags.IntVar(&s.seconds, "seconds", 5, "length of a run")
 	flags.IntVar(&s.echoSize, "echo-size", 0, "octets of the echo's answers; 0: the mean of the name server's")
 	flags.StringVar(&s.dir, "dir", "", "folder of zone and questions, kept; default a temporary one")
-	flags.StringVar(&s.only, "only", "cadastre,"+publishing+",nsd,knot,echo", "servers to measure")
+	flags.StringVar(&s.only, "only", "cadastre,"+publishing+",nsd,knot,echo", "servers to measure; a path stands for another build of this program")
+	flags.StringVar(&s.hold, "hold", "", "make this file when the servers are ready, and begin the turns when it has been removed")
 	flags.StringVar(&s.serverCPU, "server-cpu", "0", "the processor of the servers")
 	flags.StringVar(&s.loadCPU, "load-cpu", "1", "the processor of the load; with that of the servers, only processor time can be compared")
 	listen := flags.String("serve", "", "be the name server on this address (used by the benchmark itself)")
@@ -94,15 +97,34 @@ func prepare(s *settings) error {
 		if _, err := os.Stat(path); err == nil {
 			continue
 		}
-		f, err := os.Create(path)
+		f, err := os.Create(path + ".part") // so that one that was cut off is not kept
 		if err != nil {
 			return err
 		}
 		if err := errors.Join(write(f), f.Close()); err != nil {
 			return fmt.Errorf("write %s: %w", path, err)
 		}
+		if err := os.Rename(f.Name(), path); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// hold makes a file and waits until it is gone, so that only the turns need a quiet machine.
+func hold(ctx context.Context, path string) error {
+	if path == "" {
+		return nil
+	}
+	fmt.Printf("the servers are ready: remove %s to begin\n", path)
+	err := os.WriteFile(path, nil, 0o600)
+	for err == nil {
+		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		err = pause.For(ctx, 100*time.Millisecond)
+	}
+	return err
 }
 
 // result is one run.
@@ -139,6 +161,9 @@ func measure(ctx context.Context, s *settings) error {
 		if srv != nil {
 			servers = append(servers, srv)
 		}
+	}
+	if err := hold(ctx, s.hold); err != nil {
+		return err
 	}
 	for range s.runs {
 		for _, srv := range servers {
@@ -183,8 +208,8 @@ func compare(servers []*server) {
 			published = srv
 		case "echo":
 			echo = srv
-		default:
-			if best == nil || srv.perSecond > best.perSecond {
+		case "nsd", "knot":
+			if best == nil || srv.perCPUSecond > best.perCPUSecond {
 				best = srv
 			}
 		}
@@ -227,7 +252,7 @@ func start(ctx context.Context, name string, s *settings) (*server, error) {
 		fmt.Printf("SKIPPED: %s is not installed\n", name)
 		return nil, nil
 	}
-	config.Name, config.Command = name, append([]string{"taskset", "-c", s.serverCPU}, config.Command...)
+	config.Name, config.Command = filepath.Base(name), append([]string{"taskset", "-c", s.serverCPU}, config.Command...)
 	client := &dns.Client{Timeout: time.Second}
 	query := new(dns.Msg).SetQuestion(domainName(0)+".", dns.TypeNS)
 	config.Ready = func(ctx context.Context, address string) error {
@@ -238,7 +263,7 @@ func start(ctx context.Context, name string, s *settings) (*server, error) {
 		return err
 	}
 	begun := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, startWait)
+	ctx, cancel := context.WithTimeout(ctx, startWait*time.Duration(max(1, s.delegations/1_000_000)))
 	defer cancel()
 	process, err := nameserver.Start(ctx, config)
 	if err != nil {
@@ -258,7 +283,7 @@ func command(name string, s *settings) (nameserver.Config, error) {
 	if err != nil {
 		return nameserver.Config{}, err
 	}
-	work, err := filepath.Abs(filepath.Join(s.dir, name))
+	work, err := filepath.Abs(filepath.Join(s.dir, filepath.Base(name)))
 	if err != nil {
 		return nameserver.Config{}, err
 	}
@@ -272,6 +297,9 @@ func command(name string, s *settings) (nameserver.Config, error) {
 		return nil
 	}
 	config := nameserver.Config{Dir: work}
+	if strings.Contains(name, "/") {
+		self, name = name, "cadastre"
+	}
 	switch name {
 	case "cadastre", publishing:
 		config.Command = []string{self, "dns", "-serve", "127.0.0.1:PORT", "-delegations", strconv.Itoa(s.delegations), "-dir", s.dir}
