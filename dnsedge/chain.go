@@ -83,9 +83,9 @@ const (
 	chainBodyHead = 2 + hashOctets // class and next
 )
 
-// link is one record of the chain; the zero value is none. It aliases a page.
+// link is one record of the chain; the zero value is none. It aliases a page, and is small enough to stay in registers.
 type link struct {
-	hash []byte
+	hash *nameHash
 	body []byte
 }
 
@@ -107,15 +107,14 @@ func (p chainPage) link(i, count int) link {
 	if i+1 < count {
 		end = int(binary.BigEndian.Uint32(offsets[chainOffset*(i+1):]))
 	}
-	return link{hash: p.hash(i), body: p[start:end:end]}
+	return link{hash: (*nameHash)(p.hash(i)), body: p[start:end:end]}
 }
 
 // search returns the last record that is not after the hash, -1 if there is none. Hashes are evenly spread, so it begins where the hash
 // should be: most of a page is never touched. skip is how many bits all hashes of the page have in common.
 func (p chainPage) search(hash *nameHash, skip, count int) (i int, match bool) {
 	key := binary.BigEndian.Uint64(hash[:])
-	guess, _ := bits.Mul64(key<<skip, uint64(count))
-	i = int(guess)
+	i = guess(hash, skip, count)
 	for i < count-1 && !p.after(i, key, hash) {
 		i++
 	}
@@ -125,7 +124,13 @@ func (p chainPage) search(hash *nameHash, skip, count int) (i int, match bool) {
 	for i >= 0 && p.after(i, key, hash) {
 		i--
 	}
-	return i, i >= 0 && bytes.Equal(p.hash(i), hash[:])
+	return i, i >= 0 && binary.BigEndian.Uint64(p.hash(i)) == key && bytes.Equal(p.hash(i), hash[:])
+}
+
+// guess returns where a hash should be among so many that begin with the same skip bits.
+func guess(hash *nameHash, skip, count int) int {
+	i, _ := bits.Mul64(binary.BigEndian.Uint64(hash[:])<<skip, uint64(count))
+	return int(i)
 }
 
 // after says whether the record is after the hash, which begins with key.
@@ -143,15 +148,6 @@ func (d *chainDir) bits() int { return chainDirBits + bits.Len(uint(len(d.pages)
 // page tells which page of a directory a hash belongs to.
 func (d *chainDir) page(hash *nameHash) int {
 	return int(binary.BigEndian.Uint64(hash[:]) << chainDirBits >> (64 - bits.Len(uint(len(d.pages)-1))))
-}
-
-// page returns the page that a hash belongs to.
-func (c *chain) page(hash *nameHash) chainPage {
-	d := c.dirs[chainDirOf(hash)]
-	if d == nil {
-		return nil
-	}
-	return d.pages[d.page(hash)]
 }
 
 func chainDirOf(hash *nameHash) int {

@@ -262,7 +262,7 @@ func (p chainPage) merge(dst, changes []chainChange) []chainChange {
 		}
 		if order < 0 {
 			l := p.link(i, count)
-			dst = append(dst, chainChange{hash: nameHash(l.hash), body: l.body})
+			dst = append(dst, chainChange{hash: *l.hash, body: l.body})
 			i++
 			continue
 		}

@@ -3,12 +3,14 @@ package dnsedge
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"cadastre/internal/dnswire"
 )
 
 const (
-	base32HexDigits = "0123456789abcdefghijklmnopqrstuv"
+	// eachOctet times a value has it in each octet of a word.
+	eachOctet       = 0x01010101_01010101
 	hashLabelOctets = 32 // a hash in base32hex
 	// maxLinks bounds the NSEC3 records of a proof: closest encloser, next closer name, wildcard.
 	maxLinks = 3
@@ -84,53 +86,50 @@ func (m *message) nsec3(l link) bool {
 	}
 	k := m.zone.chain.class(l)
 	at := len(m.out)
-	m.out = append(m.out, hashLabelOctets)
-	m.out = appendHash(m.out, l.hash)
+	m.out = appendHash(append(m.out, hashLabelOctets), l.hash[:])
 	m.pointer(m.apexOff)
-	m.fixed(typeNSEC3, k.ttl, len(k.head)+hashOctets+len(k.tail))
-	m.out = k.rdata(m.out, l)
-	m.counts[authority]++
+	m.out = k.rdata(appendFixed(m.out, typeNSEC3, k.ttl, len(k.head)+hashOctets+len(k.tail)), l)
 	sigs := l.body[chainBodyHead:]
 	for i := range k.sigs {
 		s := &k.sigs[i]
 		// An owner past the reach of a pointer cannot be: proofs stand near the start of a message.
 		m.pointer(at)
-		m.fixed(typeRRSIG, s.ttl, sigHead+len(m.zone.apex)+s.bytes)
-		m.out = append(m.out, s.head[:]...)
-		m.out = append(m.out, sigs[:sigTimes]...)
-		m.out = append(m.out, s.tag[:]...)
-		m.out = append(m.out, m.zone.apex...)
-		m.out = append(m.out, sigs[sigTimes:sigTimes+s.bytes]...)
-		sigs = sigs[sigTimes+s.bytes:]
-		m.counts[authority]++
+		out := appendFixed(m.out, typeRRSIG, s.ttl, sigHead+len(m.zone.apex)+s.bytes)
+		out = binary.BigEndian.AppendUint64(out, binary.BigEndian.Uint64(s.head[:]))
+		out = binary.BigEndian.AppendUint64(out, binary.BigEndian.Uint64(sigs)) // the two times
+		out = append(append(out, s.tag[0], s.tag[1]), m.zone.apex...)
+		m.out, sigs = append(out, sigs[sigTimes:sigTimes+s.bytes]...), sigs[sigTimes+s.bytes:]
 	}
+	m.counts[authority] += uint16(1 + len(k.sigs))
 	return len(m.out) <= m.limit
 }
 
-// noted says whether a record of the chain is in the message and notes that it will be.
+// noted says whether a record of the chain is in the message and notes that it will be. All records
+// of a message are of one version of the chain, so that their places tell them apart.
 func (m *message) noted(l link) bool {
-	for _, hash := range m.links[:m.nlinks] {
-		if bytes.Equal(hash, l.hash) {
-			return true
-		}
+	if slices.Contains(m.links[:m.nlinks], l.hash) {
+		return true
 	}
 	m.links[m.nlinks] = l.hash
 	m.nlinks++
 	return false
 }
 
-// fixed appends what stands between owner and RDATA.
-func (m *message) fixed(rtype uint16, ttl uint32, rdlen int) {
-	m.out = append(m.out, byte(rtype>>8), byte(rtype), 0, byte(classIN),
-		byte(ttl>>24), byte(ttl>>16), byte(ttl>>8), byte(ttl), byte(rdlen>>8), byte(rdlen))
+// appendFixed appends what stands between owner and RDATA.
+func appendFixed(dst []byte, rtype uint16, ttl uint32, rdlen int) []byte {
+	dst = binary.BigEndian.AppendUint64(dst, uint64(rtype)<<48|uint64(classIN)<<32|uint64(ttl))
+	return binary.BigEndian.AppendUint16(dst, uint16(rdlen))
 }
 
 // appendHash appends a hash in lower-case base32hex: five octets make eight digits.
 func appendHash(dst, hash []byte) []byte {
 	for ; len(hash) >= 5; hash = hash[5:] {
 		v := uint64(hash[0])<<32 | uint64(binary.BigEndian.Uint32(hash[1:]))
-		dst = append(dst, base32HexDigits[v>>35&31], base32HexDigits[v>>30&31], base32HexDigits[v>>25&31], base32HexDigits[v>>20&31],
-			base32HexDigits[v>>15&31], base32HexDigits[v>>10&31], base32HexDigits[v>>5&31], base32HexDigits[v&31])
+		v = v>>20<<32 | v&0xFFFFF // spread until each digit has an octet
+		v = v&0x000FFC00_000FFC00<<6 | v&0x000003FF_000003FF
+		v = v&0x03E003E0_03E003E0<<3 | v&0x001F001F_001F001F
+		isLetter := (v + (0x80-10)*eachOctet) >> 7 & eachOctet
+		dst = binary.BigEndian.AppendUint64(dst, v+'0'*eachOctet+('a'-'0'-10)*isLetter)
 	}
 	return dst
 }

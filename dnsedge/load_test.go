@@ -142,8 +142,8 @@ func TestPartsAndGroups(t *testing.T) {
 func linksOf(z *Zone) map[string]string {
 	links := make(map[string]string)
 	z.chain.all(func(l link) bool {
-		found, match := z.chain.find((*nameHash)(l.hash))
-		links[string(l.hash)] = fmt.Sprint(match, z.chain.class(found).ttl, z.chain.class(found).rdata(nil, found))
+		found, match := z.chain.find(l.hash)
+		links[string(l.hash[:])] = fmt.Sprint(match, z.chain.class(found).ttl, z.chain.class(found).rdata(nil, found))
 		return true
 	})
 	return links

@@ -1,5 +1,9 @@
 package dnsedge
 
+import "encoding/binary"
+
+const cacheLine = 64 // octets, on most processors
+
 // lookahead is a query with the place of its answer in the zone. The steps that find it are taken for all queries of a
 // batch in turn: what they read lies anywhere in memory, and the processor then waits for many queries at once.
 type lookahead struct {
@@ -18,6 +22,7 @@ type place struct {
 	tag           uint16
 	page          page
 	hash          nameHash
+	dir           *chainDir
 	hashes        chainPage
 	found
 
@@ -61,24 +66,45 @@ func (a *lookahead) read(query []byte, view *View) {
 	}
 }
 
-// locate finds the pages.
+// locate finds the page of the name and the directory of its hash.
 func (a *lookahead) locate() {
 	if a.keyEnd == 0 {
 		return
 	}
 	a.page = a.zone.names.page(a.bucket)
 	if a.hashed {
-		a.hashes = a.zone.chain.page(&a.hash)
+		a.dir = a.zone.chain.dirs[chainDirOf(&a.hash)]
 	}
 }
 
-// touch reads where the search in the pages will begin.
+// touch reads the tags and offsets of the name's page, and finds the page of its hash.
 func (a *lookahead) touch() {
-	if len(a.page) > 0 {
-		a.warm += a.page[0]
+	if n := len(a.page); n > 0 {
+		a.warm += a.page[0] + a.page[min(n-1, pageHead+(pageTag+pageOffset)*nodesPerPage)]
 	}
+	if a.dir != nil {
+		a.hashes = a.dir.pages[a.dir.page(&a.hash)]
+	}
+}
+
+// approach reads the node that has the name's tag, and the start of the page of its hash. Nothing
+// here depends on what it reads, so the processor does not wait for it.
+func (a *lookahead) approach() {
 	if len(a.hashes) > 0 {
-		a.warm += a.hashes[0] + a.hashes[min(len(a.hashes)-1, chainPageHead+hashOctets*chainPageMean/2)]
+		a.warm += a.hashes[0]
+	}
+	count := a.page.count()
+	if i := a.page.tagged(a.tag, 0, count); i < count {
+		at := int(binary.BigEndian.Uint32(a.page[pageHead+pageTag*count+pageOffset*i:]))
+		a.warm += a.page[at] + a.page[min(len(a.page)-1, at+cacheLine)]
+	}
+}
+
+// aim reads where the search among the hashes will begin.
+func (a *lookahead) aim() {
+	if count := a.hashes.count(); count > 0 {
+		i := guess(&a.hash, a.dir.bits(), count)
+		a.warm += a.hashes[chainPageHead+hashOctets*max(0, i-1)] + a.hashes[chainPageHead+hashOctets*(i+1)] + a.hashes[chainPageHead+hashOctets*count+chainOffset*i]
 	}
 }
 
@@ -99,7 +125,7 @@ func (a *lookahead) fetch() {
 		a.warm += a.node.rrs[0] + a.node.rrs[n-1]
 	}
 	if n := len(a.link.body); n > 0 {
-		a.warm += a.link.body[0] + a.link.body[n-1]
+		a.warm += a.link.body[0] + a.link.body[n/2] + a.link.body[n-1]
 	}
 }
 
@@ -110,6 +136,12 @@ func lookAhead(batch []lookahead) {
 	}
 	for i := range batch {
 		batch[i].touch()
+	}
+	for i := range batch {
+		batch[i].approach()
+	}
+	for i := range batch {
+		batch[i].aim()
 	}
 	for i := range batch {
 		batch[i].find()

@@ -34,6 +34,7 @@ type message struct {
 	counts  [3]uint16
 	n       int // targets in use
 	targets [maxTargets]target
+	sizes   uint64 // has the bit size%64 of each target, so that most names need no search
 
 	// Set once the zone is known.
 	zone      *Zone
@@ -43,7 +44,7 @@ type message struct {
 	dnssec    bool // signatures and proofs are wanted and there
 	found     found
 	nlinks    int // NSEC3 records in use
-	links     [maxLinks][]byte
+	links     [maxLinks]*nameHash
 	trace     *[]int // if not nil, notes where compression pointers are
 }
 
@@ -68,6 +69,7 @@ func (m *message) addTarget(off, size int) {
 	if m.n < maxTargets && off <= maxPointer && size > 1 {
 		m.targets[m.n] = target{uint16(off), uint8(size)}
 		m.n++
+		m.sizes |= 1 << (size & 63)
 	}
 }
 
@@ -82,7 +84,7 @@ func (m *message) addQuestion(q *question) {
 // name appends a lower-case uncompressed wire name, its longest known suffix as a pointer.
 func (m *message) name(wire []byte) {
 	for len(wire) > 1 {
-		for i := range m.n {
+		for i := 0; m.sizes&(1<<(len(wire)&63)) != 0 && i < m.n; i++ {
 			if t := m.targets[i]; int(t.size) == len(wire) && m.sameName(int(t.off), wire) {
 				m.pointer(int(t.off))
 				return
@@ -105,7 +107,7 @@ func (m *message) sameName(off int, wire []byte) bool {
 			continue
 		}
 		n := 1 + int(c)
-		if n > len(wire) || !dnswire.EqualFold(m.out[off:off+n], wire[:n]) {
+		if n > len(wire) || c != wire[0] || string(m.out[off:off+n]) != string(wire[:n]) && !dnswire.EqualFold(m.out[off:off+n], wire[:n]) {
 			return false
 		}
 		if c == 0 {
@@ -171,11 +173,8 @@ func (m *message) sigs(s section, ownerOff int, ownerName []byte, rrs records, r
 // record appends one record; when it returns false, the end of the message is undefined.
 func (m *message) record(s section, ownerOff int, ownerName []byte, rtype uint16, ttl uint32, rdata []byte) bool {
 	m.owner(ownerOff, ownerName)
-	m.out = binary.BigEndian.AppendUint16(m.out, rtype)
-	m.out = binary.BigEndian.AppendUint16(m.out, classIN)
-	m.out = binary.BigEndian.AppendUint32(m.out, ttl)
-	at := len(m.out)
-	m.out = append(m.out, 0, 0)
+	m.out = appendFixed(m.out, rtype, ttl, 0)
+	at := len(m.out) - 2
 	switch rtype { // RFC 3597 section 4: only types of RFC 1035 may be compressed
 	case typeNS, typeCNAME:
 		m.name(rdata)

@@ -3,6 +3,7 @@ package dnsedge
 import (
 	"bytes"
 	"encoding/binary"
+	"math/bits"
 )
 
 // A page is an immutable, pointer-free block with the nodes of one hash bucket:
@@ -70,13 +71,24 @@ func (p page) tag(i int) uint16 {
 	return binary.BigEndian.Uint16(p[pageHead+pageTag*i:])
 }
 
+// tagged returns the first node from the i-th on that has the tag; count or more if there is none. It
+// compares four tags at a time. The offsets that follow the tags are there for the last few.
+func (p page) tagged(tag uint16, i, count int) int {
+	const eachTag = 0x0001_0001_0001_0001
+	wanted := uint64(bits.ReverseBytes16(tag)) * eachTag
+	for ; i < count; i += 4 {
+		v := binary.LittleEndian.Uint64(p[pageHead+pageTag*i:]) ^ wanted
+		if zeros := (v - eachTag) &^ v & (0x8000 * eachTag); zeros != 0 {
+			return i + bits.TrailingZeros64(zeros)/16
+		}
+	}
+	return count
+}
+
 // find looks the key up.
 func (p page) find(tag uint16, key []byte) (node, bool) {
 	count := p.count()
-	for i := range count {
-		if p.tag(i) != tag {
-			continue
-		}
+	for i := p.tagged(tag, 0, count); i < count; i = p.tagged(tag, i+1, count) {
 		if k, n := p.entry(i, count); string(k) == string(key) {
 			return n, true
 		}

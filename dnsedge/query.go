@@ -28,8 +28,8 @@ const (
 
 // question is what the parser finds in a query.
 type question struct {
-	name   [dnswire.MaxNameOctets]byte // lower-case wire name
-	labels [dnswire.MaxLabels]uint8    // offset of each label in name
+	name   [dnswire.MaxNameOctets + 1]byte // lower-case wire name, in whole words
+	labels [dnswire.MaxLabels]uint8        // offset of each label in name
 	asked
 }
 
@@ -90,7 +90,6 @@ func (q *question) parseQuestion(query []byte) bool {
 		c := int(query[off])
 		at := off - headerOctets
 		if c == 0 {
-			q.name[at] = 0 // where an earlier question may have left something
 			q.nameLen = at + 1
 			break
 		}
@@ -100,12 +99,9 @@ func (q *question) parseQuestion(query []byte) bool {
 		}
 		q.labels[q.nlabels] = uint8(at)
 		q.nlabels++
-		q.name[at] = byte(c)
-		for i := 1; i <= c; i++ {
-			q.name[at+i] = dnswire.Lower(query[off+i])
-		}
 		off += 1 + c
 	}
+	q.copyName(query[headerOctets:])
 	off++
 	if len(query)-off < 4 {
 		return false
@@ -113,6 +109,20 @@ func (q *question) parseQuestion(query []byte) bool {
 	q.qtype, q.qclass = binary.BigEndian.Uint16(query[off:]), binary.BigEndian.Uint16(query[off+2:])
 	q.end = off + 4
 	return true
+}
+
+// copyName takes the name from the start of b, eight octets at a time while b has them. No length of a label looks like a letter.
+func (q *question) copyName(b []byte) {
+	at := 0
+	for ; at < q.nameLen && at+8 <= len(b); at += 8 {
+		v := binary.LittleEndian.Uint64(b[at:])
+		low := v & (0x7F * eachOctet)
+		isUpper := (low + (0x80-'A')*eachOctet) &^ (low + (0x7F-'Z')*eachOctet) &^ v & (0x80 * eachOctet)
+		binary.LittleEndian.PutUint64(q.name[at:], v|isUpper>>2)
+	}
+	for ; at < q.nameLen; at++ {
+		q.name[at] = dnswire.Lower(b[at])
+	}
 }
 
 // parseRecord steps over one record after the question and takes note of an OPT in the additional section.

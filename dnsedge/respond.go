@@ -51,7 +51,6 @@ func (r *Responder) respond(dst, query []byte, view *View, from *Client) ([]byte
 	var a lookahead
 	a.read(query, view)
 	a.locate()
-	a.touch()
 	a.find()
 	reply, o := r.reply(dst, query, view, from, &a)
 	return reply, o, a.zone.countsAs()

@@ -173,22 +173,22 @@ func TestChain(t *testing.T) {
 	var last nameHash
 	seen := 0
 	c.all(func(l link) bool {
-		if seen > 0 && string(last[:]) >= string(l.hash) {
+		if seen > 0 && string(last[:]) >= string(l.hash[:]) {
 			t.Fatal("out of order")
 		}
 		if seen > 0 && l.hash[19] > 0 {
-			gap := nameHash(l.hash)
+			gap := *l.hash
 			gap[19]--
-			if before, match := c.find(&gap); match != (gap == last) || string(before.hash) != string(last[:]) {
+			if before, match := c.find(&gap); match != (gap == last) || string(before.hash[:]) != string(last[:]) {
 				t.Fatalf("before %x: %x", l.hash, before.hash)
 			}
 		}
-		last = nameHash(l.hash)
+		last = *l.hash
 		seen++
 		return true
 	})
 	var zero nameHash
-	if l, _ := c.find(&zero); seen != n || string(l.hash) != string(last[:]) {
+	if l, _ := c.find(&zero); seen != n || string(l.hash[:]) != string(last[:]) {
 		t.Errorf("%d records; before the first is %x, want the last", seen, l.hash)
 	}
 	x := newChainTxn(c)
@@ -198,10 +198,10 @@ func TestChain(t *testing.T) {
 		}
 	}
 	small := x.commit()
-	if l, match := small.find(&hashes[0]); small.records != 1 || !match || string(l.hash) != string(hashes[0][:]) {
+	if l, match := small.find(&hashes[0]); small.records != 1 || !match || string(l.hash[:]) != string(hashes[0][:]) {
 		t.Errorf("%d records", small.records)
 	}
-	if l, match := small.find(&hashes[1]); match || string(l.hash) != string(hashes[0][:]) {
+	if l, match := small.find(&hashes[1]); match || string(l.hash[:]) != string(hashes[0][:]) {
 		t.Error("the one record covers all")
 	}
 	if c.records != n {
