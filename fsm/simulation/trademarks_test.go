@@ -140,7 +140,8 @@ func (w *world) checkReports(tx *store.ReadTx) {
 		if roid := registry.ROID(e.Data.ROID); strings.HasPrefix(e.Type, "domain.") && !isSeen[roid] {
 			isSeen[roid] = true
 			tx.History(roid, func(v *store.Version) bool {
-				isRegistered := !v.Deleted && v.Domain().Trademark != nil && !v.Domain().Statuses.Has(registry.StatusPendingCreate)
+				// A request that ends ungranted with hosts below it goes straight to its purge.
+				isRegistered := !v.Deleted && v.Domain().Trademark != nil && !v.Domain().Statuses.Has(registry.StatusPendingCreate) && v.Domain().Phase == registry.PhaseNone
 				if isRegistered {
 					registered++
 				}
