@@ -174,6 +174,7 @@ func (r *applier) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, 
 	next.Statuses = domain.Statuses.With(registry.StatusPendingDelete)
 	if r.has(registry.LevelRequestLife) {
 		next.Statuses, next.ExpiryWaits = next.Statuses.Without(registry.StatusPendingCreate), false
+		next.EndedUngranted = isUngranted(domain)
 	}
 	next.Phase = registry.PhaseRedemption
 	next.PhaseEndsAt = policy.AddDays(at, tld.Policy.RedemptionDays)

@@ -130,7 +130,7 @@ func (r *applier) repairRequest(d *registry.Domain) {
 	case d.Pending.Need == registry.NeedCreate && isDeleted: // nobody paid for it, so it cannot be restored
 		old := r.closeRequest(d, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
 		next := *old
-		next.Statuses = old.Statuses.Without(registry.StatusPendingCreate)
+		next.Statuses, next.EndedUngranted = old.Statuses.Without(registry.StatusPendingCreate), true
 		r.putDomain(old, &next)
 		r.purgeSoon(d.Name)
 	case d.Pending.Need == registry.NeedCreate && requester != d.Sponsor:

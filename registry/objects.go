@@ -143,6 +143,9 @@ type Domain struct {
 	// ExpiryWaits says that the term, or the grace after it, ended while a transfer was pending
 	// or a case locked the domain. The end of that decides what becomes of the domain.
 	ExpiryWaits bool
+	// EndedUngranted marks a request for the name that has ended, while the hosts below it are being removed.
+	// It is then pendingDelete, which cannot stand beside pendingCreate.
+	EndedUngranted bool
 	// PausedAt is since when a lock keeps the domain's periods from running; zero if none does.
 	PausedAt time.Time
 	// PeriodsAsOf is up to when the periods have been extended by the time of freezes. No later
@@ -560,4 +563,9 @@ func (d *Domain) NextDueAt() time.Time {
 		return d.Transfer.ActAt
 	}
 	return end
+}
+
+// WasRegistered reports whether the name was ever more than a request that waits for staff.
+func (d *Domain) WasRegistered() bool {
+	return !d.Statuses.Has(StatusPendingCreate) && !d.EndedUngranted
 }

@@ -14,7 +14,7 @@ func removedNamesKey(month registry.Month) key { return tableRemovedNames.key().
 
 // countRemoval leaves out a name that was only requested.
 func (tx *Tx) countRemoval(d *registry.Domain) {
-	if tx.FeatureLevel() >= registry.LevelRemovedNames && !d.Statuses.Has(registry.StatusPendingCreate) {
+	if tx.FeatureLevel() >= registry.LevelRemovedNames && d.WasRegistered() {
 		tx.count(removedNamesKey(registry.MonthOf(tx.Now())).tail(string(d.TLD)), 1)
 	}
 }
@@ -66,7 +66,7 @@ func (c *counterCheck) removedNames() {
 		c.tx.VersionsBack(registry.ROID(roid), decodeUint("ended name", rest[:8])+1, 0, func(v *Version) bool {
 			if v.Deleted {
 				end = v
-			} else if d := v.Domain(); end != nil && registry.MonthOf(end.At) >= first && !d.Statuses.Has(registry.StatusPendingCreate) {
+			} else if d := v.Domain(); end != nil && registry.MonthOf(end.At) >= first && d.WasRegistered() {
 				actual[string(removedNamesKey(registry.MonthOf(end.At)).tail(string(d.TLD)))]++
 			}
 			return v.Deleted

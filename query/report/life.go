@@ -91,7 +91,7 @@ func (f *follower) change(at time.Time, old, next *registry.Domain) {
 		return true
 	})
 	switch {
-	case old.Statuses.Has(registry.StatusPendingCreate):
+	case !old.WasRegistered():
 	case next == nil && f.isDeletedInAddGrace:
 		f.count(at, old.Sponsor, deletedGrace)
 	case next == nil:
