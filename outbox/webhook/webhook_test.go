@@ -89,7 +89,7 @@ func (w *world) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	w.mu.Unlock()
 	if status == 0 {
 		<-r.Context().Done()
-		return
+		panic(http.ErrAbortHandler) // a return would answer 200, which a client that is closing can still read
 	}
 	out.Header().Set("Location", "/redirected")
 	out.WriteHeader(status)

@@ -93,7 +93,7 @@ func (r *Receiver) receive(_ http.ResponseWriter, request *http.Request) {
 	body, err := io.ReadAll(request.Body)
 	if err != nil || name == Hanging {
 		<-request.Context().Done()
-		return
+		panic(http.ErrAbortHandler) // a return would answer 200, which a client that is closing can still read
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
