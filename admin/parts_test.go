@@ -183,9 +183,9 @@ func answersOf(t *testing.T, conn *grpc.ClientConn, m protoreflect.MethodDescrip
 	method := fmt.Sprintf("/%s/%s", m.Parent().FullName(), m.Name())
 	if !m.IsStreamingServer() {
 		answer := dynamicpb.NewMessage(m.Output())
-		return append(answers, answer), conn.Invoke(clustertest.Context(t), method, request, answer)
+		return append(answers, answer), conn.Invoke(t.Context(), method, request, answer)
 	}
-	stream, err := conn.NewStream(clustertest.Context(t), &grpc.StreamDesc{ServerStreams: true}, method)
+	stream, err := conn.NewStream(t.Context(), &grpc.StreamDesc{ServerStreams: true}, method)
 	if err != nil {
 		return nil, err
 	}

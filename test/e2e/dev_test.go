@@ -26,7 +26,7 @@ import (
 func waitReferral(t *testing.T, c *devtest.Cluster, node, domain string) {
 	t.Helper()
 	address := c.Node(node).DNS
-	c.Eventually(10*time.Second, "a referral for "+domain+" by "+node, func() error {
+	c.Eventually(catchUpTime, "a referral for "+domain+" by "+node, func() error {
 		answer, err := devcmd.QueryDNS(context.Background(), address, domain, dns.TypeNS)
 		if err != nil {
 			return err
@@ -55,7 +55,7 @@ func members(t *testing.T, c *devtest.Cluster) membersAnswer {
 // requireSameState waits until all nodes stand at one index with one state hash.
 func requireSameState(t *testing.T, c *devtest.Cluster, nodes int) {
 	t.Helper()
-	c.Eventually(10*time.Second, "one state on all nodes", func() error {
+	c.Eventually(catchUpTime, "one state on all nodes", func() error {
 		answer := members(t, c)
 		if len(answer.Members) != nodes {
 			t.Fatalf("%d members, want %d", len(answer.Members), nodes)
@@ -76,7 +76,7 @@ func requireSameState(t *testing.T, c *devtest.Cluster, nodes int) {
 func requireGone(t *testing.T, c *devtest.Cluster, info *devcluster.Info) {
 	t.Helper()
 	for _, n := range info.Nodes {
-		c.Eventually(10*time.Second, "the end of "+n.ID, func() error {
+		c.Eventually(catchUpTime, "the end of "+n.ID, func() error {
 			if syscall.Kill(n.PID, 0) == nil {
 				return fmt.Errorf("process %d runs", n.PID)
 			}
@@ -100,7 +100,7 @@ func TestDevKillStartAndResume(t *testing.T) {
 
 	// A killed node stays down and is reported; the others go on.
 	c.KillNode("n1")
-	c.Eventually(5*time.Second, "the report", func() error {
+	c.Eventually(catchUpTime, "the report", func() error {
 		if !strings.Contains(c.Output(), "n1 ended") {
 			return errors.New(c.Output())
 		}
@@ -252,7 +252,7 @@ func TestDevJoinAndRemove(t *testing.T) {
 	go func() {
 		ended <- rootcmd.Run(ctx, []string{"server", "-config", n7}, strings.NewReader(""), &stderr, &stderr)
 	}()
-	c.Eventually(10*time.Second, "DNS of n7", func() error {
+	c.Eventually(catchUpTime, "DNS of n7", func() error {
 		answer, err := devcmd.QueryDNS(t.Context(), fmt.Sprintf("127.0.0.1:%d", base+2), "example", dns.TypeSOA)
 		if err == nil && len(answer.Answer) == 0 {
 			err = fmt.Errorf("answer: %v", answer)
@@ -287,7 +287,7 @@ func TestStoryDevRemovedNodes(t *testing.T) {
 	if out := c.MustCLI("cluster", "remove", "n5"); !strings.Contains(out, "could not be told") {
 		t.Errorf("removal of a dead node: %s", out)
 	}
-	c.Eventually(10*time.Second, "dev.json without n4", func() error {
+	c.Eventually(catchUpTime, "dev.json without n4", func() error {
 		for _, n := range c.Info().Nodes {
 			if n.ID == "n4" {
 				return errors.New("it is still there")
