@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // setPolicy changes settings of a part through the form.
@@ -50,6 +51,14 @@ func TestPagesOfOperations(t *testing.T) {
 	}
 }
 
+// TestLoneNodeIsTheHeadline runs at today's date. At the fixed one of other sites, the signatures will
+// one day have expired by the machine's clock, which is then the headline.
+func TestLoneNodeIsTheHeadline(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1, "--clock", time.Now().UTC().Format(time.RFC3339))
+	s.as(t, "auditor").get("/cluster").is(200).has("This node is alone")
+}
+
 // testCheckPage checks what the tests before it have made.
 func testCheckPage(t *testing.T, s *site) {
 	s.as(t, "auditor").get("/cluster/check").is(403)
@@ -59,7 +68,7 @@ func testCheckPage(t *testing.T, s *site) {
 
 func testOperationRights(t *testing.T, s *site) {
 	auditor, scoped, manager := s.as(t, "auditor"), s.as(t, "scoped"), s.as(t, "manager-a")
-	auditor.get("/cluster").is(200).has("This node is alone", "n1 started", "This needs the keeper role").lacks("/cluster/admit", "/certificate", "NaN")
+	auditor.get("/cluster").is(200).has("n1 started", "This needs the keeper role").lacks("/cluster/admit", "/certificate", "NaN")
 	for _, path := range []string{"/cluster", "/cluster/figures", "/cluster/events.csv", "/cluster/nodes/n1", "/tokens.json"} {
 		auditor.get(path).is(200)
 		scoped.get(path).is(403)
