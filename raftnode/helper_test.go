@@ -34,7 +34,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // testTimeouts are short so that failovers are quick, and long enough for the race
 // detector on a busy machine.
-var testTimeouts = Timeouts{Heartbeat: 600 * time.Millisecond, Election: 600 * time.Millisecond, LeaderLease: 400 * time.Millisecond}
+var testTimeouts = Timeouts{Heartbeat: 600 * time.Millisecond, Election: 600 * time.Millisecond, LeaderLease: 600 * time.Millisecond}
 
 // patience is how long tests wait for something that must happen.
 const patience = 40 * time.Second
@@ -238,10 +238,28 @@ func (c *cluster) voters(count int) {
 	for i := 2; i <= count; i++ {
 		n := c.add(fmt.Sprintf("n%d", i))
 		n.start(c.t)
-		if err := first.node.AddVoter(testContext(c.t), n.id, n.address); err != nil {
-			c.t.Fatal(err)
+		eventually(c.t, n.id+" votes", func() error {
+			if err := c.returnLeadership(first); err != nil {
+				return err
+			}
+			return first.node.AddVoter(testContext(c.t), n.id, n.address)
+		})
+	}
+	eventually(c.t, "the first node leads the others", func() error { return c.returnLeadership(first) })
+}
+
+// returnLeadership fails unless the node leads, and then asks whoever does to hand over. On a busy
+// machine the leader's lease can end before a new voter has answered.
+func (c *cluster) returnLeadership(to *testNode) error {
+	if to.node.IsLeader() {
+		return nil
+	}
+	for _, n := range c.nodes {
+		if node := n.running(); n != to && node != nil && node.IsLeader() {
+			return errors.Join(errors.New(n.id+" leads"), node.TransferLeadership(testContext(c.t), to.id))
 		}
 	}
+	return errors.New("nobody leads")
 }
 
 // leader waits for a node that leads and is known as leader by a majority.
