@@ -142,7 +142,7 @@ func serverOfAnother(objects Objects, tld *registry.TLD, owner registry.DomainNa
 // registry needs them. Only that domain can give any.
 func attributeAddresses(objects Objects, tld *registry.TLD, owner registry.DomainName) []dns.RR {
 	above, found := objects.Domain(owner.AncestorWithLabels(tld.Name.Labels() + 1))
-	if !found || above.Statuses.Has(registry.StatusPendingCreate) { // nobody has agreed to it yet
+	if !found || !above.WasRegistered() { // nobody has agreed to it
 		return nil
 	}
 	at := slices.IndexFunc(above.HostAttributes, func(a registry.HostAttribute) bool { return a.Name == owner })
