@@ -104,9 +104,10 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 		if limit--; limit < 0 {
 			return false
 		}
-		b.last, b.lastRow, b.unsaved = row.Number, *row, b.unsaved+1
+		// These two read the state. If that fails, the row must not count as read, or the file would lack it for ever.
 		b.followTransfer(tx, row)
 		b.addRevenue(tx, row)
+		b.last, b.lastRow, b.unsaved = row.Number, *row, b.unsaved+1
 		for _, name := range [...]store.Account{row.From, row.To} {
 			if _, isRegistrar := name.Registrar(); !isRegistrar {
 				continue
