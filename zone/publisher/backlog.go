@@ -33,6 +33,9 @@ type backlog struct {
 	next registry.DomainName
 	// low and high are the range of hashes that is gathered or published.
 	low, high uint64
+	// ahead counts the names that the walk has seen beyond the range. Those that have come before it
+	// meanwhile wait for the next round: if they counted too, the ranges would shrink without end.
+	ahead uint64
 	// places has for each name the first four bytes of its hash, then its offset in names, where it follows its length.
 	places []uint64
 	names  []byte
@@ -97,9 +100,12 @@ func (b *backlog) peekLeftOut(c *computation, limit int) (owners []registry.Doma
 
 // gather looks at the next names and, at the end of the backlog, sorts those of the range.
 func (b *backlog) gather(c *computation, maxNames int) {
-	if b.next == "" { // what waits lies from low on, evenly spread
-		ranges := c.tx.CountBacklog(c.tld.Name)/uint64(maxNames-maxNames/16) + 1
-		b.high = b.low + (hashSpace-b.low+ranges-1)/ranges
+	if b.next == "" {
+		if b.low == 0 {
+			b.ahead = c.tx.CountBacklog(c.tld.Name)
+		}
+		ranges := b.ahead/uint64(maxNames-maxNames/16) + 1 // hashes are evenly spread
+		b.high, b.ahead = b.low+(hashSpace-b.low+ranges-1)/ranges, 0
 	}
 	seen, isEnd := 0, true
 	c.tx.EachInBacklog(c.tld.Name, b.next, func(name []byte) bool {
@@ -107,11 +113,14 @@ func (b *backlog) gather(c *computation, maxNames int) {
 			b.next, isEnd = registry.DomainName(name), false
 			return false
 		}
-		if hash := uint64(binary.BigEndian.Uint32(zone.NSEC3Hash(registry.DomainName(name)))); b.low <= hash && hash < b.high {
+		switch hash := uint64(binary.BigEndian.Uint32(zone.NSEC3Hash(registry.DomainName(name)))); {
+		case hash >= b.high:
+			b.ahead++
+		case hash >= b.low && len(b.places) < maxNames:
 			b.places = append(b.places, hash<<32|uint64(len(b.names)))
 			b.names = append(append(b.names, byte(len(name))), name...)
 		}
-		return len(b.places) < maxNames
+		return true
 	})
 	if isEnd {
 		b.phase, b.places = publishRange, slices.Clone(b.places) // the original of this copy shares them
@@ -139,7 +148,7 @@ func (b *backlog) pass(peeked, taken []registry.DomainName) {
 	switch {
 	case b.phase != publishRange || len(b.places) > 0:
 	case b.high < hashSpace:
-		*b = backlog{phase: gatherRange, low: b.high}
+		*b = backlog{phase: gatherRange, low: b.high, ahead: b.ahead}
 	default:
 		*b = backlog{}
 	}

@@ -50,16 +50,8 @@ func TestBacklogIsPublishedInTheOrderOfTheChain(t *testing.T) {
 		signed, cleaned, waiting := 0, 0, uint64(1)
 		for step := 0; step < 100 && waiting > 0; step++ {
 			var p *fsmpb.ZonePublish
-			err := n.View(func(tx *store.ReadTx) (err error) {
-				if waiting = tx.CountBacklog("example"); step == 0 && waiting != names {
-					t.Errorf("%d names are in the backlog, want %d", waiting, names)
-				}
-				tld, _ := tx.TLD("example")
-				p, err = n.pub.Compute(t.Context(), tx, tld)
-				return err
-			})
-			if err != nil {
-				t.Fatal(err)
+			if p, waiting = n.computeBacklog(t); step == 0 && waiting != names {
+				t.Errorf("%d names are in the backlog, want %d", waiting, names)
 			}
 			if p == nil || step == 1 {
 				continue
@@ -70,13 +62,59 @@ func TestBacklogIsPublishedInTheOrderOfTheChain(t *testing.T) {
 					signed++
 				}
 			}
-			n.mustPropose(t, &fsmpb.Command{
-				Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "publisher"}, Body: &fsmpb.Command_ZonePublish{ZonePublish: p},
-			})
+			n.proposePublication(t, p)
 		}
 		if waiting > 0 || cleaned != names || signed < chained || signed > chained+20 {
 			t.Errorf("opt-out %v: %d names wait, %d were published, and %d NSEC3 records signed for %d", optOut, waiting, cleaned, signed, chained)
 		}
 		n.validate(t)
 	}
+}
+
+// TestBacklogRoundEndsWhileNamesWaitBehindIt loses the first publications of a round, which leaves names
+// behind its place as a running import does. Each range costs a walk through the whole backlog, so none may be for nothing.
+func TestBacklogRoundEndsWhileNamesWaitBehindIt(t *testing.T) {
+	const names, ordered, lost = 200, 32, 3
+	n := newSigningNode(t, registry.SigningPolicy{Denial: registry.DenialNSEC3})
+	n.raiseLevel(t)
+	n.settle(t)
+	n.withBacklog(t, names)
+	n.pub.BoundSweeps(250, 1000, ordered)
+	steps := 0
+	for ; steps < 200; steps++ {
+		p, waiting := n.computeBacklog(t)
+		if waiting == 0 {
+			break
+		}
+		if p != nil && steps >= lost {
+			n.proposePublication(t, p)
+		}
+	}
+	// Twice the ranges that the names need leaves room for those that an uneven spread leaves over.
+	if most := 2 * (names/ordered + 1 + lost); steps > most {
+		t.Errorf("the backlog took %d steps, want at most %d", steps, most)
+	}
+	n.validate(t)
+}
+
+// computeBacklog returns the next publication, and how many names are in the backlog before it.
+func (n *signingNode) computeBacklog(t *testing.T) (p *fsmpb.ZonePublish, waiting uint64) {
+	t.Helper()
+	err := n.View(func(tx *store.ReadTx) (err error) {
+		waiting = tx.CountBacklog("example")
+		tld, _ := tx.TLD("example")
+		p, err = n.pub.Compute(t.Context(), tx, tld)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p, waiting
+}
+
+func (n *signingNode) proposePublication(t *testing.T, p *fsmpb.ZonePublish) {
+	t.Helper()
+	n.mustPropose(t, &fsmpb.Command{
+		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "publisher"}, Body: &fsmpb.Command_ZonePublish{ZonePublish: p},
+	})
 }
