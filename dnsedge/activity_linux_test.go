@@ -63,7 +63,7 @@ func benchActivity(b *testing.B, zoneCount int) {
 		w.counters.tally.record(true, w.zones[:]...)
 		counted := time.Now()
 		clock := time.Since(counted)
-		_ = w.conn.read(w.receiveFn)
+		_ = w.raw.Read(w.receiveFn)
 		w.toSend, w.sent, w.read, w.accepted, w.answered, w.isAhead = 0, 0, 0, 0, 0, true
 		w.respond(s, view, start)
 		w.flush()

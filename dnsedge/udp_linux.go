@@ -45,7 +45,8 @@ type datagram struct {
 
 // udpWorker owns one socket. Nothing in it is used by more than the goroutine of serve, but for the counters.
 type udpWorker struct {
-	conn     *udpSocket
+	conn     *net.UDPConn
+	raw      syscall.RawConn
 	local    netip.AddrPort
 	number   int // among the sockets of its address
 	counters counters
@@ -136,9 +137,10 @@ func newUDPWorker(ctx context.Context, lc net.ListenConfig, addr netip.AddrPort)
 	if err != nil {
 		return nil, err
 	}
-	w := &udpWorker{local: addr}
-	if w.conn, err = newUDPSocket(pc.(*net.UDPConn)); err != nil {
-		return nil, err
+	w := &udpWorker{conn: pc.(*net.UDPConn), local: addr}
+	if w.raw, err = w.conn.SyscallConn(); err != nil {
+		_ = pc.Close()
+		return nil, fmt.Errorf("get raw socket: %w", err)
 	}
 	w.slots = make([]datagram, udpBatch)
 	w.waiting, w.ahead = make([]waiting, udpBatch), make([]lookahead, udpBatch)
@@ -195,7 +197,7 @@ func (w *udpWorker) transmit(fd uintptr) bool {
 
 // serve answers queries until the context is done. The view is loaded once per batch.
 func (w *udpWorker) serve(ctx context.Context, s *Server) error {
-	stop := context.AfterFunc(ctx, w.conn.interrupt)
+	stop := context.AfterFunc(ctx, func() { _ = w.conn.SetReadDeadline(time.Now()) }) // unblocks the read
 	defer stop()
 	if s.cfg.PinWorkers {
 		if err := pin(w.number); err != nil {
@@ -203,19 +205,18 @@ func (w *udpWorker) serve(ctx context.Context, s *Server) error {
 		}
 	}
 	for {
-		err := w.conn.read(w.receiveFn)
+		err := w.raw.Read(w.receiveFn)
 		if ctx.Err() != nil {
 			return nil
 		}
-		if err == nil && w.errno != 0 {
-			err = w.errno
-		}
-		if err != nil && !transient(err) {
-			w.counters.failed.Add(1)
-			return fmt.Errorf("dns: receive on %s: %w", w.local, err)
-		}
 		if err != nil {
+			return fmt.Errorf("dns: receive on %s: %w", w.conn.LocalAddr(), err)
+		}
+		if w.errno != 0 {
 			w.counters.failed.Add(1)
+			if !transient(w.errno) {
+				return fmt.Errorf("dns: receive on %s: %w", w.conn.LocalAddr(), w.errno)
+			}
 			_ = pause.For(ctx, udpErrorPause) // the loop sees the end of ctx
 			continue
 		}
@@ -229,9 +230,9 @@ func (w *udpWorker) serve(ctx context.Context, s *Server) error {
 }
 
 // transient tells errors that pass, or that an earlier reply left on the socket, from a broken socket.
-func transient(err error) bool {
-	switch errno, _ := errors.AsType[syscall.Errno](err); errno {
-	case unix.ENOMEM, unix.ENOSPC, unix.ENOBUFS, unix.ECONNREFUSED, unix.EHOSTUNREACH, unix.ENETUNREACH, unix.ENETDOWN:
+func transient(errno syscall.Errno) bool {
+	switch errno {
+	case unix.ENOMEM, unix.ENOBUFS, unix.ECONNREFUSED, unix.EHOSTUNREACH, unix.ENETUNREACH, unix.ENETDOWN:
 		return true
 	}
 	return false
@@ -339,24 +340,15 @@ func (w *udpWorker) queue(slot *datagram, in *mmsghdr, reply []byte) {
 func (w *udpWorker) handOver(slow *slowPath, slot *datagram, in *mmsghdr, query []byte, client netip.AddrPort, view *View) {
 	clearInterface(slot.control[:in.hdr.Controllen])
 	control := bytes.Clone(slot.control[:in.hdr.Controllen])
-	sender := socketAddressOf(&slot.name)
+	sender := addressOf(&slot.name)
 	if !client.IsValid() {
-		client = addressOf(&slot.name)
+		client = sender
 	}
 	slow.enqueue(&w.counters, &slowQuery{transport: UDP, client: client, message: bytes.Clone(query), view: view},
-		func(reply []byte) (err error) {
-			failed := w.conn.raw.Control(func(fd uintptr) { err = unix.Sendmsg(int(fd), reply, control, sender, unix.MSG_DONTWAIT) })
-			return errors.Join(failed, err)
+		func(reply []byte) error {
+			_, _, err := w.conn.WriteMsgUDPAddrPort(reply, control, sender)
+			return err
 		})
-}
-
-// socketAddressOf is addressOf for a system call.
-func socketAddressOf(name *unix.RawSockaddrInet6) unix.Sockaddr {
-	from := addressOf(name)
-	if name.Family == unix.AF_INET {
-		return &unix.SockaddrInet4{Port: int(from.Port()), Addr: from.Addr().As4()}
-	}
-	return &unix.SockaddrInet6{Port: int(from.Port()), Addr: name.Addr, ZoneId: name.Scope_id}
 }
 
 // addressOf reads the sender's address as the kernel gave it.
@@ -377,7 +369,7 @@ func addressOf(name *unix.RawSockaddrInet6) netip.AddrPort {
 func (w *udpWorker) overflow() uint64 {
 	var info [unix.SK_MEMINFO_VARS]uint32
 	size := uint32(unsafe.Sizeof(info))
-	_ = w.conn.raw.Control(func(fd uintptr) { // a closed socket has nothing to tell
+	_ = w.raw.Control(func(fd uintptr) { // a closed socket has nothing to tell
 		_, _, _ = syscall.Syscall6(unix.SYS_GETSOCKOPT, fd, unix.SOL_SOCKET, unix.SO_MEMINFO,
 			uintptr(unsafe.Pointer(&info)), uintptr(unsafe.Pointer(&size)), 0) // old kernels do not know it: zero
 	})
@@ -415,7 +407,7 @@ func (w *udpWorker) flush() {
 	total := w.toSend
 	failed := 0
 	for w.sent < total {
-		if err := w.conn.raw.Write(w.sendFn); err != nil {
+		if err := w.raw.Write(w.sendFn); err != nil {
 			failed += total - w.sent
 			break
 		}
