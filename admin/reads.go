@@ -9,6 +9,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pause"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -102,12 +103,10 @@ func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledReq
 	if err := s.CatchUp(ctx, req.GetIndex()); err != nil {
 		return nil, err
 	}
-	ticker := time.NewTicker(settlePollInterval)
-	defer ticker.Stop()
 	var where *keyLocations // of the keys, asked for when it takes long
 	for asked := time.Now(); ; {
 		out := &clusterpb.WaitSettledResponse{}
-		settled := false
+		settled, began := false, time.Now()
 		err := s.store.View(func(tx *store.ReadTx) error {
 			isSigned, err := zonesSettled(tx, where)
 			if err != nil {
@@ -124,6 +123,8 @@ func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledReq
 		if settled {
 			return out, nil
 		}
+		// While a large zone is renewed, a look steps over many deleted rows.
+		rest := min(max(settlePollInterval, settleRest*time.Since(began)), maxSettlePause)
 		if time.Since(asked) > settleCheckDelay {
 			now, err := s.lookForKeys(ctx)
 			if err != nil {
@@ -131,10 +132,8 @@ func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledReq
 			}
 			where, asked = &now, time.Now()
 		}
-		select {
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		case <-ticker.C:
+		if err := pause.For(ctx, rest); err != nil {
+			return nil, err
 		}
 	}
 }
@@ -184,8 +183,13 @@ const maxSettleWait = 10 * time.Minute
 // settleCheckDelay is how long WaitSettled waits before it checks for missing keys.
 const settleCheckDelay = 2 * time.Second
 
-// settlePollInterval is how often WaitSettled looks at the state.
-const settlePollInterval = 10 * time.Millisecond
+// Between two looks at the state, WaitSettled pauses settleRest times as long as the first took, but
+// at least settlePollInterval and at most maxSettlePause.
+const (
+	settlePollInterval = 10 * time.Millisecond
+	maxSettlePause     = 500 * time.Millisecond
+	settleRest         = 20
+)
 
 // ReadObject reads one object, as fresh as asked.
 func (s *Service) ReadObject(ctx context.Context, req *clusterpb.ReadObjectRequest) (*clusterpb.ReadObjectResponse, error) {
