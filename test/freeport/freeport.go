@@ -5,6 +5,7 @@
 package freeport
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -40,6 +41,6 @@ func isFree(address string) bool {
 		return false
 	}
 	defer func() { _ = tcp.Close() }() // nothing was accepted
-	udp, err := net.ListenPacket("udp", address)
+	udp, err := new(net.ListenConfig).ListenPacket(context.Background(), "udp", address)
 	return err == nil && udp.Close() == nil
 }
