@@ -74,7 +74,7 @@ func (b *books) rightsOfRegistrar(e *event, from sender) {
 		return // a transfer needs no consent of the losing registrar, so it needs none of its rights
 	}
 	state := e.was.registrar(e.by).State
-	isForSuspended := slices.Contains([]string{"poll_ack", "auth_info_failure", "login_end", "passkey_add", "api_token_revoke", "person_remove"}, e.does)
+	isForSuspended := slices.Contains([]string{"poll_ack", "auth_info_failure", "login_end", "passkey_add", "api_token_revoke", "person_remove", "webhook_remove", "webhook_test"}, e.does)
 	isSettingUp := state == registry.RegistrarTesting && from.kind != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && e.does != "domain_unlock"
 	b.require(e, state == registry.RegistrarActive || state == registry.RegistrarSuspended && isForSuspended || isSettingUp, rights, "%s is %v", e.by, state)
 	name := e.executed.GetActor().GetPerson()
@@ -85,6 +85,12 @@ func (b *books) rightsOfRegistrar(e *event, from sender) {
 	case strings.HasPrefix(e.does, "person_"):
 		of := cmp.Or(e.executed.GetPersonSet().GetRegistrar(), e.executed.GetPersonRemove().GetRegistrar())
 		b.require(e, person != nil && person.Has(registry.ManagerRole) && of == string(e.by), rights, "%q of %s changed a person of %q", name, e.by, of)
+	case strings.HasPrefix(e.does, "webhook_"):
+		of := cmp.Or(e.executed.GetWebhookSet().GetRegistrar(), e.executed.GetWebhookRemove().GetRegistrar(), e.executed.GetWebhookTest().GetRegistrar())
+		b.require(e, keepsNames(person) && of == string(e.by), rights, "%q of %s changed a webhook of %q", name, e.by, of)
+	case e.does == "mail_set":
+		to := registry.Recipient(e.executed.GetMailSet().GetRecipient())
+		b.require(e, person != nil && person.Has(registry.ManagerRole) && to == registry.RegistrarRecipient(e.by), rights, "%q of %s changed the mail of %q", name, e.by, to)
 	default:
 		isForPeople := slices.Contains([]string{"domain_unlock", "registrar_update", "login_end", "passkey_add", "api_token_create", "api_token_revoke"}, e.does)
 		b.require(e, person != nil && isForPeople, rights, "%q of %s may not send this", name, e.by)
