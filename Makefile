@@ -302,7 +302,7 @@ test-night: build ## The manual's cluster in network namespaces, on small disks:
 SEEDS ?= 1 2 3 4 5
 
 .PHONY: model
-model: ## Random commands of five seeds: a million against the plain model, and a million each in the simulation; half an hour of a processor.
+model: ## Random commands of five seeds: a million against the plain model, and a million each in the simulation; over an hour of a processor.
 	set -e; for seed in $(SEEDS); do $(GO) test ./fsm/model -run TestAgainstModel -commands 33400 -seed $$seed -timeout 60m -v; done
 	set -e; for seed in $(SEEDS); do GOGC=400 $(GO) test ./fsm/simulation -run TestSimulation -commands 1000000 -seed $$seed -timeout 60m; done
 
