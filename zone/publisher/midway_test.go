@@ -19,15 +19,7 @@ import (
 // publishOnce lets the publisher take one step.
 func (n *signingNode) publishOnce(t *testing.T) {
 	t.Helper()
-	var p *fsmpb.ZonePublish
-	err := n.View(func(tx *store.ReadTx) (err error) {
-		tld, _ := tx.TLD("example")
-		p, err = n.pub.Compute(t.Context(), tx, tld)
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := n.nextPublication(t)
 	if p != nil {
 		n.mustPropose(t, &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "publisher"}, Body: &fsmpb.Command_ZonePublish{ZonePublish: p}})
 	}
@@ -126,4 +118,19 @@ func TestEmergencyDuringARollover(t *testing.T) {
 	}
 	n.want(t, "KSK13 active, ZSK13 retiring, ZSK13 active") // the distrusted key is gone, without a wait for the budget
 	n.validate(t)
+}
+
+// nextPublication computes what would be published now, nil if there is nothing.
+func (n *signingNode) nextPublication(t *testing.T) *fsmpb.ZonePublish {
+	t.Helper()
+	var p *fsmpb.ZonePublish
+	err := n.View(func(tx *store.ReadTx) (err error) {
+		tld, _ := tx.TLD("example")
+		p, err = n.pub.Compute(t.Context(), tx, tld)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
 }

@@ -6,7 +6,6 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // TestNewZoneHasItsKeysAtOnce validates the very first publication: the parent of a TLD that comes
@@ -15,15 +14,7 @@ func TestNewZoneHasItsKeysAtOnce(t *testing.T) {
 	for _, signing := range []registry.SigningPolicy{{Denial: registry.DenialNSEC}, {Denial: registry.DenialNSEC3}, {Denial: registry.DenialNSEC3, OptOut: true}} {
 		n := newSigningNode(t, signing)
 		n.addDelegation(t, "first")
-		var p *fsmpb.ZonePublish
-		err := n.View(func(tx *store.ReadTx) (err error) {
-			tld, _ := tx.TLD("example")
-			p, err = n.pub.Compute(t.Context(), tx, tld)
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := n.nextPublication(t)
 		n.mustPropose(t, &fsmpb.Command{
 			Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "publisher"}, Body: &fsmpb.Command_ZonePublish{ZonePublish: p},
 		})
