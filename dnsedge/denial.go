@@ -104,7 +104,7 @@ func (m *message) nsec3(l link) bool {
 	return len(m.out) <= m.limit
 }
 
-// noted says whether a record of the chain is in the message and notes that it will be. All records
+// noted reports whether a record of the chain is in the message and notes that it will be. All records
 // of a message are of one version of the chain, so that their places tell them apart.
 func (m *message) noted(l link) bool {
 	if slices.Contains(m.links[:m.nlinks], l.hash) {
