@@ -42,10 +42,10 @@ func (c *Cluster) Run(ctx context.Context, args ...string) (string, error) {
 }
 
 // Build compiles the program into dir and returns its path. The working directory must be
-// within the module.
+// within the module. The program's version names no commit, as in the manual's examples.
 func Build(ctx context.Context, dir string) (string, error) {
 	binary := filepath.Join(dir, "cadastre")
-	out, err := exec.CommandContext(ctx, "go", "build", "-o", binary, "cadastre/cmd/cadastre").CombinedOutput()
+	out, err := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", binary, "cadastre/cmd/cadastre").CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("build the program: %w: %s", err, out)
 	}
