@@ -96,6 +96,11 @@ func runDev(a *cli.App, cmd *cobra.Command, o *devOptions) error {
 		return err
 	}
 	defer unlock()
+	requests, err := listenControl(dir) // before dev.json says that all is ready
+	if err != nil {
+		return err
+	}
+	defer func() { _ = requests.Close() }() // closed already, unless the cluster did not start
 	// Whoever read our output may go away; the cluster runs on.
 	pipe := make(chan os.Signal, 1)
 	signal.Notify(pipe, syscall.SIGPIPE)
@@ -108,5 +113,5 @@ func runDev(a *cli.App, cmd *cobra.Command, o *devOptions) error {
 	if err != nil {
 		return err
 	}
-	return superviseDev(cmd.Context(), a, d)
+	return superviseDev(cmd.Context(), a, d, requests)
 }

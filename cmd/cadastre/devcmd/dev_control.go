@@ -39,15 +39,20 @@ func devSocketPath(dir string) string {
 	return filepath.Join(os.TempDir(), fmt.Sprintf("cadastre-dev-%.12x.sock", sum[:]))
 }
 
-// serveControl answers requests until ctx ends. The folder is locked, so a socket that is
-// there already is a dead one.
-func (d *devCluster) serveControl(ctx context.Context) error {
-	path := devSocketPath(d.dir)
+// listenControl opens the socket for requests, which wait there until serveControl runs. The folder
+// is locked, so a socket that is there already is a dead one.
+func listenControl(dir string) (net.Listener, error) {
+	path := devSocketPath(dir)
 	_ = os.Remove(path) // normally not there
 	listener, err := net.Listen("unix", path)
 	if err != nil {
-		return fmt.Errorf("take requests from other shells: %w", err)
+		return nil, fmt.Errorf("take requests from other shells: %w", err)
 	}
+	return listener, nil
+}
+
+// serveControl answers requests until ctx ends.
+func (d *devCluster) serveControl(ctx context.Context, listener net.Listener) error {
 	stop := context.AfterFunc(ctx, func() { _ = listener.Close() }) // ends Accept and removes the socket
 	defer stop()
 	requests := errgroup.Group{}

@@ -14,12 +14,12 @@ import (
 )
 
 // superviseDev keeps the cluster until ctx ends.
-func superviseDev(ctx context.Context, a *cli.App, d *devCluster) error {
+func superviseDev(ctx context.Context, a *cli.App, d *devCluster, requests net.Listener) error {
 	info := d.info()
 	_ = a.PrintResult(info, d.guide(info)) // a reader that went away is no reason to stop
 	controlCtx, stopControl := context.WithCancel(ctx)
 	control := make(chan error, 1)
-	go func() { control <- d.serveControl(controlCtx) }()
+	go func() { control <- d.serveControl(controlCtx, requests) }()
 	var failure error
 	for ctx.Err() == nil && failure == nil {
 		select {
