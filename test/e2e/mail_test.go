@@ -91,8 +91,15 @@ func TestStoryMail(t *testing.T) {
 		if err := os.WriteFile(o.node(id).Config, append(tables.ReplaceAll(config, nil), table...), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		o.start(id)
 	}
+	// n3 is to report the loss of the leader, which is no news to a node that has just seen a slow first election.
+	o.start("n1")
+	o.start("n2")
+	await.True(t, time.Minute, "a leader", func() bool {
+		answer, err := o.members("n1")
+		return err == nil && answer.Leader != ""
+	})
+	o.start("n3")
 	o.waitVoters("n1", 3)
 	awaitMail := func(text string) {
 		t.Helper()
