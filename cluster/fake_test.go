@@ -60,6 +60,8 @@ type fakeRaft struct {
 	succession []string
 	// handsOver makes TransferLeadership change the group's leader.
 	handsOver bool
+	// awaited is the highest index that a caller has waited for; guarded by group.mu.
+	awaited uint64
 }
 
 func (r *fakeRaft) setSilent(ids ...string) {
@@ -181,7 +183,6 @@ func (r *fakeRaft) IsLeader() bool {
 }
 
 func (r *fakeRaft) CheckLevel(*fsmpb.Command) error                   { return r.level }
-func (r *fakeRaft) WaitApplied(context.Context, uint64) error         { return nil }
 func (r *fakeRaft) Servers() ([]raftnode.Server, error)               { return r.servers, nil }
 func (r *fakeRaft) AddNonvoter(context.Context, string, string) error { return nil }
 func (r *fakeRaft) DemoteVoter(context.Context, string) error         { return nil }
@@ -190,6 +191,13 @@ func (r *fakeRaft) ConfirmClock() (time.Duration, error)              { return 0
 func (r *fakeRaft) Term() uint64                                      { return fakeTerm }
 
 const fakeTerm = 7
+
+func (r *fakeRaft) WaitApplied(_ context.Context, index uint64) error {
+	r.group.mu.Lock()
+	defer r.group.mu.Unlock()
+	r.awaited = max(r.awaited, index)
+	return nil
+}
 
 func (r *fakeRaft) TransferLeadership(_ context.Context, to string) error {
 	if r.handsOver {
