@@ -24,6 +24,7 @@ func (s *Server) watchRemoval(ctx context.Context) {
 	ticker := time.NewTicker(s.removalCheck)
 	defer ticker.Stop()
 	lastLed := time.Now() // when there was last a leader
+	wasGone := false      // at the look before
 	for {
 		select {
 		case <-ctx.Done():
@@ -34,6 +35,12 @@ func (s *Server) watchRemoval(ctx context.Context) {
 			lastLed = time.Now()
 		}
 		others, gone := s.ownMembership()
+		// The entry arrives just before the leader's notice. If this node stopped between the two, the
+		// operator would hear that it could not be told.
+		if gone && !wasGone {
+			wasGone = true
+			continue
+		}
 		if !gone && time.Since(lastLed) >= s.leaderless {
 			gone = s.othersRefuse(ctx, others)
 		}
