@@ -101,10 +101,13 @@ func TestStorySecondariesFollowARestoredZone(t *testing.T) {
 	}
 	o.start("n1")
 	allServe("the restored zone", "lost-2.example", false)
-	want := zoneAt(t, n.DNS, true)
+	// While NSD reloads, its processes with the old and the new zone answer side by side.
 	for _, s := range secondaries {
-		if diff := cmp.Diff(want, zoneAt(t, s.address, false)); diff != "" {
-			t.Errorf("%s holds another zone (-node +%s):\n%s", s.name, s.name, diff)
-		}
+		c.Eventually(catchUpTime, "the node's zone on "+s.name, func() error {
+			if diff := cmp.Diff(zoneAt(t, n.DNS, true), zoneAt(t, s.address, false)); diff != "" {
+				return fmt.Errorf("it holds another zone (-node +%s):\n%s", s.name, diff)
+			}
+			return nil
+		})
 	}
 }
