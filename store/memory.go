@@ -7,13 +7,13 @@ const defaultMemoryBytes = 4 << 30
 type Sizes struct {
 	// Rows holds domains, hosts and contacts as they are stored. A million domains take 320 MB.
 	Rows int64
-	// Blocks holds blocks of the database's files, and MemTable is each of its two write buffers.
+	// Blocks is the least that holds blocks of the database's files, and MemTable is each of its write buffers.
 	Blocks, MemTable int64
 	// Filter bounds the filter of keys, which takes about 8 bytes for each domain.
 	Filter int64
 }
 
-// SizesFor shares out the memory of a node. From 2 GB on, the store takes less than a quarter.
+// SizesFor shares out the memory of a node. From 2 GB on, the store takes less than a third.
 func SizesFor(memoryBytes int64) Sizes {
 	const mb = 1 << 20
 	return Sizes{
@@ -24,10 +24,16 @@ func SizesFor(memoryBytes int64) Sizes {
 	}
 }
 
+// cache returns the size of Pebble's cache, from which Pebble subtracts its write buffers, of which it keeps two.
+func (s Sizes) cache() int64 { return s.Blocks + 2*s.MemTable }
+
 // OutsideHeap returns how much of it the garbage collector does not see.
 func (s Sizes) OutsideHeap() int64 {
 	if !isPebbleOutsideHeap {
 		return s.Rows
 	}
-	return s.Rows + s.Blocks + 2*s.MemTable
+	// The C library keeps the memory of blocks that made room for a write buffer. While one buffer
+	// fills, a second is written to disk and a third may still have readers.
+	const memTables = 3
+	return s.Rows + s.cache() + memTables*s.MemTable
 }

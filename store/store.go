@@ -149,8 +149,7 @@ func (s *Store) openDB() error {
 	if err := checkManifest(dir); err != nil {
 		return fmt.Errorf("open state in %s: %w", s.baseDir, err)
 	}
-	// Pebble takes the room of its memory tables out of the cache, and keeps a second one for the next turn.
-	cache := pebble.NewCache(s.sizes.Blocks + 2*s.sizes.MemTable)
+	cache := pebble.NewCache(s.sizes.cache())
 	defer cache.Unref()
 	opts := &pebble.Options{
 		FS:                          &notedFS{FS: vfs.Default, dir: dir, faults: &s.faults, isScrubbing: &s.isScrubbing},
