@@ -2,6 +2,7 @@ package publisher_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -89,6 +90,19 @@ func TestHeldZoneStaysSigned(t *testing.T) {
 				t.Errorf("after the release d0 is %q, new %q, clean %t, the apex\n%s", gone, there, clean, apex)
 			}
 		})
+	}
+}
+
+func TestAStoppedPublisherRaisesNoAlarm(t *testing.T) {
+	n := newRollingNode(t, registry.SigningPolicy{Denial: registry.DenialNSEC3})
+	fill(t, n)
+	var alarms publisher.Alarms
+	n.pub.ReportTo(&alarms)
+	n.addDelegation(t, "late")
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := n.pub.Settle(ctx); !errors.Is(err, context.Canceled) || len(alarms.List()) != 0 {
+		t.Errorf("the error is %v, and the alarms are %v", err, alarms.List())
 	}
 }
 

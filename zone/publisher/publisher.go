@@ -110,7 +110,9 @@ func (p *Publisher) prepare(ctx context.Context, picks func(registry.DomainName)
 				continue
 			}
 			publication, more, err := p.publicationOf(ctx, tx, tld)
-			p.report(tld.Name, err)
+			if ctx.Err() == nil { // or else the node stops or leads no more, and nothing is wrong with the zone
+				p.report(tld.Name, err)
+			}
 			s := &step{tld: tld.Name, publication: publication, more: more}
 			s.isBehind = len(publication.GetCleaned()) > 0 && (tx.HasBacklog(tld.Name) || len(tx.Dirty(tld.Name, 2*maxOwners)) == 2*maxOwners)
 			if held, is := errors.AsType[*heldError](err); is {
