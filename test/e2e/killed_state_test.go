@@ -36,7 +36,9 @@ func TestStoryKilledNodeShowsNothingOlder(t *testing.T) {
 		last = fmt.Sprintf("kept-%d.example", i)
 		c.MustCLI("epp", "create", "domain", last, "--ns", "ns1.host.invalid")
 	}
-	waitReferral(t, c, "n1", last)
+	for _, id := range []string{"n1", "n2", "n3"} { // a commit needs only two, and a node owes only what it had
+		waitReferral(t, c, id, last)
+	}
 	if answer, err := devcmd.QueryWHOIS(t.Context(), n.WHOIS, last); err != nil || !strings.Contains(answer, "Domain Name: "+last) {
 		t.Fatalf("WHOIS before the end: %v %s", err, answer)
 	}
