@@ -64,6 +64,7 @@ func TestStoryANodeWithAnotherStateFencesItself(t *testing.T) {
 // fenceNode alters the state of a running node and waits until it has found out.
 func fenceNode(t *testing.T, c *devtest.Cluster, id string) {
 	t.Helper()
+	c.MustCLI("cluster", "transfer-leader", "n1") // a killed leader may be back in time to be elected again
 	c.KillNode(id)
 	waitGone(t, c, id)
 	cfg := node.Config{NodeID: id, DataDir: filepath.Join(c.Dir, id, "data")}
