@@ -73,6 +73,7 @@ func TestStoryFullDisk(t *testing.T) {
 		}
 		return nil
 	})
+	waitReferral(t, c, "n1", "again.example") // a full disk takes no publication
 
 	// Filled to the brim it writes nothing by itself and goes on answering; but it cannot
 	// be started, because a start must write.
