@@ -61,6 +61,17 @@ func awaitNoneInFiles(c *devtest.Cluster, dir string, texts []string) {
 	})
 }
 
+// findInNode searches the files of a running node. A table file that it is still writing cannot be
+// decoded, so the search is repeated then.
+func findInNode(t *testing.T, c *devtest.Cluster, id, text string) (found []string) {
+	t.Helper()
+	await.NoError(t, time.Minute, "the files of "+id+" can be read", func() (err error) {
+		found, err = filesearch.Find(c.Node(id).Data, text)
+		return err
+	})
+	return found
+}
+
 func createMarkedContact(t *testing.T, c *devtest.Cluster) {
 	t.Helper()
 	create := &eppxml.ContactCreate{
@@ -160,9 +171,9 @@ func holdCheckpoints(t *testing.T, c *devtest.Cluster, ids ...string) {
 		if err == nil {
 			_, err = parts.Recv()
 		}
-		found, findErr := filesearch.Find(c.Node(id).Data, "markedimport")
+		found := findInNode(t, c, id, "markedimport")
 		isHeld := slices.ContainsFunc(found, func(line string) bool { return strings.Contains(line, "checkpoint-") })
-		if err := errors.Join(err, findErr, conn.Close()); err != nil || !isHeld {
+		if err := errors.Join(err, conn.Close()); err != nil || !isHeld {
 			t.Fatalf("%s holds no checkpoint with a marker: %v %q", id, err, found)
 		}
 	}
@@ -200,8 +211,8 @@ func TestStoryErasure(t *testing.T) {
 	}
 	requireSameState(t, c, 3)
 	for _, marker := range personalMarkers() {
-		if found, err := filesearch.Find(c.Node("n1").Data, marker); err != nil || len(found) == 0 {
-			t.Fatalf("%s is not found before the erasure, so that the search proves nothing: %v", marker, err)
+		if len(findInNode(t, c, "n1", marker)) == 0 {
+			t.Fatalf("%s is not found before the erasure, so that the search proves nothing", marker)
 		}
 	}
 
