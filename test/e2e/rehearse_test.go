@@ -121,9 +121,12 @@ func TestStoryRehearsalSendsNothing(t *testing.T) {
 	waitReferral(t, c, "n1", "name.example")
 	keyFiles := func() map[string]string {
 		contents := map[string]string{}
-		files, _ := filepath.Glob(filepath.Join(c.Node("n1").Data, "keys", "*"))
+		files, _ := filepath.Glob(filepath.Join(c.Node("n1").Data, "keys", "*", "*"))
 		for _, file := range files {
-			content, _ := os.ReadFile(file)
+			content, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
 			contents[file] = string(content)
 		}
 		return contents
