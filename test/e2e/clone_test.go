@@ -68,8 +68,13 @@ func TestStoryClonedNode(t *testing.T) {
 		}
 		return err
 	})
-	out := o.operate("n1", "cluster", "members")
-	requireLines(t, "members", out, "a copy of it at "+copyAt)
+	// Only the leader that refused the copy knows of it. A new one does once the copy has asked again.
+	c.Eventually(30*time.Second, "the members show the copy", func() error {
+		if out := o.operate("n1", "cluster", "members"); !strings.Contains(out, "a copy of it at "+copyAt) {
+			return errors.New(out)
+		}
+		return nil
+	})
 	if said, err := os.ReadFile(original.Log); err != nil || !strings.Contains(string(said), "there is a copy of this node") || !strings.Contains(string(said), "copy="+copyAt) {
 		t.Errorf("the original's log says nothing of its copy: %v", err)
 	}
