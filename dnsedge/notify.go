@@ -21,6 +21,12 @@ const (
 	notifyTimeout = 3 * time.Second
 	// notifyInterval spaces what is sent to one secondary about one zone: serials that come faster are told together.
 	notifyInterval = 500 * time.Millisecond
+	// transferPause is how long a secondary is told nothing after its transfer. If two transfers end within one
+	// second, NSD may mistake one for a failure and fetch the whole zone.
+	transferPause = time.Second
+	// remindInterval is after how long a secondary that is still behind is told again: NSD forgets a NOTIFY
+	// that comes during a transfer.
+	remindInterval = 5 * time.Second
 	// notifyRetryMax bounds the wait, doubled from a second on, before a secondary that did not answer is told again.
 	notifyRetryMax = time.Minute
 	// checkInterval is how often a secondary is asked for its serial while it is behind, checkIdleInterval while it is not.
@@ -80,6 +86,7 @@ type follower struct {
 type followedZone struct {
 	SecondaryStatus
 	nextNotify, nextCheck time.Time
+	needsReminder         bool
 }
 
 func newNotifier(secondaries []Secondary, keys tsigKeys, log *slog.Logger, guard *panics.Guard) (*notifier, error) {
@@ -152,6 +159,13 @@ func earlier(a, b time.Time) time.Time {
 	return b
 }
 
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
 // run follows every secondary until the context is done.
 func (n *notifier) run(ctx context.Context) {
 	var group sync.WaitGroup
@@ -211,7 +225,7 @@ func (f *follower) due(now time.Time) (due, bool) {
 	for _, tld := range f.sorted() {
 		z := f.zones[tld]
 		switch {
-		case z.unacknowledged() && !now.Before(z.nextNotify):
+		case z.needsNotify() && !now.Before(z.nextNotify):
 			return due{zone: tld, serial: z.Serial, notify: true}, true
 		case !now.Before(z.nextCheck):
 			return due{zone: tld}, true
@@ -230,8 +244,8 @@ func (f *follower) sorted() []string {
 	return names
 }
 
-func (z *followedZone) unacknowledged() bool {
-	return z.AcknowledgedAt.IsZero() || z.Acknowledged != z.Serial
+func (z *followedZone) needsNotify() bool {
+	return z.AcknowledgedAt.IsZero() || z.Acknowledged != z.Serial || z.needsReminder
 }
 
 // wait returns how long nothing is due.
@@ -241,7 +255,7 @@ func (f *follower) wait() time.Duration {
 	next := time.Now().Add(checkIdleInterval)
 	for _, z := range f.zones {
 		next = earlier(next, z.nextCheck)
-		if z.unacknowledged() {
+		if z.needsNotify() {
 			next = earlier(next, z.nextNotify)
 		}
 	}
@@ -271,7 +285,7 @@ func (f *follower) notified(d due, err error) {
 		f.log.Info("NOTIFY is acknowledged again", "zone", d.zone, "serial", d.serial)
 	}
 	z.Acknowledged, z.AcknowledgedAt, z.Attempts, z.Error = d.serial, now, 0, ""
-	z.nextNotify = now.Add(notifyInterval)
+	z.nextNotify, z.needsReminder = later(z.nextNotify, now.Add(notifyInterval)), false
 	z.nextCheck = earlier(z.nextCheck, now.Add(checkInterval))
 }
 
@@ -285,6 +299,7 @@ func (f *follower) checked(zone string, serial uint32, err error) {
 	now := time.Now()
 	if err == nil {
 		z.Held, z.HeldAt = serial, now
+		z.needsReminder = int32(serial-z.Serial) < 0 && now.Sub(z.AcknowledgedAt) >= remindInterval
 	} else if z.Error == "" {
 		z.Error = err.Error()
 	}
@@ -303,6 +318,7 @@ func (n *notifier) held(zone string, client netip.Addr, keyName string, serial u
 		f.mu.Lock()
 		if z := f.zones[zone]; z != nil && n.countAt(client) == 1 {
 			z.Held, z.HeldAt = serial, time.Now()
+			z.nextNotify = later(z.nextNotify, z.HeldAt.Add(transferPause))
 		}
 		f.mu.Unlock()
 	}
@@ -319,7 +335,8 @@ func (n *notifier) countAt(client netip.Addr) int {
 	return count
 }
 
-// notify sends one NOTIFY (RFC 1996 section 3.7: with the SOA's serial as a hint).
+// notify sends one NOTIFY. It leaves out the optional serial (RFC 1996 section 3.7), for which NSD would begin its
+// next transfer without a pause.
 func (f *follower) notify(ctx context.Context, d due) error {
 	m := new(dns.Msg).SetNotify(dns.Fqdn(d.zone))
 	r, err := f.exchange(ctx, m)

@@ -110,6 +110,56 @@ func TestNotify(t *testing.T) {
 	eventually(t, "a secondary that catches up", func() bool { st := status(); return st.IsCurrent() })
 }
 
+// acknowledgedFollower returns a secondary that has just acknowledged serial 7 of a zone.
+func acknowledgedFollower(t *testing.T) (*notifier, *follower, *followedZone) {
+	t.Helper()
+	n, err := newNotifier([]Secondary{{Name: "lab", Address: netip.MustParseAddrPort("192.0.2.1:53")}}, nil, discard(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, z := n.followers[0], &followedZone{SecondaryStatus: SecondaryStatus{Serial: 7}}
+	f.zones["example"] = z
+	f.notified(due{zone: "example", serial: 7}, nil)
+	return n, f, z
+}
+
+func TestNoNotifyWithinASecondOfATransfer(t *testing.T) {
+	n, f, z := acknowledgedFollower(t)
+	n.held("example", f.Address.Addr(), "", 7)
+	f.notified(due{zone: "example", serial: 7}, nil) // an acknowledgement may come after the transfer
+	z.Serial++
+	if d, _ := f.due(z.HeldAt.Add(time.Second - time.Millisecond)); d.notify {
+		t.Error("a NOTIFY is due within a second of a transfer")
+	}
+	if d, _ := f.due(time.Now().Add(time.Second)); !d.notify || d.serial != 8 {
+		t.Errorf("after that second, %+v is due", d)
+	}
+}
+
+func TestASecondaryThatStaysBehindIsToldAgain(t *testing.T) {
+	for name, test := range map[string]struct {
+		serves       uint32
+		acknowledged time.Duration // from now
+		want         bool
+	}{
+		"behind":                {6, -remindInterval, true},
+		"behind, and just told": {6, time.Hour, false},
+		"current":               {7, -remindInterval, false},
+		"ahead":                 {8, -remindInterval, false},
+	} {
+		_, f, z := acknowledgedFollower(t)
+		z.AcknowledgedAt = time.Now().Add(test.acknowledged)
+		f.checked("example", test.serves, nil)
+		if d, _ := f.due(time.Now().Add(time.Second)); d.notify != test.want {
+			t.Errorf("%s: %+v is due", name, d)
+		}
+		f.notified(due{zone: "example", serial: 7}, nil)
+		if d, _ := f.due(time.Now().Add(time.Second)); d.notify {
+			t.Errorf("%s: a NOTIFY is still due after its acknowledgement", name)
+		}
+	}
+}
+
 // TestNotifyComesBack sees that a message that the kernel sent to its own sender acknowledges nothing.
 func TestNotifyComesBack(t *testing.T) {
 	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
