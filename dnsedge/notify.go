@@ -86,7 +86,8 @@ type follower struct {
 type followedZone struct {
 	SecondaryStatus
 	nextNotify, nextCheck time.Time
-	needsReminder         bool
+	toldAt                time.Time // of the last acknowledgement, also of a reminder
+	needsReminder         bool      // until one is acknowledged
 }
 
 func newNotifier(secondaries []Secondary, keys tsigKeys, log *slog.Logger, guard *panics.Guard) (*notifier, error) {
@@ -284,7 +285,10 @@ func (f *follower) notified(d due, err error) {
 	if z.Attempts > 0 {
 		f.log.Info("NOTIFY is acknowledged again", "zone", d.zone, "serial", d.serial)
 	}
-	z.Acknowledged, z.AcknowledgedAt, z.Attempts, z.Error = d.serial, now, 0, ""
+	if z.AcknowledgedAt.IsZero() || z.Acknowledged != d.serial { // alerts count from the first time
+		z.Acknowledged, z.AcknowledgedAt = d.serial, now
+	}
+	z.toldAt, z.Attempts, z.Error = now, 0, ""
 	z.nextNotify, z.needsReminder = later(z.nextNotify, now.Add(notifyInterval)), false
 	z.nextCheck = earlier(z.nextCheck, now.Add(checkInterval))
 }
@@ -299,7 +303,12 @@ func (f *follower) checked(zone string, serial uint32, err error) {
 	now := time.Now()
 	if err == nil {
 		z.Held, z.HeldAt = serial, now
-		z.needsReminder = int32(serial-z.Serial) < 0 && now.Sub(z.AcknowledgedAt) >= remindInterval
+		if int32(serial-z.Serial) < 0 && now.Sub(z.toldAt) >= remindInterval {
+			z.needsReminder = true
+		}
+		if z.Attempts == 0 { // any error is that of an earlier question
+			z.Error = ""
+		}
 	} else if z.Error == "" {
 		z.Error = err.Error()
 	}

@@ -1,6 +1,7 @@
 package dnsedge
 
 import (
+	"errors"
 	"log/slog"
 	"net"
 	"net/netip"
@@ -148,7 +149,7 @@ func TestASecondaryThatStaysBehindIsToldAgain(t *testing.T) {
 		"ahead":                 {8, -remindInterval, false},
 	} {
 		_, f, z := acknowledgedFollower(t)
-		z.AcknowledgedAt = time.Now().Add(test.acknowledged)
+		z.toldAt = time.Now().Add(test.acknowledged)
 		f.checked("example", test.serves, nil)
 		if d, _ := f.due(time.Now().Add(time.Second)); d.notify != test.want {
 			t.Errorf("%s: %+v is due", name, d)
@@ -157,6 +158,37 @@ func TestASecondaryThatStaysBehindIsToldAgain(t *testing.T) {
 		if d, _ := f.due(time.Now().Add(time.Second)); d.notify {
 			t.Errorf("%s: a NOTIFY is still due after its acknowledgement", name)
 		}
+	}
+}
+
+// Status and alerts count from the acknowledgement how long a secondary has been behind.
+func TestAReminderKeepsTheTimeOfTheAcknowledgement(t *testing.T) {
+	_, f, z := acknowledgedFollower(t)
+	first := time.Now().Add(-time.Hour)
+	z.AcknowledgedAt = first
+	if f.notified(due{zone: "example", serial: 7}, nil); !z.AcknowledgedAt.Equal(first) {
+		t.Error("a reminder makes the secondary look as if it had just heard of the serial")
+	}
+	if f.notified(due{zone: "example", serial: 8}, nil); z.AcknowledgedAt.Equal(first) {
+		t.Error("a new serial has the time of the one before")
+	}
+}
+
+func TestALostReminderIsRepeatedUntilItsErrorIsGone(t *testing.T) {
+	_, f, z := acknowledgedFollower(t)
+	z.needsReminder = true
+	f.notified(due{zone: "example", serial: 7}, errors.New("no answer"))
+	f.checked("example", 7, nil)
+	if d, _ := f.due(time.Now().Add(time.Second)); !d.notify || z.Error == "" {
+		t.Errorf("%+v is due, and the status is %+v", d, z.SecondaryStatus)
+	}
+}
+
+func TestAnAnswerClearsTheErrorOfALostQuestion(t *testing.T) {
+	_, f, z := acknowledgedFollower(t)
+	f.checked("example", 0, errors.New("no answer"))
+	if f.checked("example", 7, nil); z.Error != "" {
+		t.Errorf("the status is %+v", z.SecondaryStatus)
 	}
 }
 
