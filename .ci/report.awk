@@ -23,7 +23,8 @@ function summarise(name,    i, found, text) {
 /^FAIL\t/ {
   showHeld(); print; fflush()
   for (n = 1; n <= count; n++)
-    if (split(held[n], word, " ") && held[n] ~ /^--- FAIL/) { summarise(word[3]); names = names held[n] " in " $2 "\n" }
+    if (held[n] ~ /^--- FAIL/) { split(held[n], word, " "); summarise(word[3]); names = names held[n] "\n" }
+  names = names $0 "\n"
   forget(); next
 }
 /^[ \t]*--- FAIL/ { test = "" }
