@@ -16,7 +16,8 @@ func useHugePages(b []byte) {
 		return
 	}
 	b = b[skip : skip+(len(b)-skip)&^(hugePage-1)]
-	// The second is for kernels before 6.1. It outlasts the block, and then brings back memory that the runtime has released.
+	// The second is for memory that is still empty, and for kernels before 6.1. It outlasts the block, and can then
+	// bring back memory that the runtime has released.
 	if unix.Madvise(b, unix.MADV_COLLAPSE) != nil {
 		_ = unix.Madvise(b, unix.MADV_HUGEPAGE)
 	}
