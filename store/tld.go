@@ -9,7 +9,8 @@ import (
 
 // TLD returns the TLD of the name.
 func (tx *ReadTx) TLD(name registry.DomainName) (*registry.TLD, bool) {
-	if tx.cache == nil || tx.staged.changes(tableTLD) {
+	// Most names that are asked for are no TLD, so a list that is kept spares a read of the database.
+	if isKept := tx.cache == nil && tx.tlds != nil || tx.cache != nil && !tx.staged.changes(tableTLD); !isKept {
 		return tx.readTLD(name)
 	}
 	all := tx.TLDs()

@@ -13,8 +13,8 @@ const maxViewRows = 16384
 const clockKey = string(rune(tableMeta)) + metaClock
 
 // viewRowsOf returns the rows that views share and that the key is among, nil for none: nearly
-// every view reads them though they seldom change. They are those of the TLDs, also names that are
-// none, and of the nodes, the registrars and their message queues.
+// every view reads them though they seldom change. They are those of the TLDs,
+// the nodes, the registrars and their message queues.
 func (tx *ReadTx) viewRowsOf(k []byte) *viewRows {
 	switch table(k[0]) {
 	case tableTLD:
