@@ -72,7 +72,8 @@ func newFilterPart(keys int) *filterPart {
 // filteredTables are those whose keys the filter knows: rows that are looked for when they
 // are about to be made, and tasks and reserved labels, since every create asks whether hosts wait
 // for its name and whether it is reserved. During a claims phase, it asks the claims list too.
-var filteredTables = [...]table{tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask, tableReserved, tableTrademarkEntry}
+// Objects are read last, so that their files are the ones that stay in the kernel's cache.
+var filteredTables = [...]table{tableVariant, tableAppliedFor, tableZone, tableZoneChain, tableResignOf, tableTask, tableReserved, tableTrademarkEntry, tableDomain, tableHost}
 
 func isFiltered(t table) bool {
 	switch t {
