@@ -114,6 +114,7 @@ func (w *world) begin(ctx context.Context, h int) (err error) {
 	case rollAt:
 		_, err = w.cli(ctx, "key", "roll", tld, "--role", "zsk")
 	}
+	defer w.session.Close() // a rollover outlasts the time for which a session may be idle
 	for i := 0; err == nil && i <= w.names/namesPerHourlyCreate; i++ {
 		err = w.session.CreateSecure(ctx, fmt.Sprintf("hour-%d-%d.%s", h, i, tld), load.HostName, make([]byte, 32))
 	}
