@@ -160,11 +160,11 @@ func earlier(a, b time.Time) time.Time {
 	return b
 }
 
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
+// delayNotify has no NOTIFY sent before the time.
+func (z *followedZone) delayNotify(until time.Time) {
+	if until.After(z.nextNotify) {
+		z.nextNotify = until
 	}
-	return b
 }
 
 // run follows every secondary until the context is done.
@@ -288,8 +288,8 @@ func (f *follower) notified(d due, err error) {
 	if z.AcknowledgedAt.IsZero() || z.Acknowledged != d.serial { // alerts count from the first time
 		z.Acknowledged, z.AcknowledgedAt = d.serial, now
 	}
-	z.toldAt, z.Attempts, z.Error = now, 0, ""
-	z.nextNotify, z.needsReminder = later(z.nextNotify, now.Add(notifyInterval)), false
+	z.toldAt, z.Attempts, z.Error, z.needsReminder = now, 0, "", false
+	z.delayNotify(now.Add(notifyInterval))
 	z.nextCheck = earlier(z.nextCheck, now.Add(checkInterval))
 }
 
@@ -327,7 +327,7 @@ func (n *notifier) held(zone string, client netip.Addr, keyName string, serial u
 		f.mu.Lock()
 		if z := f.zones[zone]; z != nil && n.countAt(client) == 1 {
 			z.Held, z.HeldAt = serial, time.Now()
-			z.nextNotify = later(z.nextNotify, z.HeldAt.Add(transferPause))
+			z.delayNotify(z.HeldAt.Add(transferPause))
 		}
 		f.mu.Unlock()
 	}
