@@ -21,6 +21,8 @@ const (
 	unknownMemoryBytes = 8 << 30
 	// programBytes are taken by the program's code and the like, outside the heap and the caches.
 	programBytes = 64 << 20
+	// logCacheShare divides memory_mb for the newest entries of the log, which lie on the heap.
+	logCacheShare = 32
 	// memoryInterval is how often the node looks whether memory_mb is enough.
 	memoryInterval = time.Minute
 )

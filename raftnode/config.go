@@ -114,6 +114,9 @@ type Config struct {
 	// RetainBytes bounds the log in octets: above it entries are truncated though they are
 	// within TrailingEntries or RetainAge; default 1 GiB.
 	RetainBytes uint64
+	// CacheBytes is the memory that the newest entries may take. The node takes at least 16 MiB,
+	// and has no use for more than the default of 64 MiB.
+	CacheBytes int64
 	// LowWaterBytes is the free space on the file system of Dir below which this node takes
 	// no commands as a leader, until there is a quarter more; default 512 MiB, or a
 	// twentieth of a smaller file system but at least 64 MiB.
@@ -138,6 +141,7 @@ func (c Config) withDefaults() (Config, error) {
 	setDefault(&c.SnapshotThresholdEntries, defaultSnapshotThresholdEntries)
 	setDefault(&c.TrailingEntries, defaultTrailingEntries)
 	setDefault(&c.RetainBytes, defaultRetainBytes)
+	setDefault(&c.CacheBytes, maxCacheBytes)
 	if c.Now == nil {
 		c.Now = time.Now
 	}

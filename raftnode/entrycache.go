@@ -11,8 +11,9 @@ const (
 	// messages to each of several peers that are a second or two behind, so that
 	// ordinary replication never reads bbolt.
 	cacheEntries = 16384
-	// cacheBytes bounds the same by size, because an entry may hold a whole publication.
-	cacheBytes = 64 << 20
+	// The cache is bounded by size too, because an entry may hold a whole publication.
+	// Config.CacheBytes chooses the bound between these two.
+	minCacheBytes, maxCacheBytes = 16 << 20, 64 << 20
 	// entryOverheadBytes is what an entry costs beside its data.
 	entryOverheadBytes = 128
 )
@@ -25,9 +26,17 @@ type entryCache struct {
 	low   uint64 // the run is [low, high); empty if they are equal
 	high  uint64
 	bytes int
+	limit int // of bytes
 }
 
-func newEntryCache() *entryCache { return &entryCache{ring: make([]*raft.Log, cacheEntries)} }
+func newEntryCache() *entryCache {
+	return &entryCache{ring: make([]*raft.Log, cacheEntries), limit: maxCacheBytes}
+}
+
+// limitTo sets the bound of a cache that is not in use yet.
+func (c *entryCache) limitTo(bytes int64) {
+	c.limit = int(min(max(bytes, minCacheBytes), maxCacheBytes))
+}
 
 func (c *entryCache) slot(index uint64) **raft.Log { return &c.ring[index%cacheEntries] }
 
@@ -58,7 +67,7 @@ func (c *entryCache) put(entries []*raft.Log) {
 		*c.slot(e.Index) = e
 		c.high++
 		c.bytes += len(e.Data) + entryOverheadBytes
-		for c.bytes > cacheBytes && c.low < c.high-1 {
+		for c.bytes > c.limit && c.low < c.high-1 {
 			c.evictLow()
 		}
 	}

@@ -24,7 +24,7 @@ import (
 const (
 	// Queued entries are read from the cache, so the queue holds only a part of what that does.
 	maxQueuedEntries    = cacheEntries / 4
-	maxQueuedEntryBytes = cacheBytes / 4
+	maxQueuedEntryBytes = minCacheBytes / 2
 )
 
 // logQueue holds the entries that raft takes for stored and that are not on the disk yet.

@@ -112,6 +112,7 @@ func (n *Node) openParts(background context.Context) (err error) {
 		return err
 	}
 	n.log.stats = n.stats
+	n.log.cache.limitTo(n.cfg.CacheBytes)
 	n.log.leads = func() bool { r := n.raft.Load(); return r != nil && r.State() == raft.Leader }
 	if n.levels, err = newLevelGate(n.cfg.Store); err != nil {
 		return err

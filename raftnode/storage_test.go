@@ -167,8 +167,25 @@ func TestEntryCacheAgreesWithTheLog(t *testing.T) {
 	check("gap")
 	put(3, 30002, 30100, 1<<20)
 	check("large entries")
-	if c.bytes > cacheBytes+(1<<20) {
+	if c.bytes > maxCacheBytes+(1<<20) {
 		t.Errorf("%d octets", c.bytes)
+	}
+}
+
+// Queued entries are nowhere else, so the smallest cache must hold a full queue.
+func TestSmallestCacheHoldsTheQueue(t *testing.T) {
+	const count = 3 * maxQueuedEntries
+	c := newEntryCache()
+	c.limitTo(1)
+	data := make([]byte, maxQueuedEntryBytes/maxQueuedEntries)
+	for i := range uint64(count) {
+		c.put([]*raft.Log{{Index: 1 + i, Data: data}})
+	}
+	if c.bytes > minCacheBytes {
+		t.Errorf("the cache holds %d bytes, want at most %d", c.bytes, minCacheBytes)
+	}
+	if !c.get(1+count-maxQueuedEntries, new(raft.Log)) {
+		t.Error("the oldest entry of a full queue is not in the cache")
 	}
 }
 
