@@ -16,9 +16,19 @@ func useHugePages(b []byte) {
 		return
 	}
 	b = b[skip : skip+(len(b)-skip)&^(hugePage-1)]
-	// The second is for memory that is still empty, and for kernels before 6.1. It outlasts the block, and can then
-	// bring back memory that the runtime has released.
+	// The second is for kernels before 6.1. It outlasts the block, and can then bring back memory that the runtime
+	// has released.
 	if unix.Madvise(b, unix.MADV_COLLAPSE) != nil {
 		_ = unix.Madvise(b, unix.MADV_HUGEPAGE)
 	}
+}
+
+// newHugeBlock returns zeroed memory that has huge pages already, so that filling it takes few page faults.
+func newHugeBlock(size int) []byte {
+	b := make([]byte, size)
+	for i := 0; i < size; i += hugePage {
+		b[i] = 0 // the kernel makes no huge page of memory that is wholly untouched
+	}
+	useHugePages(b)
+	return b
 }

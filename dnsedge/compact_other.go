@@ -4,3 +4,6 @@ package dnsedge
 
 // useHugePages does nothing on this system.
 func useHugePages([]byte) {}
+
+// newHugeBlock returns ordinary memory on this system.
+func newHugeBlock(size int) []byte { return make([]byte, size) }

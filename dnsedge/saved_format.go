@@ -171,8 +171,7 @@ func (x *savedIndex) readZone(ctx context.Context, r io.ReaderAt) (*Zone, error)
 			return err
 		}
 		section := x.Sections[i]
-		block := make([]byte, section.Octets)
-		useHugePages(block) // before it is filled, which then takes few page faults
+		block := newHugeBlock(section.Octets)
 		if _, err := r.ReadAt(block, section.At); err != nil {
 			return err
 		}
