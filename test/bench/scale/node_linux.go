@@ -58,14 +58,17 @@ func (n *node) create(ctx context.Context) error {
 }
 
 // start starts the node with its memory_mb, and does not wait.
-func (n *node) start() error {
+func (n *node) start() error { return n.startWith("") }
+
+// startWith is start with further tables of the configuration.
+func (n *node) startWith(tables string) error {
 	own := n.Info.Nodes[0]
 	config, err := os.ReadFile(own.Config)
 	if err != nil {
 		return err
 	}
 	sized := filepath.Join(filepath.Dir(own.Config), "sized.toml")
-	if err := os.WriteFile(sized, fmt.Appendf(nil, "memory_mb = %d\n%s", n.memoryMB, config), 0o600); err != nil { //nolint:gosec // in the directory that was given
+	if err := os.WriteFile(sized, fmt.Appendf(nil, "memory_mb = %d\n%s\n%s", n.memoryMB, config, tables), 0o600); err != nil { //nolint:gosec // in the directory that was given
 		return err
 	}
 	log, err := os.Create(own.Log)

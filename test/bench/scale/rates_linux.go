@@ -85,6 +85,13 @@ func (n *node) connect(ctx context.Context) (callers []*caller, err error) {
 	return callers, nil
 }
 
+func closeAll(callers []*caller) {
+	for _, c := range callers {
+		c.session.Close()
+		c.web.CloseIdleConnections()
+	}
+}
+
 // rate is how many requests a node answered in a second, and in a second of its processor time.
 type rate struct{ perSecond, perCPUSecond float64 }
 
@@ -123,12 +130,7 @@ func medianRate(rates []rate) rate {
 // measureRates loads the nodes in alternating turns, so that all see the same machine.
 func measureRates(ctx context.Context, o *options, nodes []*node) (err error) {
 	callers, peakMB := make([][]*caller, len(nodes)), make([]int64, len(nodes))
-	defer func() {
-		for _, c := range slices.Concat(callers...) {
-			c.session.Close()
-			c.web.CloseIdleConnections()
-		}
-	}()
+	defer func() { closeAll(slices.Concat(callers...)) }()
 	for i, n := range nodes {
 		if callers[i], err = n.connect(ctx); err != nil {
 			return err

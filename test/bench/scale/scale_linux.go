@@ -15,6 +15,7 @@ import (
 
 	"cadastre/internal/devcluster"
 	"cadastre/test/bench/bulk"
+	"cadastre/test/bench/dns"
 	"cadastre/test/bench/load"
 )
 
@@ -26,7 +27,7 @@ type options struct {
 	signed, memoryMB, imported, sessions int
 	turns                                int
 	turn                                 time.Duration
-	check, fillOnly                      bool
+	check, backups, dns, fillOnly        bool
 }
 
 // cost is what a piece of work took.
@@ -60,6 +61,8 @@ func Run(ctx context.Context, args []string) (err error) {
 	flags.IntVar(&o.turns, "turns", 5, "turns of each node for each rate; 0: no rates")
 	flags.DurationVar(&o.turn, "turn", 3*time.Second, "length of a turn")
 	flags.BoolVar(&o.check, "check", true, `run "cadastre check" on each node`)
+	flags.BoolVar(&o.backups, "backups", true, "have each node save a first backup, and another after a day's changes")
+	flags.BoolVar(&o.dns, "dns", true, "compare the name server with NSD and Knot at each size")
 	flags.BoolVar(&o.fillOnly, "fill-only", false, "fill the nodes and leave all else to the next run, which may be of another build")
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
@@ -71,11 +74,7 @@ func Run(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	var nodes []*node
-	defer func() {
-		for _, n := range nodes {
-			err = errors.Join(err, n.stop())
-		}
-	}()
+	defer func() { err = errors.Join(err, stopAll(nodes)) }()
 	for size := range strings.SplitSeq(*sizes, ",") {
 		names, err := strconv.Atoi(size)
 		if err != nil || names < 1 {
@@ -90,10 +89,50 @@ func Run(ctx context.Context, args []string) (err error) {
 	if o.fillOnly {
 		return nil
 	}
-	if err := measure(ctx, &o, nodes); err != nil || o.imported == 0 {
+	if err := errors.Join(measure(ctx, &o, nodes), stopAll(nodes)); err != nil {
 		return err
 	}
+	for _, n := range nodes {
+		if err := n.measureAlone(ctx); err != nil {
+			return fmt.Errorf("%d names: %w", n.names, err)
+		}
+	}
+	if o.imported == 0 {
+		return nil
+	}
 	return measureImport(ctx, &o)
+}
+
+func stopAll(nodes []*node) (err error) {
+	for _, n := range nodes {
+		err = errors.Join(err, n.stop())
+	}
+	return err
+}
+
+// measureAlone prints the figures for which no other node may run.
+func (n *node) measureAlone(ctx context.Context) error {
+	if n.backups {
+		if err := n.measureBackups(ctx); err != nil {
+			return err
+		}
+	}
+	if !n.dns {
+		return nil
+	}
+	// NSD and Knot take a gigabyte each for a million names, so a large zone is given to one at a time.
+	const maxNamesForBoth = 2_000_000
+	groups := []string{"cadastre,nsd,knot"}
+	if n.names > maxNamesForBoth {
+		groups = []string{"cadastre,nsd", "cadastre,knot"}
+	}
+	for _, servers := range groups {
+		fmt.Printf("%9d delegations, the name servers %s:\n", n.names, servers)
+		if err := dns.Run(ctx, []string{"-delegations", strconv.Itoa(n.names), "-only", servers}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // prepare fills and publishes the node unless an earlier run has, then times a start.
