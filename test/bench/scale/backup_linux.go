@@ -51,9 +51,33 @@ func (n *node) measureBackups(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	written := diskBytes(dir) - 2*whole // both days have links to the first part
+	if saved, err = filepath.Glob(filepath.Join(dir, "*.backup")); err != nil || len(saved) != 2 {
+		return errors.Join(err, fmt.Errorf("%s has %d backups, want two", dir, len(saved)))
+	}
+	written, err := newBytes(saved[1], yesterday) // the names sort by time
+	if err != nil {
+		return err
+	}
 	n.say(fmt.Sprintf("a start and the backup after %d creates", changes), "%.1f MB written; %s", float64(written)/(1<<20), second)
 	return nil
+}
+
+// newBytes adds up the files of a backup that are no links to those of the one before.
+func newBytes(backup, before string) (total int64, err error) {
+	entries, err := os.ReadDir(backup)
+	if err != nil {
+		return 0, err
+	}
+	for _, entry := range entries {
+		info, err := entry.Info()
+		if err != nil {
+			return 0, err
+		}
+		if old, err := os.Stat(filepath.Join(before, entry.Name())); err != nil || !os.SameFile(info, old) {
+			total += info.Size()
+		}
+	}
+	return total, nil
 }
 
 // backUp starts the node, which makes up for the backup that it has missed, and waits for that.

@@ -126,9 +126,13 @@ func (n *node) measureAlone(ctx context.Context) error {
 	if n.names > maxNamesForBoth {
 		groups = []string{"cadastre,nsd", "cadastre,knot"}
 	}
+	dir := filepath.Join(n.home, "dns") // a large zone takes minutes to write, so it is kept
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
 	for _, servers := range groups {
 		fmt.Printf("%9d delegations, the name servers %s:\n", n.names, servers)
-		if err := dns.Run(ctx, []string{"-delegations", strconv.Itoa(n.names), "-only", servers}); err != nil {
+		if err := dns.Run(ctx, []string{"-delegations", strconv.Itoa(n.names), "-only", servers, "-dir", dir}); err != nil {
 			return err
 		}
 	}
