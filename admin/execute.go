@@ -44,8 +44,5 @@ func (s *Service) Execute(ctx context.Context, req *clusterpb.ExecuteRequest) (*
 	if fsm.ResultError(result) != nil {
 		person = nil // the caller may have no right to see it
 	}
-	if command.GetPersonSet() != nil || command.GetPersonRemove() != nil || command.GetApprovalRules() != nil {
-		s.AwaitApplied(ctx, result) // calls are admitted by the local state
-	}
 	return &clusterpb.ExecuteResponse{Result: result, Person: person}, nil
 }

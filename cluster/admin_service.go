@@ -112,6 +112,9 @@ func (s *AdminService) Remove(ctx context.Context, req *clusterpb.RemoveRequest)
 	if err != nil {
 		return nil, err
 	}
+	if req.GetNodeId() != s.nodeID { // a removed node hears no more from the leader
+		noteMemberChange(ctx)
+	}
 	return &clusterpb.RemoveResponse{Unnotified: resp.GetUnnotified()}, nil
 }
 

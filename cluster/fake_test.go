@@ -60,8 +60,9 @@ type fakeRaft struct {
 	succession []string
 	// handsOver makes TransferLeadership change the group's leader.
 	handsOver bool
-	// awaited is the highest index that a caller has waited for; guarded by group.mu.
-	awaited uint64
+	// awaited is the highest index that a caller has waited for, and awaitedUntil the deadline of the last wait; guarded by group.mu.
+	awaited      uint64
+	awaitedUntil time.Time
 }
 
 func (r *fakeRaft) setSilent(ids ...string) {
@@ -192,9 +193,10 @@ func (r *fakeRaft) Term() uint64                                      { return f
 
 const fakeTerm = 7
 
-func (r *fakeRaft) WaitApplied(_ context.Context, index uint64) error {
+func (r *fakeRaft) WaitApplied(ctx context.Context, index uint64) error {
 	r.group.mu.Lock()
 	defer r.group.mu.Unlock()
+	r.awaitedUntil, _ = ctx.Deadline()
 	r.awaited = max(r.awaited, index)
 	return nil
 }

@@ -127,7 +127,6 @@ func (s *AdminService) RaiseLevel(ctx context.Context, req *clusterpb.RaiseLevel
 	if err = errors.Join(err, fsm.ResultError(result)); err != nil {
 		return nil, err
 	}
-	s.AwaitApplied(ctx, result)
 	s.log.Info("feature level raised", "from", found.GetLevel(), "to", to, "operator", Caller(ctx).Name)
 	return resp, nil
 }

@@ -134,7 +134,9 @@ func (f *Forwarder) Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb
 func (f *Forwarder) proposeTo(ctx context.Context, leaderID string, command *fsmpb.Command) (*fsmpb.Result, error) {
 	if leaderID != f.nodeID {
 		// The queue calls send, which gives up when the leader changes.
-		return f.queue.carry(ctx, leaderID, command)
+		result, err := f.queue.carry(ctx, leaderID, command)
+		noteIndex(ctx, result.GetIndex())
+		return result, err
 	}
 	if err := f.countCreate(command); err != nil {
 		return nil, err

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -118,13 +117,6 @@ func (s *Server) CatchUp(ctx context.Context, index uint64) error {
 		return s.forwarder.Linearizable(ctx)
 	}
 	return s.raft.WaitApplied(ctx, index)
-}
-
-// AwaitApplied waits until this node has applied a command that the leader has answered. It is for
-// commands whose effects later calls read from the local state: a follower learns of a commit after
-// the answer. The command is done even if the wait runs out, so there is no error.
-func (s *Server) AwaitApplied(ctx context.Context, result *fsmpb.Result) {
-	_ = s.raft.WaitApplied(ctx, result.GetIndex())
 }
 
 // StateHash returns this node's state hash at the index asked for, if it still has that

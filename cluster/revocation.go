@@ -48,7 +48,6 @@ func (s *AdminService) RevokeOperator(ctx context.Context, req *clusterpb.Revoke
 	if err := fsm.ResultError(result); err != nil {
 		return nil, err
 	}
-	s.AwaitApplied(ctx, result)
 	s.log.Warn("operator revoked", "name", req.GetName(), "operator", Caller(ctx).Name, "reason", req.GetReason())
 	return &clusterpb.RevokeOperatorResponse{}, nil
 }

@@ -24,9 +24,13 @@ func (s *AdminService) SetRole(ctx context.Context, req *clusterpb.SetRoleReques
 	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
-	return s.changeRole(ctx, &clusterpb.ChangeRoleRequest{
+	resp, err := s.changeRole(ctx, &clusterpb.ChangeRoleRequest{
 		NodeId: req.GetNodeId(), Role: req.GetRole(), Actor: CallerActor(ctx), Reason: req.GetReason(),
 	})
+	if err == nil {
+		noteMemberChange(ctx)
+	}
+	return resp, err
 }
 
 // ChangeRole works on the leader only.

@@ -248,7 +248,7 @@ func (s *Server) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo,
 		if err != nil {
 			return err
 		}
-		if resp, err = handler(ctx, req); err != nil && urgent != 0 {
+		if resp, err = s.withChangesApplied(ctx, req, handler); err != nil && urgent != 0 {
 			s.endFailedUrgent(ctx, urgent, err)
 		}
 		return err
