@@ -13,6 +13,8 @@ const (
 	smallDiffOctets = 512 << 10
 	// maxDiffShare is how much of the zone larger changes may make up, as one part of so many. Beyond it the whole zone is less work for
 	// the other side (RFC 1995 section 2 leaves the choice); Knot DNS before 3.2.9 can crash at such a difference.
+	// Changes of signatures alone may be as large as the zone: a secondary that got the whole zone for being behind in a rollover
+	// could be as far behind again by the end of that transfer.
 	maxDiffShare = 4
 	// diffEntryOctets is what an entry takes besides its records and key, and what its owner counts for beside them.
 	diffEntryOctets = 128
@@ -84,19 +86,25 @@ func smallDiff(z Snapshot, from uint32, limit int) (only *diff, err error) {
 
 // isWorthSending reports whether the changes since a serial are known, and so few that the zone is not better sent whole.
 func isWorthSending(z Snapshot, from uint32) (bool, error) {
-	octets := 0
-	count := func(rr []byte) error { octets += len(rr); return nil }
+	signatures, others, isKnown := 0, 0, false
 	err := eachDiff(z, from, stepOctets, func(d *diff) error {
-		octets += diffEntryOctets * len(d.entries)
-		return errors.Join(d.removed(count), d.added(count))
+		isKnown = true
+		for _, e := range d.entries {
+			if octets, isSignaturesOnly := e.size(); isSignaturesOnly {
+				signatures += octets
+			} else {
+				others += diffEntryOctets + octets
+			}
+		}
+		return nil
 	})
 	switch {
 	case errors.Is(err, errOldJournal):
 		return false, nil
-	case err != nil || octets <= smallDiffOctets:
-		return octets > 0, err
+	case err != nil || signatures+others <= smallDiffOctets:
+		return isKnown, err
 	}
-	left := octets * maxDiffShare
+	left := signatures + others*maxDiffShare
 	err = z.EachOwner(func(rrs []byte) error {
 		if left -= len(rrs); left < 0 {
 			return errZoneIsLarger
@@ -107,6 +115,18 @@ func isWorthSending(z Snapshot, from uint32) (bool, error) {
 		return true, nil
 	}
 	return false, err
+}
+
+// size returns the octets of the records that the entry removes and adds, and reports whether all are signatures.
+func (e *diffEntry) size() (octets int, isSignaturesOnly bool) {
+	isSignaturesOnly = true
+	count := func(rr []byte) error {
+		octets += len(rr)
+		isSignaturesOnly = isSignaturesOnly && recordType(rr) == typeRRSIG
+		return nil
+	}
+	_ = errors.Join(eachOnlyIn(e.before, e.after, count), eachOnlyIn(e.after, e.before, count)) // count never fails
+	return octets, isSignaturesOnly
 }
 
 func (d *diff) add(c Change) error {

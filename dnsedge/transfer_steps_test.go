@@ -69,3 +69,33 @@ func TestLongTransferIsStreamed(t *testing.T) {
 		t.Errorf("%d records, want %d: %v", len(answer), want, err)
 	}
 }
+
+// TestRolloverIsSentAsChanges: new signatures are sent as such until they are larger than the zone.
+func TestRolloverIsSentAsChanges(t *testing.T) {
+	const names = 4000
+	// A signature is about half of its name's records, so the old and the new ones of 80 % of the names
+	// are smaller than the zone. Without the name servers, they are larger.
+	for _, test := range []struct {
+		servers, want int
+	}{{3, 2*names*8/10 + 4}, {0, 2*names + 3}} {
+		signedBy := func(tag, count int) string {
+			var text strings.Builder
+			for i := range count {
+				owner := fmt.Sprintf("name-%04d.example. 600 IN", i)
+				for server := range test.servers {
+					fmt.Fprintf(&text, "%s NS ns%d.net.\n", owner, server)
+				}
+				fmt.Fprintf(&text, "%s A 192.0.2.1\n%[1]s RRSIG A 13 2 600 20300101000000 20200101000000 %d example. %s\n", owner, tag, strings.Repeat("A", 88))
+			}
+			return text.String()
+		}
+		z := newTransferZone()
+		z.step(t, signedBy(1, names))
+		from := z.serial
+		z.step(t, signedBy(2, names*8/10))
+		s := serveTransfers(t, z, TransferConfig{Allow: []TransferRule{fromLoopback()}}, nil)
+		if answer, err := fetch(t, s, ixfr(from), &dns.Transfer{}); err != nil || len(answer) != test.want {
+			t.Errorf("with %d name servers: %d records, want %d: %v", test.servers, len(answer), test.want, err)
+		}
+	}
+}
