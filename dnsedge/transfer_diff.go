@@ -2,6 +2,7 @@ package dnsedge
 
 import (
 	"errors"
+	"time"
 
 	"cadastre/internal/dnswire"
 )
@@ -16,6 +17,9 @@ const (
 	// Changes of signatures alone may be as large as the zone: a secondary that got the whole zone for being behind in a rollover
 	// could be as far behind again by the end of that transfer.
 	maxDiffShare = 4
+	// maxWeighingTime is for how long the changes are counted, and then the zone. The secondary hears nothing meanwhile,
+	// and Knot DNS gives up after five seconds.
+	maxWeighingTime = 1500 * time.Millisecond
 	// diffEntryOctets is what an entry takes besides its records and key, and what its owner counts for beside them.
 	diffEntryOctets = 128
 	// uncompressedFactor is how much longer records may be in a snapshot than in a compressed message.
@@ -25,6 +29,7 @@ const (
 var (
 	errDiffTooLarge = errors.New("the difference is larger than an incremental transfer may be")
 	errZoneIsLarger = errors.New("the zone is much larger than the difference")
+	errOutOfTime    = errors.New("the secondary cannot wait for more to be counted")
 	errOldJournal   = errors.New("the journal does not say what was published before")
 )
 
@@ -85,8 +90,10 @@ func smallDiff(z Snapshot, from uint32, limit int) (only *diff, err error) {
 }
 
 // isWorthSending reports whether the changes since a serial are known, and so few that the zone is not better sent whole.
+// What it has no time to count is in favour of the changes, whose size the journal bounds.
 func isWorthSending(z Snapshot, from uint32) (bool, error) {
 	signatures, others, isKnown := 0, 0, false
+	began := time.Now()
 	err := eachDiff(z, from, stepOctets, func(d *diff) error {
 		isKnown = true
 		for _, e := range d.entries {
@@ -96,25 +103,36 @@ func isWorthSending(z Snapshot, from uint32) (bool, error) {
 				others += diffEntryOctets + octets
 			}
 		}
-		return nil
+		return checkWeighingTime(began)
 	})
 	switch {
 	case errors.Is(err, errOldJournal):
 		return false, nil
-	case err != nil || signatures+others <= smallDiffOctets:
-		return isKnown, err
+	case err != nil && !errors.Is(err, errOutOfTime):
+		return false, err
+	case signatures+others <= smallDiffOctets:
+		return isKnown, nil
 	}
+	began = time.Now()
 	left := signatures + others*maxDiffShare
 	err = z.EachOwner(func(rrs []byte) error {
 		if left -= len(rrs); left < 0 {
 			return errZoneIsLarger
 		}
-		return nil
+		return checkWeighingTime(began)
 	})
-	if errors.Is(err, errZoneIsLarger) {
+	if errors.Is(err, errZoneIsLarger) || errors.Is(err, errOutOfTime) {
 		return true, nil
 	}
 	return false, err
+}
+
+// checkWeighingTime returns errOutOfTime if a count has to end.
+func checkWeighingTime(began time.Time) error {
+	if time.Since(began) > maxWeighingTime {
+		return errOutOfTime
+	}
+	return nil
 }
 
 // size returns the octets of the records that the entry removes and adds, and reports whether all are signatures.

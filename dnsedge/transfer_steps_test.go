@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/miekg/dns"
 )
@@ -97,5 +99,57 @@ func TestRolloverIsSentAsChanges(t *testing.T) {
 		if answer, err := fetch(t, s, ixfr(from), &dns.Transfer{}); err != nil || len(answer) != test.want {
 			t.Errorf("with %d name servers: %d records, want %d: %v", test.servers, len(answer), test.want, err)
 		}
+	}
+}
+
+// slowSnapshot takes its time for each change and each owner, as a zone of millions of names does for many.
+type slowSnapshot struct {
+	Snapshot
+	perChange, perOwner time.Duration
+}
+
+func (s slowSnapshot) Changes(from uint32, fn func(Change) error) (bool, error) {
+	return s.Snapshot.Changes(from, func(c Change) error { time.Sleep(s.perChange); return fn(c) })
+}
+
+func (s slowSnapshot) EachOwner(fn func([]byte) error) error {
+	return s.Snapshot.EachOwner(func(rrs []byte) error { time.Sleep(s.perOwner); return fn(rrs) })
+}
+
+// TestTransferBeginsInTime: however long the journal and the zone take to read, the first message comes while Knot DNS waits.
+func TestTransferBeginsInTime(t *testing.T) {
+	const names, kept, knotWaits = 400, 50, 5 * time.Second
+	z := newTransferZone()
+	z.step(t, "")
+	from := z.serial
+	for i := range names { // about 80 make a step
+		z.step(t, fmt.Sprintf("t%d.example. 60 IN TXT%s\n", i, strings.Repeat(" "+strings.Repeat("x", 250), 200)))
+	}
+	for i := kept; i < names; i++ {
+		z.step(t, "", fmt.Sprintf("t%d.example", i))
+	}
+	for _, test := range []struct {
+		name                string
+		perChange, perOwner time.Duration
+		want                string
+	}{
+		{"slow journal, of which a part outweighs the zone", 5 * time.Millisecond, 0, kindWhole},
+		{"slow zone", 0, 200 * time.Millisecond, kindDiff},
+		{"both slow", 5 * time.Millisecond, 200 * time.Millisecond, kindDiff},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began, silence := time.Now(), time.Duration(0)
+			stream := &recordStream{ctx: t.Context(), request: ixfr(from), session: &tsigSession{}, send: func([]byte) error {
+				silence, began = max(silence, time.Since(began)), time.Now()
+				return nil
+			}}
+			run := &transferRun{from: &dns.SOA{Serial: from}, query: &slowQuery{transport: TCP}, stream: stream}
+			err := z.Snapshot(t.Context(), "example", func(_ context.Context, state Snapshot) error {
+				return new(primary).send(run, slowSnapshot{state, test.perChange, test.perOwner})
+			})
+			if err != nil || run.kind != test.want || silence >= knotWaits {
+				t.Errorf("%s: %s after a silence of %s, want %s within %s: %v", test.name, run.kind, silence, test.want, knotWaits, err)
+			}
+		})
 	}
 }
