@@ -3,6 +3,7 @@ package admin
 import (
 	"errors"
 	"net/netip"
+	"strings"
 	"testing"
 	"time"
 
@@ -92,6 +93,30 @@ func TestWaitSettledWaitsForPublication(t *testing.T) {
 	}
 	clustertest.Update(t, n.store, func(tx *store.Tx) { tx.Clean("example", "a.example", 1<<40) })
 	if err := <-done; err != nil {
+		t.Error(err)
+	}
+}
+
+// TestWaitSettledLeavesTheArchive: compressing the history of a large import takes longer than the wait may, and changes no answer.
+func TestWaitSettledLeavesTheArchive(t *testing.T) {
+	c := startServing(t, "n1", "n1")
+	n, now := c.nodes["n1"], time.UnixMilli(1_000_000_000).UTC()
+	clustertest.Update(t, n.store, func(tx *store.Tx) {
+		tx.SetFeatureLevel(registry.LevelArchive)
+		tx.SetNow(now)
+	})
+	for range 8 { // more than one step takes
+		clustertest.Update(t, n.store, func(tx *store.Tx) {
+			tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount("reg-a"),
+				AmountMinor: 1, Currency: "EUR", At: now, Text: strings.Repeat("x", 100_000)})
+		})
+	}
+	clustertest.Update(t, n.store, func(tx *store.Tx) {
+		if tx.CarryOnArchive(); !tx.IsArchiving() || !tx.DueNow() {
+			t.Error("no pass is left to the next ticks")
+		}
+	})
+	if _, err := c.dial(t, "n1").WaitSettled(clustertest.Context(t), &clusterpb.WaitSettledRequest{}); err != nil {
 		t.Error(err)
 	}
 }

@@ -73,7 +73,10 @@ func (tx *ReadTx) scanDue(t table, until time.Time, limit int, fn func(at time.T
 }
 
 // DueNow says whether a tick has something to do at registry time, or to bring that on its way.
-func (tx *ReadTx) DueNow() bool {
+func (tx *ReadTx) DueNow() bool { return tx.IsChangeDue() || tx.IsArchiving() }
+
+// IsChangeDue is DueNow without the archive, which changes nothing that is read and can take hours.
+func (tx *ReadTx) IsChangeDue() bool {
 	goal := tx.ClockGoal()
 	if look, found := tx.NoticeScan(); found && !look.Day.After(goal) {
 		return true
