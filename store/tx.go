@@ -244,7 +244,7 @@ func (tx *ReadTx) unwrittenIn(lower, upper []byte) []string {
 	}
 	var keys []string
 	add := func(k string) {
-		if k >= string(lower) && k < string(upper) {
+		if k[0] == lower[0] && k >= string(lower) && k < string(upper) { // an import has staged hundreds of rows of other tables
 			keys = append(keys, k)
 		}
 	}
