@@ -16,6 +16,8 @@ import (
 func addFaultyZones(t *testing.T, s *Server) []*dns.Msg {
 	t.Helper()
 	noNames, noChain := *s.view.Load().Zone("example"), *s.view.Load().Zone("example")
+	noNames.names = nil                              // found when the query is read
+	noChain.chain, noChain.denial = nil, deniesNSEC3 // found when places are looked up for the whole batch
 	for tld, z := range map[string]*Zone{"nonames": &noNames, "nochain": &noChain} {
 		apex, err := dnswire.Name(tld)
 		if err != nil {
@@ -24,8 +26,6 @@ func addFaultyZones(t *testing.T, s *Server) []*dns.Msg {
 		z.tld, z.apex = tld, apex
 		s.view.Store(s.view.Load().with(z))
 	}
-	noNames.names = nil                              // found when the query is read
-	noChain.chain, noChain.denial = nil, deniesNSEC3 // found when places are looked up for the whole batch
 	secure := newQuery("a.nochain", dns.TypeA)
 	secure.SetEdns0(1232, true)
 	return []*dns.Msg{newQuery("a.nonames", dns.TypeA), secure}
