@@ -77,7 +77,7 @@ func (tx *ReadTx) Tasks(kind TaskKind, limit int) []Task {
 	return tasks
 }
 
-// HasWork says whether there is a task that the next tick carries on, other than the archive.
+// HasWork reports whether there is a task that the next tick carries on, other than the archive.
 func (tx *ReadTx) HasWork() bool {
 	for _, kind := range []TaskKind{TaskRepublish, TaskParking, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase, TaskThaw, TaskStoppedTime, TaskLockedNames, TaskVerification, TaskRegistrantCounts, TaskFormerUses, TaskErase, TaskRepair} {
 		if _, found := tx.FirstTask(kind); found {
