@@ -330,6 +330,12 @@ func workOn(t *testing.T, config string, connection []string, m *upgradeManifest
 		return r.Code == cli.ExitOK && !strings.Contains(r.Stdout, badRecord)
 	})
 	readKeptEvents(t, first, m)
+	await.NoError(t, 30*time.Second, "the check passes once the repair has ended", func() error {
+		if r := first("check"); r.Code != cli.ExitOK {
+			return errors.New(r.Stdout + r.Stderr)
+		}
+		return nil
+	})
 }
 
 // readKeptEvents finds in the feed what fillKept did under the earlier release, in that order.
