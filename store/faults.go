@@ -27,8 +27,8 @@ func (r *faultReporter) noted(err error) error {
 	return err
 }
 
-// listener hears what Pebble otherwise only logs.
-func (r *faultReporter) listener() *pebble.EventListener {
+// newListener hears what Pebble otherwise only logs.
+func newListener(r *faultReporter) *pebble.EventListener {
 	return &pebble.EventListener{
 		BackgroundError: func(err error) {
 			if errors.Is(err, context.Canceled) || errors.Is(err, pebble.ErrCancelledCompaction) || errors.Is(err, pebble.ErrClosed) {

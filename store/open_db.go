@@ -13,7 +13,7 @@ const failedOpenWait = time.Second
 
 // openDatabase opens the database and gives up when a write fails: Pebble would try again for ever,
 // such as on a full disk. What it leaves behind then ends with the process.
-func (s *Store) openDatabase(dir string, opts *pebble.Options) (*pebble.DB, error) {
+func openDatabase(s *Store, dir string, opts *pebble.Options) (*pebble.DB, error) {
 	if s.faults.report.Load() != nil { // the owner hears of it and ends the process
 		return pebble.Open(dir, opts)
 	}

@@ -108,7 +108,7 @@ func (s *Store) Scrub(ctx context.Context) (isDone bool, err error) {
 			return false, fmt.Errorf("scrub the database's files: %w", err)
 		}
 	}
-	if err := s.db.Set(tableLocal.key().tail(localScrubbed), uintRow(need.Through), pebble.Sync); err != nil {
+	if err := pebbleDB(s.db).Set(tableLocal.key().tail(localScrubbed), uintRow(need.Through), pebble.Sync); err != nil {
 		return false, s.faults.noted(fault("scrub", err))
 	}
 	s.snapshots.pass()
@@ -118,7 +118,7 @@ func (s *Store) Scrub(ctx context.Context) (isDone bool, err error) {
 // touch writes something that changes no row but covers the keys between the two, so that a merge
 // of that range rewrites all of its files. The store has no range keys.
 func (s *Store) touch(from, to []byte) (pebble.SeqNum, error) {
-	batch := s.db.NewBatch()
+	batch := pebbleDB(s.db).NewBatch()
 	err := batch.RangeKeyDelete(from, to, nil)
 	if err == nil {
 		err = batch.Commit(pebble.NoSync)
@@ -137,7 +137,7 @@ func (s *Store) awaitOlderViews(ctx context.Context) error {
 	now, err := s.touchNothing()
 	s.snapshots.pass()
 	for ; err == nil; err = pause.For(ctx, scrubPoll) {
-		if open := s.db.Metrics().Snapshots; open.Count == 0 || open.EarliestSeqNum > now {
+		if open := pebbleDB(s.db).Metrics().Snapshots; open.Count == 0 || open.EarliestSeqNum > now {
 			return nil
 		}
 	}
@@ -146,7 +146,7 @@ func (s *Store) awaitOlderViews(ctx context.Context) error {
 
 // rewriteTables returns when all table files that were there at its beginning are deleted.
 func (s *Store) rewriteTables(ctx context.Context) error {
-	if err := s.db.Flush(); err != nil {
+	if err := pebbleDB(s.db).Flush(); err != nil {
 		return err
 	}
 	old, err := s.tableFiles()
@@ -175,7 +175,7 @@ func (s *Store) rewriteTables(ctx context.Context) error {
 
 // tableFiles returns those of all levels, by their first keys.
 func (s *Store) tableFiles() ([]pebble.SSTableInfo, error) {
-	levels, err := s.db.SSTables()
+	levels, err := pebbleDB(s.db).SSTables()
 	files := slices.Concat(levels...)
 	slices.SortFunc(files, func(a, b pebble.SSTableInfo) int { return bytes.Compare(a.Smallest.UserKey, b.Smallest.UserKey) })
 	return files, err
@@ -189,7 +189,7 @@ func (s *Store) mergeAll(ctx context.Context, files []pebble.SSTableInfo) error 
 		if _, err := s.touch(bounds[i-1], bounds[i]); err != nil {
 			return err
 		}
-		if err := s.db.Compact(ctx, bounds[i-1], bounds[i], false); err != nil {
+		if err := pebbleDB(s.db).Compact(ctx, bounds[i-1], bounds[i], false); err != nil {
 			return err
 		}
 		if err := pause.For(ctx, time.Since(began)); err != nil {
@@ -238,7 +238,7 @@ func (s *Store) replaceLogs(ctx context.Context) error {
 		if _, err := s.touchNothing(); err != nil {
 			return err
 		}
-		return s.db.Compact(ctx, (lastTable + 1).key(), (lastTable + 2).key(), false)
+		return pebbleDB(s.db).Compact(ctx, (lastTable + 1).key(), (lastTable + 2).key(), false)
 	})
 }
 

@@ -12,12 +12,12 @@ import (
 // pass to fn is valid only during the call. They do not see unwritten rows, and are for views only.
 
 // withIterator calls fn with an iterator over the rows that begin with prefix, from after+0x00 on.
-func (tx *ReadTx) withIterator(prefix key, after string, fn func(*pebble.Iterator)) {
+func withIterator(tx *ReadTx, prefix key, after string, fn func(*pebble.Iterator)) {
 	lower := bytes.Clone(prefix)
 	if after != "" {
 		lower = key(lower).str(after)
 	}
-	iter, err := tx.source.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: prefixEnd(prefix)})
+	iter, err := newIter(tx.source, lower, prefixEnd(prefix))
 	if err != nil {
 		panic(fault("scan", err))
 	}
@@ -30,7 +30,7 @@ func (tx *ReadTx) withIterator(prefix key, after string, fn func(*pebble.Iterato
 }
 
 func (tx *ReadTx) scanKeys(prefix key, after string, fn func(rest []byte) bool) {
-	tx.withIterator(prefix, after, func(iter *pebble.Iterator) {
+	withIterator(tx, prefix, after, func(iter *pebble.Iterator) {
 		for valid := iter.First(); valid && fn(iter.Key()[len(prefix):]); valid = iter.Next() {
 			tx.recordRead()
 		}
@@ -60,7 +60,7 @@ func (tx *ReadTx) EachSponsoredName(sponsor registry.RegistrarID, fn func(name [
 // contacts after the given key, until it returns false. With a sponsor it reads no other contacts.
 func (tx *ReadTx) EachContactText(sponsor registry.RegistrarID, after string, fn func(id []byte, texts [][]byte) bool) {
 	var texts [][]byte
-	tx.withIterator(tableContact.key(), after, func(contacts *pebble.Iterator) {
+	withIterator(tx, tableContact.key(), after, func(contacts *pebble.Iterator) {
 		visit := func() bool {
 			tx.recordRead()
 			texts = appendContactTexts(texts[:0], contacts.Value())
@@ -107,7 +107,7 @@ func (tx *ReadTx) EachCaseID(fn func(id []byte) bool) { tx.scanKeys(tableCase.ke
 // them, and ends with the last open one.
 func (tx *ReadTx) EachOpenCaseFile(fn func(*CaseFile)) {
 	left := tx.OpenCases()
-	tx.withIterator(tableCase.key(), "", func(cases *pebble.Iterator) {
+	withIterator(tx, tableCase.key(), "", func(cases *pebble.Iterator) {
 		for valid := left > 0 && cases.First(); valid; valid = left > 0 && cases.Next() {
 			if tx.recordRead(); !isClosedCase(cases.Value()) {
 				left--

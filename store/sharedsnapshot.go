@@ -1,10 +1,6 @@
 package store
 
-import (
-	"sync"
-
-	"github.com/cockroachdb/pebble/v2"
-)
+import "sync"
 
 // sharedSnapshots has the snapshot that views share until the next transaction is committed: opening and closing
 // one costs more than reading a row.
@@ -16,7 +12,7 @@ type sharedSnapshots struct {
 
 // sharedSnapshot is one state of the database with what is known of it.
 type sharedSnapshot struct {
-	*pebble.Snapshot
+	source
 	readers int
 	// tlds, registrars and pollQueues are rows that other states have too, nil if it cannot be told which; meta are those of
 	// the meta table, of which nearly every view reads the time.

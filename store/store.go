@@ -93,7 +93,7 @@ type Store struct {
 	// dbMu is held for reading by everyone who uses db and for writing while Restore
 	// replaces it.
 	dbMu sync.RWMutex
-	db   *pebble.DB
+	db   source // see pebbleDB
 	long longViews
 	// merger works on db, and rests while that is replaced or closed.
 	merger merger
@@ -164,7 +164,7 @@ func (s *Store) openDB() error {
 		MaxManifestFileSize:         1, // a new one whenever it lists more former files than present ones; see replaceLogs
 		FormatMajorVersion:          diskFormat,
 		Logger:                      quietLogger{faults: &s.faults},
-		EventListener:               s.faults.listener(),
+		EventListener:               newListener(&s.faults),
 	}
 	if s.baseDir == InMemory {
 		opts.FS, opts.DisableWAL = vfs.NewMem(), true
@@ -184,7 +184,7 @@ func (s *Store) openDB() error {
 		opts.Levels[i].IndexBlockSize = indexBlockBytes
 		opts.Levels[i].FilterPolicy = bloom.FilterPolicy(bloomBitsPerKey)
 	}
-	db, err := s.openDatabase(dir, opts)
+	db, err := openDatabase(s, dir, opts)
 	if err != nil {
 		return fmt.Errorf("open state in %s: %w", s.baseDir, err)
 	}
@@ -254,7 +254,7 @@ func (s *Store) View(fn func(tx *ReadTx) error) error {
 	}
 	snapshot := s.snapshots.enter(s.snapshot)
 	defer s.snapshots.leave(snapshot)
-	tx := newReadTx(snapshot)
+	tx := newReadTx(snapshot.source)
 	tx.dirty, tx.requests, tx.filter, tx.passed = s.dirty, s.requests, s.filter, s.passed
 	tx.isFiltered, tx.tlds, tx.registrars, tx.pollQueues, tx.meta = snapshot.isFiltered, snapshot.tlds, snapshot.registrars, snapshot.pollQueues, snapshot.meta
 	if snapshot.version != 0 {
@@ -267,7 +267,7 @@ func (s *Store) View(fn func(tx *ReadTx) error) error {
 func (s *Store) snapshot() *sharedSnapshot {
 	isFiltered := s.filter.full.Load()
 	taken := &sharedSnapshot{meta: &viewRows{known: map[string]viewRow{}}, isFiltered: isFiltered}
-	take := func() { taken.Snapshot = s.db.NewSnapshot() }
+	take := func() { taken.source = pebbleDB(s.db).NewSnapshot() }
 	takeRegistrars := func() { taken.registrars = s.registrars.snapshot(take) }
 	takePollQueues := func() { taken.pollQueues = s.pollQueues.snapshot(takeRegistrars) }
 	taken.version = s.rows.snapshot(func() { taken.tlds = s.tlds.snapshot(takePollQueues) })
@@ -294,9 +294,9 @@ func (s *Store) Update(fn func(tx *Tx) error) error {
 		return err
 	}
 	tx.writeHash()
-	batch := s.db.NewBatch()
+	batch := pebbleDB(s.db).NewBatch()
 	defer func() { _ = batch.Close() }() // the batch is committed or abandoned by now
-	tx.writeTo(batch)
+	writeRows(tx, batch)
 	commit := func() error { return batch.Commit(pebble.NoSync) }
 	changes := func(t table) bool { return len(tx.cache.byTable[t]) > 0 }
 	_, setsClock := tx.cache.pending[clockKey]
@@ -330,7 +330,7 @@ func (s *Store) flush() error {
 	if s.db == nil {
 		return fault("flush", errClosed)
 	}
-	if err := s.db.LogData(nil, pebble.Sync); err != nil {
+	if err := pebbleDB(s.db).LogData(nil, pebble.Sync); err != nil {
 		return s.faults.noted(fault("flush", err))
 	}
 	return nil
@@ -346,10 +346,10 @@ func (s *Store) Checkpoint(dir string) error {
 	if s.db == nil {
 		return fault("checkpoint", errClosed)
 	}
-	if err := s.db.Flush(); err != nil {
+	if err := pebbleDB(s.db).Flush(); err != nil {
 		return s.faults.noted(fault("checkpoint", err))
 	}
-	if err := s.db.Checkpoint(dir, pebble.WithFlushedWAL()); err != nil {
+	if err := pebbleDB(s.db).Checkpoint(dir, pebble.WithFlushedWAL()); err != nil {
 		return fault("checkpoint", err)
 	}
 	return nil

@@ -17,7 +17,7 @@ import (
 // EachStoredRow calls fn with all rows of a view as they are stored, by key, until it returns false.
 // Those of the node's own bookkeeping are among them. What fn gets is good until it returns.
 func (tx *ReadTx) EachStoredRow(fn func(key, value []byte) bool) {
-	rows, err := tx.source.NewIter(nil)
+	rows, err := newIter(tx.source, nil, nil)
 	if err != nil {
 		panic(fault("scan", err))
 	}
@@ -45,7 +45,7 @@ func Build(baseDir string, rows iter.Seq2[[]byte, []byte]) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	b := &builder{db: s.db, path: filepath.Join(baseDir, "building.sst")}
+	b := &builder{db: pebbleDB(s.db), path: filepath.Join(baseDir, "building.sst")}
 	for k, value := range rows {
 		if err = b.add(k, value); err != nil {
 			break

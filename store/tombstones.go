@@ -32,7 +32,7 @@ type merger struct {
 }
 
 // passed looks at how many deleted rows an iterator has stepped over between two keys.
-func (s *Store) passed(iter *pebble.Iterator, from, to []byte) {
+func (s *Store) passed(iter iterator, from, to []byte) {
 	stats := iter.Stats()
 	steps := func(kind pebble.IteratorStatsKind) int {
 		return stats.ForwardStepCount[kind] + stats.ReverseStepCount[kind]
@@ -75,7 +75,7 @@ func (s *Store) merge(ctx context.Context, from, to []byte) {
 	s.dbMu.RLock()
 	defer s.dbMu.RUnlock()
 	if s.db != nil && ctx.Err() == nil {
-		_ = s.db.Compact(ctx, from, to, false)
+		_ = pebbleDB(s.db).Compact(ctx, from, to, false)
 	}
 }
 

@@ -15,7 +15,7 @@ func stepsOf(t *testing.T, s *Store, fn func(tx *ReadTx)) (steps int) {
 	t.Helper()
 	err := s.View(func(tx *ReadTx) error {
 		told := tx.passed
-		tx.passed = func(iter *pebble.Iterator, from, to []byte) {
+		tx.passed = func(iter iterator, from, to []byte) {
 			stats := iter.Stats()
 			steps += stats.ForwardStepCount[pebble.InternalIterCall] + stats.ReverseStepCount[pebble.InternalIterCall]
 			told(iter, from, to)

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -26,12 +25,6 @@ const (
 	Local Consistency = iota
 	Linearizable
 )
-
-// source is what a ReadTx reads from: a snapshot, or the database while entries are applied.
-type source interface {
-	Get(key []byte) ([]byte, io.Closer, error)
-	NewIter(*pebble.IterOptions) (*pebble.Iterator, error)
-}
 
 // ReadTx reads one consistent state. Its methods panic with a *Fault when the storage
 // fails or a row is corrupt; Store.View turns that into an error.
@@ -58,7 +51,7 @@ type ReadTx struct {
 	// blocks are made when a view first reads the archive.
 	blocks atomic.Pointer[recentBlocks]
 	// passed is told of every scan between two keys; nil: nobody is.
-	passed func(iter *pebble.Iterator, lower, upper []byte)
+	passed func(iter iterator, lower, upper []byte)
 }
 
 func newReadTx(src source) *ReadTx { return &ReadTx{source: src} }
@@ -143,7 +136,7 @@ func (tx *ReadTx) scanBack(prefix, end key, fn func(rest, value []byte) bool) {
 
 // scanStoredBack is scanStored from the last row to the first. What fn gets is good until it returns.
 func (tx *ReadTx) scanStoredBack(prefix, lower, upper key, fn func(rest, value []byte) bool) {
-	iter, err := tx.source.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	iter, err := newIter(tx.source, lower, upper)
 	if err != nil {
 		panic(fault("scan", err))
 	}
@@ -194,7 +187,7 @@ func (tx *ReadTx) scan(prefix, start key, fn func(rest, value []byte) bool) {
 
 // scanStored is scan for the rows from lower on and before upper, without those in blocks of the archive.
 func (tx *ReadTx) scanStored(prefix, lower, upper key, fn func(rest, value []byte) bool) {
-	iter, err := tx.source.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	iter, err := newIter(tx.source, lower, upper)
 	if err != nil {
 		panic(fault("scan", err))
 	}
@@ -273,7 +266,7 @@ type Tx struct {
 	leftContacts []registry.ContactID
 }
 
-func newTx(db *pebble.DB, hash StateHash, m *txCache, requests *requestIndex) *Tx {
+func newTx(db source, hash StateHash, m *txCache, requests *requestIndex) *Tx {
 	m.begin()
 	tx := &Tx{ReadTx: ReadTx{source: db, cache: m, requests: requests, staged: m.spareStaged}, hash: hash, results: m.spareResults}
 	m.spareStaged, m.spareResults = staged{}, nil
@@ -347,9 +340,9 @@ func (tx *Tx) foldHash() {
 	tx.cache.changed = tx.cache.changed[:0]
 }
 
-// writeTo puts the rows of the transaction into the batch, in the order of their keys,
+// writeRows puts the rows of the transaction into the batch, in the order of their keys,
 // which makes inserting them cheaper.
-func (tx *Tx) writeTo(batch *pebble.Batch) {
+func writeRows(tx *Tx, batch *pebble.Batch) {
 	rows := tx.cache.rows
 	order := make([]sortedRow, len(rows))
 	for i := range rows {

@@ -1,8 +1,6 @@
 package store
 
 import (
-	"github.com/cockroachdb/pebble/v2"
-
 	"cadastre/registry"
 )
 
@@ -47,7 +45,7 @@ func isMissed(t table) bool {
 // txCache is what a transaction knows without asking the disk: its own writes, what the
 // current command has read, and the hot rows. It is used again for the next transaction.
 type txCache struct {
-	db      *pebble.DB
+	db      source
 	hot     hotRows
 	dirty   *dirtyNames
 	filter  *keyFilter
@@ -99,7 +97,7 @@ type seenRow struct {
 	found bool
 }
 
-func newTxCache(db *pebble.DB, dirty *dirtyNames, filter *keyFilter, objects *rowCache) *txCache {
+func newTxCache(db source, dirty *dirtyNames, filter *keyFilter, objects *rowCache) *txCache {
 	return &txCache{db: db, filter: filter, objects: objects, hot: hotRows{}, dirty: dirty, decoded: map[string]decodedRow{}, pending: map[string]int{}, seenPlaces: map[string]int{}}
 }
 

@@ -3,8 +3,6 @@ package store
 import (
 	"bytes"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"cadastre/registry"
 )
 
@@ -13,7 +11,7 @@ import (
 type ChainReader struct {
 	tx          *ReadTx
 	prefix, end key
-	iter        *pebble.Iterator // nil until the first search
+	iter        iterator // nil until the first search
 }
 
 // ReadChain returns a reader of the zone's denial chain, which must be closed before the view ends.
@@ -25,7 +23,7 @@ func (tx *ReadTx) ReadChain(tld registry.DomainName) *ChainReader {
 // From returns the first row at or after from.
 func (r *ChainReader) From(from []byte) (at, row []byte, ok bool) {
 	lower := r.keyOf(from)
-	return r.found(r.begin().SeekGE(lower), lower, r.end)
+	return r.found(pebbleIter(r.begin()).SeekGE(lower), lower, r.end)
 }
 
 // Before returns the last row before a key; nil stands for the end of the chain.
@@ -34,7 +32,7 @@ func (r *ChainReader) Before(before []byte) (at, row []byte, ok bool) {
 	if before != nil {
 		upper = r.keyOf(before)
 	}
-	return r.found(r.begin().SeekLT(upper), r.prefix, upper)
+	return r.found(pebbleIter(r.begin()).SeekLT(upper), r.prefix, upper)
 }
 
 // Close ends the reader.
@@ -52,30 +50,32 @@ func (r *ChainReader) keyOf(chainKey []byte) key {
 }
 
 // begin returns the iterator for a further search.
-func (r *ChainReader) begin() *pebble.Iterator {
+func (r *ChainReader) begin() iterator {
 	if r.iter == nil {
-		var err error
-		if r.iter, err = r.tx.source.NewIter(&pebble.IterOptions{LowerBound: r.prefix, UpperBound: r.end}); err != nil {
+		iter, err := newIter(r.tx.source, r.prefix, r.end)
+		if err != nil {
 			panic(fault("scan", err))
 		}
+		r.iter = iter
 	}
-	r.iter.ResetStats()
+	pebbleIter(r.iter).ResetStats()
 	return r.iter
 }
 
 // found returns the result of a search between two keys.
 func (r *ChainReader) found(isValid bool, lower, upper key) (at, row []byte, ok bool) {
-	if err := r.iter.Error(); err != nil {
+	iter := pebbleIter(r.iter)
+	if err := iter.Error(); err != nil {
 		panic(fault("scan", err))
 	}
 	if r.tx.passed != nil {
-		r.tx.passed(r.iter, lower, upper)
+		r.tx.passed(iter, lower, upper)
 	}
 	if !isValid {
 		return nil, nil, false
 	}
 	r.tx.recordRead()
-	return bytes.Clone(r.iter.Key()[len(r.prefix):]), bytes.Clone(r.iter.Value()), true
+	return bytes.Clone(iter.Key()[len(r.prefix):]), bytes.Clone(iter.Value()), true
 }
 
 // ChainFrom returns the first row of the zone's denial chain at or after key.

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"cadastre/registry"
 )
 
@@ -28,7 +26,7 @@ func (s *Store) ZoneRanges(tld registry.DomainName) ([]ZoneRange, error) {
 	if s.db == nil {
 		return nil, fault("list files", errClosed)
 	}
-	levels, err := s.db.SSTables()
+	levels, err := pebbleDB(s.db).SSTables()
 	if err != nil {
 		return nil, fault("list files", err)
 	}
@@ -60,7 +58,7 @@ func (s *Store) ZoneRanges(tld registry.DomainName) ([]ZoneRange, error) {
 // EachInRange calls fn with the name or hash and the records of each owner in the range, and returns
 // its first error. Both are valid only during the call. Several goroutines may read ranges of one view.
 func (tx *ReadTx) EachInRange(r ZoneRange, fn func(owner, rrs []byte) error) (err error) {
-	iter, err := tx.source.NewIter(&pebble.IterOptions{LowerBound: r.lower, UpperBound: r.upper})
+	iter, err := newIter(tx.source, r.lower, r.upper)
 	if err != nil {
 		return fault("scan", err)
 	}
