@@ -29,6 +29,9 @@ func withIterator(tx *ReadTx, prefix key, after string, fn func(*pebble.Iterator
 	fn(iter)
 }
 
+// scanKeys is not inlined, which would take Pebble's types into other packages; see pebble_types.go.
+//
+//go:noinline
 func (tx *ReadTx) scanKeys(prefix key, after string, fn func(rest []byte) bool) {
 	withIterator(tx, prefix, after, func(iter *pebble.Iterator) {
 		for valid := iter.First(); valid && fn(iter.Key()[len(prefix):]); valid = iter.Next() {
