@@ -29,8 +29,7 @@ func (s *site) adminAs(t testing.TB, person string) clusterpb.AdminClient {
 
 func errorOf[T any](_ T, err error) error { return clusterpb.ErrorFromStatus(err) }
 
-func TestEveryCallIsApprovedInTheConsole(t *testing.T) {
-	long(t)
+func TestStoryEveryCallIsApprovedInTheConsole(t *testing.T) {
 	s := newSite(t, 3)
 	s.askSecondFor(t, "'nodes', 'keys'")
 	ctx, author, second := t.Context(), s.adminAs(t, "keeper"), s.loggedIn(t, "operator")
@@ -68,8 +67,7 @@ func TestEveryCallIsApprovedInTheConsole(t *testing.T) {
 	second.get("/approvals/8").has("Approve").follow("Refuse").submit("Refuse", "reason", "no such level").has("Refused by operator")
 }
 
-func TestUrgentHoldIsSettledBySomebodyElse(t *testing.T) {
-	long(t)
+func TestStoryUrgentHoldIsSettledBySomebodyElse(t *testing.T) {
 	s := newSite(t, 1)
 	s.askSecondFor(t, "'hold'")
 	s.run(t, "domain", "status", "meadow.example", "--add", "serverHold", "--reason", "phishing", "--urgent")
@@ -81,8 +79,7 @@ func TestUrgentHoldIsSettledBySomebodyElse(t *testing.T) {
 	eventually(t, "the proposal has ended", func() bool { return strings.Contains(second.get("/approvals/1").Text, "Refused by support") })
 }
 
-func TestSecondPersonSeesThatATransferCodeIsSet(t *testing.T) {
-	long(t)
+func TestStorySecondPersonSeesThatATransferCodeIsSet(t *testing.T) {
 	const code = "Qw7!xVb2#Lk9$Zp4-Tn6"
 	s := newSite(t, 1)
 	s.delegate(t, "second.example")
@@ -94,8 +91,7 @@ func TestSecondPersonSeesThatATransferCodeIsSet(t *testing.T) {
 	holdsAll(t, s.run(t, "domain", "list", "--status", "pendingUpdate"), "second.example")
 }
 
-func TestStaffOfOneTLDRunIt(t *testing.T) {
-	long(t)
+func TestStoryStaffOfOneTLDRunIt(t *testing.T) {
 	s := newSite(t, 1)
 	for _, tld := range []string{"example", "test"} {
 		file := filepath.Join(t.TempDir(), "policy.toml")

@@ -2,8 +2,7 @@ package console_test
 
 import "testing"
 
-func TestSecretCaseIsKeptFromTheRegistrar(t *testing.T) {
-	long(t)
+func TestStorySecretCaseIsKeptFromTheRegistrar(t *testing.T) {
 	s := newSite(t, 1)
 	s.delegate(t, "sealed.example")
 	s.run(t, "case", "open", "SEALED-9", "--type", "court", "--name", "sealed.example", "--secret", "--reason", "covert order")
@@ -16,8 +15,7 @@ func TestSecretCaseIsKeptFromTheRegistrar(t *testing.T) {
 	}
 }
 
-func TestNamesAndMeasuresLeaveACase(t *testing.T) {
-	long(t)
+func TestStoryNamesAndMeasuresLeaveACase(t *testing.T) {
 	s := newSite(t, 1)
 	s.run(t, "case", "open", "C1", "--type", "abuse", "--name", "meadow.example,secret-b.test", "--reason", "report")
 	s.run(t, "case", "act", "C1", "lock", "--reason", "report")
@@ -32,9 +30,8 @@ func TestNamesAndMeasuresLeaveACase(t *testing.T) {
 	c.get("/domains/secret-b.test").has("Cannot be changed")
 }
 
-// TestStaffRestoreAndRenew starts from a year of 10.00 that ends on 16 March 2028.
-func TestStaffRestoreAndRenew(t *testing.T) {
-	long(t)
+// TestStoryStaffRestoreAndRenew starts from a year of 10.00 that ends on 16 March 2028.
+func TestStoryStaffRestoreAndRenew(t *testing.T) {
 	s := newSite(t, 1)
 	s.run(t, "clock", "advance", "10d")
 	s.run(t, "domain", "delete", "meadow.example", "--reason", "error")

@@ -12,8 +12,7 @@ const noLeader = "Nothing can be changed now"
 
 // Cookies hold for all ports of a name, so that another port stands here for the next address of
 // the console's name.
-func TestNodesFail(t *testing.T) {
-	long(t)
+func TestStoryNodesFail(t *testing.T) {
 	s := newSite(t, 3)
 	b, c := s.browser(t, "operator"), s.loggedIn(t, "keeper")
 	preview := c.get("/people/set?name=survivor&role=viewer&preview=1")
@@ -51,8 +50,7 @@ func TestNodesFail(t *testing.T) {
 	c.get("/audit").has("typed at night")
 }
 
-func TestTwoPeopleEditAtOnce(t *testing.T) {
-	long(t)
+func TestStoryTwoPeopleEditAtOnce(t *testing.T) {
 	s := sample(t)
 	s.epp(t, "registrar-a", "create", "domain", "orchard.example", "--ns", "ns1.hoster.invalid")
 	b := s.browser(t, "support")

@@ -39,9 +39,6 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	shared.binary = sync.OnceValues(func() (string, error) {
-		if built := os.Getenv("CADASTRE_TEST_BINARY"); built != "" {
-			return built, nil
-		}
 		return devcluster.Build(context.Background(), shared.dir)
 	})
 	m.Run()
@@ -49,16 +46,6 @@ func TestMain(m *testing.M) {
 		end()
 	}
 	_ = os.RemoveAll(shared.dir)
-}
-
-func isLong() bool { return os.Getenv("CADASTRE_TEST_CONSOLE") != "" }
-
-// long skips a test that only `make test-console` runs.
-func long(t testing.TB) {
-	t.Helper()
-	if !isLong() {
-		t.Skip("SKIPPED: make test-console runs it")
-	}
 }
 
 func must(t testing.TB, err error) {

@@ -38,8 +38,7 @@ func (b *browser) addPasskey() {
 	b.has("The passkey is added", "Laptop")
 }
 
-func TestPasskey(t *testing.T) {
-	long(t)
+func TestStoryPasskey(t *testing.T) {
 	s := sample(t)
 	s.addPerson(t, "petra", "--role", "keeper")
 	b := s.browser(t, "petra")
@@ -77,10 +76,9 @@ func TestPasskey(t *testing.T) {
 }
 
 // A stolen session is not enough for what takes a name out of the DNS, lifts a protection, or
-// changes money, rights or rules. TestPasskeyWithAnOutputThatWasNotAskedFor adds what WebKit does
+// changes money, rights or rules. TestStoryPasskeyWithAnOutputThatWasNotAskedFor adds what WebKit does
 // for security keys.
-func TestPasskeyWithAnOutputThatWasNotAskedFor(t *testing.T) {
-	long(t)
+func TestStoryPasskeyWithAnOutputThatWasNotAskedFor(t *testing.T) {
 	b := newSite(t, 1).browser(t, "support")
 	b.addPasskey()
 	b.click("Log out")
@@ -94,8 +92,7 @@ func TestPasskeyWithAnOutputThatWasNotAskedFor(t *testing.T) {
 	b.has("Works for the registry as support")
 }
 
-func TestDeedsThatNeedThePasskey(t *testing.T) {
-	long(t)
+func TestStoryDeedsThatNeedThePasskey(t *testing.T) {
 	s := newSite(t, 1)
 	s.addPerson(t, "petra", "--role", "support,policy,finance")
 	s.run(t, "domain", "status", "meadow.example", "--add", "serverRenewProhibited", "--reason", "disputed")
@@ -142,8 +139,7 @@ func TestDeedsThatNeedThePasskey(t *testing.T) {
 	holdsAll(t, s.run(t, "domain", "status", "meadow.example"), "serverHold")
 }
 
-func TestOpenID(t *testing.T) {
-	long(t)
+func TestStoryOpenID(t *testing.T) {
 	s, provider := newSite(t, 1), openidtest.New(t)
 	provider.User = openidtest.Claims{"sub": "4711"}
 	ca, secret := filepath.Join(s.Dir(), "provider.crt"), filepath.Join(s.Dir(), "provider.secret")
@@ -183,8 +179,7 @@ func TestOpenID(t *testing.T) {
 	s.as(t, "manager-b").get("/me").is(http.StatusForbidden)
 }
 
-func TestCertificateInBrowser(t *testing.T) {
-	long(t)
+func TestStoryCertificateInBrowser(t *testing.T) {
 	needPrograms(t, "chromium", "openssl", "certutil", "pk12util")
 	s, home := sample(t), filepath.Join(shared.dir, "holder")
 	database, profile, bundle := filepath.Join(home, ".pki", "nssdb"), filepath.Join(home, "profile", "Default"), filepath.Join(home, "support.p12")

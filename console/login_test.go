@@ -129,8 +129,7 @@ func TestSlowFormIsJudgedWhenItHasArrived(t *testing.T) {
 	}
 }
 
-func TestConnectionDoesNotOutlastItsAuthority(t *testing.T) {
-	long(t)
+func TestStoryConnectionDoesNotOutlastItsAuthority(t *testing.T) {
 	s := newSite(t, 1)
 	c, ca := s.as(t, "keeper"), filepath.Join(s.Dir(), "ca")
 	c.get("/me").is(http.StatusOK)

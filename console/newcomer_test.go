@@ -22,8 +22,7 @@ func TestOrdersSayWhatToTypeInstead(t *testing.T) {
 	c.order("domain/renew").has("a file that is not empty")
 }
 
-func TestRecordSaysWhatHoldsNow(t *testing.T) {
-	long(t)
+func TestStoryRecordSaysWhatHoldsNow(t *testing.T) {
 	s := newSite(t, 1)
 	s.askSecondFor(t, "'hold'")
 	const meadow, waits, undo = "/domains/meadow.example", "Proposal 1 waits", "A deletion in the grace period undoes it"
@@ -41,8 +40,7 @@ func TestRecordSaysWhatHoldsNow(t *testing.T) {
 	clerk.get(meadow).has("Taken out of the DNS (registry)").lacks("Proposal")
 }
 
-func TestAuditNamesTheNode(t *testing.T) {
-	long(t)
+func TestStoryAuditNamesTheNode(t *testing.T) {
 	s := newSite(t, 3)
 	s.epp(t, "registrar-a", "create", "host", "by-epp.invalid", "--node", "n2")
 	s.run(t, "domain", "status", "meadow.example", "--add", "serverRenewProhibited", "--reason", "by-staff", "--node", "n3")

@@ -20,10 +20,9 @@ import (
 	"cadastre/node"
 )
 
-// TestTasksOfTheOperatorOnDuty does each in the steps that it may take, on three nodes, and then
+// TestStoryTasksOfTheOperatorOnDuty does each in the steps that it may take, on three nodes, and then
 // loses them.
-func TestTasksOfTheOperatorOnDuty(t *testing.T) {
-	long(t)
+func TestStoryTasksOfTheOperatorOnDuty(t *testing.T) {
 	s := newSite(t, 3)
 	s.takeOnJobs(t)
 	c, b := s.as(t, "operator"), s.browser(t, "keeper")

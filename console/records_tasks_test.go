@@ -7,9 +7,8 @@ import (
 	"testing"
 )
 
-// TestTasksOfTheSupportAgent counts the steps from the first page on.
-func TestTasksOfTheSupportAgent(t *testing.T) {
-	long(t)
+// TestStoryTasksOfTheSupportAgent counts the steps from the first page on.
+func TestStoryTasksOfTheSupportAgent(t *testing.T) {
 	s := newSite(t, 1)
 	s.run(t, "registrar", "set", "registrar-a", "--name", "Acme Ltd")
 	s.delegate(t, "dark.example")
@@ -51,8 +50,7 @@ func TestTasksOfTheSupportAgent(t *testing.T) {
 	b.picture("domain")
 }
 
-func TestTasksOfTheAuditor(t *testing.T) {
-	long(t)
+func TestStoryTasksOfTheAuditor(t *testing.T) {
 	s := newSite(t, 1)
 	s.run(t, "clock", "advance", "10d")
 	s.run(t, "person", "set", "finance", "--role", "viewer")

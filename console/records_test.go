@@ -132,8 +132,7 @@ func TestDecisionsOfStaff(t *testing.T) {
 	eventually(t, "the name is gone", func() bool { return strings.Contains(p.client.get("/domains/decided.example").Text, "Gone since") })
 }
 
-func TestProposalsTakeASecondPerson(t *testing.T) {
-	long(t)
+func TestStoryProposalsTakeASecondPerson(t *testing.T) {
 	s := newSite(t, 1)
 	s.askSecondFor(t, "'hold', 'people', 'money'")
 	author, second := s.as(t, "support"), s.as(t, "operator")
@@ -164,9 +163,8 @@ func (s *site) askSecondFor(t testing.TB, groups string) {
 	s.run(t, "approval", "rules", "-f", file)
 }
 
-// TestTheFutureComesTrue: a year of 10.00, then 30 days of redemption and 5 until the name is free.
-func TestTheFutureComesTrue(t *testing.T) {
-	long(t)
+// TestStoryTheFutureComesTrue: a year of 10.00, then 30 days of redemption and 5 until the name is free.
+func TestStoryTheFutureComesTrue(t *testing.T) {
 	s := newSite(t, 1)
 	c, address := s.as(t, "auditor"), "/domains/meadow.example"
 	c.get(address).has("16 Mar 2028 09:41 Renews automatically.", "pays 10.00")
@@ -191,8 +189,7 @@ func TestTheFutureComesTrue(t *testing.T) {
 	s.as(t, "manager-a").get(address).has("Gone since").lacks("holder-b")
 }
 
-func TestRegistrationWaitsForStaff(t *testing.T) {
-	long(t)
+func TestStoryRegistrationWaitsForStaff(t *testing.T) {
 	s := newSite(t, 1)
 	s.askSecondFor(t, "'tld'")
 	file := filepath.Join(t.TempDir(), "example.toml")

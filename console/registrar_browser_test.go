@@ -34,8 +34,7 @@ func busySite(t *testing.T) *site {
 	return s
 }
 
-func TestTasksOfARegistrarsPeople(t *testing.T) {
-	long(t)
+func TestStoryTasksOfARegistrarsPeople(t *testing.T) {
 	s := busySite(t)
 	t.Run("pictures", func(t *testing.T) {
 		b := s.browser(t, "manager-a")

@@ -23,8 +23,7 @@ func atOnce(request func() *page) string {
 	return strings.Join(texts, "\n")
 }
 
-func TestOrdersObeyRates(t *testing.T) {
-	long(t)
+func TestStoryOrdersObeyRates(t *testing.T) {
 	s := newSite(t, 1)
 	s.run(t, "registrar", "set", "registrar-a", "--query-rate", "1", "--transform-rate", "1")
 	a, b := s.as(t, "tech-a"), s.as(t, "manager-b")
@@ -38,8 +37,7 @@ func TestOrdersObeyRates(t *testing.T) {
 	a.order("domain/renew", "name", "meadow.example").submit("Renew").has("Renewed meadow.example")
 }
 
-func TestOrdersOnANodeWithoutEPP(t *testing.T) {
-	long(t)
+func TestStoryOrdersOnANodeWithoutEPP(t *testing.T) {
 	s := newSite(t, 1, "--replicas", "1")
 	node := s.info.Nodes[1]
 	config, err := os.ReadFile(node.Config)
@@ -70,8 +68,7 @@ func TestOrdersOnANodeWithoutEPP(t *testing.T) {
 	a.get("/test").submit("Start one").has("It is 16 Mar 2027")
 }
 
-func TestRegistryStopsPeopleAtEveryDoor(t *testing.T) {
-	long(t)
+func TestStoryRegistryStopsPeopleAtEveryDoor(t *testing.T) {
 	s := newSite(t, 1)
 	m, files := s.as(t, "manager-a"), s.filesOf("manager-a")
 	deletion := m.order("domain/delete", "name", "meadow.example")

@@ -73,8 +73,7 @@ func TestAccountsAreForTheirOwnPeople(t *testing.T) {
 	tech.get("/registrars/registrar-a/renewals?before=2030-01-01").has("meadow.example").lacks("secret-b")
 }
 
-func TestOrdersCoverTheLifeOfAName(t *testing.T) {
-	long(t)
+func TestStoryOrdersCoverTheLifeOfAName(t *testing.T) {
 	s := newSite(t, 1)
 	a, b := s.as(t, "tech-a"), s.as(t, "manager-b")
 	info := func(kind, name string) string { return s.epp(t, "registrar-a", "info", kind, name) }
@@ -122,8 +121,7 @@ func TestOrdersCoverTheLifeOfAName(t *testing.T) {
 	first.submit("Acknowledge").has("has acknowledged it meanwhile")
 }
 
-func TestOrdersOfFilesObeyBalanceLimitsAndState(t *testing.T) {
-	long(t)
+func TestStoryOrdersOfFilesObeyBalanceLimitsAndState(t *testing.T) {
 	s := newSite(t, 1)
 	a := s.as(t, "tech-a")
 	set := func(flags ...string) { s.run(t, append([]string{"registrar", "set", "registrar-a"}, flags...)...) }
@@ -151,8 +149,7 @@ func TestOrdersOfFilesObeyBalanceLimitsAndState(t *testing.T) {
 	preview.submit("Delete").is(422).has("suspended")
 }
 
-func TestStaffKeepRegistrars(t *testing.T) {
-	long(t)
+func TestStoryStaffKeepRegistrars(t *testing.T) {
 	s := newSite(t, 1)
 	policy, finance := s.as(t, "policy"), s.as(t, "finance")
 	made := policy.get("/registrars").follow("Add a registrar").submit(showChanges, "id", "acme", "name", hostile, "tld", "test").submit("Add", "reason", "contract")
@@ -171,8 +168,7 @@ func TestStaffKeepRegistrars(t *testing.T) {
 	s.epp(t, "registrar-a", "poll", "--password-file", password)
 }
 
-func TestStatementAddsUpOverItsParts(t *testing.T) {
-	long(t)
+func TestStoryStatementAddsUpOverItsParts(t *testing.T) {
 	s := newSite(t, 1)
 	s.run(t, "clock", "set", "2027-04-01T00:00:00Z")
 	var names strings.Builder
@@ -193,8 +189,7 @@ func TestStatementAddsUpOverItsParts(t *testing.T) {
 	m.get("/registrars/registrar-a/renewals?before=2028-05-01").follow("Next").has("n049.example 1 Apr 2028 Renewed automatically 10.00 510.00").lacks("n048.example<")
 }
 
-func TestRefusalsAreAskedOfAllNodes(t *testing.T) {
-	long(t)
+func TestStoryRefusalsAreAskedOfAllNodes(t *testing.T) {
 	s := newSite(t, 1, "--replicas", "1")
 	far := s.info.Nodes[1].ID
 	if _, err := s.Run(t.Context(), "epp", "--dev", s.Dir(), "--node", far, "create", "domain", "meadow.example", "--registrant", "holder-a"); err == nil {
@@ -206,8 +201,7 @@ func TestRefusalsAreAskedOfAllNodes(t *testing.T) {
 	a.get("/registrars/registrar-a/commands").has("No answer from " + far)
 }
 
-func TestTestRegistryHasItsOwnClockAndNames(t *testing.T) {
-	long(t)
+func TestStoryTestRegistryHasItsOwnClockAndNames(t *testing.T) {
 	s := newSite(t, 1)
 	a := s.as(t, "tech-a")
 	started := a.get("/test").has("No test registry yet").submit("Start one").is(200).has("It is 16 Mar 2027")
@@ -236,8 +230,7 @@ func TestTestRegistryHasItsOwnClockAndNames(t *testing.T) {
 	a.get("/test").follow("Start afresh").submit("Empty").has("It is 16 Mar 2027", login[2]).lacks("trial.example")
 }
 
-func TestOrdersFollowTheRulesOfTheirTLD(t *testing.T) {
-	long(t)
+func TestStoryOrdersFollowTheRulesOfTheirTLD(t *testing.T) {
 	s := newSite(t, 1)
 	rules := strings.NewReplacer("example", "keys", "EXAMPLE", "KEYS", "host_attributes = false", "host_attributes = true",
 		"key_data_interface = false", "key_data_interface = true", "launch_phases = []", "").Replace(s.run(t, "tld", "show", "example"))

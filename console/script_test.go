@@ -24,8 +24,7 @@ func (b *browser) focused() string {
 	return evaluate[string](b, `(e => e.ariaLabel ?? (e.labels?.[0] ?? e).innerText)(document.activeElement)`)
 }
 
-func TestKeyboardAloneWithoutScripts(t *testing.T) {
-	long(t)
+func TestStoryKeyboardAloneWithoutScripts(t *testing.T) {
 	s := sample(t)
 	s.epp(t, "registrar-a", "create", "domain", "keys.example", "--ns", "ns1.hoster.invalid")
 	b := s.browser(t, "")
@@ -49,8 +48,7 @@ func TestKeyboardAloneWithoutScripts(t *testing.T) {
 	b.has("Taken out of the DNS by the registry")
 }
 
-func TestScript(t *testing.T) {
-	long(t)
+func TestStoryScript(t *testing.T) {
 	b := sample(t).browser(t, "keeper")
 	b.open("/people")
 	b.fill("Name or role", "")
@@ -96,8 +94,7 @@ func TestScript(t *testing.T) {
 
 // Sessions go by the real clock, so the test takes the idle time off what the server tells the
 // script.
-func TestWarningBeforeTheLoginEnds(t *testing.T) {
-	long(t)
+func TestStoryWarningBeforeTheLoginEnds(t *testing.T) {
 	b := sample(t).browser(t, "support")
 	b.call("Page.addScriptToEvaluateOnNewDocument", params{"source": `{
 		const text = Response.prototype.text;

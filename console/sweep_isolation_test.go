@@ -16,14 +16,15 @@ type prober struct {
 	*client
 	person           string
 	secrets, guesses []string
+	inFull           bool
 	// previews are the changes that it was offered.
 	previews []*page
 }
 
-func checkIsolation(t *testing.T, s *site) {
+func checkIsolation(t *testing.T, s *site, inFull bool) {
 	objects := []string{"registrar-b", "secret-b.test", "ns1.secret-b.test", "holder-b", "reseller-b", "test"}
 	guesses := slices.Clone(objects)
-	if isLong() {
+	if inFull {
 		guesses = append(guesses, "manager-b", "CASE-B", "10.9.8.7", "secret", "Bert", "ns1.hoster.invalid", "shop.test", "1", "2027-03", "SECRET-B.TEST.")
 	}
 	secrets := []string{"secret-b", "holder-b", "reseller-b", "manager-b", "bert hidden", "bert@", "turku", "10.9.8.7", "case-b", "kept-in-test"}
@@ -35,8 +36,8 @@ func checkIsolation(t *testing.T, s *site) {
 	}
 	before := state()
 	probers := []*prober{
-		{client: s.as(t, "manager-a"), person: "manager-a", guesses: guesses, secrets: append([]string{"registrar-b"}, secrets...)},
-		{client: s.as(t, "scoped"), person: "scoped", guesses: guesses, secrets: append([]string{"shop.test", "nic.test"}, secrets...)},
+		{client: s.as(t, "manager-a"), person: "manager-a", inFull: inFull, guesses: guesses, secrets: append([]string{"registrar-b"}, secrets...)},
+		{client: s.as(t, "scoped"), person: "scoped", inFull: inFull, guesses: guesses, secrets: append([]string{"shop.test", "nic.test"}, secrets...)},
 	}
 	for _, p := range probers {
 		for _, v := range crawl(t, s.as(t, p.person), p.person) {
@@ -81,7 +82,7 @@ func (p *prober) probe(r console.Route) {
 	try := func(path string, query url.Values, typed string) *page {
 		if r.IsList {
 			p.check(p.get(path+".csv?"+query.Encode()), typed)
-			if isLong() {
+			if p.inFull {
 				p.check(p.get(path+".json?"+query.Encode()), typed)
 			}
 		}
@@ -107,9 +108,11 @@ func (p *prober) probe(r console.Route) {
 	if first.Status == http.StatusForbidden {
 		return
 	}
-	for _, name := range parametersOf(first) {
-		for _, guess := range p.guesses {
-			try(own, url.Values{name: {guess}}, guess)
+	if p.inFull {
+		for _, name := range parametersOf(first) {
+			for _, guess := range p.guesses {
+				try(own, url.Values{name: {guess}}, guess)
+			}
 		}
 	}
 	try(own, url.Values{"person": {"manager-b"}, "of": {"registrar-b"}, "registrar": {"registrar-a", "registrar-b"}, "tld": {"example", "test"}}, "manager-b registrar-b")
@@ -118,9 +121,6 @@ func (p *prober) probe(r console.Route) {
 // parametersOf returns the names of a page's fields, and those that pages take without showing a
 // field.
 func parametersOf(p *page) []string {
-	if !isLong() {
-		return nil
-	}
 	names := []string{"q", "name", "key", "registrar", "tld", "after"}
 	for n := range p.root.Descendants() {
 		if name := attribute(n, "name"); name != "" && name[0] != '_' && n.Data != "meta" && !slices.Contains(names, name) {

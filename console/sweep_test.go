@@ -142,7 +142,12 @@ func unlinked(t *testing.T, s *site) []string {
 	}
 }
 
-func TestEveryPage(t *testing.T) {
+func TestEveryPage(t *testing.T) { checkEveryPage(t, false) }
+
+// TestStoryEveryPageInFull adds more people, every page in the browser, and guesses in every field.
+func TestStoryEveryPageInFull(t *testing.T) { checkEveryPage(t, true) }
+
+func checkEveryPage(t *testing.T, inFull bool) {
 	t.Parallel()
 	s := furnished(t)
 	views := everyPage(t, s)
@@ -157,14 +162,15 @@ func TestEveryPage(t *testing.T) {
 		}
 	})
 	t.Run("needs a login", func(t *testing.T) { checkStranger(t, s) })
-	t.Run("offers only what is allowed", func(t *testing.T) {
-		long(t)
-		for _, person := range []string{"auditor", "support", "finance", "tech-a", "billing-a"} {
-			crawl(t, s.as(t, person), person)
-		}
-	})
-	t.Run("in a browser", func(t *testing.T) { checkInBrowser(t, s, views) })
-	t.Run("hides what is another's", func(t *testing.T) { checkIsolation(t, s) })
+	if inFull {
+		t.Run("offers only what is allowed", func(t *testing.T) {
+			for _, person := range []string{"auditor", "support", "finance", "tech-a", "billing-a"} {
+				crawl(t, s.as(t, person), person)
+			}
+		})
+	}
+	t.Run("in a browser", func(t *testing.T) { checkInBrowser(t, s, views, inFull) })
+	t.Run("hides what is another's", func(t *testing.T) { checkIsolation(t, s, inFull) })
 }
 
 func checkText(t *testing.T, p *page) {
@@ -221,14 +227,14 @@ func checkStranger(t *testing.T, s *site) {
 	}
 }
 
-// checkInBrowser looks at the fullest view of each route: at a few, unless all long tests run.
-func checkInBrowser(t *testing.T, s *site, views []view) {
+// checkInBrowser looks at the fullest view of each route: at a few, unless inFull is set.
+func checkInBrowser(t *testing.T, s *site, views []view, inFull bool) {
 	axe, err := os.ReadFile("testdata/axe-core/axe.min.js")
 	must(t, err)
 	for _, person := range []string{"operator", "manager-a"} {
 		fullest := map[string]view{}
 		for _, v := range views {
-			isWanted := isLong() || person == "operator" && slices.Contains([]string{"/cluster", "/domains/{name}"}, v.route)
+			isWanted := inFull || person == "operator" && slices.Contains([]string{"/cluster", "/domains/{name}"}, v.route)
 			if best, found := fullest[v.route]; isWanted && v.person == person && v.root.FirstChild != nil && (!found || len(v.Body) > len(best.Body)) {
 				fullest[v.route] = v
 			}
