@@ -33,9 +33,9 @@ func TestOneWrongClockOfThreeMovesNoTime(t *testing.T) {
 	for _, n := range c.nodes {
 		n.kill(t)
 	}
-	for _, id := range []string{"n1", "n3"} { // they stand for election much later
+	for _, id := range []string{"n1", "n3"} { // they do not stand for election during the test
 		c.nodes[id].tune = func(cfg *Config) {
-			cfg.Timeouts = Timeouts{Heartbeat: 10 * time.Second, Election: 10 * time.Second, LeaderLease: 400 * time.Millisecond}
+			cfg.Timeouts = Timeouts{Heartbeat: time.Hour, Election: time.Hour, LeaderLease: 400 * time.Millisecond}
 		}
 	}
 	c.nodes["n2"].start(t)
@@ -47,7 +47,7 @@ func TestOneWrongClockOfThreeMovesNoTime(t *testing.T) {
 			t.Fatalf("%s leads and moved the cluster's time by %s", leader.id, off.Round(time.Hour))
 		}
 		if leader != c.nodes["n2"] {
-			t.Skipf("SKIPPED: %s leads, not the node with the wrong clock", leader.id)
+			t.Fatalf("%s leads, not the node with the wrong clock", leader.id)
 		}
 	}
 }

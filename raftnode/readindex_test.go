@@ -67,16 +67,13 @@ func TestReadIndexRefusedWithoutVoters(t *testing.T) {
 	c := newCluster(t, nil)
 	c.voters(3)
 	n1 := c.nodes["n1"]
-	if c.leader() != n1 {
-		t.Skip("SKIPPED: another node won an election on this busy machine before the test began")
-	}
-	n1.propose(t, clusterInit())
+	c.propose(clusterInit())
 	replica := c.add("n4")
 	replica.start(t)
-	if err := n1.node.AddNonvoter(testContext(t), "n4", replica.address); err != nil {
-		t.Fatal(err)
-	}
+	eventually(t, "n4 is a member", func() error { return c.leader().node.AddNonvoter(testContext(t), "n4", replica.address) })
 	c.agree("n1", "n2", "n3", "n4")
+	eventually(t, "n1 leads", func() error { return c.returnLeadership(n1) })
+	eventually(t, "n4 follows n1", func() error { return replica.node.AnswerConfirmTerm("n1", n1.node.raft.Load().CurrentTerm()) })
 	term := n1.node.raft.Load().CurrentTerm()
 	c.net.partition("n1", "n2", "n3")
 	if err := replica.node.AnswerConfirmTerm("n1", term); err != nil {
