@@ -34,9 +34,6 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	program = sync.OnceValues(func() (string, error) {
-		if built := os.Getenv("CADASTRE_TEST_BINARY"); built != "" {
-			return built, nil
-		}
 		return devcluster.Build(context.Background(), dir)
 	})
 	m.Run()

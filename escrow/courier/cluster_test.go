@@ -36,10 +36,7 @@ type site struct {
 }
 
 func newSite(t *testing.T, senders ...string) *site {
-	s := &site{agent: newAgent(t), binary: os.Getenv("CADASTRE_TEST_BINARY"), day: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
-	if s.binary == "" {
-		s.binary = must(devcluster.Build(t.Context(), t.TempDir()))
-	}
+	s := &site{agent: newAgent(t), binary: must(devcluster.Build(t.Context(), t.TempDir())), day: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
 	s.cluster = must(devcluster.Start(t.Context(), devcluster.Config{
 		Binary: s.binary, Dir: filepath.Join(t.TempDir(), "dev"), BasePort: must(devcluster.ReserveBasePort(t.Cleanup)), Args: []string{"--clock", "2026-01-01T09:00:00Z"},
 	}))

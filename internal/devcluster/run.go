@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"sync"
@@ -43,7 +44,11 @@ func (c *Cluster) Run(ctx context.Context, args ...string) (string, error) {
 
 // Build compiles the program into dir and returns its path. The working directory must be
 // within the module. The program's version names no commit, as in the manual's examples.
+// If CADASTRE_TEST_BINARY names a program, Build returns that: make builds one for all packages.
 func Build(ctx context.Context, dir string) (string, error) {
+	if built := os.Getenv("CADASTRE_TEST_BINARY"); built != "" {
+		return built, nil
+	}
 	binary := filepath.Join(dir, "cadastre")
 	out, err := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", binary, "cadastre/cmd/cadastre").CombinedOutput()
 	if err != nil {

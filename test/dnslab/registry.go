@@ -12,9 +12,6 @@ import (
 	"cadastre/test/devtest"
 )
 
-// programVariable names a built program, so that the test need not build one.
-const programVariable = "CADASTRE_TEST_BINARY"
-
 // Registry is a dev cluster with the TLD "example".
 type Registry struct {
 	*devtest.Cluster
@@ -27,12 +24,8 @@ type Registry struct {
 // Pass Delegation to StartResolver next.
 func (l *Lab) StartRegistry(probers []string, args ...string) *Registry {
 	l.t.Helper()
-	program := os.Getenv(programVariable)
-	if program == "" {
-		var err error
-		program, err = devcluster.Build(l.t.Context(), l.t.TempDir())
-		l.must(err)
-	}
+	program, err := devcluster.Build(l.t.Context(), l.t.TempDir())
+	l.must(err)
 	r := &Registry{Cluster: devtest.Start(l.t, program, args...), Program: program, lab: l}
 	nodes := r.Info().Nodes
 	r.Stop()

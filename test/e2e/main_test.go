@@ -35,9 +35,6 @@ func (m cleaningM) Run() int {
 func binaryDir() string { return filepath.Join(os.TempDir(), "cadastre-test-"+pid()) }
 
 var buildOnce = sync.OnceValues(func() (string, error) {
-	if built := os.Getenv("CADASTRE_TEST_BINARY"); built != "" {
-		return built, nil
-	}
 	if err := os.MkdirAll(binaryDir(), 0o700); err != nil {
 		return "", err
 	}

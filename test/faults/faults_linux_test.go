@@ -17,21 +17,13 @@ import (
 // settleTimeout bounds what must happen once the faults are over.
 const settleTimeout = 2 * time.Minute
 
-var build = sync.OnceValues(func() (string, error) {
-	dir := filepath.Join(os.TempDir(), "cadastre-faults-test")
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return "", err
-	}
-	return devcluster.Build(context.Background(), dir)
-})
-
 func startCluster(t *testing.T, cfg Config) *Cluster {
 	t.Helper()
 	if err := requireTools("ip", "nsenter"); err != nil {
 		t.Skipf("SKIPPED: %v", err)
 	}
 	var err error
-	if cfg.Binary, err = build(); err != nil {
+	if cfg.Binary, err = devcluster.Build(t.Context(), t.TempDir()); err != nil {
 		t.Fatal(err)
 	}
 	cfg.Dir = filepath.Join(t.TempDir(), "c")
