@@ -23,7 +23,7 @@ func judge(t *testing.T, docs [][]byte) []bool {
 		t.Fatal(err)
 	}
 	if _, err := exec.LookPath("xmllint"); err != nil {
-		t.Skipf("SKIPPED: xmllint is not installed: %v", err)
+		t.Skip("SKIPPED: xmllint is not installed (Debian: libxml2-utils)")
 	}
 	verdicts, dir := make([]bool, len(docs)), t.TempDir()
 	const batch = 4000 // keeps the command line below the limit of the system

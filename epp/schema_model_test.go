@@ -47,7 +47,7 @@ func schemaFolder(t *testing.T) string {
 		dir = filepath.Join("..", "..", "shared", "xsd")
 	}
 	if _, err := os.Stat(filepath.Join(dir, "all.xsd")); err != nil {
-		t.Skipf("SKIPPED: the schemas are not there (set CADASTRE_XSD to their folder): %v", err)
+		t.Skip("SKIPPED: this checkout lacks the EPP schemas (../shared/xsd, or CADASTRE_XSD)")
 	}
 	return withOwnSchema(t, dir)
 }

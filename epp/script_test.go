@@ -200,7 +200,7 @@ func (f *frameCollector) add(name string, frame []byte) {
 func (f *frameCollector) validate(t *testing.T) {
 	schema := filepath.Join(schemaFolder(t), "all.xsd")
 	if _, err := exec.LookPath("xmllint"); err != nil {
-		t.Skipf("SKIPPED: %d frames were not checked, because xmllint is not installed: %v", len(f.list), err)
+		t.Skip("SKIPPED: xmllint is not installed (Debian: libxml2-utils)")
 	}
 	dir := t.TempDir()
 	args := []string{"--noout", "--nonet", "--schema", schema}

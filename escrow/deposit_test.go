@@ -26,11 +26,11 @@ func checkSchema(t *testing.T, deposits ...string) {
 	t.Helper()
 	schema := filepath.Join(vectors, "xsd/all-rde.xsd")
 	if _, err := os.Stat(schema); err != nil {
-		t.Logf("SKIPPED: the check of the schema: %v", err)
+		t.Log("SKIPPED: this checkout lacks the schemas and examples of deposits (../shared/reference/vectors)")
 		return
 	}
 	if _, err := exec.LookPath("xmllint"); err != nil {
-		t.Log("SKIPPED: the check of the schema: xmllint is not installed (Debian: libxml2-utils)")
+		t.Log("SKIPPED: xmllint is not installed (Debian: libxml2-utils)")
 		return
 	}
 	args := []string{"--noout", "--schema", schema}

@@ -140,9 +140,11 @@ func TestOwnDepositsPassTheCasesOfICANN(t *testing.T) {
 // text, and spoils each kind of attribute.
 func TestSchemaAgreesWithXmllint(t *testing.T) {
 	schema := filepath.Join(vectors, "xsd/all-rde.xsd")
-	_, noSchema := os.Stat(schema)
-	if _, noTool := exec.LookPath("xmllint"); noTool != nil || noSchema != nil {
-		t.Skipf("SKIPPED: %v, %v", noTool, noSchema)
+	if _, err := os.Stat(schema); err != nil {
+		t.Skip("SKIPPED: this checkout lacks the schemas and examples of deposits (../shared/reference/vectors)")
+	}
+	if _, err := exec.LookPath("xmllint"); err != nil {
+		t.Skip("SKIPPED: xmllint is not installed (Debian: libxml2-utils)")
 	}
 	deposit, dir, seen := livelyDeposit(t, policyOf("example")), t.TempDir(), map[string]bool{}
 	args, changes := []string{"--noout", "--schema", schema}, map[string]string{}

@@ -142,7 +142,7 @@ func TestVerifyReadsForeignDeposits(t *testing.T) {
 	} {
 		data, err := os.ReadFile(filepath.Join(vectors, "rde", file))
 		if err != nil {
-			t.Skipf("SKIPPED: the examples are not here: %v", err)
+			t.Skip("SKIPPED: this checkout lacks the schemas and examples of deposits (../shared/reference/vectors)")
 		}
 		report := verify(t, string(data), escrow.FileName{})
 		if found := codes(report); !slices.Equal(found, want) {

@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"net"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -21,11 +19,7 @@ import (
 func TestICANNsTool(t *testing.T) {
 	tool, err := exec.LookPath("rdap-test")
 	if err != nil {
-		home, _ := os.UserHomeDir() // cargo's own place, which is in few paths
-		tool, err = exec.LookPath(filepath.Join(home, ".cargo", "bin", "rdap-test"))
-	}
-	if err != nil {
-		t.Skip("SKIPPED: rdap-test is not installed; cargo install icann-rdap-cli brings it")
+		t.Skip("SKIPPED: rdap-test is not installed; make test-rdap installs it")
 	}
 	if l, err := net.Listen("tcp", "[::1]:0"); err != nil {
 		t.Skip("SKIPPED: rdap-test wants IPv6, which this machine has not: ", err)

@@ -26,11 +26,11 @@ func validator(t *testing.T) func(docs [][]byte) []bool {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(schema); err != nil {
-		t.Skipf("SKIPPED: no schemas (set CADASTRE_XSD to their folder): %v", err)
+		t.Skip("SKIPPED: this checkout lacks the EPP schemas (../shared/xsd, or CADASTRE_XSD)")
 	}
 	xmllint, err := exec.LookPath("xmllint")
 	if err != nil {
-		t.Skipf("SKIPPED: xmllint is not installed: %v", err)
+		t.Skip("SKIPPED: xmllint is not installed (Debian: libxml2-utils)")
 	}
 	return func(docs [][]byte) []bool {
 		t.Helper()

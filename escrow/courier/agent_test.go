@@ -302,9 +302,12 @@ func (a *agent) open(parts ...string) string {
 func lint(t *testing.T, documents ...string) {
 	t.Helper()
 	const schema = "../../../shared/reference/vectors/xsd/all-rde.xsd"
-	_, noSchema := os.Stat(schema)
-	if _, noTool := exec.LookPath("xmllint"); noSchema != nil || noTool != nil {
-		t.Logf("SKIPPED: the check by xmllint: %v", errors.Join(noSchema, noTool))
+	if _, err := os.Stat(schema); err != nil {
+		t.Log("SKIPPED: this checkout lacks the schemas and examples of deposits (../shared/reference/vectors)")
+		return
+	}
+	if _, err := exec.LookPath("xmllint"); err != nil {
+		t.Log("SKIPPED: xmllint is not installed (Debian: libxml2-utils)")
 		return
 	}
 	args, dir := []string{"--noout", "--schema", schema}, t.TempDir()

@@ -23,7 +23,7 @@ import (
 
 func needVectors(t *testing.T) {
 	if _, err := os.Stat(vectors); err != nil {
-		t.Skip("SKIPPED: the schemas and examples of RFC 9022 are not here")
+		t.Skip("SKIPPED: this checkout lacks the schemas and examples of deposits (../shared/reference/vectors)")
 	}
 }
 

@@ -54,7 +54,7 @@ func wantSchema(t *testing.T, files ...string) {
 		needVectors(t)
 		arguments := append([]string{"--noout", "--stream", "--schema", vectors + "xsd/all-rde.xsd"}, files...)
 		if out, err := exec.CommandContext(t.Context(), "xmllint", arguments...).CombinedOutput(); errors.Is(err, exec.ErrNotFound) {
-			t.Skip("SKIPPED: xmllint is not installed")
+			t.Skip("SKIPPED: xmllint is not installed (Debian: libxml2-utils)")
 		} else if err != nil {
 			t.Errorf("%v\n%.2000s", err, out)
 		}

@@ -31,7 +31,7 @@ func earlierProgram(t *testing.T, revision string) string {
 	}
 	commit, err := git("rev-parse", "--verify", "--quiet", revision+"^{commit}")
 	if err != nil {
-		t.Skipf("SKIPPED: no earlier build to upgrade from: git does not have %s here (a shallow clone, or no clone): %s", revision, commit)
+		t.Skipf("SKIPPED: this checkout lacks the commit %s to upgrade from (a shallow clone, or no clone)", revision)
 	}
 	top, err := git("rev-parse", "--show-toplevel")
 	if err != nil {

@@ -12,7 +12,7 @@ func Vectors(t testing.TB) string {
 	t.Helper()
 	dir := must(filepath.Abs("../../../shared/reference/vectors/tmch"))
 	if _, err := os.Stat(dir); err != nil {
-		t.Skip("SKIPPED: ICANN's test marks and lists are not in ../shared/reference/vectors/tmch")
+		t.Skip("SKIPPED: this checkout lacks ICANN's test marks and lists (../shared/reference/vectors/tmch)")
 	}
 	return dir
 }

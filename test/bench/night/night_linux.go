@@ -45,10 +45,6 @@ func Run(ctx context.Context, args []string) (err error) {
 	began := time.Now()
 	const diskBytes = 512 << 20
 	c, err := faults.StartManual(ctx, faults.Config{Binary: binary, Dir: dir, DiskBytes: diskBytes}, *manual)
-	if errors.Is(err, faults.ErrNoMeans) {
-		fmt.Printf("SKIPPED: %v\n", err)
-		return nil
-	}
 	if err != nil {
 		return err
 	}

@@ -71,10 +71,6 @@ func run(ctx context.Context, cfg faults.Config, soak *faults.Soak) (err error) 
 		}
 	}()
 	c, err := faults.Start(ctx, cfg)
-	if errors.Is(err, faults.ErrNoMeans) {
-		fmt.Printf("SKIPPED: %v\n", err)
-		return nil
-	}
 	if err != nil {
 		return err
 	}
