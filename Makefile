@@ -6,22 +6,23 @@ BIN := bin/cadastre
 BENCH = $(GO) run ./test/bench
 NAME :=
 ARGS :=
-# How long one package's tests may take on a busy machine.
-TEST_TIMEOUT := 20m
-# How long each fuzz target runs in fuzz-short.
-FUZZ_TIME ?= 20s
-# How long the soaks inject faults.
-SOAK_TIME ?= 10m
 DEMO_DIR ?= dev-data
 # Where and how many domains `make fill` makes.
 FILL_DIR ?= fill-data
 FILL_DOMAINS ?= 1000000
 
+# All targets compile with the same flags, so that they share the build cache, also between clones. The tag leaves out a C library
+# of Pebble that the store does not use. Debug information is left out: stack traces and profiles need none, and `go build` adds it.
+BUILD_FLAGS := -trimpath -tags=pebblegozstd -gcflags=all=-dwarf=false -ldflags=-w
+export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell $(GO) env GOFLAGS))
+# With fewer garbage collections the compiler is faster, and takes up to 1 GB.
+COMPILE := GOGC=400 $(GO)
+
 .DEFAULT_GOAL := help
-include deploy/package/package.mk
+include deploy/package/package.mk test/checks.mk
 
 # What `make help` shows, in this order.
-COMMON_TARGETS := build run demo test test-stories test-console race lint check generate bench install package help-all
+COMMON_TARGETS := build run demo test test-stories lint check check-all generate bench install package help-all
 
 # list-targets prints the targets that match the pattern $(1), each with the comment in its line.
 list-targets = grep -hE "^($(1)):.*\#\# " $(MAKEFILE_LIST) | awk -F':.*\#\# ' '{printf "  %-15s %s\n", $$1, $$2}'
@@ -36,120 +37,21 @@ help-all: ## List all targets: also long tests, fault tests and the steps of a r
 
 .PHONY: build
 build: ## Build the program into bin/.
-	$(GO) build -o $(BIN) ./cmd/cadastre
+	$(COMPILE) build -o $(BIN) ./cmd/cadastre
 
 .PHONY: run
 run: build ## Start a three-node cluster, leave it running and print what to try.
 	$(BIN) dev --dir $(DEMO_DIR)
 
 .PHONY: demo
-demo: build ## Tell the main story on three real nodes, with measured times; under a minute.
+demo: build ## Tell the main story on three real nodes, with measured times.
 	$(BIN) demo
-
-# How many packages are tested at once: half as many again as there are processors, since clusters wait most of the time.
-TEST_PACKAGES := $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2)))
-
-# go vet is left to `make lint`, which runs all of its checks. The packages that wait longest are named first, so that none of them is left to run alone.
-.PHONY: test
-test: ## Run the tests, and say which were skipped and why; up to five minutes on two cores.
-	@set -o pipefail; $(GO) test -vet=off -v -skip '^TestStory' -p $(TEST_PACKAGES) -timeout $(TEST_TIMEOUT) ./test/e2e ./raftnode ./zone/keystore ./zone/publisher ./fsm ./... 2>&1 | awk -f .ci/report.awk
-	@echo "Left out: the stories of whole clusters. make test-stories runs them."
-
-# Folders whose tests have stories, test/e2e first because it takes longest. Stories wait half of the time, so three of a folder run at once
-# on two cores.
-STORIES = ./test/e2e $(shell grep -rl --include='*_test.go' '^func TestStory' . | xargs -n 1 dirname | grep -vx ./test/e2e | sort -u)
-
-# Which of them: a pattern for the names after TestStory.
-STORY ?= .
-
-.PHONY: test-stories
-test-stories: ## Run the end-to-end tests that `make test` leaves out; up to fifteen minutes.
-	@set -o pipefail; $(GO) test -vet=off -v -run '^TestStory($(STORY))' -parallel 3 -timeout $(TEST_TIMEOUT) $(STORIES) 2>&1 | awk -f .ci/report.awk
-
-# MANUAL=1 renews the screenshots of docs/.
-.PHONY: test-console
-test-console: ## Drive the console in Chromium. PICTURES=DIR saves screenshots.
-	@set -o pipefail; CADASTRE_TEST_CONSOLE=1 CADASTRE_TEST_PICTURES=$(abspath $(PICTURES)) CADASTRE_TEST_MANUAL=$(MANUAL) \
-	  $(GO) test -v -count 1 -timeout 40m ./console/... 2>&1 | awk -f .ci/report.awk
-
-# The third-party tools that judge the HTTP API, in fixed versions.
-API_TOOLS := schemathesis==4.32.5 openapi-python-client==0.29.1
-# How many requests `make test-api` generates for each route.
-API_EXAMPLES ?= 100
-
-.PHONY: api-tools
-api-tools: ## Install Schemathesis and a generator of clients into bin/api-tools (needs Python with venv).
-	test -d bin/api-tools || python3 -m venv bin/api-tools
-	bin/api-tools/bin/pip install --quiet $(API_TOOLS)
-
-# This Python package has the schemas of UBL 2.1 and the rules of EN 16931. None of its code is run.
-UBL_RULES := factur-x==7.10
-
-.PHONY: ubl-rules
-ubl-rules: ## Fetch the schemas and rules that judge invoices into bin/ubl-rules (needs Python with venv).
-	test -d bin/api-tools || python3 -m venv bin/api-tools
-	bin/api-tools/bin/pip install --quiet --upgrade --no-deps --no-compile --only-binary :all: --target bin/ubl-rules $(UBL_RULES)
-
-.PHONY: test-api
-test-api: api-tools ## All stories of the HTTP API, with Schemathesis at length against a dev cluster of its own.
-	CADASTRE_API_EXAMPLES=$(API_EXAMPLES) CADASTRE_API_PHASES=examples,coverage,fuzzing $(GO) test -v -count 1 -timeout 60m ./api
-
-# aiosmtpd is installed here for its types. Tests run Debian's.
-PYTHON_TYPES := mypy==2.4.1 aiosmtpd==1.4.6
-
-.PHONY: python-types
-python-types: ## Check the types of the Python programs that tests run (needs Python with venv).
-	test -d bin/api-tools || python3 -m venv bin/api-tools
-	bin/api-tools/bin/pip install --quiet $(PYTHON_TYPES)
-	bin/api-tools/bin/mypy --strict --cache-dir bin/mypy-cache $$(git ls-files '*.py')
-
-.PHONY: race
-race: ## Run all tests under the race detector.
-	$(GO) test -race -timeout 30m ./...
-
-# The linter in its version: another one finds other things. It must be built by a Go that is not older than the code's.
-LINTER_VERSION := 2.15.0
-LINTER = $(or $(shell $(GO) env GOBIN),$(shell $(GO) env GOPATH)/bin)/golangci-lint
-
-# It finds functions that no program reaches.
-DEADCODE_VERSION := 0.40.0
-DEADCODE = $(dir $(LINTER))deadcode
-
-.PHONY: linter
-linter: ## Install the linters unless they are there; some minutes, once on a machine.
-	@case "$$($(LINTER) version 2>/dev/null)" in \
-	*"version $(LINTER_VERSION) built with $$($(GO) env GOVERSION) "*) ;; \
-	*) echo "installing golangci-lint $(LINTER_VERSION)"; $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(LINTER_VERSION) ;; \
-	esac
-	@$(GO) version -m $(DEADCODE) 2>/dev/null | grep -q "golang.org/x/tools	v$(DEADCODE_VERSION)	" || \
-	{ echo "installing deadcode $(DEADCODE_VERSION)"; $(GO) install golang.org/x/tools/cmd/deadcode@v$(DEADCODE_VERSION); }
-
-.PHONY: lint
-lint: linter ## Check format and the size of files, and run the linters on all code, tests included.
-	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$unformatted" ]; then echo "not gofmt-ed: $$unformatted"; exit 1; fi
-	@large=$$(git ls-files -z | xargs -0 -r du -k | awk '$$1 > 1024'); if [ -n "$$large" ]; then echo "above 1 MB, no source: $$large"; exit 1; fi
-	$(LINTER) run ./...
-	@$(MAKE) --no-print-directory deadcode
-
-# Packages that only tests use beside the benchmarks, such as devcluster, may have more than those need. Fewer collections save a fifth of the time.
-.PHONY: deadcode
-deadcode: linter ## List functions that only tests reach, or nobody; forty seconds of a processor.
-	@all=$$(GOGC=400 $(DEADCODE) ./cmd/cadastre ./test/bench/...) || exit 1; \
-	dead=$$(grep -v '^\(internal/devcluster\|test/nameserver\)/' <<<"$$all"); \
-	if [ -n "$$dead" ]; then echo "only tests reach these, or nobody: move them to the tests, or remove them"; echo "$$dead"; exit 1; fi
-
-.PHONY: tidy-check
-tidy-check: ## Check that go.mod and go.sum are tidy.
-	$(GO) mod tidy -diff
 
 .PHONY: vuln
 vuln: ## Look for known vulnerabilities where the database can be reached.
 	@if ! command -v govulncheck >/dev/null; then echo "SKIPPED: govulncheck is not installed (go install golang.org/x/vuln/cmd/govulncheck@latest)"; \
 	elif ! curl -fsS --max-time 10 -o /dev/null https://vuln.go.dev/index/modules.json; then echo "SKIPPED: the vulnerability database cannot be reached from here"; \
 	else govulncheck ./...; fi
-
-.PHONY: check
-check: lint tidy-check vuln test test-stories ## Everything a change must pass.
 
 .PHONY: generate
 generate: ## Make the protobuf code anew (needs protoc, protoc-gen-go, protoc-gen-go-grpc).
@@ -195,26 +97,12 @@ SIGN_DELEGATIONS ?= 1000000
 bench-sign: ## The first signing of a zone of SIGN_DELEGATIONS delegations, then publications one by one; some minutes to fill it.
 	$(BENCH) sign -domains $(SIGN_DELEGATIONS) $(ARGS)
 
-# How many domains go round in `make test-migration`.
-MIGRATION_DOMAINS ?= 100000
-
-.PHONY: test-migration
-test-migration: ## A registry of MIGRATION_DOMAINS domains rebuilt from its deposit, a month of differentials, a move from another name server.
-	CADASTRE_TEST_MIGRATION=1 CADASTRE_MIGRATION_DOMAINS=$(MIGRATION_DOMAINS) $(GO) test ./escrow/migration ./test/e2e -run '^TestMigration' -count 1 -v -timeout 30m
-
 # How many delegations `make bench NAME=import` imports.
 IMPORT_DELEGATIONS ?= 1000000
 
 .PHONY: bench-import
 bench-import: ## Import a zone of IMPORT_DELEGATIONS delegations into a fresh cluster and report the rate.
 	CADASTRE_BENCH_IMPORT=$(IMPORT_DELEGATIONS) $(GO) test ./test/e2e -run '^TestStoryImportZone$$' -count 1 -v -timeout 120m
-
-.PHONY: fuzz-short
-fuzz-short: ## Run every fuzz target for FUZZ_TIME each.
-	@set -e; for pkg in $$($(GO) list ./...); do \
-	  for target in $$($(GO) test -list '^Fuzz' $$pkg | grep '^Fuzz' || true); do \
-	    echo "== $$pkg $$target"; $(GO) test -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZ_TIME) $$pkg; \
-	  done; done
 
 .PHONY: bench
 bench: ## Run the Go benchmarks, or with NAME=x one large benchmark; NAME=help lists those.
@@ -277,60 +165,6 @@ bench-failover: build ## Kill the leader under load ten times and measure the ti
 .PHONY: bench-planet
 bench-planet: build ## Distant nodes beside etcd (Debian: etcd-server), then both on one machine; ten minutes, needs root on Linux.
 	$(BENCH) planet -bin $(BIN) $(ARGS)
-
-.PHONY: soak-kill
-soak-kill: build ## Kills and power cuts of random nodes under full load, SOAK_TIME long; needs root on Linux.
-	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -kills $(ARGS)
-
-.PHONY: soak-faults
-soak-faults: build ## All faults of processes, networks and disks at random under load, SOAK_TIME long; needs root on Linux.
-	nice -n 10 $(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) $(ARGS)
-
-.PHONY: soak-planet
-soak-planet: build ## Both soaks on nodes across the planet that lose 1 % of their packets, SOAK_TIME each; needs root on Linux.
-	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -layout planet -loss 0.01 -kills $(ARGS)
-	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -layout planet -loss 0.01 $(ARGS)
-
-.PHONY: test-escrow
-test-escrow: ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs; six minutes, mostly waiting.
-	CADASTRE_TEST_ESCROW=1 $(GO) test -count 1 -v -run '^TestEscrow' -timeout 20m ./escrow/courier
-
-.PHONY: test-night
-test-night: build ## The manual's cluster in network namespaces, on small disks: what goes wrong at night, with the gaps in writes; three minutes, needs root on Linux.
-	$(BENCH) night -bin $(BIN) $(ARGS)
-
-# The seeds of `make model`.
-SEEDS ?= 1 2 3 4 5
-
-.PHONY: model
-model: ## Random commands of five seeds: a million against the plain model, and a million each in the simulation; over an hour of a processor.
-	set -e; for seed in $(SEEDS); do $(GO) test ./fsm/model -run TestAgainstModel -commands 33400 -seed $$seed -timeout 60m -v; done
-	set -e; for seed in $(SEEDS); do GOGC=400 $(GO) test ./fsm/simulation -run TestSimulation -commands 1000000 -seed $$seed -timeout 60m; done
-
-# How many registries `make zone-years` runs, from which seed on, and for how long each.
-YEARS_SEEDS ?= 40
-YEARS_FIRST_SEED ?= 1
-YEARS_EACH ?= 50
-
-.PHONY: zone-years
-zone-years: ## Random operators run zones for YEARS_SEEDS times YEARS_EACH years, and every cache is validated; half an hour of a processor.
-	GOGC=400 $(GO) test ./zone/publisher/years -run '^TestYears$$' -seeds $(YEARS_SEEDS) -seed $(YEARS_FIRST_SEED) -years $(YEARS_EACH) -timeout 0 -v
-
-.PHONY: work
-work: ## Count what each command reads and writes beside a hundred thousand objects, versions and entries of lists; some minutes.
-	$(GO) test ./fsm -run '^TestWork' -objects 100000 -timeout 60m -v
-
-.PHONY: dns-diff
-dns-diff: ## A million questions to the responder, NSD and Knot (Debian: nsd, knot); a few minutes.
-	$(GO) test ./dnsedge -run '^TestStoryAgainstOtherServers$$' -dns-diff 1000000 -timeout 60m -v
-
-.PHONY: zonemaster
-zonemaster: ## Zonemaster (Debian: zonemaster-cli) looks at a dev cluster's zone, as root for port 53; a minute.
-	$(GO) test ./test/e2e -run '^TestZonemaster$$' -zonemaster -v
-
-.PHONY: fuzz-responder
-fuzz-responder: ## Two hundred million mutated queries to the responder, every reply checked; some ten minutes of two processors.
-	$(GO) test ./dnsedge -run '^TestMutatedQueries$$' -mutations 200000000 -timeout 0 -v
 
 .PHONY: bench-dns
 bench-dns: ## The name server beside NSD, Knot and an echo (Debian: nsd, knot, dnsperf), a million delegations; ten minutes.

@@ -10,7 +10,7 @@ CROSS_arm64 := aarch64-linux-gnu-gcc
 KNOWN_ARCHES := amd64 arm64
 BUILDABLE_ARCHES = $(foreach arch,$(KNOWN_ARCHES),$(if $(or $(filter $(arch),$(HOST_ARCH)),$(shell command -v $(CROSS_$(arch)))),$(arch)))
 PACKAGE_ARCHES ?= $(BUILDABLE_ARCHES)
-# The release number is in node/version.go. 0.3.0-dev becomes 0.3.0~dev.TIME, which sorts before 0.3.0.
+# The release number is in node/version.go. 1.2.3-dev becomes 1.2.3~dev.TIME, which sorts before 1.2.3.
 COMMIT_TIME := $(shell git log -1 --format=%ct 2>/dev/null || echo 0)
 ifndef VERSION
 VERSION := $(subst -dev,~dev.$(shell date -u -d @$(COMMIT_TIME) +%Y%m%d.%H%M%S),$(shell sed -n 's/^const Version = "\(.*\)"$$/\1/p' node/version.go))
@@ -56,8 +56,8 @@ stage:
 
 .PHONY: package-tools
 package-tools:
-	@[ -x $(TOOLS)/nfpm ] && $(GO) version -m $(TOOLS)/nfpm | grep -q "nfpm/v2.*v$(NFPM_VERSION)" || GOFLAGS= $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v$(NFPM_VERSION)
-	@[ -x $(TOOLS)/cyclonedx-gomod ] && $(GO) version -m $(TOOLS)/cyclonedx-gomod | grep -q "cyclonedx-gomod.*v$(CYCLONEDX_VERSION)" || GOFLAGS= $(GO) install github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v$(CYCLONEDX_VERSION)
+	@[ -x $(TOOLS)/nfpm ] && $(GO) version -m $(TOOLS)/nfpm | grep -q "nfpm/v2.*v$(NFPM_VERSION)" || $(COMPILE) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v$(NFPM_VERSION)
+	@[ -x $(TOOLS)/cyclonedx-gomod ] && $(GO) version -m $(TOOLS)/cyclonedx-gomod | grep -q "cyclonedx-gomod.*v$(CYCLONEDX_VERSION)" || $(COMPILE) install github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v$(CYCLONEDX_VERSION)
 
 # Says what will be built, or fails, before anything takes time.
 .PHONY: package-check
@@ -77,7 +77,7 @@ package: package-check build package-tools ## Make Debian packages, tarballs, bi
 package-amd64 package-arm64: package-%:
 	@set -e; $(if $(filter $*,$(HOST_ARCH)),,export CC=$(CROSS_$*);) \
 	export GOOS=linux GOARCH=$* CGO_ENABLED=1 GOFLAGS=; \
-	$(GO) build -trimpath -ldflags=-w -o $(DIST)/stage/$*/cadastre ./cmd/cadastre
+	$(COMPILE) build $(BUILD_FLAGS) -o $(DIST)/stage/$*/cadastre ./cmd/cadastre
 	$(MAKE) --no-print-directory package-files ARCH=$* STAGE=$(DIST)/stage/$* NAME=cadastre-$(VERSION)-linux-$*
 
 .PHONY: package-files
@@ -96,22 +96,36 @@ package-files:
 
 # A clean Debian of the oldest release that is supported; kept for the next run.
 DEBIAN_ROOT := bin/debian-12.tar
+# The same with the tools that Go's container image has beside Go.
+BUILDER_ROOT := bin/debian-12-builder.tar
 
-$(DEBIAN_ROOT):
+$(BUILDER_ROOT): DEBIAN_EXTRA := ,gcc,libc6-dev,make,git
+$(DEBIAN_ROOT) $(BUILDER_ROOT):
 	@command -v mmdebstrap >/dev/null || { echo "mmdebstrap is missing (Debian: mmdebstrap)"; exit 1; }
 	mkdir -p $(@D)
-	mmdebstrap --variant=apt --include=passwd --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr --dpkgopt=force-unsafe-io bookworm $@ || { rm -f $@; exit 1; }
+	mmdebstrap --variant=apt --include=passwd$(DEBIAN_EXTRA) --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr --dpkgopt=force-unsafe-io bookworm $@ || { rm -f $@; exit 1; }
 
-# The tests see no network but loopback, and all that they start ends with them.
+# What runs so sees no network but loopback, and all that it starts ends with it.
+ISOLATED := unshare --net --pid --fork --mount-proc sh -c 'ip link set lo up && "$$@"' sh
+
 .PHONY: package-test
 package-test: $(DEBIAN_ROOT) ## Type the manual's first commands into a clean Debian, with the package and after `make install`, and make it twice; as root, some minutes.
 	$(MAKE) package PACKAGE_ARCHES=$$($(GO) env GOARCH)
 	rm -rf bin/installed && $(MAKE) install DESTDIR=$(CURDIR)/bin/installed
-	$(GO) test -c -o bin/package.test ./test/e2e
-	cd test/e2e && CADASTRE_PACKAGE_ROOT=$(CURDIR)/$(DEBIAN_ROOT) CADASTRE_PACKAGE_FILE=$$(ls $(CURDIR)/$(DIST)/*.deb) CADASTRE_PACKAGE_INSTALLED=$(CURDIR)/bin/installed/. \
-	  unshare --net --pid --fork --mount-proc sh -c 'ip link set lo up && $(CURDIR)/bin/package.test -test.run "^Test(Package|Installed)$$" -test.v -test.timeout 10m'
+	$(GO) mod download
+	$(ISOLATED) $(MAKE) --no-print-directory run-package-tests
 	rm -rf bin/clone && git clone -q . bin/clone && cd bin/clone && GOFLAGS= GOBIN=$(CURDIR)/bin/clone $(GO) install ./cmd/cadastre && ./cadastre demo
 	@if [ ! -d .git ]; then echo "SKIPPED: packages are compared with those of a clone; this is none"; else \
 	  $(MAKE) -C bin/clone package PACKAGE_ARCHES=$$($(GO) env GOARCH) && cmp $(DIST)/SHA256SUMS bin/clone/$(DIST)/SHA256SUMS || \
 	  { echo "a clone gives other packages, as it must while there are changes that are not committed"; exit 1; }; fi
 	rm -rf bin/clone bin/installed
+
+.PHONY: run-package-tests
+run-package-tests: test-program
+	@$(call go-test,-count 1 -run '^Test(Package|Installed)$$' ./test/e2e,CADASTRE_PACKAGE_ROOT=$(CURDIR)/$(DEBIAN_ROOT) \
+	  CADASTRE_PACKAGE_FILE=$$(ls $(CURDIR)/$(DIST)/*.deb) CADASTRE_PACKAGE_INSTALLED=$(CURDIR)/bin/installed/.)
+
+.PHONY: test-container
+test-container: $(DEBIAN_ROOT) $(BUILDER_ROOT) ## Build the container image on base images made here, and run the demo and a node in it; as root.
+	$(GO) mod download
+	$(ISOLATED) deploy/container/test.sh $(DEBIAN_ROOT) $(BUILDER_ROOT)

@@ -8,7 +8,7 @@ import (
 	"cadastre/registry"
 )
 
-func TestEscrowAddresses(t *testing.T) {
+func TestAddressesOfEscrow(t *testing.T) {
 	for to, want := range map[string]EscrowAddress{
 		"sftp://ry@agent.example/in/":        {"ry", "agent.example:22", "/in/"},
 		"sftp://ry@tld@[2001:db8::1]:2222/~": {"ry@tld", "[2001:db8::1]:2222", "."},

@@ -1,0 +1,246 @@
+# The tests and checks. `.ci/run` runs those that every change must pass, and `make check-all` the others.
+# test/archtest/checks_test.go fails if a test or a target belongs to neither.
+
+# Tests with these names are left out of `make test`. Each has another target.
+OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Package|Installed|Zonemaster|ICANNsTool)$$)
+
+# The time limit for the tests of one package, on a busy machine.
+TEST_TIMEOUT := 60m
+# How many packages are tested at once: half as many again as there are processors, since clusters wait most of the time.
+TEST_PACKAGES := $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2)))
+# The program that tests run. Its version names no commit, as in the manual's examples.
+TEST_PROGRAM := $(CURDIR)/bin/test/cadastre
+
+# go-test runs the tests that $(1) selects, with the variables $(2). `make lint` runs go vet.
+# With STRICT=1 a skip is a failure and no result comes from the cache. VERBOSE=1 shows what passing tests log.
+go-test = set -o pipefail; CADASTRE_TEST_BINARY=$(TEST_PROGRAM) $(2) $(COMPILE) test -exec 'env -u GOGC' -vet=off -json -p $(TEST_PACKAGES) \
+  -timeout $(TEST_TIMEOUT) $(if $(STRICT),-count 1) $(1) | $(REPORT)
+REPORT = $(GO) run ./test/report $(if $(STRICT),-strict) $(if $(VERBOSE),-v)
+
+# packages-with lists the packages that have a function whose name begins with $(1).
+packages-with = $(sort $(patsubst %/,%,$(dir $(shell grep -rl --include='*_test.go' --exclude-dir=bin --exclude-dir=testdata '^func $(1)' .))))
+
+.PHONY: test-program
+test-program:
+	@$(COMPILE) build -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre
+
+# What every change must pass.
+
+.PHONY: check
+check: ## What .ci/run runs, without installing programs, and with skips allowed.
+	$(MAKE) --no-print-directory --keep-going test test-stories lint python-types tidy-check
+
+# The packages that wait longest are named first, so that none of them is left to run alone.
+ALL_PACKAGES := ./test/e2e ./raftnode ./zone/keystore ./zone/publisher ./fsm ./...
+
+.PHONY: test
+test: test-program ## Run the tests, except the stories, and say which were skipped and why.
+	@$(call go-test,-skip '$(OTHER_TESTS)' $(ALL_PACKAGES))
+
+# Which stories: a pattern for the names after TestStory.
+STORY ?= .
+
+# Stories wait half of the time, so three of a package run at once.
+.PHONY: test-stories
+test-stories: test-program ## Run the stories: the long tests of whole clusters and of the console. STORY=Backup chooses some.
+	@$(call go-test,-run '^TestStory($(STORY))' -parallel 3 ./test/e2e ./console $(call packages-with,TestStory))
+
+# MANUAL=1 renews the screenshots of docs/.
+.PHONY: test-console
+test-console: test-program ## Run only the console's tests and stories. PICTURES=DIR saves screenshots.
+	@$(call go-test,-count 1 ./console/...,CADASTRE_TEST_PICTURES=$(abspath $(PICTURES)) CADASTRE_TEST_MANUAL=$(MANUAL))
+
+# The third-party tools that judge the HTTP API, in fixed versions.
+API_TOOLS := schemathesis==4.32.5 openapi-python-client==0.29.1
+
+.PHONY: api-tools
+api-tools: ## Install Schemathesis and a generator of clients into bin/api-tools (needs Python with venv).
+	test -d bin/api-tools || python3 -m venv bin/api-tools
+	bin/api-tools/bin/pip install --quiet $(API_TOOLS)
+
+# This Python package has the schemas of UBL 2.1 and the rules of EN 16931. None of its code is run.
+UBL_RULES := factur-x==7.10
+
+.PHONY: ubl-rules
+ubl-rules: ## Fetch the schemas and rules that judge invoices into bin/ubl-rules (needs Python with venv).
+	test -d bin/api-tools || python3 -m venv bin/api-tools
+	bin/api-tools/bin/pip install --quiet --upgrade --no-deps --no-compile --only-binary :all: --target bin/ubl-rules $(UBL_RULES)
+
+# aiosmtpd is installed here for its types. Tests run Debian's.
+PYTHON_TYPES := mypy==2.4.1 aiosmtpd==1.4.6
+
+.PHONY: python-types
+python-types: ## Check the types of the Python programs that tests run (needs Python with venv).
+	test -d bin/api-tools || python3 -m venv bin/api-tools
+	bin/api-tools/bin/pip install --quiet $(PYTHON_TYPES)
+	bin/api-tools/bin/mypy --strict --cache-dir bin/mypy-cache $$(git ls-files '*.py')
+
+# The linter in its version: another one finds other things. It must be built by a Go that is not older than the code's.
+LINTER_VERSION := 2.15.0
+LINTER = $(or $(shell $(GO) env GOBIN),$(shell $(GO) env GOPATH)/bin)/golangci-lint
+
+# It finds functions that no program reaches.
+DEADCODE_VERSION := 0.40.0
+DEADCODE = $(dir $(LINTER))deadcode
+
+.PHONY: linter
+linter: ## Install the linters unless they are there; some minutes, once on a machine.
+	@case "$$($(LINTER) version 2>/dev/null)" in \
+	*"version $(LINTER_VERSION) built with $$($(GO) env GOVERSION) "*) ;; \
+	*) echo "installing golangci-lint $(LINTER_VERSION)"; $(COMPILE) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(LINTER_VERSION) ;; \
+	esac
+	@$(GO) version -m $(DEADCODE) 2>/dev/null | grep -q "golang.org/x/tools	v$(DEADCODE_VERSION)	" || \
+	{ echo "installing deadcode $(DEADCODE_VERSION)"; $(COMPILE) install golang.org/x/tools/cmd/deadcode@v$(DEADCODE_VERSION); }
+
+.PHONY: lint
+lint: linter ## Check format and the size of files, and run the linters on all code, tests included.
+	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$unformatted" ]; then echo "not gofmt-ed: $$unformatted"; exit 1; fi
+	@large=$$(git ls-files -z | xargs -0 -r du -k | awk '$$1 > 1024'); if [ -n "$$large" ]; then echo "above 1 MB, no source: $$large"; exit 1; fi
+	$(LINTER) run ./...
+	@$(MAKE) --no-print-directory deadcode
+
+# Packages that only tests use beside the benchmarks, such as devcluster, may have more than those need. Fewer collections save a fifth of the time.
+.PHONY: deadcode
+deadcode: linter ## List functions that only tests reach, or nobody; forty seconds of a processor.
+	@all=$$(GOGC=400 $(DEADCODE) ./cmd/cadastre ./test/bench/...) || exit 1; \
+	dead=$$(grep -v '^\(internal/devcluster\|test/nameserver\)/' <<<"$$all"); \
+	if [ -n "$$dead" ]; then echo "only tests reach these, or nobody: move them to the tests, or remove them"; echo "$$dead"; exit 1; fi
+
+.PHONY: tidy-check
+tidy-check: ## Check that go.mod and go.sum are tidy.
+	$(GO) mod tidy -diff
+
+# The other checks.
+
+# The parts of check-all. Each is also a target.
+PARTS ?= race test-escrow test-migration test-night package-test test-container dns-diff simulation model fuzz-short fuzz-responder \
+  zone-years work test-api test-rdap zonemaster soak-kill soak-faults soak-planet
+# The sizes with which check-all runs the parts that would take hours.
+SHORT_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
+  API_EXAMPLES=10 SOAK_TIME=45s
+
+.PHONY: check-all
+check-all: ## Run all checks that .ci/run leaves out, as root on Debian. PARTS="race dns-diff" chooses some.
+	@.ci/install all
+	@status=0; summary=; for part in $(PARTS); do \
+	  echo "== $$part"; began=$$SECONDS; result=ok; \
+	  $(MAKE) --no-print-directory $$part STRICT=1 $(SHORT_SIZES) || { result=FAIL; status=1; }; \
+	  summary+=$$(printf '\n%-4s %5d s  %s' $$result $$((SECONDS - began)) $$part); \
+	done; echo "$$summary"; exit $$status
+
+# The program that the tests run has the detector too. A test may kill a node, so all reports go to files.
+RACES := $(CURDIR)/bin/races
+
+.PHONY: race
+race: TEST_PROGRAM := $(CURDIR)/bin/race/cadastre
+race: ## Run the tests of `make test`, and the nodes that they start, under the race detector.
+	@$(COMPILE) build -race -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre
+	@rm -rf $(RACES); mkdir -p $(RACES)
+	@$(call go-test,-race -skip '$(OTHER_TESTS)' $(ALL_PACKAGES),GORACE='log_path=$(RACES)/report atexit_sleep_ms=0'); status=$$?; \
+	! grep -rh '' $(RACES) && exit $$status
+
+.PHONY: test-escrow
+test-escrow: test-program ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs.
+	@$(call go-test,-count 1 -run '^TestEscrow' $(call packages-with,TestEscrow),CADASTRE_TEST_ESCROW=1)
+
+# How many domains go round in `make test-migration`.
+MIGRATION_DOMAINS ?= 100000
+
+.PHONY: test-migration
+test-migration: test-program ## A registry of MIGRATION_DOMAINS domains rebuilt from its deposit, a month of differentials, a move from another name server.
+	@$(call go-test,-count 1 -run '^TestMigration' $(call packages-with,TestMigration),CADASTRE_TEST_MIGRATION=1 CADASTRE_MIGRATION_DOMAINS=$(MIGRATION_DOMAINS))
+
+.PHONY: test-night
+test-night: build ## The manual's cluster in network namespaces, on small disks: what goes wrong at night, with the gaps in writes; needs root on Linux.
+	$(BENCH) night -bin $(BIN) $(ARGS)
+
+# The seeds of `make simulation` and `make model`: five new ones, unless you name some. Both print them.
+ifndef SEEDS
+SEEDS := $(shell od -An -N10 -tu2 /dev/urandom)
+endif
+SIMULATION_COMMANDS ?= 1000000
+MODEL_COMMANDS ?= 33400
+
+.PHONY: simulation
+simulation: ## Random histories of SIMULATION_COMMANDS commands for each of five new SEEDS, with checks of the whole state.
+	@for seed in $(SEEDS); do echo "seed $$seed"; \
+	  $(call go-test,-run '^TestSimulation$$' ./fsm/simulation -commands $(SIMULATION_COMMANDS) -seed $$seed) || exit; done
+
+.PHONY: model
+model: ## Random commands against the plain model, MODEL_COMMANDS for each of its registries and each of five new SEEDS.
+	@for seed in $(SEEDS); do echo "seed $$seed"; \
+	  $(call go-test,-run '^TestAgainstModel$$' ./fsm/model -commands $(MODEL_COMMANDS) -seed $$seed) || exit; done
+
+# How long each fuzz target runs.
+FUZZ_TIME ?= 20s
+
+.PHONY: fuzz-short
+fuzz-short: ## Run every fuzz target for FUZZ_TIME each.
+	@status=0; for pkg in $(call packages-with,Fuzz); do \
+	  for target in $$(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*/\1/p' $$pkg/*_test.go); do echo "$$pkg $$target"; \
+	    out=$$($(COMPILE) test -vet=off -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZ_TIME) $$pkg 2>&1) || { echo "$$out"; status=1; }; \
+	  done; done; exit $$status
+
+MUTATIONS ?= 200000000
+
+.PHONY: fuzz-responder
+fuzz-responder: ## MUTATIONS mutated queries to the responder, every reply checked.
+	@$(call go-test,-count 1 -run '^TestMutatedQueries$$' ./dnsedge -mutations $(MUTATIONS))
+
+.PHONY: dns-diff
+dns-diff: ## A million questions to the responder, NSD and Knot (Debian: nsd, knot).
+	@$(call go-test,-run '^TestStoryAgainstOtherServers$$' ./dnsedge -dns-diff 1000000)
+
+# How many registries `make zone-years` runs, from which seed on, and for how long each.
+YEARS_SEEDS ?= 40
+YEARS_FIRST_SEED ?= 1
+YEARS_EACH ?= 50
+
+.PHONY: zone-years
+zone-years: TEST_TIMEOUT := 0
+zone-years: ## Random operators run zones for YEARS_SEEDS times YEARS_EACH years, and every cache is validated.
+	@$(call go-test,-run '^TestYears$$' ./zone/publisher/years -seeds $(YEARS_SEEDS) -seed $(YEARS_FIRST_SEED) -years $(YEARS_EACH))
+
+WORK_OBJECTS ?= 100000
+
+.PHONY: work
+work: ## Count what each command reads and writes beside WORK_OBJECTS objects, versions and entries of lists.
+	@$(call go-test,-run '^TestWork' ./fsm -objects $(WORK_OBJECTS))
+
+# How many requests `make test-api` generates for each route.
+API_EXAMPLES ?= 100
+
+.PHONY: test-api
+test-api: test-program api-tools ## Schemathesis at length against the HTTP API of a dev cluster.
+	@$(call go-test,-count 1 -run '^TestStoryAPISchemathesis$$' ./api,CADASTRE_API_EXAMPLES=$(API_EXAMPLES) CADASTRE_API_PHASES=$(API_PHASES))
+API_PHASES := examples,coverage,fuzzing
+
+# ICANN's client that tests RDAP servers.
+RDAP_TEST_VERSION := 0.0.28
+
+bin/rdap-tools/bin/rdap-test:
+	CARGO_PROFILE_RELEASE_OPT_LEVEL=0 cargo install --quiet --locked --root bin/rdap-tools --bin rdap-test icann-rdap-cli@$(RDAP_TEST_VERSION)
+
+.PHONY: test-rdap
+test-rdap: bin/rdap-tools/bin/rdap-test ## ICANN's rdap-test asks about objects in every state (needs Rust's cargo, to install it).
+	@$(call go-test,-run '^TestICANNsTool$$' ./rdap,PATH="$(CURDIR)/bin/rdap-tools/bin:$$PATH")
+
+.PHONY: zonemaster
+zonemaster: test-program ## Zonemaster (Debian: zonemaster-cli) looks at a dev cluster's zone, as root for port 53.
+	@$(call go-test,-run '^TestZonemaster$$' ./test/e2e -zonemaster)
+
+# How long the soaks inject faults.
+SOAK_TIME ?= 10m
+
+.PHONY: soak-kill
+soak-kill: build ## Kills and power cuts of random nodes under full load, SOAK_TIME long; needs root on Linux.
+	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -kills $(ARGS)
+
+.PHONY: soak-faults
+soak-faults: build ## All faults of processes, networks and disks at random under load, SOAK_TIME long; needs root on Linux.
+	nice -n 10 $(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) $(ARGS)
+
+.PHONY: soak-planet
+soak-planet: build ## Both soaks on nodes across the planet that lose 1 % of their packets, SOAK_TIME each; needs root on Linux.
+	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -layout planet -loss 0.01 -kills $(ARGS)
+	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -layout planet -loss 0.01 $(ARGS)

@@ -1,0 +1,215 @@
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+)
+
+const (
+	// skipMark precedes the reason of a skip, also in the log of a test that skips only one of its checks.
+	skipMark = "SKIPPED: "
+	// toleratedSkip begins the only reasons that a strict run accepts: reference files that may not be
+	// distributed with the sources, and the history of a shallow clone.
+	toleratedSkip = "this checkout lacks "
+	// slowSeconds is the time from which on a test gets a line of its own.
+	slowSeconds = 20
+	// lastLines of each failed test are repeated in the summary, since a log is read from its end.
+	lastLines = 12
+	// namedTests is how many of the tests with one reason for a skip are named.
+	namedTests = 3
+)
+
+// event is a line of `go test -json`; see `go doc test2json`.
+type event struct {
+	Action, Package, Test, Output string
+	Elapsed                       float64
+}
+
+// result is what is known of a test with its subtests, or of a package.
+type result struct {
+	name   string
+	lines  []event
+	passed map[string]bool // subtests that passed or were skipped
+	// explained has the tests and subtests that gave a reason for a skip.
+	explained map[string]bool
+}
+
+// failedOutput returns the lines of all but the subtests that passed.
+func (r *result) failedOutput() (lines []string) {
+	for _, e := range r.lines {
+		if !r.passed[e.Test] {
+			lines = append(lines, e.Output)
+		}
+	}
+	return lines
+}
+
+type report struct {
+	out                 io.Writer
+	isStrict, isVerbose bool
+
+	running  map[string]*result  // by name
+	skips    map[string][]string // names of tests by reason
+	failures []*result
+	// hasTests has the packages in which a test ran, and hasFailure those in which one failed.
+	hasTests, hasFailure map[string]bool
+	passed, skipped      int
+}
+
+func newReport(out io.Writer) *report {
+	return &report{out: out, running: map[string]*result{}, skips: map[string][]string{}, hasTests: map[string]bool{}, hasFailure: map[string]bool{}}
+}
+
+func (r *report) printf(format string, args ...any) {
+	_, _ = fmt.Fprintf(r.out, format, args...) // the exit status still tells the result
+}
+
+func (r *report) read(in io.Reader) error {
+	for lines := bufio.NewReader(in); ; {
+		line, err := lines.ReadBytes('\n')
+		var e event
+		if json.Unmarshal(line, &e) == nil {
+			r.add(e)
+		} else {
+			r.printf("%s", line)
+		}
+		if errors.Is(err, io.EOF) {
+			r.failUnfinished("")
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+func (r *report) add(e event) {
+	if e.Package == "" { // the compiler's messages
+		r.printf("%s", e.Output)
+		return
+	}
+	pkg := strings.TrimPrefix(e.Package, "cadastre/")
+	top, _, isSubtest := strings.Cut(e.Test, "/")
+	name := strings.TrimSpace(pkg + " " + top)
+	res := r.running[name]
+	if res == nil {
+		res = &result{name: name, passed: map[string]bool{}, explained: map[string]bool{}}
+		r.running[name] = res
+	}
+	if e.Action == "skip" && e.Test != "" && !res.explained[e.Test] {
+		r.noteSkip("no reason was given", name)
+	}
+	switch {
+	case e.Action == "output":
+		r.addOutput(res, e)
+	case e.Action != "pass" && e.Action != "fail" && e.Action != "skip":
+	case isSubtest:
+		res.passed[e.Test] = e.Action != "fail"
+	case e.Test != "":
+		r.endTest(pkg, res, e)
+	default:
+		r.endPackage(pkg, res, e)
+	}
+}
+
+func (r *report) addOutput(res *result, e event) {
+	if _, reason, found := strings.Cut(e.Output, skipMark); found {
+		r.noteSkip(strings.TrimSpace(reason), res.name)
+		res.explained[e.Test] = true
+	}
+	if !strings.HasPrefix(e.Output, "=== ") {
+		res.lines = append(res.lines, e)
+	}
+}
+
+func (r *report) noteSkip(reason, name string) {
+	if !slices.Contains(r.skips[reason], name) {
+		r.skips[reason] = append(r.skips[reason], name)
+	}
+}
+
+func (r *report) endTest(pkg string, res *result, e event) {
+	delete(r.running, res.name)
+	r.hasTests[pkg] = true
+	switch e.Action {
+	case "fail":
+		r.hasFailure[pkg] = true
+		r.fail(res)
+		return
+	case "skip":
+		r.skipped++
+	default:
+		r.passed++
+	}
+	if r.isVerbose {
+		for _, line := range res.lines {
+			r.printf("%s", line.Output)
+		}
+	} else if e.Elapsed >= slowSeconds {
+		r.printf("     %6.1f s  %s\n", e.Elapsed, res.name)
+	}
+}
+
+func (r *report) endPackage(pkg string, res *result, e event) {
+	delete(r.running, res.name)
+	r.failUnfinished(pkg + " ")
+	switch {
+	case e.Action == "fail" && r.hasFailure[pkg]:
+		r.printf("%s", strings.Join(res.failedOutput(), ""))
+	case e.Action == "fail": // it did not build, or failed outside its tests
+		r.fail(res)
+	case r.hasTests[pkg]:
+		r.printf("ok   %6.1f s  %s\n", e.Elapsed, pkg)
+	}
+}
+
+// failUnfinished fails what began and never ended, as after a timeout or a crash.
+func (r *report) failUnfinished(prefix string) {
+	for _, name := range slices.Sorted(maps.Keys(r.running)) {
+		if strings.HasPrefix(name, prefix) {
+			res := r.running[name]
+			delete(r.running, name)
+			res.lines = append(res.lines, event{Output: "    it did not finish\n"})
+			r.fail(res)
+		}
+	}
+}
+
+func (r *report) fail(res *result) {
+	r.failures = append(r.failures, res)
+	r.printf("FAIL %s\n%s", res.name, strings.Join(res.failedOutput(), ""))
+}
+
+// summarise prints the skips, the failures and the totals, and reports whether the run passed.
+func (r *report) summarise() bool {
+	refused := 0
+	for _, reason := range slices.Sorted(maps.Keys(r.skips)) {
+		heading, names := "Skipped", slices.Sorted(slices.Values(r.skips[reason]))
+		if r.isStrict && !strings.HasPrefix(reason, toleratedSkip) {
+			heading = "FAIL, because this run allows no skip"
+			refused++
+		}
+		if more := len(names) - namedTests; more > 0 {
+			names = append(names[:namedTests], fmt.Sprintf("and %d more", more))
+		}
+		r.printf("\n%s: %s\n    %s\n", heading, reason, strings.Join(names, ", "))
+	}
+	slices.SortStableFunc(r.failures, func(a, b *result) int { return cmp.Compare(a.name, b.name) })
+	for _, res := range r.failures {
+		lines := res.failedOutput()
+		r.printf("\nFAIL %s\n%s", res.name, strings.Join(lines[max(0, len(lines)-lastLines):], ""))
+	}
+	if r.passed+r.skipped+len(r.failures) == 0 {
+		r.printf("\nFAIL: no test ran\n")
+		return false
+	}
+	r.printf("\n%d passed, %d failed, %d skipped\n", r.passed, len(r.failures)+refused, r.skipped)
+	return len(r.failures)+refused == 0
+}
