@@ -4,9 +4,9 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"cadastre/test/await"
+	"cadastre/test/devtest"
 )
 
 func TestStoryRehearsalBesideAPreview(t *testing.T) {
@@ -26,9 +26,9 @@ func TestStoryRehearsalBesideAPreview(t *testing.T) {
 	c := s.as(t, "operator")
 	c.post("/rehearsal", url.Values{"toml": {"no policy"}}).is(422)
 	c.post("/rehearsal", url.Values{"toml": {document}}).is(200)
-	await.True(t, 3*time.Minute, "the end of the rehearsal", func() bool { return !strings.Contains(c.get("/rehearsal").Text, "Stop it") })
+	await.True(t, devtest.RehearsalTimeout, "the end of the rehearsal", func() bool { return !strings.Contains(c.get("/rehearsal").Text, "Stop it") })
 	report := c.get("/rehearsal").has("Nothing needs attention", "the previewed policy of example", "registrar-a balance at the end, EUR", "Started by operator")
 	c.get("/tlds/example").lacks("25.00")
 	report.submit("Rehearse 400 days").submit("Stop it")
-	await.True(t, time.Minute, "the stop", func() bool { return strings.Contains(c.get("/rehearsal").Text, "operator stopped it") })
+	await.True(t, devtest.RehearsalTimeout, "the stop", func() bool { return strings.Contains(c.get("/rehearsal").Text, "operator stopped it") })
 }

@@ -13,6 +13,10 @@ import (
 	"cadastre/internal/devcluster"
 )
 
+// RehearsalTimeout bounds the wait for a rehearsal that a node runs. Its process has the lowest
+// priority, so on a busy machine it hardly moves until the other tests have ended.
+const RehearsalTimeout = 40 * time.Minute
+
 const (
 	// commandTimeout bounds one command line.
 	commandTimeout = 60 * time.Second

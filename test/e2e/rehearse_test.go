@@ -270,7 +270,7 @@ func TestStoryWeeklyRehearsal(t *testing.T) {
 	}
 	o.start("n1")
 	awaitStatus := func(isShown bool) {
-		c.Eventually(2*time.Minute, "the status", func() error {
+		c.Eventually(devtest.RehearsalTimeout, "the status", func() error {
 			out := o.try("n1", "status").Stdout
 			if out == "" || strings.Contains(out, "weekly rehearsal failed") || strings.Contains(out, "on 2028-01-10, by the rehearsal of 2027-12-20: the registrar is out of credit") != isShown ||
 				!isShown && strings.Contains(out, "out of credit") {
