@@ -66,9 +66,9 @@ func TestKeptLogs(t *testing.T) {
 	}
 }
 
-// TestPackKeptLog is the last step of `make upgrade-data`. Some tests write to the store directly,
+// TestMakeKeptLog is the last step of `make upgrade-data`. Some tests write to the store directly,
 // which no log can repeat, so each history is kept up to the first entry that gives another state.
-func TestPackKeptLog(t *testing.T) {
+func TestMakeKeptLog(t *testing.T) {
 	prefix := os.Getenv("CADASTRE_PACK_LOG")
 	if prefix == "" {
 		t.Skip("SKIPPED: only for `make upgrade-data` (CADASTRE_PACK_LOG is not set)")
