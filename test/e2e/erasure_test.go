@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -20,7 +19,6 @@ import (
 	"cadastre/cmd/cadastre/devcmd"
 	"cadastre/cmd/cadastre/escrowcmd"
 	"cadastre/epp/eppxml"
-	"cadastre/internal/devcluster"
 	"cadastre/store/filesearch"
 	"cadastre/test/await"
 	"cadastre/test/clitest"
@@ -333,15 +331,8 @@ func TestStoryErasureAfterUpgrade(t *testing.T) {
 		release := filepath.Dir(path)
 		t.Run(filepath.Base(release), func(t *testing.T) {
 			var m upgradeManifest
-			if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &m) != nil {
-				t.Fatalf("%s: %v", path, err)
-			}
-			dir, lists := t.TempDir(), t.TempDir()
-			if out, err := exec.Command("tar", "-xJf", keptFile(t, release, keptStopped+".tar.xz"), "-C", dir).CombinedOutput(); err != nil {
-				t.Fatalf("tar: %s", out)
-			}
-			config, connection := keptNode(t, dir, m.ClusterID, "n1")
-			must := serveKept(t, config, connection)
+			readKeptJSON(t, path, &m)
+			lists, must := t.TempDir(), serveKept(t, openKept(t, program(t), release, keptStopped, &m))
 			requireLines(t, "the history before", must("history", "kept-contact"), "Jane Doe")
 			must("cluster", "raise-level")
 			must("domain", "delete", m.Domains[keptContacts], "--now", "--reason", "asked")
@@ -352,15 +343,14 @@ func TestStoryErasureAfterUpgrade(t *testing.T) {
 				t.Errorf("the history afterwards:\n%s", history)
 			}
 
-			dir = t.TempDir()
-			config, connection = keptNode(t, dir, m.ClusterID, "n2")
+			restored := newKeptNode(t, program(t), t.TempDir(), m.ClusterID, "n2")
 			list, _ := filepath.Glob(filepath.Join(lists, "*")) // the pattern is valid
-			if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", keptFile(t, release, keptBackup), "--erasures", list[0], "--config", config); r.Code != cli.ExitOK {
+			if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", keptFile(t, release, keptBackup), "--erasures", list[0], "--config", restored.config); r.Code != cli.ExitOK {
 				t.Fatalf("restore: %s", r.Stderr)
 			}
-			serveKept(t, config, connection)
+			serveKept(t, restored)
 			await.True(t, 2*time.Minute, "the files of the release are scrubbed", func() bool {
-				found, err := filesearch.Find(dir, "Jane Doe", "jd@host.invalid")
+				found, err := filesearch.Find(restored.dir, "Jane Doe", "jd@host.invalid")
 				return err == nil && len(found) == 0
 			})
 		})
@@ -369,29 +359,12 @@ func TestStoryErasureAfterUpgrade(t *testing.T) {
 
 // serveKept runs a node on kept data until the test ends. The function that it returns runs a command
 // which must succeed, with a second person if it takes one.
-func serveKept(t *testing.T, config string, connection []string) (must func(args ...string) string) {
+func serveKept(t *testing.T, n *keptNode) (must func(args ...string) string) {
 	t.Helper()
-	server := exec.Command(program(t), "server", "--config", config)
-	var log strings.Builder
-	server.Stderr = &log
-	if err := server.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := errors.Join(server.Process.Signal(os.Interrupt), server.Wait()); err != nil {
-			t.Errorf("the server: %v\n%s", err, log.String())
-		}
-	})
-	as := func(name string) operateFunc {
-		files := filepath.Join(filepath.Dir(config), "tls", name)
-		return func(args ...string) devcluster.Result {
-			return devtest.Run(t, program(t), slices.Concat(args, connection, []string{"--cert", files + ".crt", "--key", files + ".key"})...)
-		}
-	}
-	await.True(t, 30*time.Second, "the node leads", func() bool { return as("op")("zone", "status").Code == cli.ExitOK })
+	t.Cleanup(n.start())
 	return func(args ...string) string {
 		t.Helper()
-		r := withSecondPerson(t, as("op"), as("op2"), args...)
+		r := withSecondPerson(t, n.as("op"), n.as("op2"), args...)
 		if r.Code != cli.ExitOK {
 			t.Fatalf("%q: %s", args, r.Stderr)
 		}

@@ -12,24 +12,20 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/cli"
-	"cadastre/cmd/cadastre/rootcmd"
 	"cadastre/internal/devcluster"
 	"cadastre/test/devtest"
 	"cadastre/test/released"
 )
 
-// releasedSession has a command a line, of which the verbs' output for machines is kept. $NAME
-// stands for a value that an earlier line keeps with "=> NAME KEY"; $dir is a temporary directory.
-// "=> waits" marks a command that prints nothing because it waits for a second person.
+// releasedSession is a script as session reads it, of which the verbs' output for machines is kept.
 const releasedSession = `
 epp hello
 epp create host ns1.host.invalid
 epp create contact jd1 --name Jane --city Berlin --cc DE --email jd@host.invalid
 epp create domain one.example --ns ns1.host.invalid --registrant jd1
-epp create domain two.example --auth short
+epp create domain two.example --auth short => fails
 epp info domain one.example
-epp -r registrar-b transfer request domain one.example --auth wrong
+epp -r registrar-b transfer request domain one.example --auth wrong => fails
 epp poll
 domain status one.example --add serverHold --reason test
 domain status one.example
@@ -109,10 +105,11 @@ approval list => proposal 0.number
 approval show $proposal
 approval refuse $proposal --reason test
 audit
-status
+events
+status => fails
 escrow status
 escrow write example --plain --all-registrars --out $dir => deposit file
-escrow verify $deposit
+escrow verify $deposit => fails
 report show transactions --tld example --month $month
 console login
 cluster token
@@ -137,40 +134,50 @@ node verify --config $dir/node.toml
 cluster recover --config $dir/node.toml
 `
 
+// verbsScript has the verbs that neither releasedSession nor featuresScript needs.
+const verbsScript = "verbs.txtar"
+
+// releasedProgram returns the program whose output is compared with the lists, or added to them.
+func releasedProgram(t *testing.T) string {
+	if binary := os.Getenv(released.KeepVariable); binary != "" {
+		return binary
+	}
+	return program(t)
+}
+
+// TestStoryReleasedFeatures: the verbs of featuresScript print every key of a release, and its events
+// have every member.
+func TestStoryReleasedFeatures(t *testing.T) {
+	t.Parallel()
+	released.Require(t, releasedDir+"json-output-features.txt", useEveryFeature(t, releasedProgram(t)).keys)
+}
+
+// TestStoryReleasedVerbs is the same for verbsScript.
+func TestStoryReleasedVerbs(t *testing.T) {
+	t.Parallel()
+	binary := releasedProgram(t)
+	s := newSession(t, binary, devtest.Start(t, binary, "--nodes", "1", "--clock", "2027-03-01T12:00:00Z"))
+	s.values["config"] = s.c.Node("n1").Config
+	s.play(readScript(t, verbsScript))
+	released.Require(t, releasedDir+"json-output-verbs.txt", s.keys)
+}
+
 // TestReleasedOutput: what verbs print with --json, dev.json and what a running node exports have every key of a release.
 func TestReleasedOutput(t *testing.T) {
 	t.Parallel()
-	binary := os.Getenv(released.KeepVariable)
-	if binary == "" {
-		binary = program(t)
-	}
+	binary := releasedProgram(t)
 	c := devtest.Start(t, binary, "--nodes", "1")
-	dir := t.TempDir()
-	writeSessionFiles(t, c, dir)
-	values := map[string]string{"dir": dir, "month": time.Now().UTC().Format("2006-01")}
-	var lines, texts []string
-	for line := range strings.Lines(strings.TrimSpace(releasedSession)) {
-		command, keep, _ := strings.Cut(strings.TrimSpace(line), " => ")
-		args := strings.Fields(os.Expand(command, func(name string) string { return values[name] }))
-		if keep == "waits" {
-			if r := c.CLI(args...); r.Code != cli.ExitPending {
-				t.Errorf("%q does not wait: %d %s", args, r.Code, r.Stderr)
-			}
-			continue
-		}
-		document := machineOutput(t, binary, c.Dir, args)
-		verb := strings.Join(verbOf(args), " ")
-		for _, path := range jsonPaths(document, "") {
-			lines = append(lines, verb+" "+path)
-		}
-		if slices.Contains(readingVerbs(), verb) && !slices.Contains(args, "--reason") {
+	s := newSession(t, binary, c)
+	writeSessionFiles(t, c, s.values["dir"])
+	s.values["month"] = time.Now().UTC().Format("2006-01")
+	var texts []string
+	for _, line := range scriptLines(releasedSession) {
+		args := s.run(line)
+		if verb := verbOf(args); slices.Contains(readingVerbs(), verb) && !slices.Contains(args, "--reason") {
 			texts = append(texts, textOutput(t, binary, c.Dir, verb, args)...)
 		}
-		if name, path, found := strings.Cut(keep, " "); found {
-			values[name] = valueAt(t, document, path)
-		}
 	}
-	released.Require(t, releasedDir+"json-output.txt", lines)
+	released.Require(t, releasedDir+"json-output.txt", s.keys)
 	released.Require(t, "testdata/text-output.txt", texts)
 
 	text, err := os.ReadFile(filepath.Join(c.Dir, devcluster.InfoFile))
@@ -209,34 +216,6 @@ func writeSessionFiles(t *testing.T, c *devtest.Cluster, dir string) {
 	}
 }
 
-// machineOutput runs a command with --json and returns the document that it prints.
-func machineOutput(t *testing.T, binary, cluster string, args []string) (document any) {
-	t.Helper()
-	command := append(withCluster(args, cluster), "--json")
-	r := devtest.Run(t, binary, command...)
-	if err := json.Unmarshal([]byte(r.Stdout), &document); err != nil {
-		t.Errorf("%q prints no document: %v\n%s%s", command, err, r.Stdout, r.Stderr)
-	}
-	return document
-}
-
-// withCluster says to verbs that talk to a cluster to which.
-func withCluster(args []string, cluster string) []string {
-	if verb, _, err := rootcmd.New(&cli.App{}).Find(args); err == nil && verb.InheritedFlags().Lookup("dev") != nil || verb.Flags().Lookup("dev") != nil {
-		return append(slices.Clone(args), "--dev", cluster)
-	}
-	return slices.Clone(args)
-}
-
-// verbOf returns the words of a command line before its arguments.
-func verbOf(args []string) []string {
-	found, _, err := rootcmd.New(&cli.App{}).Find(args)
-	if err != nil {
-		return args
-	}
-	return strings.Fields(found.CommandPath())[1:]
-}
-
 // element matches the path to an element of an EPP answer, whose elements and attributes are those
 // of the protocol.
 var element = regexp.MustCompile(`((?:data|extension)\[\])(?:\.children\[\])+|(attributes)\.\w+`)
@@ -255,6 +234,8 @@ func jsonPaths(value any, path string) (lines []string) {
 			lines = append(lines, jsonPaths(item, path+"[]")...)
 		}
 	case nil: // says no type
+	case json.Number:
+		lines = append(lines, path+" float")
 	default:
 		lines = append(lines, path+" "+strings.TrimSuffix(fmt.Sprintf("%T", v), "64"))
 	}
@@ -263,23 +244,6 @@ func jsonPaths(value any, path string) (lines []string) {
 	}
 	slices.Sort(lines)
 	return slices.Compact(lines)
-}
-
-// valueAt returns the text at a path such as "keys.0.tag".
-func valueAt(t *testing.T, document any, path string) string {
-	t.Helper()
-	for _, key := range strings.Split(path, ".") {
-		switch v := document.(type) {
-		case map[string]any:
-			document = v[key]
-		case []any:
-			if key != "0" || len(v) == 0 {
-				t.Fatalf("nothing at %s", path)
-			}
-			document = v[0]
-		}
-	}
-	return fmt.Sprint(document)
 }
 
 var (

@@ -25,8 +25,6 @@ const (
 
 	keptPendingCreate = "waits.review"
 	keptPendingUpdate = "changes.review"
-	// keptShortDigest lacks a byte. Only feature level 5 takes it.
-	keptShortDigest = "ababababababababababababababababababababababababababababababab"
 )
 
 // everyApprovalRule asks for a second person wherever that is possible.
@@ -65,10 +63,7 @@ func fillKeptStaff(t *testing.T, c *devtest.Cluster, m *upgradeManifest) {
 	c.MustCLI("domain", "lock", m.Domains[keptLocked], "--reason", "kept")
 	c.MustCLI("case", "open", "C-1", "--type", "court", "--name", m.Domains[keptInCase], "--name", "unregistered.example", "--reason", "kept")
 	c.MustCLI("case", "act", "C-1", "lock", "--yes", "--reason", "kept")
-	digest := keptShortDigest
-	if m.Level != registry.Level5 {
-		digest += "ab"
-	}
+	digest := strings.Repeat("cd", 32)
 	c.MustCLI("case", "act", "C-1", "redirect", "--ns", "ns1.sinkhole.invalid", "--ds", "12345 13 2 "+digest, "--yes", "--reason", "kept")
 	c.Eventually(30*time.Second, "the redirect is published", func() error {
 		if zone := c.MustCLI("zone", "export", "example"); !strings.Contains(zone, digest) {

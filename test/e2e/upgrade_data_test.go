@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/await"
+	"cadastre/test/clitest"
 	"cadastre/test/devtest"
 )
 
@@ -30,11 +32,16 @@ const (
 	upgradeProgramVariable = "CADASTRE_UPGRADE_PROGRAM"
 )
 
-// The kept data of a release: the data folder of a node that was stopped and of one that was killed, and a backup.
+// The kept data of a release: the data folder of a node that was stopped and of one that was killed, and a
+// backup. From feature level 6 on there are also an incremental backup, and the list of an erasure that
+// both backups lack.
 const (
-	keptStopped = "stopped"
-	keptKilled  = "killed"
-	keptBackup  = "registry.backup"
+	keptStopped     = "stopped"
+	keptKilled      = "killed"
+	keptBackup      = "registry.backup"
+	keptIncremental = "incremental"
+	keptErasures    = "*.erasures"
+	archiveSuffix   = ".tar.xz"
 )
 
 // upgradeManifest says what is kept of a release, in the words of the program that made it.
@@ -50,6 +57,12 @@ type upgradeManifest struct {
 	ReservedMinor int64 `json:"reserved_minor"`
 	// HasStaff reports whether the data has what fillKeptStaff makes.
 	HasStaff bool `json:"has_staff,omitempty"`
+	// HasFeatures reports whether it has what featuresScript makes, and whether answers are kept.
+	HasFeatures bool `json:"has_features,omitempty"`
+	// APIToken is one that the script has made.
+	APIToken string `json:"api_token,omitempty"`
+	// EmptyTables has the tables of the store without a row, each with the reason.
+	EmptyTables map[string]string `json:"empty_tables,omitempty"`
 }
 
 // Places in upgradeManifest.Domains with a fate of their own.
@@ -80,41 +93,96 @@ func TestMakeUpgradeData(t *testing.T) {
 	if err := os.MkdirAll(out, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	c := devtest.Start(t, binary, "--nodes", "1")
-	m := upgradeManifest{Level: registry.MaxFeatureLevel, Held: map[string]heldAnswer{}}
-	fillKept(t, c, &m)
+	s := useEveryFeature(t, binary)
+	c, folder := s.c, t.TempDir()
+	m := upgradeManifest{Held: map[string]heldAnswer{}, HasStaff: true, HasFeatures: true, APIToken: s.values["api_token"]}
 	m.Program = strings.TrimSpace(devtest.Run(t, binary, "--version").Stdout)
 	var features featuresAnswer
-	if err := json.Unmarshal([]byte(c.MustCLI("cluster", "features", "--json")), &features); err != nil {
-		t.Fatal(err)
-	}
+	decodeJSON(t, c.MustCLI("cluster", "features", "--json"), &features)
 	m.Level = features.Level
-	if m.HasStaff = m.Level >= registry.Level5; m.HasStaff {
-		fillKeptStaff(t, c, &m)
-	}
-	backup := filepath.Join(out, keptBackup)
-	if err := os.RemoveAll(backup); err != nil {
-		t.Fatal(err)
-	}
-	c.MustCLI("backup", "--out", backup)
 	config := c.Node("n1").Config
+	text, err := os.ReadFile(config)
+	noError(t, err)
+	noError(t, os.WriteFile(config, fmt.Appendf(text, "\n[backup]\nfolder = %q\nincremental = true\n", folder), 0o600))
+	saveIncrement(t, c, folder, "base")
+
+	fillKept(t, c, &m)
+	fillKeptStaff(t, c, &m)
+	backup := filepath.Join(out, keptBackup)
+	noError(t, os.RemoveAll(backup))
+	c.MustCLI("backup", "--out", backup)
+	increment := saveIncrement(t, c, folder, keptIncremental)
+	requireLines(t, "verify", devtest.Run(t, binary, "backup", "verify", increment).Stdout, "in 2 files")
+	pack(t, filepath.Join(out, keptIncremental+archiveSuffix), filepath.Dir(increment), keptIncremental)
+	eraseAfterBackups(t, c, binary, out)
+	requireLines(t, "a refusal, whose text the node keeps", c.CLI("epp", "create", "domain", m.Domains[0]).Stdout, "2302")
+
 	c.KillNode("n1")
-	m.Held[keptKilled] = packFolder(t, binary, config, filepath.Join(out, keptKilled+".tar.xz"))
-	if r := devtest.Run(t, binary, "dev", "--dir", c.Dir, "--start", "n1"); r.Code != cli.ExitOK {
-		t.Fatalf("start again: %s", r.Stderr)
-	}
+	m.Held[keptKilled] = packFolder(t, binary, config, filepath.Join(out, keptKilled+archiveSuffix))
+	noError(t, c.Running().StartNode(t.Context(), "n1"))
 	if code := c.Stop(); code != cli.ExitOK {
 		t.Fatalf("stopping ended with %d", code)
 	}
-	m.Held[keptStopped] = packFolder(t, binary, config, filepath.Join(out, keptStopped+".tar.xz"))
+	m.Held[keptStopped] = packFolder(t, binary, config, filepath.Join(out, keptStopped+archiveSuffix))
 	m.ClusterID = m.Held[keptStopped].ClusterID
-	text, err := json.MarshalIndent(m, "", "  ")
-	if err != nil {
-		t.Fatal(err)
+	m.EmptyTables = emptyTables(t, out)
+	writeKeptJSON(t, filepath.Join(out, "manifest.json"), m)
+	keepAnswers(t, binary, out, &m)
+	keepSavedZone(t, binary, out)
+}
+
+// saveIncrement restarts the node, which then saves the backup of the day. It returns a copy under the
+// name, and dates the original back, so that the next start saves another.
+func saveIncrement(t *testing.T, c *devtest.Cluster, folder, name string) string {
+	t.Helper()
+	c.KillNode("n1")
+	noError(t, c.Running().StartNode(t.Context(), "n1"))
+	var today []string
+	await.True(t, time.Minute, "the daily backup", func() bool {
+		today, _ = filepath.Glob(filepath.Join(folder, "cadastre-n1-2[0-9][2-9]*.backup")) // the pattern is valid
+		return len(today) == 1 && c.CLI("zone", "status").Code == cli.ExitOK
+	})
+	copied := filepath.Join(t.TempDir(), name)
+	noError(t, os.CopyFS(copied, os.DirFS(today[0])))
+	if earlier := filepath.Join(folder, "cadastre-n1-20100101T000000Z.backup"); name != keptIncremental {
+		noError(t, os.Rename(today[0], earlier))
 	}
-	if err := os.WriteFile(filepath.Join(out, "manifest.json"), append(text, '\n'), 0o644); err != nil {
-		t.Fatal(err)
+	return copied
+}
+
+// eraseAfterBackups erases a contact that the backups have, and keeps the list that says so.
+func eraseAfterBackups(t *testing.T, c *devtest.Cluster, binary, out string) {
+	t.Helper()
+	dir := t.TempDir()
+	devtest.Run(t, binary, "ca", "operator", "op", "--dir", filepath.Join(c.Dir, "ca"), "--out", dir)
+	files := identity.PathsIn(dir, "op")
+	second := func(args ...string) devcluster.Result {
+		return devtest.Run(t, binary, append(args, "--addr", c.Node("n1").Admin, "--ca", files.CA, "--cert", files.Certificate, "--key", files.Key)...)
 	}
+	if r := withSecondPerson(t, c.CLI, second, "contact", "erase", "late", "--reason", "kept", "--yes"); r.Code != cli.ExitOK {
+		t.Fatalf("erase: %s", r.Stderr)
+	}
+	earlier, _ := filepath.Glob(filepath.Join(out, keptErasures)) // the pattern is valid
+	for _, list := range earlier {
+		noError(t, os.Remove(list))
+	}
+	c.MustCLI("contact", "erasures", "--save", out)
+}
+
+func writeKeptJSON(t *testing.T, path string, value any) {
+	t.Helper()
+	var text bytes.Buffer
+	encoder := json.NewEncoder(&text)
+	encoder.SetIndent("", "  ")
+	encoder.SetEscapeHTML(false)
+	noError(t, errors.Join(encoder.Encode(value), os.WriteFile(path, text.Bytes(), 0o644)))
+}
+
+func readKeptJSON(t *testing.T, path string, into any) {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	noError(t, err)
+	noError(t, json.Unmarshal(text, into))
 }
 
 // fillKept has a little of everything in the registry.
@@ -154,11 +222,27 @@ func fillKept(t *testing.T, c *devtest.Cluster, m *upgradeManifest) {
 // packFolder packs the data folder of a node that does not run, and returns what the program says of it.
 func packFolder(t *testing.T, binary, config, archive string) heldAnswer {
 	t.Helper()
-	tar := exec.Command("tar", "-cJf", archive, "--owner=0", "--group=0", "-C", filepath.Dir(config), "data")
-	if message, err := tar.CombinedOutput(); err != nil {
+	pack(t, archive, filepath.Dir(config), "data")
+	return verifyNode(t, binary, config)
+}
+
+// pack puts a directory of the parent into an archive.
+func pack(t *testing.T, archive, parent, name string) {
+	t.Helper()
+	if message, err := exec.Command("tar", "-cf", archive, "-I", "xz -9", "--owner=0", "--group=0", "-C", parent, name).CombinedOutput(); err != nil {
 		t.Fatalf("tar: %s", message)
 	}
-	return verifyNode(t, binary, config)
+	keptFile(t, filepath.Dir(archive), filepath.Base(archive))
+}
+
+// unpack unpacks an archive of a release into a new directory.
+func unpack(t *testing.T, release, name string) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
+	if out, err := exec.Command("tar", "-xJf", keptFile(t, release, name+archiveSuffix), "-C", dir).CombinedOutput(); err != nil {
+		t.Fatalf("tar: %s", out)
+	}
+	return dir
 }
 
 type heldAnswer struct {
@@ -216,6 +300,9 @@ func readKept(t *testing.T, dir string, m *upgradeManifest) {
 		if m.HasStaff {
 			readKeptStaff(t, tx, m)
 		}
+		if m.HasFeatures {
+			requireCompressed(t, tx)
+		}
 		paid, reserved := keptCreditMinor-tx.Balance("registrar-a"), tx.BalanceMinor(store.AccountReserved, "EUR")
 		if level := tx.FeatureLevel(); level != m.Level || paid != m.PaidMinor || reserved != m.ReservedMinor {
 			t.Errorf("level %d, paid %d, set aside %d, want %d, %d, %d", level, paid, reserved, m.Level, m.PaidMinor, m.ReservedMinor)
@@ -227,9 +314,10 @@ func readKept(t *testing.T, dir string, m *upgradeManifest) {
 	}
 }
 
-// TestUpgradeData opens the data of every release with the present program: the state hash and the objects
-// are as they were, the log is readable, and the node starts and works on, also after the feature level was raised.
-func TestUpgradeData(t *testing.T) {
+// TestStoryUpgradeData opens the data of every release with the present program: the state hash and the
+// objects are as they were, the log is readable, and the node starts, answers as the release did, passes
+// the check and works on, also after the feature level was raised.
+func TestStoryUpgradeData(t *testing.T) {
 	t.Parallel()
 	requireTool(t, "xz", "xz-utils")
 	releases, err := filepath.Glob(filepath.Join(upgradeDir, "*", "manifest.json"))
@@ -238,42 +326,84 @@ func TestUpgradeData(t *testing.T) {
 	}
 	for _, path := range releases {
 		release := filepath.Dir(path)
-		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
 		var m upgradeManifest
-		if err := json.Unmarshal(text, &m); err != nil {
-			t.Fatal(err)
-		}
-		for _, kept := range []string{keptStopped, keptKilled} {
+		readKeptJSON(t, path, &m)
+		for _, kept := range m.forms() {
 			t.Run(filepath.Base(release)+"/"+kept, func(t *testing.T) {
-				dir := t.TempDir()
-				if out, err := exec.Command("tar", "-xJf", keptFile(t, release, kept+".tar.xz"), "-C", dir).CombinedOutput(); err != nil {
-					t.Fatalf("tar: %s", out)
+				n, state := openKept(t, program(t), release, kept, &m), m
+				if n.backup == "" {
+					// The only member cannot move to the new ports. That is known before anything is changed.
+					if r := devtest.Run(t, program(t), "cluster", "recover", "--yes", "--config", n.config); !strings.Contains(r.Stderr, "keep these addresses") {
+						t.Errorf("recover: %d %s", r.Code, r.Stderr)
+					}
+					if held := verifyNode(t, program(t), n.config); held != m.Held[kept] || held.ClusterID != m.ClusterID {
+						t.Errorf("the folder holds %+v, the manifest says %+v", held, m.Held[kept])
+					}
+				} else {
+					requireSound(t, devtest.Run(t, program(t), "check", "--json", "--backup", n.backup), m.Level)
+					state.Level = registry.MaxFeatureLevel // a restore raises it
 				}
-				config, connection := keptNode(t, dir, m.ClusterID, "n1")
-				// The only member cannot move to the new ports. That is known before anything is changed.
-				if r := devtest.Run(t, program(t), "cluster", "recover", "--yes", "--config", config); !strings.Contains(r.Stderr, "keep these addresses") {
-					t.Errorf("recover: %d %s", r.Code, r.Stderr)
-				}
-				if held := verifyNode(t, program(t), config); held != m.Held[kept] || held.ClusterID != m.ClusterID {
-					t.Errorf("the folder holds %+v, the manifest says %+v", held, m.Held[kept])
-				}
-				readKept(t, filepath.Join(dir, "data", "store"), &m)
-				workOn(t, config, connection, &m)
+				readKept(t, filepath.Join(n.dir, "data", "store"), &state)
+				workOn(t, n, &state, readAnswers(t, release, kept, &m))
 			})
 		}
-		t.Run(filepath.Base(release)+"/backup", func(t *testing.T) {
-			config, connection := keptNode(t, t.TempDir(), m.ClusterID, "n2") // n1 would have to keep its addresses
-			if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", keptFile(t, release, keptBackup), "--config", config); r.Code != cli.ExitOK {
-				t.Fatalf("restore: %s", r.Stderr)
-			}
-			restored := m
-			restored.Level = registry.MaxFeatureLevel // a restore raises it
-			readKept(t, filepath.Join(filepath.Dir(config), "data", "store"), &restored)
-			workOn(t, config, connection, &m)
-		})
+		if m.HasFeatures {
+			t.Run(filepath.Base(release)+"/"+keptZone, func(t *testing.T) { openSavedZone(t, release) })
+		}
+	}
+}
+
+// forms returns the folders and backups that are kept of the release.
+func (m *upgradeManifest) forms() []string {
+	if m.HasFeatures {
+		return []string{keptStopped, keptKilled, keptBackup, keptIncremental}
+	}
+	return []string{keptStopped, keptKilled, keptBackup}
+}
+
+// openKept returns a node that does not run yet, with a kept folder or restored from a kept backup.
+func openKept(t *testing.T, binary, release, kept string, m *upgradeManifest) *keptNode {
+	t.Helper()
+	if kept == keptStopped || kept == keptKilled {
+		return newKeptNode(t, binary, unpack(t, release, kept), m.ClusterID, "n1")
+	}
+	n := newKeptNode(t, binary, t.TempDir(), m.ClusterID, "n2")     // n1 would have to keep its addresses
+	files, _ := filepath.Glob(filepath.Join(release, keptErasures)) // the pattern is valid
+	dir := t.TempDir()
+	if kept == keptIncremental {
+		dir = unpack(t, release, kept)
+	} else {
+		files = append(files, keptFile(t, release, kept))
+	}
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		noError(t, errors.Join(err, os.WriteFile(filepath.Join(dir, filepath.Base(file)), content, 0o600)))
+	}
+	n.backup = filepath.Join(dir, kept)
+	if r := devtest.Run(t, binary, "restore", "--new-cluster", "--from", n.backup, "--config", n.config); r.Code != cli.ExitOK {
+		t.Fatalf("restore: %s", r.Stderr)
+	}
+	return n
+}
+
+// requireSound wants a check at the level to find nothing. The exception is what the data of level 5 was
+// given on purpose: a DS record that only that level takes, and that raising the level removes.
+func requireSound(t *testing.T, r devcluster.Result, level uint32) {
+	t.Helper()
+	var got, want []string
+	found := clitest.ParseCheck(t, r.Stdout)
+	for _, p := range found.Problems {
+		got = append(got, fmt.Sprintf("%s, %s, repairable: %t", p.Kind, p.Object, p.IsRepairable))
+	}
+	if level == registry.Level5 {
+		want = []string{
+			"invalid-ds, domain kept-5.example, repairable: true",
+			"invalid-ds, case C-1, repairable: true",
+			"wrong-zone, kept-5.example in the zone .example, repairable: true",
+		}
+	}
+	if !found.Complete || !slices.Equal(got, want) || (r.Code == cli.ExitOK) != (len(want) == 0) {
+		t.Errorf("the check at level %d finds %q, want %q:\n%s%s", level, got, want, r.Stdout, r.Stderr)
 	}
 }
 
@@ -288,35 +418,25 @@ func keptFile(t *testing.T, release, name string) string {
 }
 
 // workOn runs the node, raises its level and changes something.
-func workOn(t *testing.T, config string, connection []string, m *upgradeManifest) {
+func workOn(t *testing.T, n *keptNode, m *upgradeManifest, answers keptAnswers) {
 	t.Helper()
-	server := exec.Command(program(t), "server", "--config", config)
-	var log strings.Builder
-	server.Stderr = &log
-	if err := server.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		_ = server.Process.Signal(os.Interrupt) // Wait tells how it ended
-		if err := server.Wait(); err != nil {
-			t.Errorf("the server: %v\n%s", err, log.String())
-		}
-	}()
-	as := func(name string) operateFunc {
-		tls := filepath.Join(filepath.Dir(config), "tls")
-		certificate := []string{"--cert", filepath.Join(tls, name+".crt"), "--key", filepath.Join(tls, name+".key")}
-		return func(args ...string) devcluster.Result {
-			return devtest.Run(t, program(t), slices.Concat(args, connection, certificate)...)
-		}
-	}
-	first, second := as("op"), as("op2")
-	await.True(t, 30*time.Second, "the node leads", func() bool { return first("zone", "status").Code == cli.ExitOK })
+	answers.compare(t, n, m, beforeStart)
+	defer n.start()()
+	first, second := n.as("op"), n.as("op2")
 	const badRecord = "a DS record of case C-1 is left out"
-	if strings.Contains(first("cluster", "features", "--json").Stdout, fmt.Sprintf(`"level": %d`, registry.Level5)) { // a restore has raised it
+	if m.Level == registry.Level5 {
 		requireLines(t, "zone status", first("zone", "status").Stdout, badRecord)
 		requireLines(t, "status", first("status").Stdout, badRecord)
 	}
-	commands := [][]string{{"cluster", "raise-level"}, {"history", m.Domains[0]}, {"registrar", "set", "registrar-a", "--name", "Kept and renamed"}, {"registrar", "list"}}
+	if n.backup == "" { // a restore has raised the level, and its repairs may be under way
+		requireSound(t, first("check", "--json"), m.Level)
+	}
+	answers.compare(t, n, m, beforeRaise)
+	if r := withSecondPerson(t, first, second, "cluster", "raise-level"); r.Code != cli.ExitOK {
+		t.Errorf("raise-level: %s", r.Stderr)
+	}
+	answers.compare(t, n, m, afterRaise)
+	commands := [][]string{{"history", m.Domains[0]}, {"registrar", "set", "registrar-a", "--name", "Kept and renamed"}, {"registrar", "list"}}
 	for _, args := range commands {
 		if r := withSecondPerson(t, first, second, args...); r.Code != cli.ExitOK {
 			t.Errorf("%q: %s", args, r.Stderr)
@@ -372,9 +492,19 @@ func readKeptEvents(t *testing.T, operate operateFunc, m *upgradeManifest) {
 	}
 }
 
-// keptNode writes a configuration for the data folder, with certificates of a new authority
+// keptNode is a node on kept data. It sends nothing: it has no mail, no prober and no keys of others.
+type keptNode struct {
+	t                   *testing.T
+	binary, dir, config string
+	// backup is what it was restored from, if anything.
+	backup string
+	// address returns that of one of its services.
+	address func(service int) string
+}
+
+// newKeptNode writes a configuration for the data folder, with certificates of a new authority
 // of the same cluster: no key is kept with the data.
-func keptNode(t *testing.T, dir, clusterID, id string) (config string, connection []string) {
+func newKeptNode(t *testing.T, binary, dir, clusterID, id string) *keptNode {
 	t.Helper()
 	ca, err := identity.InitCA(filepath.Join(dir, "ca"), clusterID)
 	if err != nil {
@@ -396,7 +526,7 @@ func keptNode(t *testing.T, dir, clusterID, id string) (config string, connectio
 	base := devtest.FreeBasePort(t)
 	// The data was made on the ports of a first node, which those of a second never equal, whatever block is free.
 	address := func(service int) string { return devcluster.Address(base, 2, service) }
-	config = filepath.Join(dir, "node.toml")
+	config := filepath.Join(dir, "node.toml")
 	text := fmt.Sprintf(`node_id = %q
 data_dir = "data"
 tls = {ca = "tls/ca.crt", cert = "tls/%[1]s.crt", key = "tls/%[1]s.key"}
@@ -404,12 +534,56 @@ raft = {listen = %[2]q}
 grpc = {listen = %[3]q}
 gossip = {listen = ""}
 epp = {listen = ""}
-dns = {listen = []}
+dns = {listen = [%[4]q]}
+api = {listen = %[5]q}
+webhooks = {off = true}
 whois = {listen = ""}
 metrics = {listen = ""}
-`, id, address(devcluster.PortRaft), address(devcluster.PortAdmin))
+`, id, address(devcluster.PortRaft), address(devcluster.PortAdmin), address(devcluster.PortDNS), address(devcluster.PortAPI))
 	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return config, []string{"--addr", address(devcluster.PortAdmin), "--ca", filepath.Join(dir, "tls", "ca.crt")}
+	return &keptNode{t: t, binary: binary, dir: dir, config: config, address: address}
+}
+
+// start runs the node until it leads.
+func (n *keptNode) start() (stop func()) {
+	n.t.Helper()
+	log, err := os.Create(filepath.Join(n.dir, "log"))
+	noError(n.t, err)
+	defer log.Close()
+	server := exec.Command(n.binary, "server", "--config", n.config)
+	server.Stderr = log
+	noError(n.t, server.Start())
+	n.t.Cleanup(func() { _ = server.Process.Kill() }) // it has ended, unless the test has failed before its stop
+	await.NoError(n.t, time.Minute, "the node leads", func() error {
+		if r := n.as("op")("zone", "status"); r.Code != cli.ExitOK {
+			return errors.New(r.Stderr + n.log())
+		}
+		return nil
+	})
+	return func() {
+		_ = server.Process.Signal(os.Interrupt) // Wait tells how it ended
+		if err := server.Wait(); err != nil {
+			n.t.Errorf("the server: %v\n%s", err, n.log())
+		}
+	}
+}
+
+// log returns what the node has logged since its latest start.
+func (n *keptNode) log() string {
+	text, _ := os.ReadFile(filepath.Join(n.dir, "log")) // whoever asks misses a line then
+	return string(text)
+}
+
+func (n *keptNode) files(name string) identity.Paths {
+	return identity.PathsIn(filepath.Join(n.dir, "tls"), name)
+}
+
+// as runs commands as an operator.
+func (n *keptNode) as(name string) operateFunc {
+	files := n.files(name)
+	return func(args ...string) devcluster.Result {
+		return devtest.Run(n.t, n.binary, slices.Concat(args, []string{"--addr", n.address(devcluster.PortAdmin), "--ca", files.CA, "--cert", files.Certificate, "--key", files.Key})...)
+	}
 }
