@@ -176,17 +176,20 @@ freeze-level: ## Keep the log's language as that of feature level LEVEL, before 
 	@echo "Now name it in fsm/level.go and raise registry.MaxFeatureLevel."
 
 .PHONY: upgrade-data
-upgrade-data: ## Keep data of release RELEASE, made by the present sources or PROGRAM: folders, a backup, and with the sources the log of the tests.
-	@test -n "$(RELEASE)" || { echo "say which: make upgrade-data RELEASE=v1.2.3 [PROGRAM=/path/to/its/cadastre]"; exit 2; }
+upgrade-data: ## Keep data of release RELEASE, which the present sources must be: folders, backups, answers, and the logs of the tests.
+	@test -n "$(RELEASE)" || { echo "say which: make upgrade-data RELEASE=COMMIT [PROGRAM=/path/to/its/cadastre]"; exit 2; }
 	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_UPGRADE_PROGRAM=$(PROGRAM) $(GO) test ./test/e2e -run '^TestMakeUpgradeData$$' -count 1 -v
 	@if [ -z "$(PROGRAM)" ]; then set -e; rm -f testdata/upgrade/$(RELEASE)/*.jsonl.gz; \
-	  export CADASTRE_KEEP_LOG=$$(mktemp -d); trap 'rm -r $$CADASTRE_KEEP_LOG' EXIT; \
-	  $(GO) test ./fsm/... -skip '^TestKeptLogs$$' -count 1; \
-	  CADASTRE_PACK_LOG=$(CURDIR)/testdata/upgrade/$(RELEASE)/log $(GO) test ./fsm -run '^TestPackKeptLog$$' -count 1; fi
+	  logs=$$(mktemp -d); trap 'rm -r $$logs' EXIT; mkdir $$logs/log $$logs/simulation; \
+	  CADASTRE_KEEP_LOG=$$logs/log $(GO) test ./fsm ./fsm/model -skip '^Test(KeptLogs$$|Make)' -count 1; \
+	  CADASTRE_KEEP_LOG=$$logs/simulation $(GO) test ./fsm/simulation -run '^TestSimulation$$' -count 1; \
+	  for name in log simulation; do \
+	    CADASTRE_KEEP_LOG=$$logs/$$name CADASTRE_PACK_LOG=$(CURDIR)/testdata/upgrade/$(RELEASE)/$$name $(GO) test ./fsm -run '^TestMakeKeptLog$$' -count 1; \
+	  done; fi
 
 .PHONY: keep-released
-keep-released: build ## At a release: add what the program offers (verbs, keys, metrics, output) to the lists of what stays.
-	CADASTRE_KEEP_RELEASED=$(CURDIR)/$(BIN) $(GO) test ./test/e2e ./node -run '^TestReleased' -count 1
+keep-released: build ## At a release: add what the program offers (verbs, keys, metrics, output, API, templates) to the lists of what stays.
+	CADASTRE_KEEP_RELEASED=$(CURDIR)/$(BIN) $(GO) test ./test/e2e ./node ./outbox/mail ./console/portal -run '^Test(Story)?Released' -count 1
 
 # How many delegations `make bench NAME=sign` signs.
 SIGN_DELEGATIONS ?= 1000000

@@ -111,15 +111,20 @@ func (t templates) read(files fs.FS, known map[string]*template.Template) error 
 	})
 }
 
-// parseTemplate also tries the template, so that a wrong field shows before a mail needs it.
-func parseTemplate(name, content string, hasSubject bool) (*template.Template, error) {
-	content = strings.ReplaceAll(strings.TrimPrefix(content, "\ufeff"), "\r\n", "\n")
-	parsed, err := template.New(name).Funcs(template.FuncMap{
+// templateFunctions are those that templates can call. Operators' templates rely on them.
+func templateFunctions() template.FuncMap {
+	return template.FuncMap{
 		"date":    func(at time.Time) string { return at.UTC().Format(time.DateOnly) },
 		"time":    func(at time.Time) string { return at.UTC().Format("2006-01-02 15:04 UTC") },
 		"unicode": idn.Display,
 		"domain":  bothForms,
-	}).Parse(content)
+	}
+}
+
+// parseTemplate also tries the template, so that a wrong field shows before a mail needs it.
+func parseTemplate(name, content string, hasSubject bool) (*template.Template, error) {
+	content = strings.ReplaceAll(strings.TrimPrefix(content, "\ufeff"), "\r\n", "\n")
+	parsed, err := template.New(name).Funcs(templateFunctions()).Parse(content)
 	if err != nil {
 		return nil, err
 	}

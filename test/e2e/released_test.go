@@ -3,14 +3,24 @@ package e2e
 import (
 	"encoding"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
 	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"cadastre/admin/calendar"
+	"cadastre/admin/diagnose"
 	"cadastre/admin/jsondoc"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/clustercmd"
@@ -20,13 +30,22 @@ import (
 	"cadastre/cmd/cadastre/staffcmd"
 	"cadastre/cmd/cadastre/tldcmd"
 	"cadastre/cmd/cadastre/zonecmd"
+	"cadastre/escrow/migration"
 	"cadastre/node"
+	"cadastre/query/check"
+	"cadastre/query/contactcopy"
+	"cadastre/query/events"
+	"cadastre/query/invoice"
+	"cadastre/query/ledger"
+	"cadastre/query/search"
 	"cadastre/registry/policy/document"
 	"cadastre/test/released"
 )
 
 // releasedDir has the lists of what a release had.
 const releasedDir = "../../testdata/released/"
+
+const commandsDir = "../../cmd/cadastre"
 
 // TestReleasedCommandLine: every verb and flag of a release is there, a flag with its shorthand and
 // type.
@@ -61,41 +80,283 @@ func verbsAndFlags(cmd *cobra.Command) (lines []string) {
 	return lines
 }
 
-// TestReleasedKeys: every key of a node's configuration and of a TLD's policy is still read, and
-// every key of what verbs print with --json is there, all of the same type. TestReleasedOutput
-// looks at what is printed indeed.
+// TestReleasedKeys: every key of a node's configuration, of a TLD's policy and of the other files that
+// operators write is still read, and every key of what verbs print with --json is there, all of the same
+// type. TestReleasedOutput and its stories look at what is printed indeed.
 func TestReleasedKeys(t *testing.T) {
 	released.Require(t, releasedDir+"node-config.txt", documentKeys(reflect.TypeFor[node.Config](), "toml", ""))
 	released.Require(t, releasedDir+"tld-policy.txt", documentKeys(document.Type(), "toml", ""))
+	released.Require(t, releasedDir+"other-settings.txt", slices.Concat(
+		documentKeys(reflect.TypeFor[invoice.BillingSettings](), "toml", "billing settings "),
+		keysInSource(t, "billing settings ", "toml", "billingcmd/settings.go"),
+		documentKeys(reflect.TypeFor[staffcmd.ApprovalRulesDocument](), "toml", "approval rules "),
+		keysInSource(t, "contexts ", "toml", "cli/conn_context.go"),
+	))
 	var printed []string
-	for verb, document := range map[string]reflect.Type{
-		"approval list [].":          reflect.TypeFor[jsondoc.Proposal](),
-		"approval rules ":            reflect.TypeFor[staffcmd.ApprovalRulesDocument](),
-		"audit changes[].":           reflect.TypeFor[staffcmd.AuditEntryDocument](),
-		"case show ":                 reflect.TypeFor[jsondoc.Case](),
-		"person list [].":            reflect.TypeFor[staffcmd.PersonDocument](),
-		"cluster members members[].": reflect.TypeFor[clustercmd.MemberDocument](),
-		"disclosure list [].":        reflect.TypeFor[objectcmd.GrantDocument](),
-		"disclosure log [].":         reflect.TypeFor[objectcmd.DisclosureDocument](),
-		"history [].":                reflect.TypeFor[jsondoc.Version](),
-		"host users ":                reflect.TypeFor[objectcmd.HostUsersDocument](),
-		"key list keys[].":           reflect.TypeFor[zonecmd.KeyDocument](),
-		"launch applications [].":    reflect.TypeFor[tldcmd.ApplicationDocument](),
-		"maintenance show ":          reflect.TypeFor[registrarcmd.MaintenanceDocument](),
-		"registrar ledger ":          reflect.TypeFor[jsondoc.Statement](),
-		"registrar list [].":         reflect.TypeFor[jsondoc.Registrar](),
-		"tld show ":                  document.Type(),
-		"token list [].":             reflect.TypeFor[jsondoc.AllocationToken](),
-		"zone secondaries [].":       reflect.TypeFor[zonecmd.SecondaryDocument](),
-		"zone status [].":            reflect.TypeFor[zonecmd.ZoneStatusDocument](),
-	} {
+	for verb, document := range printedTypes() {
 		printed = append(printed, documentKeys(document, "json", verb)...)
+	}
+	for file, verbs := range printingFiles() {
+		for verb := range strings.SplitSeq(verbs, ", ") {
+			printed = append(printed, keysInSource(t, verb+" has ", "json", file)...)
+		}
 	}
 	released.Require(t, releasedDir+"json-documents.txt", printed)
 }
 
-// documentKeys lists the keys that a document has by the tags of its type, with their types.
-func documentKeys(document reflect.Type, tag, prefix string) (lines []string) {
+// printedTypes has the exported types that verbs print, by the verb and the path to them. They have
+// the keys too that a session does not get to see.
+func printedTypes() map[string]reflect.Type {
+	return map[string]reflect.Type{
+		"approval list [].":            reflect.TypeFor[jsondoc.Proposal](),
+		"approval rules ":              reflect.TypeFor[staffcmd.ApprovalRulesDocument](),
+		"audit changes[].":             reflect.TypeFor[staffcmd.AuditEntryDocument](),
+		"case show ":                   reflect.TypeFor[jsondoc.Case](),
+		"person list [].":              reflect.TypeFor[staffcmd.PersonDocument](),
+		"cluster members members[].":   reflect.TypeFor[clustercmd.MemberDocument](),
+		"disclosure list [].":          reflect.TypeFor[objectcmd.GrantDocument](),
+		"disclosure log [].":           reflect.TypeFor[objectcmd.DisclosureDocument](),
+		"history [].":                  reflect.TypeFor[jsondoc.Version](),
+		"host users ":                  reflect.TypeFor[objectcmd.HostUsersDocument](),
+		"key list keys[].":             reflect.TypeFor[zonecmd.KeyDocument](),
+		"launch applications [].":      reflect.TypeFor[tldcmd.ApplicationDocument](),
+		"maintenance show ":            reflect.TypeFor[registrarcmd.MaintenanceDocument](),
+		"registrar ledger ":            reflect.TypeFor[jsondoc.Statement](),
+		"registrar list [].":           reflect.TypeFor[jsondoc.Registrar](),
+		"tld show ":                    document.Type(),
+		"token list [].":               reflect.TypeFor[jsondoc.AllocationToken](),
+		"zone secondaries [].":         reflect.TypeFor[zonecmd.SecondaryDocument](),
+		"zone status [].":              reflect.TypeFor[zonecmd.ZoneStatusDocument](),
+		"abuse show ":                  reflect.TypeFor[jsondoc.AbuseReport](),
+		"backup verify ":               reflect.TypeFor[node.VerifiedBackup](),
+		"billing close ":               reflect.TypeFor[invoice.ClosedMonth](),
+		"billing details ":             reflect.TypeFor[invoice.RegistrarBilling](),
+		"billing import ":              reflect.TypeFor[invoice.ImportPlan](),
+		"billing invoices [].":         reflect.TypeFor[invoice.Invoice](),
+		"billing overdue [].":          reflect.TypeFor[invoice.OpenInvoice](),
+		"billing payments [].":         reflect.TypeFor[invoice.BankPayment](),
+		"billing resume ":              reflect.TypeFor[invoice.BillingStatus](),
+		"billing revenue ":             reflect.TypeFor[ledger.RevenueReport](),
+		"billing settings ":            reflect.TypeFor[invoice.BillingSettings](),
+		"billing status ":              reflect.TypeFor[invoice.BillingStatus](),
+		"case open left_out[].":        reflect.TypeFor[jsondoc.LeftOut](),
+		"check problems[].":            reflect.TypeFor[check.Problem](),
+		"contact erasures erasures[].": reflect.TypeFor[jsondoc.Erasure](),
+		"contact export ":              reflect.TypeFor[contactcopy.Copy](),
+		"domain count [].":             reflect.TypeFor[jsondoc.DomainCount](),
+		"domain test ":                 reflect.TypeFor[diagnose.TestResult](),
+		"domain why ":                  reflect.TypeFor[diagnose.Explanation](),
+		"events ":                      reflect.TypeFor[events.Event](),
+		"import csv ":                  reflect.TypeFor[migration.Summary](),
+		"import escrow ":               reflect.TypeFor[migration.Summary](),
+		"portal show ":                 reflect.TypeFor[jsondoc.PortalRequest](),
+		"registrar show ":              reflect.TypeFor[jsondoc.Registrar](),
+		"rehearse ":                    reflect.TypeFor[calendar.Report](),
+		"search ":                      reflect.TypeFor[search.Result](),
+		"token auctions [].":           reflect.TypeFor[jsondoc.Auction](),
+		"webhook show ":                reflect.TypeFor[jsondoc.Webhook](),
+		"zone health failing[].":       reflect.TypeFor[jsondoc.FailingDelegation](),
+	}
+}
+
+// printingFiles has the verbs whose keys stand in a file below cmd/cadastre: in its maps, and in the
+// tags of its types, which other packages cannot name.
+func printingFiles() map[string]string {
+	return map[string]string{
+		"billingcmd/bank.go":                    "billing import",
+		"clustercmd/ca_rotate.go":               "ca rotate",
+		"clustercmd/clock_confirm.go":           "clock confirm",
+		"clustercmd/cluster_features.go":        "cluster features",
+		"clustercmd/cluster_members.go":         "cluster members",
+		"clustercmd/cluster_role.go":            "cluster promote, cluster demote",
+		"clustercmd/cluster_transfer_leader.go": "cluster transfer-leader",
+		"clustercmd/doctor.go":                  "doctor",
+		"clustercmd/location.go":                "status",
+		"clustercmd/overview.go":                "status",
+		"devcmd/demo.go":                        "demo",
+		"devcmd/dev.go":                         "dev",
+		"devcmd/dev_settings.go":                "dev",
+		"eppcmd/epp_print.go":                   "epp, house",
+		"escrowcmd/escrow_status.go":            "escrow status",
+		"escrowcmd/escrow_verify.go":            "escrow verify",
+		"escrowcmd/escrow_write.go":             "escrow write",
+		"escrowcmd/import.go":                   "import zone",
+		"escrowcmd/import_objects.go":           "import csv, import escrow",
+		"escrowcmd/import_run.go":               "import zone",
+		"escrowcmd/report.go":                   "report send",
+		"nodecmd/find_peers.go":                 "cluster recover",
+		"nodecmd/node_rebuild.go":               "node rebuild",
+		"nodecmd/offline.go":                    "cluster recover",
+		"nodecmd/restore.go":                    "restore",
+		"nodecmd/setup_join.go":                 "setup",
+		"nodecmd/setup_texts.go":                "setup",
+		"nodecmd/skip_entry.go":                 "node skip-entry",
+		"objectcmd/contact_erase.go":            "contact erase",
+		"objectcmd/disclosure.go":               "disclosure list",
+		"objectcmd/host.go":                     "host users, host return",
+		"registrarcmd/maintenance_list.go":      "maintenance show",
+		"staffcmd/api_token.go":                 "api token list",
+		"staffcmd/approval.go":                  "approval approve",
+		"staffcmd/audit.go":                     "audit",
+		"staffcmd/person.go":                    "person list",
+		"tldcmd/launch.go":                      "launch applications",
+		"tldcmd/tld_tables.go":                  "tld tables",
+		"tldcmd/tmch.go":                        "tmch status, tmch resend, tmch dismiss",
+		"zonecmd/key.go":                        "key list, key ds-gone",
+		"zonecmd/zone.go":                       "zone secondaries",
+		"zonecmd/zone_export.go":                "zone export",
+		"zonecmd/zone_health.go":                "zone health",
+		"zonecmd/zone_status.go":                "zone status, zone release",
+	}
+}
+
+// keysInSource lists the keys in the tags of a file below cmd/cadastre. For JSON it adds those of its
+// maps.
+func keysInSource(t *testing.T, prefix, tag, path string) (lines []string) {
+	t.Helper()
+	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(commandsDir, path), nil, parser.SkipObjectResolution)
+	noError(t, err)
+	add := func(key ast.Expr) {
+		if text, isText := key.(*ast.BasicLit); isText && text.Kind == token.STRING && tag == "json" {
+			lines = append(lines, prefix+strings.Trim(text.Value, `"`))
+		}
+	}
+	ast.Inspect(file, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.Field:
+			if n.Tag != nil {
+				if name, _, _ := strings.Cut(reflect.StructTag(strings.Trim(n.Tag.Value, "`")).Get(tag), ","); name != "" && name != "-" {
+					lines = append(lines, prefix+name)
+				}
+			}
+		case *ast.KeyValueExpr:
+			add(n.Key)
+		case *ast.IndexExpr:
+			add(n.Index)
+		}
+		return true
+	})
+	return lines
+}
+
+// TestEveryVerbIsOnTheLists: every verb takes --json, so each must be run by a session or have its
+// keys read from its types or its file. So must each file with the tags of a document.
+func TestEveryVerbIsOnTheLists(t *testing.T) {
+	known := map[string]bool{}
+	for _, script := range []string{releasedSession, string(readScript(t, featuresScript).Comment), string(readScript(t, verbsScript).Comment)} {
+		for _, line := range scriptLines(script) {
+			args, outcome := splitLine(t, line)
+			if outcome != "waits" {
+				known[verbOf(args)] = true
+			}
+		}
+	}
+	for verb := range printedTypes() {
+		known[verb[:strings.LastIndex(verb, " ")]] = true
+	}
+	for _, verbs := range printingFiles() {
+		for verb := range strings.SplitSeq(verbs, ", ") {
+			known[verb] = true
+		}
+	}
+	var visit func(*cobra.Command)
+	visit = func(cmd *cobra.Command) {
+		if verb := strings.TrimPrefix(cmd.CommandPath(), "cadastre "); !cmd.HasSubCommands() && !cmd.Hidden && !known[verb] {
+			t.Errorf("nothing keeps what %q prints with --json: run it in testdata/%s, or else add it to printedTypes or printingFiles", verb, verbsScript)
+		}
+		for _, child := range cmd.Commands() {
+			visit(child)
+		}
+	}
+	visit(rootcmd.New(&cli.App{}))
+	files, err := fs.Glob(os.DirFS(commandsDir), "*/*.go")
+	noError(t, err)
+	for _, file := range files {
+		text, err := os.ReadFile(filepath.Join(commandsDir, file))
+		if noError(t, err); !strings.HasSuffix(file, "_test.go") && strings.Contains(string(text), `json:"`) && printingFiles()[file] == "" {
+			t.Errorf("%s has the keys of a document: add it to printingFiles", file)
+		}
+	}
+}
+
+// TestReleasedEventTypes: every type of event of a release is there. Their members are among the keys
+// of the verb events.
+func TestReleasedEventTypes(t *testing.T) {
+	released.Require(t, releasedDir+"event-types.txt", slices.Concat(events.Types(), events.ZoneTypes(), []string{events.TestType}))
+}
+
+// TestReleasedGoNames: the packages that other programs import have every exported name of a release.
+func TestReleasedGoNames(t *testing.T) {
+	for _, pkg := range []string{"registry", "epp/eppclient", "epp/eppxml", "fsm/fsmpb", "cluster/clusterpb"} {
+		var names []string
+		paths, err := filepath.Glob(filepath.Join("../..", pkg, "*.go"))
+		noError(t, err)
+		for _, path := range slices.DeleteFunc(paths, func(path string) bool { return strings.HasSuffix(path, "_test.go") }) {
+			file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments|parser.SkipObjectResolution)
+			noError(t, err)
+			names = append(names, exportedNames(file)...)
+		}
+		released.Require(t, releasedDir+"go-"+strings.ReplaceAll(pkg, "/", "-")+".txt", names)
+	}
+}
+
+// exportedNames lists those of a file, with fields and methods as TYPE.NAME. The methods that protoc
+// writes follow from the fields and the services, and are left out.
+func exportedNames(file *ast.File) (names []string) {
+	add := func(parts ...string) {
+		if !slices.ContainsFunc(parts, func(part string) bool { return !token.IsExported(part) }) {
+			names = append(names, strings.Join(parts, "."))
+		}
+	}
+	nameOf := func(kind ast.Expr) string {
+		name, _, _ := strings.Cut(strings.TrimPrefix(types.ExprString(kind), "*"), "[")
+		return name[strings.LastIndex(name, ".")+1:]
+	}
+	ast.Inspect(file, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			if n.Recv == nil {
+				add(n.Name.Name)
+			} else if !ast.IsGenerated(file) {
+				add(nameOf(n.Recv.List[0].Type), n.Name.Name)
+			}
+			return false
+		case *ast.ValueSpec:
+			for _, name := range n.Names {
+				add(name.Name)
+			}
+			return false
+		case *ast.TypeSpec:
+			add(n.Name.Name)
+			members := &ast.FieldList{}
+			switch kind := n.Type.(type) {
+			case *ast.StructType:
+				members = kind.Fields
+			case *ast.InterfaceType:
+				members = kind.Methods
+			}
+			for _, member := range members.List {
+				if len(member.Names) == 0 {
+					add(n.Name.Name, nameOf(member.Type))
+				}
+				for _, name := range member.Names {
+					add(n.Name.Name, name.Name)
+				}
+			}
+			return false
+		}
+		return true
+	})
+	return names
+}
+
+// documentKeys lists the keys that a document has by the tags of its type, with their types. A type
+// within itself is not entered again.
+func documentKeys(document reflect.Type, tag, prefix string, within ...reflect.Type) (lines []string) {
+	if slices.Contains(within, document) {
+		return []string{prefix + " " + document.Name()}
+	}
+	within = append(within, document)
 	for i := range document.NumField() {
 		field := document.Field(i)
 		name, _, _ := strings.Cut(field.Tag.Get(tag), ",")
@@ -114,9 +375,9 @@ func documentKeys(document reflect.Type, tag, prefix string) (lines []string) {
 		case isText:
 			lines = append(lines, key+" string")
 		case kind.Kind() == reflect.Struct && name == "":
-			lines = append(lines, documentKeys(kind, tag, prefix)...)
+			lines = append(lines, documentKeys(kind, tag, prefix, within...)...)
 		case kind.Kind() == reflect.Struct:
-			lines = append(lines, documentKeys(kind, tag, key+".")...)
+			lines = append(lines, documentKeys(kind, tag, key+".", within...)...)
 		case kind.Kind() >= reflect.Int && kind.Kind() <= reflect.Uint64:
 			lines = append(lines, key+" integer")
 		default:

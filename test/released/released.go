@@ -34,8 +34,9 @@ func Require(t *testing.T, path string, present []string) {
 	if len(released) == 0 {
 		t.Fatalf("%s is empty", path)
 	}
+	present = slices.Sorted(slices.Values(present))
 	for _, line := range released {
-		if !slices.Contains(present, line) {
+		if _, found := slices.BinarySearch(present, line); !found {
 			t.Errorf("%s has %q, which the program has no more. It was released, and what others wrote relies on it: "+
 				"bring it back as it was, beside what replaces it.", path, line)
 		}
