@@ -150,7 +150,8 @@ func firstLoss(path string, kept, got any) string {
 			return ""
 		}
 	case []any:
-		if items, isList := got.([]any); isList && len(items) == len(want) {
+		items, isList := got.([]any)
+		if want, items = withoutNodeUpdates(want), withoutNodeUpdates(items); isList && len(items) == len(want) {
 			for i := range want {
 				if lost := firstLoss(fmt.Sprintf("%s[%d]", path, i), want[i], items[i]); lost != "" {
 					return lost
@@ -163,6 +164,15 @@ func firstLoss(path string, kept, got any) string {
 		return ""
 	}
 	return fmt.Sprintf("at %q the release answered %v, and this program %v", path, kept, got)
+}
+
+// withoutNodeUpdates leaves out the entry of the audit log that a node on new ports writes at some time
+// after its start.
+func withoutNodeUpdates(items []any) []any {
+	return slices.DeleteFunc(slices.Clone(items), func(item any) bool {
+		change, _ := item.(map[string]any)
+		return change["verb"] == "node_update"
+	})
 }
 
 // ask returns the documents of an answer, or its lines if it is no JSON. questionsFile explains the
