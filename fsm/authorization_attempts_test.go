@@ -1,7 +1,10 @@
 package fsm_test
 
 import (
+	"fmt"
 	"slices"
+
+	"cadastre/registry"
 )
 
 // authorizationAttempts are the rows of the table of authorisations.
@@ -16,8 +19,8 @@ func clusterAttempts() []attempt {
 		{"cluster_init", "the cluster", rightSystem, `{"cluster_id": "test-cluster", "clock_mode": 1, "first_node": {"id": "n1"}}`},
 		{"tick", "time", rightSystem, `{}`},
 		{"zone_publish", "a zone", rightSystem, `{"tld": "example", "serial": 1}`},
-		{"node_join", "a token", rightSystem, `{"token_sha256": "AgICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgI=", "node": {"id": "n3", "raft_address": "n3:1", "grpc_address": "n3:2", "max_feature_level": 6}}`},
-		{"node_join", "a token that nobody made", rightSystem, `{"token_sha256": "` + hash + `", "node": {"id": "n2", "max_feature_level": 6}}`},
+		{"node_join", "a token", rightSystem, `{"token_sha256": "AgICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgI=", "node": {"id": "n3", "raft_address": "n3:1", "grpc_address": "n3:2", "max_feature_level": ` + fmt.Sprint(registry.MaxFeatureLevel) + `}}`},
+		{"node_join", "a token that nobody made", rightSystem, `{"token_sha256": "` + hash + `", "node": {"id": "n2", "max_feature_level": ` + fmt.Sprint(registry.MaxFeatureLevel) + `}}`},
 		{"join_token_create", "a new node", rightOperator, `{"token_sha256": "` + hash + `", "role": 1, "lifetime_seconds": 60}`},
 		{"node_remove", "a node", rightOperator, `{"node_id": "n2"}`},
 		{"leader_transfer", "a node", rightOperator, `{"id": "n2"}`},

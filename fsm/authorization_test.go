@@ -118,10 +118,10 @@ func court(t *testing.T, before string) *world {
 		return fmt.Sprintf(`domain_create {"name": %q, "registrant": "c-linked", "auth_info": %s%s}`, name, proofJSON(), more)
 	}
 	steps := []string{
-		`system cluster_init {"cluster_id": "test-cluster", "clock_mode": 2, "clock_start_ms": 946684800000, "first_node": {"id": "n1"}, "feature_level": 6}`,
+		`system cluster_init {"cluster_id": "test-cluster", "clock_mode": 2, "clock_start_ms": 946684800000, "first_node": {"id": "n1"}, "feature_level": ` + fmt.Sprint(registry.MaxFeatureLevel) + `}`,
 		`operator join_token_create {"token_sha256": "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=", "role": 1, "lifetime_seconds": 60}`,
 		`operator join_token_create {"token_sha256": "AgICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgI=", "role": 1, "lifetime_seconds": 60}`,
-		`system node_join {"token_sha256": "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=", "node": {"id": "n2", "raft_address": "n2:1", "grpc_address": "n2:2", "max_feature_level": 6}}`,
+		`system node_join {"token_sha256": "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=", "node": {"id": "n2", "raft_address": "n2:1", "grpc_address": "n2:2", "max_feature_level": ` + fmt.Sprint(registry.MaxFeatureLevel) + `}}`,
 		"operator tld_put @tld.json", "operator tld_put " + keptTLD(t),
 		`operator registrar_create {"id": "sponsor", "roid": "RS", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`,
 		`operator registrar_create {"id": "other", "roid": "RO", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`,

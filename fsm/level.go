@@ -25,6 +25,11 @@ var level4 []byte
 //go:embed levels/level5.binpb
 var level5 []byte
 
+// level6 is the same for feature level 6, of the third release.
+//
+//go:embed levels/level6.binpb
+var level6 []byte
+
 // Levels tells which feature level a command needs. What is in none of the frozen
 // languages needs the level of this program.
 type Levels struct {
@@ -32,7 +37,7 @@ type Levels struct {
 }
 
 // NewLevels reads the languages of the levels before the present one.
-func NewLevels() (*Levels, error) { return readLevels(level4, level5) }
+func NewLevels() (*Levels, error) { return readLevels(level4, level5, level6) }
 
 func readLevels(languages ...[]byte) (*Levels, error) {
 	levels := &Levels{}

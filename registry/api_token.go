@@ -11,10 +11,6 @@ import (
 	"time"
 )
 
-// LevelAPI has the tokens of the HTTP API, and tells a repeated request from another one that
-// carries the same id.
-const LevelAPI uint32 = 6
-
 const (
 	// apiTokenPrefix lets people and scanners of source code recognise a token.
 	apiTokenPrefix = "cadastre_"

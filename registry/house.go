@@ -2,9 +2,6 @@ package registry
 
 import "strings"
 
-// LevelHouse has the house registrar, for which staff and registrants give orders.
-const LevelHouse uint32 = 6
-
 // Agent is somebody who gives an order for the house registrar without being one of its people.
 // At most one field is set.
 type Agent struct {

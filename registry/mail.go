@@ -6,9 +6,6 @@ import (
 	"time"
 )
 
-// LevelMail keeps the notices that go out by mail, and the addresses of staff and registrars.
-const LevelMail uint32 = 6
-
 // Recipient names whom mail is for, without the address: "contact:ID", "registrar:ID",
 // "staff:NAME" or "request:ID". Stored.
 type Recipient string

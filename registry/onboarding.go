@@ -9,9 +9,6 @@ import (
 	"time"
 )
 
-// LevelOnboarding has the state testing, certificates of other issuers, and invitations.
-const LevelOnboarding uint32 = 6
-
 // PinnedCertificate describes a certificate that the cluster's CA did not issue. Its fingerprint is
 // also in Registrar.CertificateSHA256. Only the EPP ports accept it.
 type PinnedCertificate struct {

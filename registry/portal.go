@@ -7,10 +7,6 @@ import (
 	"time"
 )
 
-// LevelPortal keeps the sessions and requests of the site for registrants, and finds contacts by
-// their e-mail address.
-const LevelPortal uint32 = 6
-
 // Times of the site, by the leader's clock.
 const (
 	// LoginLinkLife leaves time for mail that is greylisted.

@@ -59,7 +59,7 @@ func newWorld(t *testing.T, policy string, options ...smtptest.Option) *world {
 	t.Cleanup(func() { _ = st.Close() })
 	w := &world{t: t, store: st, machine: fsm.New(st), relay: smtptest.Start(t, options...), now: time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC)}
 	w.sender = w.newSender("n1")
-	w.must(`system "cluster_init": {"cluster_id": "test-cluster", "clock_mode": 1, "first_node": {"id": "n1"}, "feature_level": 6}`)
+	w.must(`system "cluster_init": {"cluster_id": "test-cluster", "clock_mode": 1, "first_node": {"id": "n1"}, "feature_level": %d}`, registry.MaxFeatureLevel)
 	w.must(tldPolicy, policy)
 	w.must(`operator "registrar_create": {"id": "reg-a", "name": "Acme", "roid": "R1", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`)
 	w.must(`operator "registrar_create": {"id": "reg-b", "name": "Bravo", "roid": "R2", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`)

@@ -54,7 +54,7 @@ func newScanWorld(t *testing.T, domains int, nodes ...string) *scanWorld {
 		t: t, store: st, machine: fsm.New(st), now: time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC),
 		dirs: map[string]string{}, nets: map[string]*fakeNetwork{}, probers: map[string]*Prober{}, through: map[string]time.Time{},
 	}
-	w.must(`"system", "cluster_init": {"cluster_id": "test-cluster", "clock_mode": 1, "first_node": {"id": "n1"}, "feature_level": 6}`)
+	w.must(`"system", "cluster_init": {"cluster_id": "test-cluster", "clock_mode": 1, "first_node": {"id": "n1"}, "feature_level": %d}`, registry.MaxFeatureLevel)
 	w.must(scanTLD, true)
 	w.must(`"operator", "registrar_create": {"id": "registrar", "roid": "R1", "currency": "EUR", "tlds": ["example"]}`)
 	w.must(`"registrar", "host_create": {"name": "a.test", "roid": "H1"}`)
