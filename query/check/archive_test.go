@@ -21,12 +21,13 @@ func (w *world) rowsOfThePast() (rows map[string]string, archived int) {
 	return rows, archived
 }
 
-// expectArchived ticks until the past is converted, and compares it with what it was.
-func (w *world) expectArchived(t *testing.T, name string, before map[string]string) {
+// expectArchived ticks until the past is converted, and compares it with what it was. At least
+// inBlocks rows must be in blocks then.
+func (w *world) expectArchived(t *testing.T, name string, before map[string]string, inBlocks int) {
 	w.tickWhile(func(tx *store.ReadTx) bool { return !tx.IsAuditComplete() || tx.IsArchiving() })
 	after, archived := w.rowsOfThePast()
-	if archived < len(before) {
-		t.Errorf("%s: %d rows are in blocks, of %d from before the level was raised", name, archived, len(before))
+	if archived < inBlocks {
+		t.Errorf("%s: %d rows are in blocks after the level was raised, want %d", name, archived, inBlocks)
 	}
 	for key, value := range before {
 		if now, found := after[key]; !found || now != value {

@@ -49,10 +49,17 @@ func raiseHistory(t *testing.T, h *keptlog.History) {
 			t.Errorf("%s: %s", h.Name, p)
 		}
 	}
-	w.view(func(tx *store.ReadTx) { w.now = tx.LeaderNow() })
-	past, _ := w.rowsOfThePast()
+	var level uint32
+	w.view(func(tx *store.ReadTx) { w.now, level = tx.LeaderNow(), tx.FeatureLevel() })
+	if level >= registry.LevelErasure { // an erasure that is under way is meant to change the past
+		w.tickWhile((*store.ReadTx).IsErasing)
+	}
+	past, inBlocks := w.rowsOfThePast()
+	if level < registry.LevelArchive { // the raise begins a pass; a later state has had that of the day
+		inBlocks = len(past)
+	}
 	w.raise()
-	w.expectArchived(t, h.Name, past)
+	w.expectArchived(t, h.Name, past, inBlocks)
 	for _, p := range w.problems(check.PartZones) {
 		t.Errorf("%s, at level %d: %s", h.Name, registry.MaxFeatureLevel, p)
 	}
