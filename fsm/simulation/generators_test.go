@@ -15,7 +15,7 @@ import (
 	"cadastre/registry"
 )
 
-// sender says who may send a command, by docs/authorisation.md and the table of roles for staff.
+// sender says who may send a command, by docs/reference/permissions.md.
 type sender struct {
 	kind fsmpb.ActorKind
 	role registry.PersonRole // of an operator; 0 if any will do, or if it depends on the command
