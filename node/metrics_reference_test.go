@@ -32,7 +32,7 @@ func TestMetricsReference(t *testing.T) {
 		{"Disks, backups and escrow", "disk backup escrow"},
 		{"Certificates, admin calls and others", ""},
 	} {
-		text += "\n## " + topic[0] + "\n\n| Metric | Labels | Meaning |\n|---|---|---|\n"
+		text += "\n## " + topic[0] + "\n\n| Metric and labels | Meaning |\n|---|---|\n"
 		rows = slices.DeleteFunc(rows, func(row string) bool {
 			fits := topic[1] == "" || slices.Contains(strings.Fields(topic[1]), strings.Split(row, "_")[1])
 			if fits {
@@ -59,11 +59,15 @@ func metricRows(value reflect.Value) (rows []string) {
 	}
 	var labels []string
 	for _, name := range value.FieldByName("variableLabels").Elem().FieldByName("names").Seq2() {
-		labels = append(labels, "`"+name.String()+"`")
+		labels = append(labels, name.String())
 	}
 	for _, pair := range value.FieldByName("constLabelPairs").Seq2() {
-		labels = append(labels, "`"+pair.Elem().FieldByName("Name").Elem().String()+"`")
+		labels = append(labels, pair.Elem().FieldByName("Name").Elem().String())
 	}
 	help := reference.Markdown(value.FieldByName("help").String())
-	return []string{fmt.Sprintf("| `%s` | %s | %s |\n", value.FieldByName("fqName"), strings.Join(labels, ", "), help)}
+	name := value.FieldByName("fqName").String()
+	if len(labels) > 0 {
+		name += "{" + strings.Join(labels, ",") + "}"
+	}
+	return []string{fmt.Sprintf("| `%s` | %s |\n", name, help)}
 }

@@ -40,12 +40,12 @@ func TestAlertsReference(t *testing.T) {
 		summary := regexp.MustCompile(`{{ \$labels\.(\w+) }}`).ReplaceAllStringFunc(placeholders.Replace(field("summary")), func(label string) string {
 			return strings.ToUpper(strings.TrimSuffix(strings.TrimPrefix(label, "{{ $labels."), " }}"))
 		})
-		when := "Fires as soon as this is true"
+		when := ""
 		if field("for") != "" {
-			when = "Fires when this has been true for " + field("for")
+			when = " after " + field("for")
 		}
 		advice := regexp.MustCompile(`docs/([\w/-]+\.md)`).ReplaceAllString(Markdown(field("description")), "[$1](../$1)")
-		text += fmt.Sprintf("\n## %s\n\n**%s**: %s.\n\n%s\n\n%s:\n\n    %s\n", name, field("severity"), summary, advice, when, field("expr"))
+		text += fmt.Sprintf("\n## %s\n\n**%s**%s: %s.\n\n%s\n\n    %s\n", name, field("severity"), when, summary, advice, field("expr"))
 	}
 	if err := Section(repository+"docs/reference/alerts.md", "alerts", text+"\n", *rewrite); err != nil {
 		t.Error(err)

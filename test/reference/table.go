@@ -14,38 +14,26 @@ import (
 	"cadastre/internal/settingsdoc"
 )
 
-// Columns reports whether tables state if a reload applies a setting.
-type Columns bool
-
-// The choices of Columns.
-const (
-	WithReload    Columns = true
-	WithoutReload Columns = false
-)
-
 // Tables returns a Markdown section for each TOML table of a struct. The struct's values are the
-// defaults. It fails for a setting that is not described in whole sentences.
-func Tables(settings any, columns Columns) (string, error) {
-	w := &writer{columns: columns}
+// defaults. A line below each table names the keys that a reload applies, if there are any. It
+// fails for a setting that is not described in whole sentences.
+func Tables(settings any) (string, error) {
+	w := &writer{}
 	w.out.WriteString("\n## Top-level keys\n")
 	w.table(reflect.Indirect(reflect.ValueOf(settings)), "", false)
 	return w.out.String() + "\n", errors.Join(w.errs...)
 }
 
 type writer struct {
-	columns Columns
-	out     strings.Builder
-	errs    []error
+	out  strings.Builder
+	errs []error
 }
 
 // table writes the keys of one TOML table, then the tables in it.
 func (w *writer) table(v reflect.Value, path string, reloads bool) {
-	if w.columns == WithReload {
-		w.out.WriteString("\n| Key | Description | Type | Default | Range | Applied by |\n|---|---|---|---|---|---|\n")
-	} else {
-		w.out.WriteString("\n| Key | Description | Type | Default | Range |\n|---|---|---|---|---|\n")
-	}
+	w.out.WriteString("\n| Key | Description | Values | Default |\n|---|---|---|---|\n")
 	var inner []func()
+	var keys, reloaded []string
 	for i := range v.NumField() {
 		field, value := v.Type().Field(i), v.Field(i)
 		key, _, _ := strings.Cut(field.Tag.Get("toml"), ",")
@@ -60,7 +48,11 @@ func (w *writer) table(v reflect.Value, path string, reloads bool) {
 			value, heading = reflect.Zero(field.Type.Elem()), "["+heading+"]"
 		}
 		if !isTable(value.Type()) {
-			w.row(key, field.Tag, value, reloads)
+			w.row(key, field.Tag, value)
+			keys = append(keys, key)
+			if reloads {
+				reloaded = append(reloaded, key)
+			}
 			continue
 		}
 		inner = append(inner, func() {
@@ -68,17 +60,24 @@ func (w *writer) table(v reflect.Value, path string, reloads bool) {
 			w.table(value, path+key+".", reloads)
 		})
 	}
+	switch {
+	case len(reloaded) == 0:
+	case len(reloaded) == len(keys) && len(keys) > 1:
+		w.out.WriteString("\nA reload applies all of these keys.\n")
+	default:
+		w.out.WriteString("\nA reload applies `" + strings.Join(reloaded, "`, `") + "`.\n")
+	}
 	for _, write := range inner {
 		write()
 	}
 }
 
-func (w *writer) row(key string, tag reflect.StructTag, value reflect.Value, reloads bool) {
-	cells := []string{"`" + key + "`", Markdown(tag.Get("doc")), typeName(value.Type(), tag.Get("is")), defaultOf(tag, value), Markdown(settingsdoc.Range(tag))}
-	if w.columns == WithReload {
-		cells = append(cells, map[bool]string{true: "reload", false: "restart"}[reloads])
+func (w *writer) row(key string, tag reflect.StructTag, value reflect.Value) {
+	values := typeName(value.Type(), tag.Get("is"))
+	if allowed := settingsdoc.Range(tag); allowed != "" {
+		values += ": " + Markdown(allowed)
 	}
-	w.out.WriteString("| " + strings.Join(cells, " | ") + " |\n")
+	fmt.Fprintf(&w.out, "| `%s` | %s | %s | %s |\n", key, Markdown(tag.Get("doc")), values, defaultOf(tag, value))
 }
 
 // minSentenceWords rules out fragments such as "A year."

@@ -19,7 +19,7 @@ var writeSettings = flag.Bool("rewrite", false, "write the reference of a TLD's 
 // TestSettingsReference checks that the reference has every setting of a TLD, each described in
 // whole sentences.
 func TestSettingsReference(t *testing.T) {
-	tables, err := reference.Tables(Of(&registry.TLD{})[0], reference.WithoutReload)
+	tables, err := reference.Tables(Of(&registry.TLD{})[0])
 	if err == nil {
 		err = reference.Section("../../../docs/reference/tld-policy.md", "settings", tables, *writeSettings)
 	}
