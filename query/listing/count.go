@@ -23,7 +23,8 @@ type Count struct {
 }
 
 // Count counts the domains that pass by TLD, registrar and status. Those with any status come
-// first.
+// first. It reads the domains, because counters would slow down every create, and a grace period
+// ends without a write.
 func (f *Filter) Count(ctx context.Context, tx *store.ReadTx) ([]Count, error) {
 	if f.kind != registry.KindDomain {
 		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "kind", Value: f.kind.String(), Reason: "only domains are counted"}

@@ -74,6 +74,8 @@ func (t *tally) line(id registry.RegistrarID) *[columnCount]uint64 {
 	return t.lines[id]
 }
 
+// writeTransactions walks over all names and hosts, because the report counts the distinct name
+// servers in use. A counter for those would slow down every create.
 func writeTransactions(ctx context.Context, tx *store.ReadTx, r *Request, end time.Time, w io.Writer) (err error) {
 	t := &tally{tx: tx, begin: r.Month.Begin(), end: end, lines: map[registry.RegistrarID]*[columnCount]uint64{}}
 	servers := newNameServers(r.Dir)
