@@ -17,16 +17,40 @@ import (
 
 const repository = "../.."
 
-// anchors are what links to the headings of a page end with, by the title of the heading.
-func anchors(t *testing.T, page string) map[string]string {
+// prose returns a page without its fenced blocks.
+func prose(t *testing.T, page string) string {
 	t.Helper()
 	data, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return regexp.MustCompile("(?ms)^ *```.*?^ *```").ReplaceAllString(string(data), "")
+}
+
+// link leads from a page to a file of the repository, or to a section of one.
+type link struct{ text, target, anchor string }
+
+func linksOf(t *testing.T, page string) (links []link) {
+	t.Helper()
+	for _, found := range regexp.MustCompile(`\]\(([^)\s]+)\)`).FindAllStringSubmatch(prose(t, page), -1) {
+		if strings.Contains(found[1], "://") {
+			continue
+		}
+		file, anchor, _ := strings.Cut(found[1], "#")
+		target := page
+		if file != "" {
+			target = filepath.Join(filepath.Dir(page), file)
+		}
+		links = append(links, link{found[1], target, anchor})
+	}
+	return links
+}
+
+// anchors are what links to the headings of a page end with, by the title of the heading.
+func anchors(t *testing.T, page string) map[string]string {
+	t.Helper()
 	all := map[string]string{}
-	code := regexp.MustCompile("(?ms)^```.*?^```")
-	for _, heading := range regexp.MustCompile(`(?m)^#+ (.+)$`).FindAllStringSubmatch(code.ReplaceAllString(string(data), ""), -1) {
+	for _, heading := range regexp.MustCompile(`(?m)^#+ (.+)$`).FindAllStringSubmatch(prose(t, page), -1) {
 		all[heading[1]] = strings.Map(func(r rune) rune {
 			switch {
 			case r == ' ':
@@ -40,9 +64,6 @@ func anchors(t *testing.T, page string) map[string]string {
 	}
 	return all
 }
-
-// movedPage is what the pages say that are kept only because released messages name them.
-const movedPage = "This page has moved."
 
 // manualPages returns the paths of all pages under docs.
 func manualPages(t *testing.T) (pages []string) {
@@ -59,22 +80,27 @@ func manualPages(t *testing.T) (pages []string) {
 	return pages
 }
 
-// TestContentsListEveryPage checks that the manual's contents link to every page, except for those
-// that only say where a page has moved.
-func TestContentsListEveryPage(t *testing.T) {
+// TestContentsReachEveryPage checks that the manual's index links to every page, directly or
+// through further indexes. A link from an ordinary page does not count.
+func TestContentsReachEveryPage(t *testing.T) {
 	docs := filepath.Join(repository, "docs")
-	contents, err := os.ReadFile(filepath.Join(docs, "README.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, page := range manualPages(t) {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
+	reached := map[string]bool{}
+	var visit func(page string)
+	visit = func(page string) {
+		if _, err := os.Stat(page); err != nil || reached[page] { // TestLinksOfTheManual reports dead links
+			return
 		}
-		name := strings.TrimPrefix(filepath.ToSlash(page), filepath.ToSlash(docs)+"/")
-		if name != "README.md" && !strings.Contains(string(text), movedPage) && !strings.Contains(string(contents), "]("+name+")") {
-			t.Errorf("docs/README.md does not list %s", name)
+		reached[page] = true
+		if name := filepath.Base(page); strings.HasPrefix(page, docs) && (name == "README.md" || name == "commands.md") {
+			for _, link := range linksOf(t, page) {
+				visit(link.target)
+			}
+		}
+	}
+	visit(filepath.Join(docs, "README.md"))
+	for _, page := range manualPages(t) {
+		if !reached[page] {
+			t.Errorf("neither docs/README.md nor an index below it lists %s", page)
 		}
 	}
 }
@@ -82,37 +108,25 @@ func TestContentsListEveryPage(t *testing.T) {
 // TestLinksOfTheManual: every link from a page to a file or section here leads to it.
 func TestLinksOfTheManual(t *testing.T) {
 	pages := manualPages(t)
-	for _, name := range []string{"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"} {
+	for _, name := range []string{"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md", "test/bench/README.md"} {
 		pages = append(pages, filepath.Join(repository, name))
 	}
 	links, headings := 0, map[string]map[string]string{} // headings by page
 	for _, page := range pages {
-		data, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, link := range regexp.MustCompile(`\]\(([^)\s]+)\)`).FindAllStringSubmatch(string(data), -1) {
-			if strings.Contains(link[1], "://") {
-				continue
-			}
+		for _, link := range linksOf(t, page) {
 			links++
-			file, anchor, _ := strings.Cut(link[1], "#")
-			target := page
-			if file != "" {
-				target = filepath.Join(filepath.Dir(page), file)
-			}
-			if _, err := os.Stat(target); err != nil {
-				t.Errorf("%s links to %s, which is not there", page, link[1])
+			if _, err := os.Stat(link.target); err != nil {
+				t.Errorf("%s links to %s, which is not there", page, link.text)
 				continue
 			}
-			if anchor == "" {
+			if link.anchor == "" {
 				continue
 			}
-			if headings[target] == nil {
-				headings[target] = anchors(t, target)
+			if headings[link.target] == nil {
+				headings[link.target] = anchors(t, link.target)
 			}
-			if !slices.Contains(slices.Collect(maps.Values(headings[target])), anchor) {
-				t.Errorf("%s links to %s, and %s has no such section", page, link[1], target)
+			if !slices.Contains(slices.Collect(maps.Values(headings[link.target])), link.anchor) {
+				t.Errorf("%s links to %s, and %s has no such section", page, link.text, link.target)
 			}
 		}
 	}
@@ -121,8 +135,39 @@ func TestLinksOfTheManual(t *testing.T) {
 	}
 }
 
+// TestManualDescribesThePresent: feature levels, and releases before the newest, belong in the
+// upgrade guide and the changelog. The glossary and the generated references have to name them too,
+// and the page on performance marks the figures that were last measured on an old release. What the
+// program prints may be quoted in a block or as code.
+func TestManualDescribesThePresent(t *testing.T) {
+	var releases []string // the newest first
+	for _, found := range regexp.MustCompile(`(?m)^## (\d+\.\d+\.\d+)$`).FindAllStringSubmatch(prose(t, filepath.Join(repository, "CHANGELOG.md")), -1) {
+		releases = append(releases, regexp.QuoteMeta(found[1]))
+	}
+	if len(releases) < 2 {
+		t.Fatalf("the changelog has only the releases %q", releases)
+	}
+	oldRelease := regexp.MustCompile(`[^\w.](` + strings.Join(releases[1:], "|") + `)\.?[^\d.]`) // not a part of an IP address
+	level := regexp.MustCompile(`(?i)\b(feature\s+level|level\s+\d)`)
+	exempt := regexp.MustCompile(`docs/(operators/upgrade|concepts/glossary|reference/(alerts|metrics|node-settings|tld-policy|commands(/.*)?))\.md$`)
+	code := regexp.MustCompile("`[^`]*`")
+	for _, page := range append(manualPages(t), filepath.Join(repository, "README.md")) {
+		if exempt.MatchString(filepath.ToSlash(page)) {
+			continue
+		}
+		text := code.ReplaceAllString(prose(t, page), "")
+		found := level.FindAllStringSubmatch(text, -1)
+		if filepath.Base(page) != "performance.md" {
+			found = append(found, oldRelease.FindAllStringSubmatch(text, -1)...)
+		}
+		for _, words := range found {
+			t.Errorf("%s says %q, which belongs in the upgrade guide or the changelog", page, words[1])
+		}
+	}
+}
+
 // TestMessagesNameSections: a message of the program or an alert that sends people to the manual
-// names a page that exists and has not moved. If it names a section, as in
+// names a page that exists. If it names a section, as in
 // docs/operators/recovery.md, "Lost quorum", the page has it.
 func TestMessagesNameSections(t *testing.T) {
 	messages := map[string]string{} // by place
@@ -151,8 +196,8 @@ func TestMessagesNameSections(t *testing.T) {
 		for _, found := range regexp.MustCompile(`docs/[\w/-]+\.md(?:, "([^"]+)")?`).FindAllStringSubmatch(text, -1) {
 			named++
 			page, _, _ := strings.Cut(found[0], ",")
-			if content, err := os.ReadFile(filepath.Join(repository, page)); err != nil || strings.Contains(string(content), movedPage) {
-				t.Errorf("%s names %s, which has moved or is not there", place, page)
+			if _, err := os.Stat(filepath.Join(repository, page)); err != nil {
+				t.Errorf("%s names %s, which is not there", place, page)
 				continue
 			}
 			if _, has := anchors(t, filepath.Join(repository, page))[found[1]]; !has && found[1] != "" {
