@@ -31,6 +31,9 @@ const (
 	manualDir = "../../docs"
 	// practicePage makes the cluster on which the commands of the other pages run.
 	practicePage = "getting-started/practice-cluster.md"
+	// The commands of productionPage and countryCodePage run on three machines instead.
+	productionPage  = "getting-started/production.md"
+	countryCodePage = "getting-started/country-code.md"
 	// manualTimeout bounds all commands of one run together.
 	manualTimeout = 5 * time.Minute
 	// exampleEnd separates the output of one example from that of the next.
@@ -227,7 +230,7 @@ func TestShowsLinesOf(t *testing.T) {
 // TestEveryExampleIsRun fails for a page that has commands to run, but is on none of the lists. The
 // path to production and the pages on EPP have tests of their own.
 func TestEveryExampleIsRun(t *testing.T) {
-	run := slices.Concat(operatorPages(), staffPages(), migrationPages(), []string{"getting-started/production.md"})
+	run := slices.Concat(operatorPages(), staffPages(), migrationPages(), []string{productionPage, countryCodePage})
 	for page, text := range readManual(t) {
 		if len(examplesOf(page, text)) > 0 && !slices.Contains(run, page) && !strings.HasPrefix(page, "registrars/epp-") {
 			t.Errorf("no test runs the sh blocks of %s: list the page, or mark its blocks as bash", page)

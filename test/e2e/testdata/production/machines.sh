@@ -10,7 +10,8 @@ until [ -e "$repository/go.mod" ]; do repository=$(dirname "$repository"); done
 mount -t tmpfs -o mode=755 none /run
 install -D -t /run/bin "$here/apt" "$here/systemctl" "$here/scp"
 install "$binary" /run/bin/cadastre
-install -D -t /run/package "$repository/deploy/package/prepare.sh" "$repository/deploy/systemd/cadastre.service"
+install -D -t /run/package "$repository/deploy/package/prepare.sh" "$repository/deploy/systemd/cadastre.service" \
+	"$repository/test/smtptest/server.py"
 trap 'tail -n 5 /run/machine*/log' EXIT
 
 ip link add net type bridge
