@@ -58,6 +58,11 @@ get console.registry.test:8443 /login > /dev/null
 cadastre billing status | (! grep 'would lack')
 cadastre epp check domain free.example --addr 10.53.0.2:700 --ca /etc/cadastre/ca/ca.crt \
   --cert bravo.crt --key bravo.key --id bravo --password-file bravo.password
+for i in 1 2 3; do
+  openssl s_client -connect 10.53.0.$i:700 -cert bravo.crt -key bravo.key -CAfile /etc/cadastre/ca/ca.crt \
+    -verify_hostname epp.registry.test 2>&1 | grep -a 'Verification: OK'
+done
+cadastre registrar show bravo | (! grep 'It still needs')
 for i in 1 2 3; do grep -l ops@registry.test /run/machine$i/root/relay/*.json; done
 until grep -l berta@bravo.test /run/machine?/root/relay/*.json; do sleep 0.5; done`
 
