@@ -15,8 +15,8 @@ const (
 	// callObjects are handed over at once: enough that the wait for the disk does not count, few
 	// enough that registrars' commands get between.
 	callObjects = 500
-	// callBytes keeps a call well below what a node takes.
-	callBytes = 256 << 10
+	// CallBytes keeps a call well below what a node takes.
+	CallBytes = 256 << 10
 	// maxCallsInFlight lets one be made ready and written to the log while another is applied.
 	maxCallsInFlight = 2
 )
@@ -41,7 +41,7 @@ func (o *outbox) add(r *record) error {
 	} else {
 		o.waiting, o.bytes = append(o.waiting, r), o.bytes+proto.Size(r.ImportedObject)
 	}
-	if len(o.waiting) < callObjects && o.bytes < callBytes {
+	if len(o.waiting) < callObjects && o.bytes < CallBytes {
 		return nil
 	}
 	return o.send(maxCallsInFlight - 1)

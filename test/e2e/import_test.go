@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"cadastre/cmd/cadastre/escrowcmd"
+	"cadastre/test/clitest"
 	"cadastre/test/devtest"
 )
 
@@ -63,6 +64,23 @@ func importable(t testing.TB, path string) map[string]bool {
 		}
 	}
 	return out
+}
+
+// Five hundred of these delegations take 1.6 MB, and a node takes no request above 1 MiB.
+func TestImportZoneWithLongNames(t *testing.T) {
+	t.Parallel()
+	const delegations, servers = 500, 13
+	var zone strings.Builder
+	zone.WriteString("example. 900 IN SOA a.nic.example. hostmaster.nic.example. 7 1800 900 604800 300\n")
+	long := strings.Repeat(strings.Repeat("x", 59)+".", 4)
+	for i := range delegations * servers {
+		fmt.Fprintf(&zone, "long-%d.example. 3600 IN NS ns%d.%snet.\n", i/servers, i%servers, long)
+	}
+	c := devtest.Start(t, program(t), "--nodes", "1")
+	c.MustCLI("import", "zone", clitest.TempFile(t, "long.zone", zone.String()), "--tld", "example", "--registrar", "registrar-a", "--reason", "a test")
+	if got := strings.Count(c.MustCLI("domain", "list"), "long-"); got != delegations {
+		t.Errorf("%d names were imported, want %d", got, delegations)
+	}
 }
 
 // TestStoryImportZone imports a zone, is killed on the way, goes on, and finds in the exported zone what was in the file.

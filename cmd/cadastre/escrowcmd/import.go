@@ -25,7 +25,7 @@ import (
 )
 
 const (
-	// importBatch is how many objects one call brings.
+	// importBatch is how many objects one call brings at most.
 	importBatch = 500
 	// importCalls is how many calls are under way.
 	importCalls = 4

@@ -10,9 +10,11 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"google.golang.org/protobuf/proto"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/escrow/migration"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -49,20 +51,29 @@ func (r *importRun) run(ctx context.Context) error {
 	return nil
 }
 
+// nextRequest returns the request for as many of the first jobs as one call takes.
+func (r *importRun) nextRequest(jobs []importJob) *clusterpb.ZoneImportRequest {
+	request := &clusterpb.ZoneImportRequest{Reason: r.options.reason}
+	for i, bytes := 0, 0; i < min(len(jobs), importBatch) && bytes < migration.CallBytes; i++ {
+		command := jobs[i].command(r.options)
+		request.Commands = append(request.Commands, command)
+		bytes += proto.Size(command)
+	}
+	return request
+}
+
 // round does some jobs and waits for all of them, so that what is done is always the beginning of the list.
 func (r *importRun) round(ctx context.Context, jobs []importJob) error {
 	results := make([]*fsmpb.Result, len(jobs))
 	group, calls := errgroup.WithContext(ctx)
-	for from := 0; from < len(jobs); from += importBatch {
-		part := jobs[from:min(from+importBatch, len(jobs))]
+	group.SetLimit(importCalls)
+	for from := 0; from < len(jobs); {
+		request, answers := r.nextRequest(jobs[from:]), results[from:]
+		from += len(request.Commands)
 		group.Go(func() error {
-			request := &clusterpb.ZoneImportRequest{Reason: r.options.reason}
-			for i := range part {
-				request.Commands = append(request.Commands, part[i].command(r.options))
-			}
 			response, err := callImport(calls, r.client, request)
 			if err == nil {
-				copy(results[from:], response.GetResults())
+				copy(answers, response.GetResults())
 			}
 			return err
 		})
