@@ -14,7 +14,7 @@ FILL_DOMAINS ?= 1000000
 # All targets compile with the same flags, so that they share the build cache, also between clones. The tag leaves out a C library
 # of Pebble that the store does not use. Debug information is left out: stack traces and profiles need none, and `go build` adds it.
 BUILD_FLAGS := -trimpath -tags=pebblegozstd -gcflags=all=-dwarf=false -ldflags=-w
-export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell $(GO) env GOFLAGS))
+export GOFLAGS := $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell $(GO) env GOFLAGS 2>/dev/null))
 # With fewer garbage collections the compiler is faster, and takes up to 1 GB.
 COMPILE := GOGC=400 $(GO)
 
@@ -33,7 +33,7 @@ help: ## List the common targets.
 
 .PHONY: help-all
 help-all: ## List all targets: also long tests, fault tests and the steps of a release.
-	@$(call list-targets,[a-z-]+) | grep -v '^  bench-' | sort
+	@$(call list-targets,[a-z0-9-]+) | grep -v '^  bench-' | sort
 
 .PHONY: build
 build: ## Build the program into bin/.

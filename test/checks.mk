@@ -9,13 +9,15 @@ TEST_TIMEOUT := 60m
 # How many packages are tested at once: half as many again as there are processors, since clusters wait most of the time.
 TEST_PACKAGES := $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2)))
 # The program that tests run. Its version names no commit, as in the manual's examples.
-TEST_PROGRAM := $(CURDIR)/bin/test/cadastre
+TEST_PROGRAM := bin/test/cadastre
 
 # go-test runs the tests that $(1) selects, with the variables $(2). `make lint` runs go vet.
 # With STRICT=1 a skip is a failure and no result comes from the cache. VERBOSE=1 shows what passing tests log.
-go-test = set -o pipefail; CADASTRE_TEST_BINARY=$(TEST_PROGRAM) $(2) $(COMPILE) test -exec 'env -u GOGC' -vet=off -json -p $(TEST_PACKAGES) \
+go-test = set -o pipefail; CADASTRE_TEST_BINARY="$(CURDIR)/$(TEST_PROGRAM)" $(2) $(COMPILE) test -exec 'env -u GOGC' -vet=off -json -p $(TEST_PACKAGES) \
   -timeout $(TEST_TIMEOUT) $(if $(STRICT),-count 1) $(1) | $(REPORT)
-REPORT = $(GO) run ./test/report $(if $(STRICT),-strict) $(if $(VERBOSE),-v)
+REPORT = $(GO) run ./test/report $(if $(STRICT),-strict $(if $(IS_COMPLETE),,-incomplete)) $(if $(VERBOSE),-v)
+# Not empty if this checkout has the reference files beside it, and the history with the earlier releases.
+IS_COMPLETE = $(and $(wildcard ../shared),$(filter false,$(shell git rev-parse --is-shallow-repository 2>/dev/null)))
 
 # packages-with lists the packages that have a function whose name begins with $(1).
 packages-with = $(sort $(patsubst %/,%,$(dir $(shell grep -rl --include='*_test.go' --exclude-dir=bin --exclude-dir=testdata '^func $(1)' .))))
@@ -35,20 +37,22 @@ ALL_PACKAGES := ./test/e2e ./raftnode ./zone/keystore ./zone/publisher ./fsm ./.
 
 .PHONY: test
 test: test-program ## Run the tests, except the stories, and say which were skipped and why.
-	@$(call go-test,-skip '$(OTHER_TESTS)' $(ALL_PACKAGES))
+	@$(call go-test,-run '.' -skip '$(OTHER_TESTS)' $(ALL_PACKAGES))
 
-# Which stories: a pattern for the names after TestStory.
-STORY ?= .
+# Which stories: a pattern for what follows TestStory in their names. Like PARTS, it is not taken from the environment.
+STORY := .
 
 # Stories wait half of the time, so three of a package run at once.
+STORIES = -run '^TestStory.*($(STORY))' -parallel 3 ./test/e2e ./console $(call packages-with,TestStory)
+
 .PHONY: test-stories
 test-stories: test-program ## Run the stories: the long tests of whole clusters and of the console. STORY=Backup chooses some.
-	@$(call go-test,-run '^TestStory($(STORY))' -parallel 3 ./test/e2e ./console $(call packages-with,TestStory))
+	@$(call go-test,$(STORIES))
 
 # MANUAL=1 renews the screenshots of docs/.
 .PHONY: test-console
 test-console: test-program ## Run only the console's tests and stories. PICTURES=DIR saves screenshots.
-	@$(call go-test,-count 1 ./console/...,CADASTRE_TEST_PICTURES=$(abspath $(PICTURES)) CADASTRE_TEST_MANUAL=$(MANUAL))
+	@$(call go-test,-count 1 ./console/...,CADASTRE_TEST_PICTURES="$(abspath $(PICTURES))" CADASTRE_TEST_MANUAL=$(MANUAL))
 
 # The third-party tools that judge the HTTP API, in fixed versions.
 API_TOOLS := schemathesis==4.32.5 openapi-python-client==0.29.1
@@ -113,14 +117,15 @@ tidy-check: ## Check that go.mod and go.sum are tidy.
 # The other checks.
 
 # The parts of check-all. Each is also a target.
-PARTS ?= race test-escrow test-migration test-night package-test test-container dns-diff simulation model fuzz-short fuzz-responder \
+PARTS := race race-stories test-escrow test-migration test-night package-test test-container dns-diff simulation model fuzz-short fuzz-responder \
   zone-years work test-api test-rdap zonemaster soak-kill soak-faults soak-planet
-# The sizes with which check-all runs the parts that would take hours.
+# The sizes with which check-all runs the parts that would take hours. For other sizes, run a part as a target.
 SHORT_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
-  API_EXAMPLES=10 SOAK_TIME=45s
+  API_EXAMPLES=10 SOAK_TIME=45s STORY='APIOnThreeNodes|IncrementalBackup|NodeRebuild|OpenID|MailAfterARestore|RealChildren'
 
 .PHONY: check-all
 check-all: ## Run all checks that .ci/run leaves out, as root on Debian. PARTS="race dns-diff" chooses some.
+	$(if $(strip $(PARTS)),,$(error PARTS names no part))
 	@.ci/install all
 	@status=0; summary=; for part in $(PARTS); do \
 	  echo "== $$part"; began=$$SECONDS; result=ok; \
@@ -128,16 +133,18 @@ check-all: ## Run all checks that .ci/run leaves out, as root on Debian. PARTS="
 	  summary+=$$(printf '\n%-4s %5d s  %s' $$result $$((SECONDS - began)) $$part); \
 	done; echo "$$summary"; exit $$status
 
-# The program that the tests run has the detector too. A test may kill a node, so all reports go to files.
-RACES := $(CURDIR)/bin/races
+# race-test is go-test with the race detector, also in the program that the tests run. A test may kill a node, so all reports go to files.
+race-test = $(COMPILE) build -race -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre && rm -rf bin/races && mkdir bin/races || exit; \
+  $(call go-test,-race $(1),GORACE="log_path='$(CURDIR)/bin/races/report' atexit_sleep_ms=0"); status=$$?; ! grep -rh '' bin/races && exit $$status
+race race-stories: TEST_PROGRAM := bin/race/cadastre
 
 .PHONY: race
-race: TEST_PROGRAM := $(CURDIR)/bin/race/cadastre
 race: ## Run the tests of `make test`, and the nodes that they start, under the race detector.
-	@$(COMPILE) build -race -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre
-	@rm -rf $(RACES); mkdir -p $(RACES)
-	@$(call go-test,-race -skip '$(OTHER_TESTS)' $(ALL_PACKAGES),GORACE='log_path=$(RACES)/report atexit_sleep_ms=0'); status=$$?; \
-	! grep -rh '' $(RACES) && exit $$status
+	@$(call race-test,-run '.' -skip '$(OTHER_TESTS)' $(ALL_PACKAGES))
+
+.PHONY: race-stories
+race-stories: ## The same for the stories, which takes hours. STORY=Backup chooses some.
+	@$(call race-test,$(STORIES))
 
 .PHONY: test-escrow
 test-escrow: test-program ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs.
@@ -155,8 +162,8 @@ test-night: build ## The manual's cluster in network namespaces, on small disks:
 	$(BENCH) night -bin $(BIN) $(ARGS)
 
 # The seeds of `make simulation` and `make model`: five new ones, unless you name some. Both print them.
-ifndef SEEDS
-SEEDS := $(shell od -An -N10 -tu2 /dev/urandom)
+ifeq ($(strip $(SEEDS)),)
+override SEEDS := $(shell od -An -N10 -tu2 /dev/urandom)
 endif
 SIMULATION_COMMANDS ?= 1000000
 MODEL_COMMANDS ?= 33400

@@ -111,19 +111,19 @@ ISOLATED := unshare --net --pid --fork --mount-proc sh -c 'ip link set lo up && 
 .PHONY: package-test
 package-test: $(DEBIAN_ROOT) ## Type the manual's first commands into a clean Debian, with the package and after `make install`, and make it twice; as root, some minutes.
 	$(MAKE) package PACKAGE_ARCHES=$$($(GO) env GOARCH)
-	rm -rf bin/installed && $(MAKE) install DESTDIR=$(CURDIR)/bin/installed
+	rm -rf bin/installed && $(MAKE) install DESTDIR=bin/installed
 	$(GO) mod download
 	$(ISOLATED) $(MAKE) --no-print-directory run-package-tests
-	rm -rf bin/clone && git clone -q . bin/clone && cd bin/clone && GOFLAGS= GOBIN=$(CURDIR)/bin/clone $(GO) install ./cmd/cadastre && ./cadastre demo
-	@if [ ! -d .git ]; then echo "SKIPPED: packages are compared with those of a clone; this is none"; else \
+	rm -rf bin/clone && git clone -q . bin/clone && cd bin/clone && GOFLAGS= GOBIN="$$PWD" $(GO) install ./cmd/cadastre && ./cadastre demo
+	@if [ ! -e .git ]; then echo "SKIPPED: packages are compared with those of a clone; this is none"; $(if $(STRICT),exit 1;) else \
 	  $(MAKE) -C bin/clone package PACKAGE_ARCHES=$$($(GO) env GOARCH) && cmp $(DIST)/SHA256SUMS bin/clone/$(DIST)/SHA256SUMS || \
 	  { echo "a clone gives other packages, as it must while there are changes that are not committed"; exit 1; }; fi
 	rm -rf bin/clone bin/installed
 
 .PHONY: run-package-tests
 run-package-tests: test-program
-	@$(call go-test,-count 1 -run '^Test(Package|Installed)$$' ./test/e2e,CADASTRE_PACKAGE_ROOT=$(CURDIR)/$(DEBIAN_ROOT) \
-	  CADASTRE_PACKAGE_FILE=$$(ls $(CURDIR)/$(DIST)/*.deb) CADASTRE_PACKAGE_INSTALLED=$(CURDIR)/bin/installed/.)
+	@$(call go-test,-count 1 -run '^Test(Package|Installed)$$' ./test/e2e,CADASTRE_PACKAGE_ROOT="$(CURDIR)/$(DEBIAN_ROOT)" \
+	  CADASTRE_PACKAGE_FILE="$$(ls "$(CURDIR)"/$(DIST)/*.deb)" CADASTRE_PACKAGE_INSTALLED="$(CURDIR)/bin/installed/.")
 
 .PHONY: test-container
 test-container: $(DEBIAN_ROOT) $(BUILDER_ROOT) ## Build the container image on base images made here, and run the demo and a node in it; as root.

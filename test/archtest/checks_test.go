@@ -31,7 +31,7 @@ func runMake(t *testing.T, args ...string) string {
 	command := exec.Command("make", args...)
 	command.Dir = repository
 	command.Env = slices.DeleteFunc(command.Environ(), func(variable string) bool {
-		return strings.HasPrefix(variable, "MAKE") || strings.HasPrefix(variable, "PARTS=") || strings.HasPrefix(variable, "STORY=")
+		return strings.HasPrefix(variable, "MAKE")
 	})
 	out, err := command.Output()
 	if err != nil {
@@ -52,18 +52,18 @@ func readMakefile(t *testing.T) makefile {
 	for _, rule := range regexp.MustCompile(`(?m)^([a-z][\w./-]*):([^=\n]*)\n((?:[#\t].*\n)*)`).FindAllStringSubmatch(database, -1) {
 		m.prerequisites[rule[1]], m.recipes[rule[1]] = rule[2], rule[3]
 	}
-	m.parts = strings.Fields(regexp.MustCompile(`(?m)^PARTS = (.*)`).FindStringSubmatch(database)[1])
+	m.parts = strings.Fields(regexp.MustCompile(`(?m)^PARTS := (.*)`).FindStringSubmatch(database)[1])
 	return m
 }
 
 func (m makefile) runsGoTest(target string) bool {
-	return regexp.MustCompile(`call go-test|(\bgo|\)) test `).MatchString(m.recipes[target])
+	return regexp.MustCompile(`call (go|race)-test|(\bgo|\)) test `).MatchString(m.recipes[target])
 }
 
 // calledIn returns the targets that a script or recipe passes to make.
 func (m makefile) calledIn(script string) (targets []string) {
 	script = regexp.MustCompile(`(?m)^\s*#.*`).ReplaceAllString(script, "")
-	for _, call := range regexp.MustCompile(`(?:\bmake|\$\(MAKE\))((?: [a-z-]+)+)`).FindAllStringSubmatch(script, -1) {
+	for _, call := range regexp.MustCompile(`(?:\bmake|\$\(MAKE\))((?: [a-z0-9-]+)+)`).FindAllStringSubmatch(script, -1) {
 		targets = append(targets, slices.DeleteFunc(strings.Fields(call[1]), func(word string) bool { return word[0] == '-' })...)
 	}
 	return targets
@@ -87,7 +87,7 @@ func TestEveryTargetIsRun(t *testing.T) {
 	checked, help := m.checked(t), runMake(t, "help-all")
 	for target, recipe := range m.recipes {
 		isDescribed := strings.Contains("\n"+help, "\n  "+target+" ")
-		runsTests := m.runsGoTest(target) || strings.Contains(recipe, "$(BENCH)")
+		runsTests := m.runsGoTest(target) || slices.Contains(strings.Split(target, "-"), "test") || strings.Contains(recipe, "$(BENCH)")
 		if (isDescribed || runsTests) && !strings.HasPrefix(target, "bench") && !slices.Contains(checked, target) && !slices.Contains(notChecks, target) {
 			t.Errorf("neither .ci/run nor `make check-all` runs `make %s`: add it to PARTS in test/checks.mk", target)
 		}
@@ -112,7 +112,17 @@ type selection struct {
 }
 
 func (s selection) has(pkg, test string) bool {
-	return (slices.Contains(s.packages, "...") || slices.Contains(s.packages, pkg)) && s.run.MatchString(test) && !s.skip.MatchString(test)
+	return (slices.Contains(s.packages, "...") && isInModule(pkg) || slices.Contains(s.packages, pkg)) && s.run.MatchString(test) && !s.skip.MatchString(test)
+}
+
+// isInModule reports whether the go command finds a package by the pattern ./...
+func isInModule(pkg string) bool {
+	for dir := pkg; dir != "."; dir = filepath.Dir(dir) {
+		if exists(dir, "go.mod") || strings.HasPrefix(filepath.Base(dir), "_") {
+			return false
+		}
+	}
+	return true
 }
 
 // selectionsOf returns what the targets run. It leaves out those that call make: a dry run would execute these lines.
@@ -122,13 +132,13 @@ func (m makefile) selectionsOf(t *testing.T, targets []string, variables ...stri
 	})
 	for _, command := range regexp.MustCompile(`go test [^\n;]*`).FindAllString(runMake(t, slices.Concat([]string{"--dry-run"}, targets, variables)...), -1) {
 		command, _, _ = strings.Cut(command, " | ")
-		pattern := func(flag, otherwise string) *regexp.Regexp {
+		pattern := func(flag string) *regexp.Regexp {
 			if found := regexp.MustCompile(flag + ` '([^']*)'`).FindStringSubmatch(command); found != nil {
 				return regexp.MustCompile(found[1])
 			}
-			return regexp.MustCompile(otherwise)
+			return regexp.MustCompile("^$") // a command counts only for the tests that it asks for
 		}
-		s := selection{run: pattern("-run", "."), skip: pattern("-skip", "^$")}
+		s := selection{run: pattern("-run"), skip: pattern("-skip")}
 		for _, pkg := range regexp.MustCompile(` \./(\S+)`).FindAllStringSubmatch(command, -1) {
 			s.packages = append(s.packages, pkg[1])
 		}

@@ -54,7 +54,7 @@ func Enter(t testing.TB, programs ...string) *Lab {
 	}
 	for _, program := range append([]string{"unshare", "ip"}, programs...) {
 		if nameserver.Find(program) == "" {
-			t.Skip("SKIPPED: " + program + " is not installed; CONTRIBUTING.md lists the packages")
+			t.Skip("SKIPPED: " + program + " is not installed; .ci/install lists the packages")
 		}
 	}
 	pattern := "^" + regexp.QuoteMeta(t.Name()) + "$"

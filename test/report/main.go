@@ -11,7 +11,8 @@ import (
 
 func main() {
 	r := newReport(os.Stdout)
-	flag.BoolVar(&r.isStrict, "strict", false, "count a skip as a failure, unless the checkout lacks files that no package provides")
+	flag.BoolVar(&r.isStrict, "strict", false, "count a skip as a failure")
+	flag.BoolVar(&r.isIncomplete, "incomplete", false, "with -strict, allow skips for files that the checkout lacks and no package provides")
 	flag.BoolVar(&r.isVerbose, "v", false, "show the output of tests that pass, too")
 	flag.Parse()
 	if err := r.read(os.Stdin); err != nil {

@@ -15,8 +15,8 @@ import (
 const (
 	// skipMark precedes the reason of a skip, also in the log of a test that skips only one of its checks.
 	skipMark = "SKIPPED: "
-	// toleratedSkip begins the only reasons that a strict run accepts: reference files that may not be
-	// distributed with the sources, and the history of a shallow clone.
+	// toleratedSkip begins the only reasons that a strict run accepts, and only in an incomplete checkout:
+	// reference files that are not distributed with the sources, and the history of a shallow clone.
 	toleratedSkip = "this checkout lacks "
 	// slowSeconds is the time from which on a test gets a line of its own.
 	slowSeconds = 20
@@ -52,8 +52,8 @@ func (r *result) failedOutput() (lines []string) {
 }
 
 type report struct {
-	out                 io.Writer
-	isStrict, isVerbose bool
+	out                               io.Writer
+	isStrict, isIncomplete, isVerbose bool
 
 	running  map[string]*result  // by name
 	skips    map[string][]string // names of tests by reason
@@ -192,7 +192,7 @@ func (r *report) summarise() bool {
 	refused := 0
 	for _, reason := range slices.Sorted(maps.Keys(r.skips)) {
 		heading, names := "Skipped", slices.Sorted(slices.Values(r.skips[reason]))
-		if r.isStrict && !strings.HasPrefix(reason, toleratedSkip) {
+		if r.isStrict && !(r.isIncomplete && strings.HasPrefix(reason, toleratedSkip)) {
 			heading = "FAIL, because this run allows no skip"
 			refused++
 		}

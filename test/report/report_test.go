@@ -44,20 +44,21 @@ func TestReport(t *testing.T) {
 		}
 	}
 	for _, test := range []struct {
-		name, args       string
-		isStrict, passes bool
-		want             []string
+		name, args, flags string
+		passes            bool
+		want              []string
 	}{
-		{"skips are grouped", "./good ./none ./empty", false, true, []string{
+		{"skips are grouped", "./good ./none ./empty", "", true, []string{
 			"Skipped: dig is not installed\n    good TestA, good TestB\n", "Skipped: no reason was given\n    good TestSilent\n", "\n3 passed, 0 failed, 2 skipped\n"}},
-		{"a missing program fails a strict run", "-run TestA ./good", true, false, []string{"allows no skip: dig is not installed"}},
-		{"so does a check that is left out", "-run TestB ./good", true, false, []string{"allows no skip: dig is not installed"}},
-		{"and a skip without a reason", "-run TestSilent ./good", true, false, []string{"allows no skip: no reason was given"}},
-		{"missing reference files do not", "-run TestFiles|TestQuiet ./good", true, true, []string{"Skipped: this checkout lacks the schemas"}},
-		{"a failure", "./bad", false, false, []string{"FAIL bad TestWrong\n", "got 1, want 2", "\n0 passed, 1 failed, 0 skipped\n"}},
-		{"a crash", "./crash", false, false, []string{"FAIL crash TestCrash\n", "boom"}},
-		{"a package that does not build", "./broken ./good", false, false, []string{"undefinedName", "FAIL broken\n"}},
-		{"a pattern that matches nothing", "-run Mistyped ./good", false, false, []string{"no test ran"}},
+		{"a missing program fails a strict run", "-run TestA ./good", "strict incomplete", false, []string{"allows no skip: dig is not installed"}},
+		{"so does a check that is left out", "-run TestB ./good", "strict incomplete", false, []string{"allows no skip: dig is not installed"}},
+		{"and a skip without a reason", "-run TestSilent ./good", "strict incomplete", false, []string{"allows no skip: no reason was given"}},
+		{"missing reference files do not", "-run TestFiles|TestQuiet ./good", "strict incomplete", true, []string{"Skipped: this checkout lacks the schemas"}},
+		{"unless the checkout should have them", "-run TestFiles|TestQuiet ./good", "strict", false, []string{"allows no skip: this checkout lacks"}},
+		{"a failure", "./bad", "", false, []string{"FAIL bad TestWrong\n", "got 1, want 2", "\n0 passed, 1 failed, 0 skipped\n"}},
+		{"a crash", "./crash", "", false, []string{"FAIL crash TestCrash\n", "boom"}},
+		{"a package that does not build", "./broken ./good", "", false, []string{"undefinedName", "FAIL broken\n"}},
+		{"a pattern that matches nothing", "-run Mistyped ./good", "", false, []string{"no test ran"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			command := exec.Command("go", append([]string{"test", "-json", "-vet=off"}, strings.Fields(test.args)...)...)
@@ -65,7 +66,7 @@ func TestReport(t *testing.T) {
 			events, _ := command.Output() // some are meant to fail
 			var out strings.Builder
 			r := newReport(&out)
-			r.isStrict = test.isStrict
+			r.isStrict, r.isIncomplete = strings.Contains(test.flags, "strict"), strings.Contains(test.flags, "incomplete")
 			if err := r.read(bytes.NewReader(events)); err != nil {
 				t.Fatal(err)
 			}
