@@ -272,22 +272,3 @@ func askSigned(t *testing.T, name string, kind uint16) *dns.Msg {
 	}
 	return reply
 }
-
-// isSignedBy reports whether a signature of the records is of one of the keys.
-func isSignedBy(answer, keys []dns.RR) bool {
-	var records []dns.RR
-	var signature *dns.RRSIG
-	for _, rr := range answer {
-		if s, ok := rr.(*dns.RRSIG); ok {
-			signature = s
-		} else {
-			records = append(records, rr)
-		}
-	}
-	for _, rr := range keys {
-		if key, ok := rr.(*dns.DNSKEY); ok && signature != nil && signature.Verify(key, records) == nil {
-			return true
-		}
-	}
-	return false
-}

@@ -11,10 +11,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/miekg/dns"
+
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/clustercmd"
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
+	"cadastre/test/clitest"
 	"cadastre/test/devtest"
 )
 
@@ -134,7 +137,8 @@ func TestStoryRollingUpgrade(t *testing.T) {
 
 // rollingUpgrade upgrades a cluster node by node under load, with the leader on each side of the
 // mix, and raises the feature level at the end. The load has commands that are refused, and such as
-// are sent again later; all nodes have one state hash at every step, and every answer stands.
+// are sent again later; all nodes have one state hash at every step, and every answer stands. At the
+// end each node signs with the keys that the earlier program made.
 func rollingUpgrade(t *testing.T, before string) {
 	c := devtest.Start(t, before)
 	info := c.Info()
@@ -146,6 +150,7 @@ func rollingUpgrade(t *testing.T, before string) {
 		o.startWith(before, id)
 	}
 	o.waitVoters("n1", 3)
+	keys := o.apexRecords("n1", dns.TypeDNSKEY)
 	load, answers := startLoadWithRefusals(t, info, "n1", "n2", "n3"), newRepeatedAnswers(t, o)
 	stage := func(name, leader string) {
 		o.leadOn(leader)
@@ -172,6 +177,7 @@ func rollingUpgrade(t *testing.T, before string) {
 	names := append(load.settle(t), answers.names()...)
 	for _, id := range []string{"n1", "n2", "n3"} {
 		o.requireDomains(id, names)
+		o.requireSigning(id, keys)
 	}
 	o.waitVoters("n1", 3)
 	if found := o.features("n2"); found.Level != registry.MaxFeatureLevel || len(found.Obstacles) > 0 || len(found.Members) != 3 {
@@ -180,6 +186,63 @@ func rollingUpgrade(t *testing.T, before string) {
 	if mustRaise {
 		o.refuseOldProgram(before)
 	}
+}
+
+// apexRecords returns the zone's records of a type and their signatures, once the node has both.
+func (o *offlineCluster) apexRecords(id string, rrtype uint16) (records []dns.RR) {
+	o.t.Helper()
+	o.c.Eventually(60*time.Second, id+" serves the signed zone", func() error {
+		reply, err := askDNSSEC(o.node(id).DNS, "example.", rrtype)
+		if err != nil {
+			return err
+		}
+		if records = reply.Answer; len(records) < 2 {
+			return fmt.Errorf("the answer is %v", reply)
+		}
+		return nil
+	})
+	return records
+}
+
+// requireSigning has the node lead and publish a new serial, whose signature must be by one of the keys.
+func (o *offlineCluster) requireSigning(id string, keys []dns.RR) {
+	o.t.Helper()
+	o.leadOn(id)
+	before := o.apexRecords(id, dns.TypeSOA)[0].(*dns.SOA).Serial
+	file := clitest.TempFile(o.t, id+".zone", fmt.Sprintf(`example. 900 IN SOA a.nic.example. hostmaster.nic.example. 7 1800 900 604800 300
+signed-by-%[1]s.example. 3600 IN NS ns1.signing.test.
+signed-by-%[1]s.example. 3600 IN NS ns2.signing.test.
+`, id))
+	o.operate(id, "import", "zone", file, "--registrar", "registrar-a")
+	var soa []dns.RR
+	o.c.Eventually(60*time.Second, id+" publishes a new serial", func() error {
+		if soa = o.apexRecords(id, dns.TypeSOA); soa[0].(*dns.SOA).Serial == before {
+			return fmt.Errorf("the serial is still %d", before)
+		}
+		return nil
+	})
+	if !isSignedBy(soa, keys) {
+		o.t.Errorf("%s has published %v, which none of the keys from before the upgrade has signed: %v", id, soa, keys)
+	}
+}
+
+// isSignedBy reports whether a signature of the records is of one of the keys.
+func isSignedBy(answer, keys []dns.RR) bool {
+	var records []dns.RR
+	var signature *dns.RRSIG
+	for _, rr := range answer {
+		if s, ok := rr.(*dns.RRSIG); ok {
+			signature = s
+		} else {
+			records = append(records, rr)
+		}
+	}
+	for _, rr := range keys {
+		if key, ok := rr.(*dns.DNSKEY); ok && signature != nil && signature.Verify(key, records) == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // upgrade restarts a node with the present program.
