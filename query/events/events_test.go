@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -206,6 +207,159 @@ func TestImportsAreMarked(t *testing.T) {
 	got := w.seenBy(personOf("reg-a", registry.ManagerRole))
 	if w.expect("the registrar", got, "domain.imported moved.example"); len(got) == 1 && !got[0].IsImport {
 		t.Error("the event would be sent")
+	}
+}
+
+// typeCase is a history, and all its events of the kinds that it names.
+type typeCase struct {
+	name  string
+	steps []string // commands, or "wait DAYS"
+	want  string   // the events, with commas between them
+}
+
+// putTLD makes or changes the TLD "new", which does not renew automatically.
+func putTLD(settings string) string {
+	return fmt.Sprintf(`staff tld_put {"name": "new", "roid": "TNEW", "policy": {%s, "no_sacrificial_domain": true, "roid_suffix": "EX", "currency": "EUR",
+		"min_period_years": 1, "max_period_years": 10, "redemption_days": 30, "pending_delete_days": 5, "max_name_servers": 13,
+		"apex_servers": [{"name": "ns.provider.test"}], "soa_mname": "ns.provider.test", "soa_rname": "h.provider.test", "soa_refresh_seconds": 1,
+		"soa_retry_seconds": 1, "soa_expire_seconds": 1, "soa_minimum_seconds": 1, "apex_ttl_seconds": 1, "delegation_ttl_seconds": 3600}}`, settings)
+}
+
+const (
+	newRegistrar = `staff registrar_create {"id": "reg-n", "roid": "RN", "currency": "EUR", "tlds": ["new"]}`
+	contactData  = `"postal": [{"type": "int", "name": "Jane", "city": "Bern", "country_code": "CH"}], "email": "jane@example.net"`
+)
+
+// transferSteps has reg-b ask reg-a for an object three times: it is rejected, cancels, and gets it.
+func transferSteps(kind, key string) (steps []string) {
+	for _, end := range []string{"reg-a %s_transfer_reject {%s}", "reg-b %s_transfer_cancel {%s}", "reg-a %s_transfer_approve {%s}"} {
+		steps = append(steps, fmt.Sprintf(`reg-b %s_transfer_request {%s, "auth_proof": %s}`, kind, key, code), fmt.Sprintf(end, kind, key))
+	}
+	return steps
+}
+
+func casesOfObjects() []typeCase {
+	const org = `reg-a org_create {"id": %q, "roid": %q, "roles": [{"type": "reseller"}], "postal": [{"type": "int", "name": "Shop", "city": "Bern", "country_code": "CH"}]}`
+	return []typeCase{
+		{"a domain that is kept", slices.Concat(
+			[]string{create("reg-a", "a.example"), `reg-a domain_update {"name": "a.example", "add_statuses": ["clientHold"]}`, "wait 400"},
+			transferSteps("domain", `"name": "a.example"`),
+			[]string{`reg-b domain_delete {"name": "a.example"}`, `reg-b domain_restore_request {"name": "a.example"}`, `staff domain_server_restore {"name": "a.example"}`},
+		), `domain.created a.example, domain.updated a.example, domain.renewed a.example, domain.transfer_requested a.example, domain.transfer_rejected a.example,
+			domain.transfer_requested a.example, domain.transfer_cancelled a.example, domain.transfer_requested a.example, domain.transferred a.example,
+			domain.deleted a.example, domain.restore_requested a.example, domain.restored a.example`},
+		{"a domain that expires", []string{
+			putTLD(`"expiry_grace_days": 20, "auction_days": 7`), newRegistrar, create("reg-n", "a.new"), "wait 367", "wait 21", "wait 31", "wait 6",
+		}, "domain.created a.new, domain.expired a.new, domain.deleted a.new, domain.updated a.new, domain.purged a.new, auction.opened a.new"},
+		{"a host", []string{
+			`reg-a host_create {"name": "ns.host.test", "roid": "H1"}`, `reg-a host_update {"name": "ns.host.test", "add_statuses": ["clientUpdateProhibited"]}`,
+			`reg-a host_delete {"name": "ns.host.test"}`,
+		}, "host.created ns.host.test, host.updated ns.host.test, host.deleted ns.host.test"},
+		{"a host that moves with its domain", append(
+			[]string{create("reg-a", "a.example"), `reg-a host_create {"name": "ns.a.example", "roid": "H1", "addresses": ["CQkJCQ=="]}`},
+			transferSteps("domain", `"name": "a.example"`)...,
+		), "host.created ns.a.example, host.transferred ns.a.example"},
+		{"a contact", slices.Concat(
+			[]string{`reg-a contact_create {"id": "c-one", "auth_info": ` + code + `, ` + contactData + `}`, `reg-a contact_update {"id": "c-one", "email": "j@example.net"}`},
+			transferSteps("contact", `"id": "c-one"`),
+			[]string{`reg-b contact_delete {"id": "c-one"}`, `staff contact_erase {"id": "c-one"}`},
+		), `contact.created c-one, contact.updated c-one, contact.transfer_requested c-one, contact.transfer_rejected c-one, contact.transfer_requested c-one,
+			contact.transfer_cancelled c-one, contact.transfer_requested c-one, contact.transferred c-one, contact.deleted c-one, contact.erased c-one`},
+		{"organisations", []string{
+			fmt.Sprintf(org, "o-one", "O1"), `reg-a org_update {"id": "o-one", "email": "shop@example.net"}`, `reg-a org_delete {"id": "o-one"}`,
+			fmt.Sprintf(org, "o-two", "O2"), `staff registrar_move {"id": "reg-a", "to": "reg-b"}`, "wait 1",
+		}, "org.created o-one, org.updated o-one, org.deleted o-one, org.created o-two, org.transferred o-two"},
+		{"an application", []string{
+			putTLD(`"launch_phases": [{"phase": {"type": "landrush"}, "applications": true}]`), newRegistrar,
+			`reg-n launch_application_create {"application_roid": "A1", "domain": {"name": "a.new", "roid": "D1", "launch_phase": {"type": "landrush"}}}`,
+			`reg-n launch_application_update {"application_id": "A1-EX", "launch_phase": {"type": "landrush"}, "change": {"name": "a.new", "auth_info": ` + code + `}}`,
+			`reg-n launch_application_delete {"application_id": "A1-EX", "launch_phase": {"type": "landrush"}, "name": "a.new"}`,
+		}, "application.created a.newA1-EX, application.updated a.newA1-EX, application.deleted a.newA1-EX"},
+	}
+}
+
+func casesOfStaff() []typeCase {
+	const key = `{"id": "%032d", "role": %[1]d, "algorithm": 15, "public_key": "%[2]sQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE="}`
+	return []typeCase{
+		{"an import of objects", []string{
+			`staff object_import {"objects": [{"kind": 4, "key": "reg-old", "registrar": {"name": "Old", "currency": "EUR", "tlds": ["example"]}}]}`,
+			`staff object_import {"objects": [{"kind": 3, "key": "c-one", "roid": "C1-OLD", "sponsor": "reg-a", "contact": {` + contactData + `}}]}`,
+			`staff object_import {"objects": [{"kind": 2, "key": "ns.host.test", "roid": "H1-OLD", "sponsor": "reg-a"}]}`,
+			`staff object_import {"objects": [{"kind": 1, "key": "a.example", "roid": "D1-OLD", "sponsor": "reg-a", "expires_at_ms": 4102444800000}]}`,
+		}, "registrar.imported reg-old, contact.imported c-one, host.imported ns.host.test, domain.imported a.example"},
+		{"an import of keys that changes the layout", []string{
+			putTLD(`"signing": {"denial": 1, "algorithm": 15}`),
+			`staff zone_key_import {"tld": "new", "keys": [` + fmt.Sprintf(key, registry.KeyKSK, "A") + `, ` + fmt.Sprintf(key, registry.KeyZSK, "B") + `]}`,
+		}, "tld.created new, tld.imported new"},
+		{"a TLD", []string{putTLD(`"add_grace_days": 1`), putTLD(`"add_grace_days": 2`), `staff tld_remove {"tld": "new"}`, "wait 1"},
+			"tld.created new, tld.updated new, tld.deleted new"},
+		{"a registrar", []string{putTLD(`"add_grace_days": 1`), newRegistrar, `staff registrar_update {"id": "reg-n", "name": "New"}`},
+			"registrar.created reg-n, registrar.updated reg-n"},
+		{"a payment", []string{`staff registrar_update {"id": "reg-a", "deposit_minor": 100}`}, "payment.booked 1"},
+		{"a maintenance", []string{
+			`staff maintenance_create {"roid": "M1", "item": {"systems": [{"name": "EPP", "impact": "full"}], "environment": "production", "start_ms": 4102444800000, "end_ms": 4102448400000}}`,
+			`staff maintenance_cancel {"id": "M1-REG"}`,
+		}, "maintenance.created M1-REG, maintenance.updated M1-REG"},
+		{"a case", []string{
+			create("reg-a", "a.example"), `staff case_open {"id": "one", "type": "court", "names": ["a.example"]}`, `staff case_act {"id": "one", "lock": true}`, `staff case_close {"id": "one"}`,
+		}, "case.opened one, case.updated one, case.closed one"},
+		{"a proposal", []string{
+			create("reg-a", "a.example"), `staff person_set {"name": "ann", "roles": [2, 5]}`, `staff approval_rules {"groups": [1, 2, 5, 6], "list_rows": 2, "money_minor": 100000}`,
+			`staff domain_server_update {"name": "a.example", "add_statuses": ["serverHold"]}`, `staff approval_decide {"number": 1, "approve": false}`,
+		}, "approval.requested 1, approval.decided 1"},
+	}
+}
+
+// run does the steps, compares the events, and returns the types that it has seen.
+func (c typeCase) run(t *testing.T) (types []string) {
+	w := newWorld(t)
+	for _, step := range c.steps {
+		var days time.Duration
+		if _, err := fmt.Sscanf(step, "wait %d", &days); err == nil {
+			w.Pass(days * day)
+		} else {
+			w.Must(step)
+		}
+	}
+	var want, kinds []string
+	for event := range strings.SplitSeq(c.want, ",") {
+		event = strings.TrimSpace(event)
+		kind, _, _ := strings.Cut(event, ".")
+		want, kinds = append(want, event), append(kinds, kind+".*")
+	}
+	got := w.seenBy(staff(), kinds...)
+	w.expect("staff", got, want...)
+	for _, e := range got {
+		if types = append(types, e.Type); e.IsImport != strings.HasSuffix(e.Type, ".imported") {
+			t.Errorf("%s is marked as an import: %v", e.Type, e.IsImport)
+		}
+	}
+	return types
+}
+
+// TestEveryTypeIsDerived takes the meaning of each type from docs/events.md.
+func TestEveryTypeIsDerived(t *testing.T) {
+	exceptions := map[string]string{
+		"invoice.issued": "it needs a closed month, and TestInvoicesAreEventsInTheOrderOfTheLog derives it",
+		"org.imported":   "the name was released, but no import brings organisations",
+	}
+	cases, ran := slices.Concat(casesOfObjects(), casesOfStaff()), 0
+	var derived []string
+	for _, c := range cases {
+		t.Run(c.name, func(t *testing.T) { derived, ran = append(derived, c.run(t)...), ran+1 })
+	}
+	if ran < len(cases) { // some were not chosen, or have failed
+		return
+	}
+	for _, name := range events.Types() {
+		if reason, isDerived := exceptions[name], slices.Contains(derived, name); !isDerived && reason == "" {
+			t.Errorf("no case derives %s", name)
+		} else if isDerived && reason != "" {
+			t.Errorf("a case derives %s, so it is no exception", name)
+		}
+	}
+	if err := events.CheckTypes(derived, events.Types()); err != nil {
+		t.Errorf("a derived type is not in Types: %v", err)
 	}
 }
 
