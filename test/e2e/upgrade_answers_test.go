@@ -61,13 +61,18 @@ type keptAnswers struct {
 	form string
 }
 
-// keepAnswers has the program of the release open each form of its data and answer the questions.
-func keepAnswers(t *testing.T, binary, release string, m *upgradeManifest) {
+func readQuestions(t *testing.T) []string {
 	t.Helper()
 	questions, err := os.ReadFile(questionsFile)
 	noError(t, err)
+	return scriptLines(string(questions))
+}
+
+// keepAnswers has the program of the release open each form of its data and answer the questions.
+func keepAnswers(t *testing.T, binary, release string, m *upgradeManifest) {
+	t.Helper()
 	var all []keptAnswer
-	for _, question := range scriptLines(string(questions)) {
+	for _, question := range readQuestions(t) {
 		all = append(all, keptAnswer{question, map[string]json.RawMessage{}})
 	}
 	for _, form := range m.forms() {
@@ -77,7 +82,7 @@ func keepAnswers(t *testing.T, binary, release string, m *upgradeManifest) {
 				if !r.has(kept.Question) {
 					continue
 				}
-				answer, err := json.Marshal(n.ask(kept.Question, m))
+				answer, err := json.Marshal(withoutMarked(t, kept.Question, n.ask(kept.Question, m)))
 				noError(t, err)
 				if string(answer) != string(kept.Answers[keptStopped]) {
 					kept.Answers[form] = answer
@@ -97,6 +102,8 @@ func keepAnswers(t *testing.T, binary, release string, m *upgradeManifest) {
 	keptFile(t, release, answersFile)
 }
 
+// readAnswers gives each question the marks that it has in questionsFile now. One that is no longer
+// there keeps those of the release.
 func readAnswers(t *testing.T, release, form string, m *upgradeManifest) keptAnswers {
 	t.Helper()
 	answers := keptAnswers{form: form}
@@ -105,9 +112,17 @@ func readAnswers(t *testing.T, release, form string, m *upgradeManifest) keptAns
 	}
 	lines, err := os.ReadFile(filepath.Join(release, answersFile))
 	noError(t, err)
+	present := map[string]string{}
+	for _, question := range readQuestions(t) {
+		command, _, _ := strings.Cut(question, " => ")
+		present[command] = question
+	}
 	for line := range bytes.Lines(lines) {
 		var kept keptAnswer
 		noError(t, json.Unmarshal(line, &kept))
+		if command, _, _ := strings.Cut(kept.Question, " => "); present[command] != "" {
+			kept.Question = present[command]
+		}
 		answers.all = append(answers.all, kept)
 	}
 	return answers
@@ -130,7 +145,7 @@ func (k keptAnswers) compare(t *testing.T, n *keptNode, m *upgradeManifest, r ro
 		if strings.HasPrefix(kept.Question, "TOKEN ") && strings.Contains(fmt.Sprint(got), "the token expired at") {
 			continue // a token lasts five years at most, and this says that it is still known
 		}
-		if lost := firstLoss("", want[0], got); lost != "" {
+		if lost := firstLoss("", withoutMarked(t, kept.Question, want[0]), withoutMarked(t, kept.Question, got)); lost != "" {
 			t.Errorf("%s, %s: %s", kept.Question, r, lost)
 		}
 	}
@@ -179,7 +194,7 @@ func withoutNodeUpdates(items []any) []any {
 // questions. No answer may have anything of an erased contact.
 func (n *keptNode) ask(question string, m *upgradeManifest) any {
 	n.t.Helper()
-	args, marks := splitLine(n.t, question)
+	args, _ := splitLine(n.t, question)
 	var text string
 	switch args[0] {
 	case "DNS":
@@ -212,15 +227,22 @@ func (n *keptNode) ask(question string, m *upgradeManifest) any {
 			documents = append(documents, strings.TrimSuffix(line, "\n"))
 		}
 	}
-	for mark := range strings.FieldsSeq(marks) {
-		if key, isLeftOut := strings.CutPrefix(mark, "-"); isLeftOut {
-			removeMember(documents, key)
-		}
-	}
 	if len(documents) == 0 {
 		n.t.Errorf("%s: no answer", question)
 	}
 	return documents
+}
+
+// withoutMarked removes from an answer the members that its question leaves out, and returns it.
+func withoutMarked(t *testing.T, question string, answer any) any {
+	t.Helper()
+	_, marks := splitLine(t, question)
+	for mark := range strings.FieldsSeq(marks) {
+		if key, isLeftOut := strings.CutPrefix(mark, "-"); isLeftOut {
+			removeMember(answer, key)
+		}
+	}
+	return answer
 }
 
 func removeMember(value any, key string) {
