@@ -83,6 +83,32 @@ func TestImportZoneWithLongNames(t *testing.T) {
 	}
 }
 
+// The hosts of one domain take 1.2 MB, so no request can bring it.
+func TestImportZoneSkipsAnOversizedDomain(t *testing.T) {
+	t.Parallel()
+	var zone strings.Builder
+	zone.WriteString("example. 900 IN SOA a.nic.example. hostmaster.nic.example. 7 1800 900 604800 300\n")
+	for _, name := range []string{"before", "later"} {
+		fmt.Fprintf(&zone, "%[1]s.example. 3600 IN NS ns1.provider.test.\n%[1]s.example. 3600 IN NS ns2.provider.test.\n", name)
+	}
+	long := strings.Repeat(strings.Repeat("x", 59)+".", 3)
+	for i := range 6000 {
+		fmt.Fprintf(&zone, "huge.example. 3600 IN NS ns%[1]d.%[2]shuge.example.\nns%[1]d.%[2]shuge.example. 3600 IN A 192.0.2.1\n", i, long)
+	}
+	c, file := devtest.Start(t, program(t), "--nodes", "1"), clitest.TempFile(t, "huge.zone", zone.String())
+	if r := c.CLI("import", "zone", file, "--registrar", "registrar-a"); r.Code != 1 || !strings.Contains(r.Stdout, "1 were refused") {
+		t.Errorf("exit status %d: %s%s", r.Code, r.Stdout, r.Stderr)
+	}
+	report, err := os.ReadFile(file + ".skipped")
+	noError(t, err)
+	if text := string(report); !strings.HasPrefix(text, "line 6\thuge.example\t") || !strings.Contains(text, "at most") || !strings.Contains(text, "6000") {
+		t.Errorf("the report lacks the line, the name or the rule: %s", text)
+	}
+	if names := c.MustCLI("domain", "list"); !strings.Contains(names, "before.example") || !strings.Contains(names, "later.example") || strings.Contains(names, "huge") {
+		t.Errorf("the domains:\n%s", names)
+	}
+}
+
 // TestStoryImportZone imports a zone, is killed on the way, goes on, and finds in the exported zone what was in the file.
 func TestStoryImportZone(t *testing.T) {
 	t.Parallel()

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
@@ -267,8 +269,12 @@ func callImport(ctx context.Context, client *cli.Client, request *clusterpb.Zone
 		if err == nil {
 			return nil, errors.New("the node returned the wrong number of results")
 		}
+		code := status.Code(err)
 		err = cli.UserError(err)
 		refused, isRefusal := errors.AsType[*registry.Error](err)
+		if code == codes.ResourceExhausted && !isRefusal { // gRPC's limit on a message; an overloaded node sends a refusal
+			return nil, fmt.Errorf("import: a call or its answer is too large: %w", err)
+		}
 		passing := !isRefusal || refused.Code == registry.CodeUnavailable || refused.Code == registry.CodeOutcomeUnknown || refused.Code == registry.CodeOverloaded
 		if !passing || ctx.Err() != nil || time.Since(began) > importPatience {
 			return nil, fmt.Errorf("import: %w (start it again to go on)", err)

@@ -51,15 +51,55 @@ func (r *importRun) run(ctx context.Context) error {
 	return nil
 }
 
-// nextRequest returns the request for as many of the first jobs as one call takes.
-func (r *importRun) nextRequest(jobs []importJob) *clusterpb.ZoneImportRequest {
-	request := &clusterpb.ZoneImportRequest{Reason: r.options.reason}
+// nextCommands returns the commands of as many of the first jobs as one call takes.
+func (r *importRun) nextCommands(jobs []importJob) (commands []*fsmpb.Command) {
 	for i, bytes := 0, 0; i < min(len(jobs), importBatch) && bytes < migration.CallBytes; i++ {
 		command := jobs[i].command(r.options)
-		request.Commands = append(request.Commands, command)
+		commands = append(commands, command)
 		bytes += proto.Size(command)
 	}
-	return request
+	return commands
+}
+
+// send makes one call and returns a result for each command. Oversized ones are refused here, since
+// they would fail the whole call.
+func (r *importRun) send(ctx context.Context, commands ...*fsmpb.Command) ([]*fsmpb.Result, error) {
+	results, request := make([]*fsmpb.Result, len(commands)), &clusterpb.ZoneImportRequest{Reason: r.options.reason}
+	for i, command := range commands {
+		if results[i] = refuseOversized(command, r.options.reason); results[i] == nil {
+			request.Commands = append(request.Commands, command)
+		}
+	}
+	response, err := callImport(ctx, r.client, request)
+	if err != nil {
+		return nil, err
+	}
+	answers := response.GetResults()
+	for i := range results {
+		if results[i] == nil {
+			results[i], answers = answers[0], answers[1:]
+		}
+	}
+	return results, nil
+}
+
+// refuseOversized returns the refusal that a node would give a domain which alone is more than a
+// call should bring, and nil for a command that can be sent. The rules of shape bound the size.
+func refuseOversized(command *fsmpb.Command, reason string) *fsmpb.Result {
+	if command.GetDomainImport() == nil || proto.Size(command) <= migration.CallBytes {
+		return nil
+	}
+	const standIn = "unused" // for the ROIDs, which the node chooses
+	domain := proto.CloneOf(command.GetDomainImport())
+	domain.Roid = standIn
+	for _, host := range domain.GetHosts() {
+		host.Roid = standIn
+	}
+	refused, isRefused := errors.AsType[*registry.Error](fsm.Validate(&fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DomainImport{DomainImport: domain}}))
+	if !isRefused {
+		return nil
+	}
+	return &fsmpb.Result{Code: uint32(refused.Code), Errors: []*fsmpb.FieldError{{Field: refused.Field, Value: refused.Value, Reason: refused.Reason}}}
 }
 
 // round does some jobs and waits for all of them, so that what is done is always the beginning of the list.
@@ -68,13 +108,11 @@ func (r *importRun) round(ctx context.Context, jobs []importJob) error {
 	group, calls := errgroup.WithContext(ctx)
 	group.SetLimit(importCalls)
 	for from := 0; from < len(jobs); {
-		request, answers := r.nextRequest(jobs[from:]), results[from:]
-		from += len(request.Commands)
+		commands, places := r.nextCommands(jobs[from:]), results[from:]
+		from += len(commands)
 		group.Go(func() error {
-			response, err := callImport(calls, r.client, request)
-			if err == nil {
-				copy(answers, response.GetResults())
-			}
+			answers, err := r.send(calls, commands...)
+			copy(places, answers)
 			return err
 		})
 	}
@@ -112,11 +150,11 @@ func (r *importRun) settle(ctx context.Context, job *importJob, result *fsmpb.Re
 		default:
 			return result, nil
 		}
-		response, err := callImport(ctx, r.client, &clusterpb.ZoneImportRequest{Reason: r.options.reason, Commands: []*fsmpb.Command{job.command(r.options)}})
+		answers, err := r.send(ctx, job.command(r.options))
 		if err != nil {
 			return nil, err
 		}
-		result = response.GetResults()[0]
+		result = answers[0]
 	}
 	return result, nil
 }
