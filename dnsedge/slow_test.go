@@ -220,10 +220,20 @@ func TestSlowPathEndsWithConnection(t *testing.T) {
 	}
 }
 
+// untimedHandler holds its queries beyond slowTimeout, until the test ends.
+type untimedHandler struct {
+	*chaosHandler
+	t *testing.T
+}
+
+func (h untimedHandler) serve(_ context.Context, q *slowQuery, send func([]byte) error) bool {
+	return h.chaosHandler.serve(h.t.Context(), q, send)
+}
+
 // A slow path that is full loses its own queries and no others.
 func TestSlowPathSheds(t *testing.T) {
 	h := &chaosHandler{gate: make(chan struct{})}
-	s := serveSlow(t, h, "127.0.0.1:0")
+	s := serveSlow(t, untimedHandler{chaosHandler: h, t: t}, "127.0.0.1:0")
 	conn, err := dns.DialTimeout("udp", s.Addrs()[0].String(), testDeadline)
 	if err != nil {
 		t.Fatal(err)

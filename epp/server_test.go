@@ -190,6 +190,10 @@ func (c *client) read() []byte {
 
 func (c *client) send(frame []byte) {
 	c.t.Helper()
+	// The time is for this frame and its answer, however long the test has taken so far.
+	if err := c.conn.SetDeadline(time.Now().Add(testPatience)); err != nil {
+		c.t.Fatal(err)
+	}
 	if err := eppxml.WriteFrame(c.conn, frame); err != nil {
 		c.t.Fatalf("send a frame: %v", err)
 	}
