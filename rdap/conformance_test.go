@@ -3,8 +3,10 @@ package rdap_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"net"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -75,6 +77,7 @@ func checkWithTool(t *testing.T, url, tool string, args ...string) {
 				Address   string `json:"socket_addr"`
 				Outcome   string
 				Summaries []finding
+				Response  struct{ RDAP struct{ Status []string } } `json:"response_data"`
 			} `json:"test_runs"`
 		} `json:"Http"`
 	}
@@ -89,7 +92,7 @@ func checkWithTool(t *testing.T, url, tool string, args ...string) {
 			t.Errorf("%s from %s with %v: %s", url, run.Address, run.Features, run.Outcome)
 		}
 		for _, f := range run.Summaries {
-			if f.isMistaken() {
+			if f.isMistaken(run.Response.RDAP.Status) {
 				continue
 			}
 			t.Errorf("%s from %s with %v: %04d at %s: %s", url, run.Address, run.Features, f.Code, f.Structure, f.Message)
@@ -102,10 +105,12 @@ type finding struct {
 	Structure, Message string
 }
 
-// isMistaken says whether the tool is wrong, as up to version 1.0.1: it takes the registrar within an answer about a contact
-// for a whole answer, which alone holds rdapConformance (RFC 9083 section 4.1).
-func (f *finding) isMistaken() bool {
-	return f.Code == 100 && strings.HasPrefix(f.Structure, "[ROOT]/entity/entity/")
+// isMistaken reports whether the tool is wrong about an object with these statuses. It takes the registrar within an answer about a
+// contact for a whole answer, which alone holds rdapConformance (RFC 9083 section 4.1). And its list of statuses misspells
+// "transfer period" (RFC 8056 section 2) as "transfer hold".
+func (f *finding) isMistaken(statuses []string) bool {
+	return f.Code == 100 && strings.HasPrefix(f.Structure, "[ROOT]/entity/entity/") ||
+		f.Code == 701 && f.Structure == fmt.Sprintf("[ROOT]/domain/status/[%d]", slices.Index(statuses, "transfer period"))
 }
 
 // startResolver gives every name the addresses of this machine, over UDP.
