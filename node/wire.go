@@ -20,6 +20,7 @@ import (
 	"cadastre/cluster/gossip"
 	"cadastre/cluster/health"
 	"cadastre/cluster/identity"
+	"cadastre/cluster/turns"
 	"cadastre/console"
 	"cadastre/console/portal"
 	"cadastre/dnsedge"
@@ -112,6 +113,8 @@ type node struct {
 	certificates []*certificateFiles
 	// backups is nil unless the node saves some by itself.
 	backups *backups
+	// turns orders the heavy local work of the voters.
+	turns turns.Queue
 	// rehearsals run on copies of the state.
 	rehearsals rehearsals
 	// ledger has the sums that the console and the Admin service share.
@@ -214,6 +217,7 @@ func (n *node) openAll(ctx context.Context) error {
 	}
 	n.peers = cluster.NewPeers(n.creds, cluster.StateAddresses(n.store, hints))
 	n.peers.HeardAt = func(id string) string { return n.heard(id).GRPCAddress }
+	n.turns = turns.Queue{Node: n.cfg.NodeID, Ask: n.askForClaims, Log: n.logger.With("part", "turns")}
 	if _, err := cluster.ApplyTrust(n.store, n.creds, 0); err != nil {
 		return err
 	}
