@@ -34,6 +34,8 @@ const (
 
 	rehearsalCopyDir = "rehearsal-copy"
 	weeklyFile       = "rehearsal.json"
+
+	waitingStep = "waiting for other heavy work in the cluster"
 )
 
 // RehearsalConfig is about the rehearsals that a node runs by itself.
@@ -157,14 +159,10 @@ func (n *node) rehearse(ctx context.Context, job *rehearsal.Job) (report *calend
 		}
 		stop(errors.New("the node's disk is short of space"))
 	}()
-	program, err := os.Executable()
-	if err = errors.Join(err, makeDataDir(job.Dir)); err == nil {
-		err = n.store.Checkpoint(filepath.Join(job.Dir, seed.StateFolder))
-	}
-	if err == nil {
-		report, err = rehearsal.RunInProcess(ctx, job, program, "rehearse", "--worker")
-	}
-	err = errors.Join(err, evenwrite.RemoveAll(job.Dir))
+	err = n.turns.DoGivingWay(ctx, "rehearsal", func(ctx context.Context) (err error) {
+		report, err = n.rehearseOnCopy(ctx, job)
+		return err
+	})
 	r.update(func() {
 		r.latest.IsRunning, r.stop = false, nil
 		if err != nil {
@@ -178,6 +176,20 @@ func (n *node) rehearse(ctx context.Context, job *rehearsal.Job) (report *calend
 	return report, err
 }
 
+// rehearseOnCopy makes the checkpoint, runs the job on it and removes it.
+func (n *node) rehearseOnCopy(ctx context.Context, job *rehearsal.Job) (report *calendar.Report, err error) {
+	job.Progress(rehearsal.Progress{Step: "copying the state", Total: 1})
+	defer job.Progress(rehearsal.Progress{Step: waitingStep, Total: 1}) // shown if it has given way
+	program, err := os.Executable()
+	if err = errors.Join(err, makeDataDir(job.Dir)); err == nil {
+		err = n.store.Checkpoint(filepath.Join(job.Dir, seed.StateFolder))
+	}
+	if err == nil {
+		report, err = rehearsal.RunInProcess(ctx, job, program, "rehearse", "--worker")
+	}
+	return report, errors.Join(err, evenwrite.RemoveAll(job.Dir))
+}
+
 func (r *rehearsals) update(change func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -188,7 +200,7 @@ func (r *rehearsals) update(change func()) {
 func (r *rehearsals) begin(by string, order *rehearsal.Job) (isFree bool) {
 	r.update(func() {
 		if isFree = !r.latest.IsRunning; isFree {
-			r.latest, r.ordered = console.Rehearsal{IsRunning: true, By: by, StartedAt: time.Now(), Step: "copying the state"}, order
+			r.latest, r.ordered = console.Rehearsal{IsRunning: true, By: by, StartedAt: time.Now(), Step: waitingStep}, order
 		}
 	})
 	return isFree

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/internal/pause"
+	"cadastre/raftnode"
 	"cadastre/store"
 )
 
@@ -15,6 +16,8 @@ const (
 	scrubCheckInterval = 2 * time.Second
 	// scrubRetry is the wait after a scrub that failed.
 	scrubRetry = 10 * time.Minute
+	// scrubLogRetry keeps a node from taking one turn after another while a joining node holds its log.
+	scrubLogRetry = 20 * time.Second
 )
 
 // scrubStore removes erased data from the files of the database, whenever that is due.
@@ -24,11 +27,11 @@ func (n *node) scrubStore(ctx context.Context) error {
 		if n.raft.Disk().IsLow {
 			continue // merges need room; if this lasts, the scrub is reported as overdue
 		}
-		began := time.Now()
-		switch isDone, err := n.store.Scrub(ctx); {
-		case isDone:
-			n.logger.Info("erased data has left the files of the database", "took", time.Since(began).Round(time.Millisecond))
-		case err != nil && !errors.Is(err, context.Canceled):
+		need, _, err := n.scrubNeeds()
+		if err == nil && need.IsDue {
+			err = n.inTurn(ctx, "scrub of the database", n.scrubStoreNow)
+		}
+		if err != nil && !errors.Is(err, context.Canceled) {
 			n.logger.Warn("erased data could not be removed from the files of the database", "error", err, "again_in", scrubRetry)
 			wait = scrubRetry
 		}
@@ -36,15 +39,34 @@ func (n *node) scrubStore(ctx context.Context) error {
 	return nil
 }
 
+func (n *node) scrubStoreNow(ctx context.Context) error {
+	began := time.Now()
+	isDone, err := n.store.Scrub(ctx, func() (uint64, error) { return n.spareBytes(n.cfg.storeDir()) })
+	if isDone {
+		n.logger.Info("erased data has left the files of the database", "took", time.Since(began).Round(time.Millisecond))
+	}
+	return err
+}
+
+// spareBytes measures the free space of the directory that is above the node's low-water mark.
+func (n *node) spareBytes(dir string) (uint64, error) {
+	free, err := raftnode.FreeBytes(dir)
+	return free - min(free, n.raft.Disk().LowWaterBytes), err
+}
+
 // scrubLog removes the entries that brought erased data from the files of the log.
 func (n *node) scrubLog(ctx context.Context) error {
 	var sealed uint64 // the files up to this entry were complete at the last look
-	for pause.For(ctx, scrubCheckInterval) == nil {
+	for wait := scrubCheckInterval; pause.For(ctx, wait) == nil; {
+		wait = scrubCheckInterval
 		_, need, err := n.scrubNeeds()
 		switch {
 		case err != nil || need.Through == 0:
 		case need.IsDue && need.Through == sealed:
-			err = n.raft.ScrubLog(need.Through)
+			err = n.inTurn(ctx, "scrub of the log", func(context.Context) error { return n.raft.ScrubLog(need.Through) })
+			if n.raft.OldestStoredEntry() <= need.Through {
+				wait = scrubLogRetry
+			}
 		case n.raft.SealLog(need.Through):
 			sealed = need.Through
 		}

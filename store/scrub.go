@@ -86,8 +86,9 @@ func (tx *ReadTx) Scrubbed() uint64 {
 
 // Scrub writes all files anew if that is due, so that nothing is left in them of removed rows, and
 // reports whether it did. Entries are applied meanwhile. It ends early when ctx does or the state is
-// replaced, and then has to be repeated.
-func (s *Store) Scrub(ctx context.Context) (isDone bool, err error) {
+// replaced, and then has to be repeated. It also ends before a slice that needs more space than
+// spareBytes returns: while a checkpoint holds the old files, merging them frees nothing.
+func (s *Store) Scrub(ctx context.Context, spareBytes func() (uint64, error)) (isDone bool, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer s.long.add(cancel)()
@@ -103,7 +104,8 @@ func (s *Store) Scrub(ctx context.Context) (isDone bool, err error) {
 	}
 	s.isScrubbing.Store(true)
 	defer s.isScrubbing.Store(false)
-	for _, step := range []func(context.Context) error{s.awaitOlderViews, s.rewriteTables, s.replaceLogs} {
+	rewrite := func(ctx context.Context) error { return s.rewriteTables(ctx, spareBytes) }
+	for _, step := range []func(context.Context) error{s.awaitOlderViews, rewrite, s.replaceLogs} {
 		if err := step(ctx); err != nil {
 			return false, fmt.Errorf("scrub the database's files: %w", err)
 		}
@@ -145,7 +147,7 @@ func (s *Store) awaitOlderViews(ctx context.Context) error {
 }
 
 // rewriteTables returns when all table files that were there at its beginning are deleted.
-func (s *Store) rewriteTables(ctx context.Context) error {
+func (s *Store) rewriteTables(ctx context.Context, spareBytes func() (uint64, error)) error {
 	if err := pebbleDB(s.db).Flush(); err != nil {
 		return err
 	}
@@ -162,7 +164,7 @@ func (s *Store) rewriteTables(ctx context.Context) error {
 		if round == maxScrubRounds {
 			return fmt.Errorf("%d files were not rewritten", len(old))
 		}
-		if err := s.mergeAll(ctx, old); err != nil {
+		if err := s.mergeAll(ctx, old, spareBytes); err != nil {
 			return err
 		}
 		if old, err = s.tableFiles(); err != nil {
@@ -182,9 +184,12 @@ func (s *Store) tableFiles() ([]pebble.SSTableInfo, error) {
 }
 
 // mergeAll merges all keys, a slice at a time, and rests after each as long as it took.
-func (s *Store) mergeAll(ctx context.Context, files []pebble.SSTableInfo) error {
+func (s *Store) mergeAll(ctx context.Context, files []pebble.SSTableInfo, spareBytes func() (uint64, error)) error {
 	bounds := append(sliceBounds(files), (lastTable + 2).key())
 	for i := 1; i < len(bounds); i++ {
+		if err := s.checkRoom(bounds[i-1], bounds[i], spareBytes); err != nil {
+			return err
+		}
 		began := time.Now()
 		if _, err := s.touch(bounds[i-1], bounds[i]); err != nil {
 			return err
@@ -197,6 +202,20 @@ func (s *Store) mergeAll(ctx context.Context, files []pebble.SSTableInfo) error 
 		}
 	}
 	return nil
+}
+
+// checkRoom returns an error unless a second copy of the keys between the two fits on the disk.
+func (s *Store) checkRoom(from, to key, spareBytes func() (uint64, error)) error {
+	needed, err := pebbleDB(s.db).EstimateDiskUsage(from, to)
+	if err != nil {
+		return err
+	}
+	spare, err := spareBytes()
+	if err == nil && spare < needed {
+		return fmt.Errorf("the next step needs %d MiB, and %s has %d MiB to spare: free some space, or wait for a backup or a join to end",
+			needed>>20+1, s.baseDir, spare>>20)
+	}
+	return err
 }
 
 // largeTables are those that can exceed a slice and whose keys hold nothing that is ever erased.

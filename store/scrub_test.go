@@ -3,6 +3,7 @@ package store_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -50,16 +51,21 @@ func TestScrubLeavesNothingInFiles(t *testing.T) {
 		write(t, st, index, func(tx *store.Tx) { tx.SetNow(now().AddDate(0, 0, days)) })
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
-		if isDone, err := st.Scrub(ctx); err != nil || isDone != want {
+		if isDone, err := st.Scrub(ctx, func() (uint64, error) { return 1 << 30, nil }); err != nil || isDone != want {
 			t.Fatalf("a scrub after %d days: %t, %v", days, isDone, err)
 		}
 	}
 	scrubAfter(4, 4, false)
 	requireInFiles(t, dir, marker, true)
-	scrubAfter(5, 5, true)
+	write(t, st, 5, func(tx *store.Tx) { tx.SetNow(now().AddDate(0, 0, 5)) })
+	isDone, err := st.Scrub(t.Context(), func() (uint64, error) { return 1000, nil })
+	if isDone || err == nil || !strings.Contains(err.Error(), "free some space") {
+		t.Fatalf("a scrub of 2000 contacts with 1000 bytes to spare: %t, %v", isDone, err)
+	}
+	scrubAfter(6, 5, true)
 	requireInFiles(t, dir, marker, false)
 	requireInFiles(t, dir, "someone 1999", true)
-	scrubAfter(6, 30, false)
+	scrubAfter(7, 30, false)
 	if err := st.Close(); err != nil {
 		t.Fatal(err)
 	}
