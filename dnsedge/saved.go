@@ -29,6 +29,8 @@ type SaveConfig struct {
 	Mark func(tld string, serial uint32) (string, error)
 	// HasRoom reports whether a file of that size may be written.
 	HasRoom func(bytes uint64) bool
+	// InTurn calls fn when the node may do heavy work. The files of all nodes get stale at the same time.
+	InTurn func(ctx context.Context, what string, fn func(context.Context) error) error
 }
 
 const (
@@ -181,7 +183,8 @@ func (s *saver) look(ctx context.Context) (err error) {
 		return err
 	}
 	for _, tld := range due {
-		if failed := s.write(ctx, tld); failed != nil && !errors.Is(failed, errZoneMovedOn) {
+		failed := s.InTurn(ctx, "copy of zone "+tld, func(ctx context.Context) error { return s.write(ctx, tld) })
+		if failed != nil && !errors.Is(failed, errZoneMovedOn) {
 			err = errors.Join(err, fmt.Errorf("save zone %s: %w", tld, failed))
 		}
 	}

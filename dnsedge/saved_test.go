@@ -116,6 +116,7 @@ type saving struct {
 func newSaving(t *testing.T) *saving {
 	s := &saving{transferZone: newTransferZone(), t: t, history: "first"}
 	s.cfg = SaveConfig{Dir: filepath.Join(t.TempDir(), "zones"), HasRoom: func(uint64) bool { return !s.isFull },
+		InTurn: func(ctx context.Context, _ string, fn func(context.Context) error) error { return fn(ctx) },
 		Mark: func(_ string, serial uint32) (string, error) {
 			if s.history == "" || serial > s.serial {
 				return "", nil

@@ -11,7 +11,6 @@ import (
 	"cadastre/escrow"
 	"cadastre/escrow/courier"
 	"cadastre/escrow/sealed"
-	"cadastre/raftnode"
 )
 
 // escrowServices returns the description of the EPP server for deposits.
@@ -33,10 +32,7 @@ func (n *node) packer() *courier.Packer {
 	dir := filepath.Join(cmp.Or(n.cfg.Escrow.Dir, n.cfg.DataDir), "deposits-of-"+n.cfg.NodeID) // its own, since it is emptied
 	return &courier.Packer{
 		Store: n.store, Services: escrowServices(), Dir: dir, PGPKeyFile: n.cfg.Escrow.PGPKeyFile,
-		FreeBytes: func() (uint64, error) {
-			free, err := raftnode.FreeBytes(dir)
-			return free - min(free, n.raft.Disk().LowWaterBytes), err
-		},
+		FreeBytes: func() (uint64, error) { return n.spareBytes(dir) },
 	}
 }
 
@@ -48,7 +44,7 @@ func (n *node) startCourier(s *stage) {
 	}
 	c := &courier.Courier{
 		Packer: *packer, NodeID: n.cfg.NodeID, Cluster: n.forwarder, SSHKeyFile: n.cfg.Escrow.SSHKeyFile, ICANN: n.cfg.Escrow.icann(),
-		Log: n.logger.With("part", "escrow"),
+		Log: n.logger.With("part", "escrow"), InTurn: n.inTurn,
 	}
 	if err := cmp.Or(os.RemoveAll(packer.Dir), n.cfg.Escrow.checkKeys()); err != nil { // no reason to keep names from resolving
 		c.Log.Error("this node will fail to send deposits", "error", err)

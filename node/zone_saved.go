@@ -24,8 +24,9 @@ func (n *node) saveConfig(source *zoneSource) *dnsedge.SaveConfig {
 		return nil
 	}
 	return &dnsedge.SaveConfig{
-		Dir:  n.cfg.savedZonesDir(),
-		Mark: func(tld string, serial uint32) (string, error) { return source.mark(build, tld, serial) },
+		Dir:    n.cfg.savedZonesDir(),
+		Mark:   func(tld string, serial uint32) (string, error) { return source.mark(build, tld, serial) },
+		InTurn: n.inTurn,
 		HasRoom: func(bytes uint64) bool {
 			disk := n.raft.Disk()
 			return disk.FreeBytes > bytes+2*disk.LowWaterBytes

@@ -35,6 +35,8 @@ const (
 	othersFirst = 6 * time.Second
 	// stallTimeout is how long an upload may make no progress.
 	stallTimeout = time.Minute
+	// turnTime is how long a node begins further deposits in one turn, so that small ones share it.
+	turnTime = time.Minute
 )
 
 // Cluster is the log, from any node.
@@ -57,6 +59,8 @@ type Courier struct {
 	// Stall is how long an upload may make no progress; 0 means stallTimeout.
 	Stall time.Duration
 	Log   *slog.Logger
+	// InTurn calls fn when the node may do heavy work. Only Run needs it.
+	InTurn func(ctx context.Context, what string, fn func(context.Context) error) error
 
 	memory escrow.Memory
 }
@@ -64,18 +68,36 @@ type Courier struct {
 // Run sends deposits until ctx ends.
 func (c *Courier) Run(ctx context.Context) {
 	for pause.For(ctx, pollInterval) == nil {
+		if c.due() == nil {
+			continue
+		}
+		if err := c.InTurn(ctx, "escrow deposits", c.sendDue); err != nil && ctx.Err() == nil {
+			c.Log.Warn("deposits could not get their turn", "error", err)
+		}
+	}
+}
+
+// sendDue makes attempts until none is due, or for turnTime.
+func (c *Courier) sendDue(ctx context.Context) (err error) {
+	for began := time.Now(); err == nil && time.Since(began) < turnTime && c.due() != nil; err = pause.For(ctx, pollInterval) {
 		c.SendNext(ctx)
 	}
+	return err
+}
+
+// due returns the deposit that this node should try now, or nil.
+func (c *Courier) due() (next *registry.Deposit) {
+	_ = c.Store.View(func(tx *store.ReadTx) error { // it fails while the state is replaced
+		next = c.next(tx)
+		return nil
+	})
+	return next
 }
 
 // SendNext makes one attempt at the deposit whose turn it is, if there is one.
 func (c *Courier) SendNext(ctx context.Context) {
-	var next *registry.Deposit
-	err := c.Store.View(func(tx *store.ReadTx) error {
-		next = c.next(tx)
-		return nil
-	})
-	if err != nil || next == nil { // the state is being replaced
+	next := c.due()
+	if next == nil {
 		return
 	}
 	a := &attempt{Courier: c, key: next.DepositKey, log: c.Log.With("tld", string(next.TLD), "date", next.Day.Format(time.DateOnly), "to", next.To)}
