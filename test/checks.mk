@@ -118,7 +118,7 @@ tidy-check: ## Check that go.mod and go.sum are tidy.
 
 # The parts of check-all. Each is also a target.
 PARTS := race race-stories test-escrow test-migration test-night package-test test-container dns-diff simulation model fuzz-short fuzz-responder \
-  zone-years work test-api test-rdap zonemaster soak-kill soak-faults soak-planet
+  zone-years work test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The sizes with which check-all runs the parts that would take hours. For other sizes, run a part as a target.
 SHORT_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
   API_EXAMPLES=10 SOAK_TIME=45s STORY='APIOnThreeNodes|IncrementalBackup|NodeRebuild|OpenID|MailAfterARestore|RealChildren'
@@ -246,6 +246,11 @@ soak-kill: build ## Kills and power cuts of random nodes under full load, SOAK_T
 .PHONY: soak-faults
 soak-faults: build ## All faults of processes, networks and disks at random under load, SOAK_TIME long; needs root on Linux.
 	nice -n 10 $(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) $(ARGS)
+
+.PHONY: soak-slow
+soak-slow: build ## Slow syncs and slow nodes with a backlog, on one node and on all: each once, then until SOAK_TIME; needs root on Linux.
+	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -pace 200ms \
+	  -faults slow-syncs,slow-syncs-everywhere,slow-and-behind,slow-and-behind-everywhere $(ARGS)
 
 .PHONY: soak-planet
 soak-planet: build ## Both soaks on nodes across the planet that lose 1 % of their packets, SOAK_TIME each; needs root on Linux.

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/internal/devcluster"
 	"cadastre/internal/durable"
 	"cadastre/internal/pause"
 	"cadastre/test/bench/load"
@@ -96,7 +97,7 @@ func pausedFollower(t *testing.T, c *Cluster, r *load.Registrar) {
 }
 
 // hungDisk freezes the file system under the leader. It goes on sending heartbeats, so that
-// only its own watchdog can make way for another.
+// only its own watchdog can make way for another. It must keep answering DNS, and rejoin without a restart.
 func hungDisk(t *testing.T, c *Cluster, r *load.Registrar) {
 	old, err := c.Leader(t.Context(), settleTimeout, "")
 	must(t, err)
@@ -110,14 +111,17 @@ func hungDisk(t *testing.T, c *Cluster, r *load.Registrar) {
 	if took > 30*time.Second {
 		t.Errorf("it took %s", took)
 	}
+	node, err := c.Info().Node(old)
+	must(t, err)
+	must(t, resolve([]devcluster.Node{node}, "never.example", false))
+	if !strings.Contains(c.PresentLog(old), "the disk hangs") {
+		t.Errorf("the log of %s does not say that its disk hangs", old)
+	}
 	must(t, c.Thaw(old))
-	must(t, c.AwaitEnd(old, settleTimeout))
-	requireOneLine(t, c, old, "the disk hangs")
-	must(t, c.StartNode(old))
 	must(t, c.WaitReady(t.Context(), old))
 }
 
-// failingDisk has the writes of the leader fail. The process must end at the first of them;
+// failingDisk has the writes of the leader fail. The process must end, since others serve DNS;
 // what the disk holds is worth nothing any more, so that the node is rebuilt.
 func failingDisk(t *testing.T, c *Cluster, r *load.Registrar) {
 	old, err := c.Leader(t.Context(), settleTimeout, "")
@@ -129,7 +133,7 @@ func failingDisk(t *testing.T, c *Cluster, r *load.Registrar) {
 	must(t, err)
 	more(t, r, 10, settleTimeout)
 	t.Logf("the disk of %s failed, %s leads; ten more registrations %s later", old, next, time.Since(began).Round(10*time.Millisecond))
-	requireOneLine(t, c, old, "")
+	requireOneLine(t, c, old)
 	must(t, c.Rebuild(t.Context(), old, next))
 	must(t, c.WaitReady(t.Context(), old))
 	must(t, c.waitVotes(t.Context()))
@@ -137,7 +141,7 @@ func failingDisk(t *testing.T, c *Cluster, r *load.Registrar) {
 }
 
 // requireOneLine sees that the node has said once why it ended since it was started.
-func requireOneLine(t *testing.T, c *Cluster, id, cause string) {
+func requireOneLine(t *testing.T, c *Cluster, id string) {
 	t.Helper()
 	var found []string
 	for _, line := range strings.Split(c.PresentLog(id), "\n") {
@@ -145,7 +149,7 @@ func requireOneLine(t *testing.T, c *Cluster, id, cause string) {
 			found = append(found, line)
 		}
 	}
-	if len(found) != 1 || !strings.Contains(found[0], "node "+id+" cannot go on: ") || !strings.Contains(found[0], cause) {
+	if len(found) != 1 || !strings.Contains(found[0], "node "+id+" cannot go on: ") {
 		log := c.PresentLog(id)
 		t.Errorf("node %s says why it ended in %d lines: %q; its log ends with %s", id, len(found), found, log[max(0, len(log)-4000):])
 		return

@@ -4,7 +4,7 @@
 // file system of its own, which can be frozen, run out of blocks or lose power. A careful
 // registrar works meanwhile, and what it was promised is checked in the end, as is that the
 // answers of all nodes are linearizable. It needs Linux, root and the programs ip, nsenter and, for disks,
-// mkfs.ext4, mount and fsfreeze; Start says what is missing with ErrNoMeans.
+// mkfs.ext4, mount, fsfreeze and strace; Start says what is missing with ErrNoMeans.
 //
 // Start with cluster_linux.go.
 package faults

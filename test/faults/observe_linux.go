@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"strconv"
 	"strings"
@@ -34,6 +35,22 @@ func (c *Cluster) fetch(ctx context.Context, id, path string) (status int, body 
 	defer func() { _ = response.Body.Close() }() // read below
 	content, err := io.ReadAll(response.Body)
 	return response.StatusCode, string(content), err
+}
+
+// whois returns what the node's own state has on the name, however far behind that is.
+func (c *Cluster) whois(ctx context.Context, id, name string) (string, error) {
+	node, err := c.info.Node(id)
+	if err != nil {
+		return "", err
+	}
+	conn, err := (&net.Dialer{Timeout: scrapeTimeout}).DialContext(ctx, "tcp", node.WHOIS)
+	if err != nil {
+		return "", err
+	}
+	deadlineErr := conn.SetDeadline(time.Now().Add(scrapeTimeout))
+	_, writeErr := io.WriteString(conn, name+"\r\n")
+	answer, readErr := io.ReadAll(conn)
+	return string(answer), errors.Join(deadlineErr, writeErr, readErr, conn.Close())
 }
 
 // Metric returns a metric without labels of the node.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"slices"
 	"sort"
 	"strings"
 	"sync"
@@ -23,6 +24,8 @@ const (
 	endTimeout = 90 * time.Second
 	// powerCutEvery is in how many rounds every node loses power at once, on average.
 	powerCutEvery = 12
+	// slowFaultEvery is the same for each of the slow faults, which together get about half of the time.
+	slowFaultEvery = 60
 	// minHistoryPace leaves most of the processor to the creates.
 	minHistoryPace = 30 * time.Millisecond
 )
@@ -34,8 +37,9 @@ type Soak struct {
 	Duration time.Duration
 	Seed     uint64
 	Out      io.Writer
-	// OnlyKills leaves out all faults but kills and power cuts.
-	OnlyKills bool
+	// Faults limits the soak to some of FaultNames. Each of them comes once in this order, whatever the
+	// duration, and then at random. If it is empty, all come at random.
+	Faults []string
 	// Pace is the pause between two commands of a session.
 	Pace time.Duration
 	// UpgradeTo is a program that replaces that of one node after the other; "": none.
@@ -46,6 +50,7 @@ type Soak struct {
 	counts    map[string]int
 	hurt      map[string]bool // nodes that the present round has chosen
 	slowest   time.Duration   // from the end of the faults to a working cluster
+	waves     int             // how many were imported
 }
 
 // fault begins and returns what ends it, which is called after a while.
@@ -61,14 +66,9 @@ type fault struct {
 func (s *Soak) faults() []fault {
 	c := s.Cluster
 	heal := func(context.Context) error { return c.Heal() }
-	kill := fault{"kill", s.kill, 2 * time.Second, 0}
-	powerCut := fault{"power cut", s.cutPower, 2 * time.Second, 0}
-	if s.OnlyKills {
-		return []fault{kill, powerCut}
-	}
 	return []fault{
-		kill,
-		powerCut,
+		{"kill", s.kill, 2 * time.Second, 0},
+		{"power cut", s.cutPower, 2 * time.Second, 0},
 		{"power cut before a sync", s.cutPowerBeforeSync, 2 * time.Second, 0},
 		{"handover away from", s.handOver, time.Second, 0},
 		{"pause", s.stop, 6 * time.Second, 0},
@@ -86,7 +86,7 @@ func (s *Soak) faults() []fault {
 		}, 5 * time.Second, 0},
 		{"flapping link", s.flap, time.Second, 0},
 		{"disk hangs for a moment", s.freezeBriefly, 4 * time.Second, 0},
-		{"disk hangs", s.freezeForGood, time.Second, 1},
+		{"disk hangs", s.freezeUntilNoticed, time.Second, 1},
 		{"disk fails", s.breakDisk, time.Second, 1},
 	}
 }
@@ -101,6 +101,9 @@ func (s *Soak) eachOther(id string, do func(other string) error) error {
 
 // Run does the soak; an error is a broken promise or a cluster that is stuck.
 func (s *Soak) Run(ctx context.Context) error {
+	if err := s.CheckFaults(); err != nil {
+		return err
+	}
 	s.random, s.counts = rand.New(rand.NewPCG(s.Seed, 3)), make(map[string]int)
 	if err := load.MakeHost(ctx, s.Cluster.Info()); err != nil {
 		return err
@@ -108,6 +111,7 @@ func (s *Soak) Run(ctx context.Context) error {
 	s.registrar = load.NewRegistrar(s.Cluster.Info())
 	s.registrar.Host = load.HostName
 	s.registrar.Pace = s.Pace
+	s.registrar.LongestOutage = maxSyncDelay + slowAfterSync
 	history, stopHistory := recordHistory(s.registrar, s.Cluster.Info(), max(s.Pace, minHistoryPace))
 	working, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var workers sync.WaitGroup
@@ -155,7 +159,7 @@ func (s *Soak) summary() string {
 
 func (s *Soak) rounds(ctx context.Context) error {
 	began, nodes, upgraded := time.Now(), s.Cluster.Info().Nodes, 0
-	for round := 1; time.Since(began) < s.Duration || s.UpgradeTo != "" && upgraded < len(nodes); round++ {
+	for round := 1; round <= len(s.Faults) || time.Since(began) < s.Duration || s.UpgradeTo != "" && upgraded < len(nodes); round++ {
 		// Each mix of programs gets the same share of the time, and at least one round.
 		if s.UpgradeTo != "" && upgraded < len(nodes) && time.Since(began) >= s.Duration*time.Duration(upgraded)/time.Duration(len(nodes)) {
 			if err := s.upgrade(ctx, nodes[upgraded].ID); err != nil {
@@ -188,12 +192,12 @@ func (s *Soak) round(ctx context.Context, round int) error {
 	s.hurt = make(map[string]bool)
 	var names []string
 	var err error
-	if s.random.IntN(powerCutEvery) == 0 {
-		names = []string{"power cut everywhere"}
-		s.counts[names[0]]++
-		err = s.cutAllPower()
+	if sole, mixed := s.choose(round); sole != nil {
+		names = []string{sole.name}
+		s.counts[sole.name]++
+		err = sole.play(ctx)
 	} else {
-		names, err = s.mix(ctx)
+		names, err = s.mix(ctx, mixed)
 	}
 	if err != nil {
 		return fmt.Errorf("%q: %w", names, err)
@@ -208,15 +212,13 @@ func (s *Soak) round(ctx context.Context, round int) error {
 }
 
 // mix begins one fault or two and ends them.
-func (s *Soak) mix(ctx context.Context) (names []string, err error) {
+func (s *Soak) mix(ctx context.Context, list []fault) (names []string, err error) {
 	var ends [2][]func(context.Context) error
 	for range 1 + s.random.IntN(2) {
-		id := s.victim(ctx)
-		list := s.faults()
-		f := list[s.random.IntN(len(list))]
-		for f.rank > 0 && ends[f.rank] != nil {
-			f = list[s.random.IntN(len(list))]
+		if list = slices.DeleteFunc(list, func(f fault) bool { return f.rank > 0 && ends[f.rank] != nil }); len(list) == 0 {
+			break
 		}
+		id, f := s.victim(ctx), list[s.random.IntN(len(list))]
 		names = append(names, f.name+" "+id)
 		s.counts[f.name]++
 		end, err := f.begin(ctx, id)
@@ -345,19 +347,24 @@ func (s *Soak) freezeBriefly(_ context.Context, id string) (func(context.Context
 	return func(context.Context) error { return s.Cluster.Thaw(id) }, s.Cluster.Freeze(id)
 }
 
-// freezeForGood lets a disk hang until the node's watchdog has given up, or for as long as
-// that may take if the node has nothing to write.
-func (s *Soak) freezeForGood(_ context.Context, id string) (func(context.Context) error, error) {
+// freezeUntilNoticed lets a disk hang until the node's watchdog has noticed. The node must then
+// rejoin by itself. Only an earlier release may exit, and is started again.
+func (s *Soak) freezeUntilNoticed(_ context.Context, id string) (func(context.Context) error, error) {
+	const hangs, exits = "the disk hangs", "did not finish within"
+	before := strings.Count(s.Cluster.PresentLog(id), hangs)
 	err := s.Cluster.Freeze(id)
 	return func(ctx context.Context) error {
-		gaveUp := eventually(ctx, endTimeout, "the watchdog of "+id, func(context.Context) error {
-			if !strings.Contains(s.Cluster.PresentLog(id), "the disk hangs") && !s.Cluster.IsDown(id) {
-				return errors.New("the node goes on")
+		noticed := eventually(ctx, endTimeout, "the watchdog of "+id, func(context.Context) error {
+			if strings.Count(s.Cluster.PresentLog(id), hangs) == before {
+				return errors.New("the log says nothing of the disk")
 			}
 			return nil
 		})
-		if err := errors.Join(gaveUp, s.Cluster.Thaw(id)); err != nil {
+		if err := errors.Join(noticed, s.Cluster.Thaw(id)); err != nil {
 			return err
+		}
+		if s.UpgradeTo == "" || !strings.Contains(s.Cluster.PresentLog(id), exits) {
+			return nil
 		}
 		if err := s.Cluster.AwaitEnd(id, endTimeout); err != nil {
 			return err

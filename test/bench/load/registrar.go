@@ -34,6 +34,8 @@ type Registrar struct {
 
 	// Pace is the least time between two commands of one stream; set it before the work.
 	Pace time.Duration
+	// LongestOutage is for how long a fault may stop all nodes. A create waits that much longer for its answer.
+	LongestOutage time.Duration
 	// Host is the name server of the names, which are published then; "": none.
 	Host string
 	// Attempts without a definite answer, and those among them that had been done.
@@ -185,8 +187,8 @@ func (r *Registrar) create(ctx context.Context, s *roaming, name string) {
 		if ctx.Err() != nil && !unknown {
 			return // nothing was promised about this one
 		}
-		if time.Since(started) > createPatience {
-			r.violation("create %s: no definite answer within %s: %v", name, createPatience, err)
+		if patience := createPatience + r.LongestOutage; time.Since(started) > patience {
+			r.violation("create %s: no definite answer within %s: %v", name, patience, err)
 			return
 		}
 		_ = pause.For(patient, retryPause) // it is not cut short

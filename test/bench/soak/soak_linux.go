@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"cadastre/test/bench/load"
@@ -27,6 +28,8 @@ func Run(ctx context.Context, args []string) (err error) {
 	duration := flags.Duration("time", 10*time.Minute, "how long faults are injected")
 	seed := flags.Uint64("seed", uint64(time.Now().UnixNano()), "of the choice of faults")
 	kills := flags.Bool("kills", false, "only kill nodes and cut their power, one, two or all at once, under full load")
+	chosen := flags.String("faults", "", "only these faults, with commas between them: each once, then at random until the time is over.\n"+
+		"There are "+strings.Join(faults.FaultNames(), ", "))
 	pace := flags.Duration("pace", -1, "the pause between two commands of a session; negative: 15ms, and none with -kills")
 	layout := flags.String("layout", "local", "where the nodes are: local, region or planet")
 	loss := flags.Float64("loss", 0, "the fraction of packets that are lost in a region or on the planet, such as 0.01")
@@ -35,8 +38,15 @@ func Run(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	cfg := faults.Config{Loss: *loss, DiskBytes: diskBytes, Signed: true}
-	soak := &faults.Soak{Duration: *duration, Seed: *seed, Out: os.Stdout, OnlyKills: *kills, Pace: max(*pace, 0)}
+	soak := &faults.Soak{Duration: *duration, Seed: *seed, Out: os.Stdout, Pace: max(*pace, 0)}
+	if *chosen != "" {
+		if *kills {
+			return errors.New("-kills and -faults both choose the faults: give only one of them")
+		}
+		soak.Faults = strings.Split(*chosen, ",")
+	}
 	if *kills {
+		soak.Faults = []string{"kill", "power-cut", "power-cut-everywhere"}
 		cfg.DiskBytes = fullLoadDiskBytes
 	} else if *pace < 0 {
 		soak.Pace = moderatePace
@@ -55,6 +65,9 @@ func Run(ctx context.Context, args []string) (err error) {
 		if cfg.Binary, err = filepath.Abs(*from); err != nil {
 			return err
 		}
+	}
+	if err := soak.CheckFaults(); err != nil {
+		return err
 	}
 	return run(ctx, cfg, soak)
 }
