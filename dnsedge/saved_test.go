@@ -2,6 +2,7 @@ package dnsedge
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
