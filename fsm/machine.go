@@ -80,6 +80,12 @@ func New(st *store.Store) *Machine { return &Machine{store: st} }
 // Entries at or below the applied index are skipped. It panics with a *store.Fault when
 // the storage fails and with a *Halt on an entry that it cannot decode or at which it panicked.
 func (m *Machine) Apply(entries []Entry) ([][]*fsmpb.Result, Effects) {
+	return m.ApplyUntil(entries, func(int) bool { return false })
+}
+
+// ApplyUntil is Apply, but ends the transaction after the entry at which isEnough reports true, and
+// returns results up to that entry only. The state does not depend on where transactions end.
+func (m *Machine) ApplyUntil(entries []Entry, isEnough func(pendingBytes int) bool) ([][]*fsmpb.Result, Effects) {
 	results := make([][]*fsmpb.Result, len(entries))
 	var effects Effects
 	err := m.store.Update(func(tx *store.Tx) error {
@@ -97,6 +103,10 @@ func (m *Machine) Apply(entries []Entry) ([][]*fsmpb.Result, Effects) {
 			current = &entries[i]
 			results[i] = m.applyEntry(tx, current, &effects)
 			tx.EndEntry()
+			if isEnough(tx.PendingBytes()) {
+				results = results[:i+1]
+				break
+			}
 		}
 		return nil
 	})

@@ -5,16 +5,32 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 )
 
 // faultReporter tells the owner of the store about failures wherever they are met: by a
 // reader, by Pebble's own goroutines, or in files that it checks.
-type faultReporter struct{ report atomic.Pointer[func(error)] }
+type faultReporter struct {
+	report atomic.Pointer[func(error)]
+	// failsInBackground is set once a flush or a merge has failed.
+	failsInBackground atomic.Bool
+}
+
+// backgroundRetryPause spaces the attempts of a flush or merge that fails. Pebble repeats them
+// without a pause, and would take a processor from the name server of a failed node.
+const backgroundRetryPause = time.Second
+
+// pauseAfterFailure is called before Pebble creates a file.
+func (r *faultReporter) pauseAfterFailure() {
+	if r.failsInBackground.Load() {
+		time.Sleep(backgroundRetryPause)
+	}
+}
 
 // OnFault has fn called with each storage failure, from any goroutine; fn must return. The
-// process must then end: Pebble goes on after a failed flush as if it had not been.
+// store must not be written to again: Pebble goes on after a failed flush as if it had not been.
 func (s *Store) OnFault(fn func(error)) { s.faults.report.Store(&fn) }
 
 // noted reports err if it is a failure of the storage, and returns it.
@@ -34,6 +50,7 @@ func newListener(r *faultReporter) *pebble.EventListener {
 			if errors.Is(err, context.Canceled) || errors.Is(err, pebble.ErrCancelledCompaction) || errors.Is(err, pebble.ErrClosed) {
 				return // it is being closed
 			}
+			r.failsInBackground.Store(true)
 			_ = r.noted(fault("write in the background", err)) // reported
 		},
 		DataCorruption: func(info pebble.DataCorruptionInfo) {

@@ -54,6 +54,7 @@ func (n *notedFS) isManifest(name string) bool {
 
 // Create creates a file.
 func (n *notedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	n.faults.pauseAfterFailure()
 	file, err := n.FS.Create(name, category)
 	if err != nil || !n.isManifest(name) {
 		return n.asWAL(name, file, err)

@@ -89,6 +89,7 @@ type Store struct {
 	baseDir string
 	sizes   Sizes
 	faults  faultReporter
+	work    workCounters
 
 	// dbMu is held for reading by everyone who uses db and for writing while Restore
 	// replaces it.
@@ -214,6 +215,7 @@ func (s *Store) prepare() error {
 	s.dirty, s.requests, s.filter = names, &requestIndex{}, newKeyFilter(s.sizes.Filter)
 	s.rows.reset()
 	s.txCache = newTxCache(s.db, names, s.filter, s.rows)
+	s.txCache.work = &s.work
 	if s.replaced != nil {
 		close(s.replaced)
 	}

@@ -305,7 +305,7 @@ func (tx *Tx) del(k key) {
 
 // Keep makes what the current command staged part of the transaction.
 func (tx *Tx) Keep() {
-	tx.cache.work.Written += uint64(len(tx.staged.writes))
+	tx.cache.work.written.Add(uint64(len(tx.staged.writes)))
 	for i := range tx.staged.writes {
 		tx.cache.put(&tx.staged.writes[i])
 	}

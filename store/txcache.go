@@ -69,7 +69,9 @@ type txCache struct {
 	tlds []*registry.TLD
 	// tldRules are what package policy has made of them together.
 	tldRules *registry.WorkedOut
-	work     Work
+	work     *workCounters
+	// pendingBytes is the size of rows.
+	pendingBytes int
 	// spareStaged and spareResults are the empty buffers that the last transaction left.
 	spareStaged  staged
 	spareResults []keptResult
@@ -122,6 +124,7 @@ func (m *txCache) begin() {
 	clear(m.pending)
 	clear(m.rows)
 	m.rows, m.changed, m.changedDirty = m.rows[:0], m.changed[:0], m.changedDirty[:0]
+	m.pendingBytes = 0
 	m.packed.clear()
 	m.endCommand()
 }
@@ -228,12 +231,14 @@ func (m *txCache) put(w *stagedWrite) {
 				m.filter.add(w.key)
 			}
 		}
+		m.pendingBytes += rowOverheadBytes + len(w.key)
 		at = len(m.rows)
 		m.pending[w.key] = at
 		m.rows = append(m.rows, row)
 		m.byTable[w.key[0]] = append(m.byTable[w.key[0]], at)
 	}
 	row := &m.rows[at]
+	m.pendingBytes += len(w.value) - len(row.value)
 	row.value, row.deleted = w.value, w.deleted
 	switch {
 	case row.isChanged || local:
