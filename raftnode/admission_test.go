@@ -84,11 +84,11 @@ type slowMachine struct {
 	held atomic.Bool
 }
 
-func (m *slowMachine) Apply(entries []fsm.Entry) ([][]*fsmpb.Result, fsm.Effects) {
+func (m *slowMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, fsm.Effects) {
 	if m.held.Load() {
 		<-m.gate
 	}
-	return m.StateMachine.Apply(entries)
+	return m.StateMachine.ApplyUntil(entries, isEnough)
 }
 
 func TestALeaderWhoseStateLagsTakesNoMore(t *testing.T) {

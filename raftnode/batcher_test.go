@@ -28,12 +28,13 @@ type countingMachine struct {
 	commands int
 }
 
-func (m *countingMachine) Apply(entries []fsm.Entry) ([][]*fsmpb.Result, fsm.Effects) {
+func (m *countingMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, fsm.Effects) {
 	if d := m.delay.Load(); d > 0 {
 		time.Sleep(time.Duration(d)) // a slow disk
 	}
+	results, effects := m.inner.ApplyUntil(entries, isEnough)
 	m.mu.Lock()
-	for _, e := range entries {
+	for _, e := range entries[:len(results)] {
 		if m.low == 0 || e.Index < m.low {
 			m.low = e.Index
 		}
@@ -44,7 +45,7 @@ func (m *countingMachine) Apply(entries []fsm.Entry) ([][]*fsmpb.Result, fsm.Eff
 		}
 	}
 	m.mu.Unlock()
-	return m.inner.Apply(entries)
+	return results, effects
 }
 
 func (m *countingMachine) reset() {

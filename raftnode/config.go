@@ -57,10 +57,10 @@ type Timeouts struct {
 	Commit time.Duration
 }
 
-// StateMachine applies committed entries; *fsm.Machine is the one of the program. Apply
+// StateMachine applies committed entries; *fsm.Machine is the one of the program. ApplyUntil
 // panics with an error value when it cannot go on.
 type StateMachine interface {
-	Apply(entries []fsm.Entry) ([][]*fsmpb.Result, fsm.Effects)
+	ApplyUntil(entries []fsm.Entry, isEnough func(pendingBytes int) bool) ([][]*fsmpb.Result, fsm.Effects)
 }
 
 // Config holds what a node needs. Fields without a default are required.
@@ -126,9 +126,9 @@ type Config struct {
 	Now func() time.Time
 
 	Logger *slog.Logger
-	// Fatal is called once if the node can no longer be trusted: a storage error, a hung
-	// disk, a state that cannot be applied to. The process must exit; Run also returns
-	// the error. Fatal must not wait for Run.
+	// Fatal is called once if the node can no longer be trusted: a storage error, or a state that
+	// cannot be applied to. It has left Raft by then, and must not be opened again in this process.
+	// Run also returns the error. Fatal must neither wait for Run nor call Fail.
 	Fatal func(error)
 }
 

@@ -67,6 +67,13 @@ func (n *Node) Disk() DiskStatus {
 	return DiskStatus{SizeBytes: d.size.Load(), FreeBytes: free, LowWaterBytes: mark, IsLow: isLow, IsShort: isLow || free < mark/highWaterDenominator*highWaterNumerator}
 }
 
+// HasRoom measures the free space now, and reports whether it is above the low-water mark. It is for a
+// node that has failed, and so takes no more samples.
+func (n *Node) HasRoom() bool {
+	free, _, err := n.disk.measure(n.disk.dir)
+	return err == nil && free >= n.disk.low.Load()
+}
+
 // SetLowWater changes the low-water mark, see Config.LowWaterBytes. The next sample, within about a second, goes by it.
 func (n *Node) SetLowWater(bytes uint64) { n.disk.lowWater.Store(bytes) }
 
@@ -113,7 +120,7 @@ func (d *diskSpace) sample() {
 	case diskLow:
 		d.logger.Error("free space is low: as leader, this node accepts no new commands", attrs...)
 	case diskCritical:
-		d.logger.Error("free space is nearly gone: as leader, this node accepts no commands at all, and it exits if a write fails", attrs...)
+		d.logger.Error("free space is nearly gone: as leader, this node accepts no commands at all, and it needs a restart if a write fails", attrs...)
 	}
 }
 

@@ -12,6 +12,9 @@ import (
 // ErrNotRunning is the cause of errors of a node that is not started yet or is stopping.
 var ErrNotRunning = errors.New("the node is not running")
 
+// errAbsent is the cause of errors of a node that is stalled or has failed.
+var errAbsent = errors.New("the node has left Raft because its storage hangs or has failed")
+
 func unavailable(reason string, cause error) error {
 	return &registry.Error{Code: registry.CodeUnavailable, Reason: reason, Err: cause}
 }

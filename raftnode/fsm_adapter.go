@@ -56,14 +56,14 @@ type stateAdapter struct {
 // Apply applies a single entry.
 func (a *stateAdapter) Apply(entry *raft.Log) any { return a.ApplyBatch([]*raft.Log{entry})[0] }
 
-// ApplyBatch applies commands and configuration changes, as many in one transaction of the store
-// as appliedAtOnceBytes hold. Each response is a []*fsmpb.Result or an error; unwrapResults reads it.
+// ApplyBatch applies commands and configuration changes, in transactions of bounded size.
+// Each response is a []*fsmpb.Result or an error; unwrapResults reads it.
 func (a *stateAdapter) ApplyBatch(batch []*raft.Log) []any {
 	responses := make([]any, 0, len(batch))
 	for len(responses) < len(batch) {
 		results, err := a.applyFirst(batch[len(responses):])
 		if err != nil {
-			// The failure has been reported. Nothing may be applied after it, so the
+			// The node has failed or stops. Nothing may be applied after that, so the
 			// goroutine that applies rests here until the node is taken down.
 			<-a.stopping
 			for len(responses) < len(batch) {
@@ -78,9 +78,15 @@ func (a *stateAdapter) ApplyBatch(batch []*raft.Log) []any {
 	return responses
 }
 
-// appliedAtOnceBytes is the data of the entries that are applied in one transaction, unless a
-// single one has more: they and what they change are in memory meanwhile.
-const appliedAtOnceBytes = 16 << 20
+const (
+	// appliedAtOnceBytes is the data of the entries that are read into memory together, unless a single
+	// one has more.
+	appliedAtOnceBytes = 16 << 20
+	// The size of an entry says nothing of its work: a tick of a few bytes may renew hundreds of names.
+	// So a transaction ends with the entry at which it reaches one of these bounds.
+	maxTransactionTime  = 250 * time.Millisecond
+	maxTransactionBytes = 16 << 20
+)
 
 // applyFirst applies the first of the entries and returns their results.
 func (a *stateAdapter) applyFirst(batch []*raft.Log) ([][]*fsmpb.Result, error) {
@@ -105,31 +111,50 @@ func (a *stateAdapter) applyFirst(batch []*raft.Log) ([][]*fsmpb.Result, error) 
 	if err := a.log.queue.await(last.Index); err != nil { // rule 1 in logqueue.go
 		return nil, err
 	}
-	results, effects, err := a.apply(entries)
-	if err != nil {
-		return nil, err
+	all := make([][]*fsmpb.Result, 0, len(entries))
+	for len(all) < len(entries) {
+		results, effects, err := a.apply(entries[len(all):])
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, results...)
+		last = batch[len(all)-1]
+		if last.Type == raft.LogCommand {
+			a.stamped(last.Term)
+		}
+		a.applied.advance(last.Index)
+		a.signals.notify(effects)
 	}
-	if last.Type == raft.LogCommand {
-		a.stamped(last.Term)
-	}
-	a.applied.advance(last.Index)
-	a.signals.notify(effects)
-	return results, nil
+	return all, nil
 }
 
+// rowsTouched grows while entries are applied.
+func (a *stateAdapter) rowsTouched() uint64 {
+	work := a.store.Work()
+	return work.Read + work.Written
+}
+
+// apply applies the first of the entries in one transaction. A node that stops begins no further
+// one: its backlog may be hours of work, and stays in the log.
 func (a *stateAdapter) apply(entries []fsm.Entry) (results [][]*fsmpb.Result, effects fsm.Effects, err error) {
+	select {
+	case <-a.stopping:
+		return nil, effects, ErrNotRunning
+	default:
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	began := time.Now()
-	err = a.dog.guard("apply committed entries", stateWriteBound, func() error {
-		return recovered(func() { results, effects = a.machine.Apply(entries) })
+	isEnough := func(bytes int) bool { return bytes >= maxTransactionBytes || time.Since(began) >= maxTransactionTime }
+	err = a.dog.guardProgress("apply committed entries", stateWriteBound, a.rowsTouched, func() error {
+		return recovered(func() { results, effects = a.machine.ApplyUntil(entries, isEnough) })
 	})
 	a.stats.ApplySeconds.Observe(time.Since(began).Seconds())
-	a.stats.EntriesPerApply.Observe(float64(len(entries)))
+	a.stats.EntriesPerApply.Observe(float64(len(results)))
 	if effects.HashComparedIndex > 0 {
 		a.stats.comparedIndex.Store(effects.HashComparedIndex)
 	}
-	if err == nil && len(results) != len(entries) {
+	if err == nil && (len(results) == 0 || len(results) > len(entries)) {
 		err = fmt.Errorf("the state machine answered %d of %d entries", len(results), len(entries))
 		a.dog.fail(err)
 	}

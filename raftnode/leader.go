@@ -28,7 +28,9 @@ type term struct {
 type leadership struct {
 	mu      sync.Mutex
 	current term
-	changed chan struct{} // closed at the next change
+	// isSuspended hides the term while the node is out of Raft.
+	isSuspended bool
+	changed     chan struct{} // closed at the next change
 }
 
 func newLeadership() *leadership { return &leadership{changed: make(chan struct{})} }
@@ -37,6 +39,9 @@ func newLeadership() *leadership { return &leadership{changed: make(chan struct{
 func (l *leadership) get() (term, <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.isSuspended {
+		return term{}, l.changed
+	}
 	return l.current, l.changed
 }
 
@@ -47,6 +52,19 @@ func (l *leadership) set(t term) {
 		return
 	}
 	l.current = t
+	l.announce()
+}
+
+func (l *leadership) suspend(isSuspended bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.isSuspended != isSuspended {
+		l.isSuspended = isSuspended
+		l.announce()
+	}
+}
+
+func (l *leadership) announce() {
 	close(l.changed)
 	l.changed = make(chan struct{})
 }
@@ -147,7 +165,7 @@ func (n *Node) IsLeader() bool {
 // if it knows none.
 func (n *Node) Leader() (id, address string) {
 	r := n.raft.Load()
-	if r == nil {
+	if r == nil || n.isAbsent.Load() {
 		return "", ""
 	}
 	leaderAddress, leaderID := r.LeaderWithID()

@@ -236,7 +236,7 @@ func (l *logStore) StoreLogs(entries []*raft.Log) error {
 // write makes entries durable.
 func (l *logStore) write(entries []*raft.Log) error {
 	began := time.Now()
-	err := l.dog.guard("append to the log", logWriteBound, func() error { return l.entries.Append(entries) })
+	err := l.dog.guardLog("append to the log", func() error { return l.entries.Append(entries) })
 	if err == nil {
 		l.stats.AppendSeconds.Observe(time.Since(began).Seconds())
 	}
@@ -257,7 +257,7 @@ func (l *logStore) DeleteRange(first, last uint64) error {
 		return err
 	}
 	l.cache.drop(first, last)
-	if err := l.dog.guard("truncate the log", logWriteBound, func() error { return l.entries.DeleteRange(first, last) }); err != nil {
+	if err := l.dog.guard("truncate the log", stateWriteBound, func() error { return l.entries.DeleteRange(first, last) }); err != nil {
 		return err
 	}
 	l.sizes.drop(first, last) // last, so that who finds the log small finds its new beginning

@@ -37,9 +37,12 @@ type Server struct {
 }
 
 // Servers returns the members in the latest configuration that this node has, committed or
-// not; it needs no leader.
+// not; it needs no leader. A node that has failed returns those that it knew last.
 func (n *Node) Servers() ([]Server, error) {
 	r, err := n.running()
+	if last := n.raft.Load(); last != nil && n.dog.err() != nil {
+		r, err = last, nil
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +103,7 @@ func (n *Node) RemoveServer(ctx context.Context, id string) error {
 
 // leading returns raft while this node leads, or a *registry.NotLeaderError.
 func (n *Node) leading() (*raft.Raft, error) {
-	r, err := n.running()
+	r, err := n.takingPart()
 	if err != nil {
 		return nil, err
 	}

@@ -48,13 +48,13 @@ type weighingMachine struct {
 	most atomic.Int64
 }
 
-func (m *weighingMachine) Apply(entries []fsm.Entry) ([][]*fsmpb.Result, fsm.Effects) {
+func (m *weighingMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, fsm.Effects) {
 	var octets int64
 	for _, e := range entries {
 		octets += int64(len(e.Data))
 	}
 	m.most.Store(max(m.most.Load(), octets))
-	return m.StateMachine.Apply(entries)
+	return m.StateMachine.ApplyUntil(entries, isEnough)
 }
 
 // A node is 18 MB behind, in 24 entries, over a line that breaks off after 8 MB: it gets there,

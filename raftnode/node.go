@@ -62,6 +62,10 @@ type Node struct {
 	raft      atomic.Pointer[raft.Raft]
 	transport atomic.Pointer[peerTransport]
 
+	stalls stalls
+	// isAbsent is set while the node is stalled, and once it has failed.
+	isAbsent atomic.Bool
+
 	// failed is closed when the node can no longer be trusted; failure says why.
 	failed   chan struct{}
 	failOnce sync.Once
@@ -89,11 +93,12 @@ func Open(cfg Config) (*Node, error) {
 		signals:      newSubscribers(),
 		leadership:   newLeadership(),
 		reads:        rounds.New(),
+		stalls:       stalls{changed: make(chan struct{}, 1)},
 		failed:       make(chan struct{}),
 		stopping:     make(chan struct{}),
 		stopBackward: cancel,
 	}
-	n.dog = &watchdog{fatal: n.fail}
+	n.dog = &watchdog{fatal: n.fail, heartbeat: cfg.Timeouts.Heartbeat}
 	n.disk = &diskSpace{dir: cfg.Dir, logger: cfg.Logger, measure: measureDisk}
 	n.disk.lowWater.Store(cfg.LowWaterBytes)
 	n.admission = &admission{disk: n.disk, maxLag: maxAppliedLagEntries, applied: n.applied.get}
@@ -104,6 +109,7 @@ func Open(cfg Config) (*Node, error) {
 		}
 		return nil, fmt.Errorf("open raft node %s: %w", cfg.NodeID, err)
 	}
+	n.dog.stalled = n.beginStall
 	return n, nil
 }
 
@@ -182,7 +188,9 @@ func (n *Node) Run(ctx context.Context) error {
 	workers.Go(n.stream.recheck)
 	transport := newPeerTransport(n.stream, n.bridge, n.log, n.stopping)
 	transport.stats, transport.askInTurn = n.stats, n.askInTurn
-	r, err := raft.NewRaft(n.cfg.raftConfig(n.bridge), n.adapter, raftLog{n.log}, n.log, n.snapshots, transport)
+	workers.Go(n.logStalls)
+	storage := raftStorage{raftLog{n.log}}
+	r, err := raft.NewRaft(n.cfg.raftConfig(n.bridge), n.adapter, storage, storage, n.snapshots, transport)
 	if err != nil {
 		n.beginStop()
 		err = errors.Join(fmt.Errorf("start raft: %w", err), transport.Close())
@@ -256,13 +264,19 @@ func (n *Node) beginStop() {
 	})
 }
 
+// Fail takes the node out of Raft for good, because of a failure that was met elsewhere.
+func (n *Node) Fail(err error) { n.dog.fail(err) }
+
 // fail ends the node: the first failure counts.
 func (n *Node) fail(err error) {
 	n.failOnce.Do(func() {
 		n.failure = err
+		n.stalls.mu.Lock()
+		n.updateAbsence()
+		n.stalls.mu.Unlock()
 		n.cfg.Logger.Error("raft node fails", "node_id", n.cfg.NodeID, "error", err)
+		n.cfg.Fatal(err) // first, so that the owner knows the cause when Run returns
 		close(n.failed)
-		n.cfg.Fatal(err)
 	})
 }
 
@@ -286,6 +300,15 @@ func (n *Node) running() (*raft.Raft, error) {
 		return r, nil
 	}
 	return nil, unavailable("the node is not started", ErrNotRunning)
+}
+
+// takingPart returns raft unless the node is stalled or has failed.
+func (n *Node) takingPart() (*raft.Raft, error) {
+	r, err := n.running()
+	if err == nil && n.isAbsent.Load() {
+		return nil, unavailable(errAbsent.Error(), nil)
+	}
+	return r, err
 }
 
 // Subscribe returns signals about what is applied on this node; Close it when done.

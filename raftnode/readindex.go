@@ -62,7 +62,7 @@ func (n *Node) ReadIndex(ctx context.Context) (uint64, error) {
 // matter. In all other cases there is a round: for a replica, with more than three voters, and for
 // an older program, which sends no term.
 func (n *Node) ReadIndexFor(ctx context.Context, callerID string, callerTerm uint64) (uint64, error) {
-	r, err := n.running()
+	r, err := n.takingPart()
 	if err != nil {
 		return 0, err
 	}
@@ -90,7 +90,7 @@ func areMajority(voters []raft.Server, ids ...string) bool {
 
 // Term returns this node's current term, or 0 if it does not run.
 func (n *Node) Term() uint64 {
-	r, err := n.running()
+	r, err := n.takingPart()
 	if err != nil {
 		return 0
 	}
@@ -100,7 +100,7 @@ func (n *Node) Term() uint64 {
 // awaitOpenTerm waits while this node is leader but has not opened its term.
 func (n *Node) awaitOpenTerm(ctx context.Context) error {
 	for {
-		r, err := n.running()
+		r, err := n.takingPart()
 		if err != nil {
 			return err
 		}
@@ -228,7 +228,7 @@ func (n *Node) confirmTerm(ctx context.Context, r *raft.Raft, term uint64, asked
 // AnswerConfirmTerm answers another node's ConfirmTerm: it returns nil if this node's
 // current term is term and it takes leaderID for the leader of it.
 func (n *Node) AnswerConfirmTerm(leaderID string, term uint64) error {
-	r, err := n.running()
+	r, err := n.takingPart()
 	if err != nil {
 		return err
 	}

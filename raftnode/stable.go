@@ -122,7 +122,7 @@ func (l *logStore) writeVariable(key, value []byte) error {
 	if err != nil && !errors.Is(err, raftboltdb.ErrKeyNotFound) {
 		return err
 	}
-	return l.dog.guard("save raft's "+string(key), logWriteBound, func() error {
+	return l.dog.guardLog("save raft's "+string(key), func() error {
 		if err := l.bolt.Set(stableCopyKey(key), encodeStableCopy(key, value, previous)); err != nil {
 			return err
 		}
@@ -168,7 +168,7 @@ func (l *logStore) loadStable() error {
 	}
 	_, err := l.rawVariable([]byte(stableCheckedKey))
 	if errors.Is(err, raftboltdb.ErrKeyNotFound) {
-		return l.dog.guard("mark the log", logWriteBound, func() error { return l.bolt.Set([]byte(stableCheckedKey), []byte{stableCopyVersion}) })
+		return l.dog.guardLog("mark the log", func() error { return l.bolt.Set([]byte(stableCheckedKey), []byte{stableCopyVersion}) })
 	}
 	if err != nil {
 		return fmt.Errorf("read %s of the log %s: %w", stableCheckedKey, l.path, err)

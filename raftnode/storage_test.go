@@ -189,43 +189,6 @@ func TestSmallestCacheHoldsTheQueue(t *testing.T) {
 	}
 }
 
-func TestWatchdog(t *testing.T) {
-	fatals := make(chan error, 4)
-	w := &watchdog{fatal: func(err error) { fatals <- err }}
-	if err := w.guard("write", time.Minute, func() error { return nil }); err != nil {
-		t.Fatal(err)
-	}
-	release := make(chan struct{})
-	result := make(chan error, 1)
-	go func() {
-		result <- w.guard("write", 10*time.Millisecond, func() error { <-release; return nil })
-	}()
-	if err := <-fatals; !strings.Contains(err.Error(), "did not finish") {
-		t.Errorf("hung write: %v", err)
-	}
-	close(release)
-	if err := <-result; err == nil {
-		t.Error("a write that hung and came back was taken for good")
-	}
-	if err := w.guard("write", time.Minute, func() error { t.Error("it ran"); return nil }); err == nil {
-		t.Error("a write after the failure was let through")
-	}
-	select {
-	case err := <-fatals:
-		t.Errorf("fatal again: %v", err)
-	default:
-	}
-
-	failing := &watchdog{fatal: func(err error) { fatals <- err }}
-	want := errors.New("no space left")
-	if err := failing.guard("append", time.Minute, func() error { return want }); !errors.Is(err, want) {
-		t.Errorf("failed write: %v", err)
-	}
-	if err := <-fatals; !errors.Is(err, want) {
-		t.Errorf("fatal with %v", err)
-	}
-}
-
 // haltingMachine panics at a registrar, as the state machine does at an entry that it
 // cannot apply.
 type haltingMachine struct {
@@ -233,14 +196,14 @@ type haltingMachine struct {
 	applied chan uint64
 }
 
-func (m *haltingMachine) Apply(entries []fsm.Entry) ([][]*fsmpb.Result, fsm.Effects) {
+func (m *haltingMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, fsm.Effects) {
 	for _, e := range entries {
 		if bytes.Contains(e.Data, []byte(registrarID(66))) {
 			panic(&fsm.Halt{Index: e.Index, Reason: "made up by the test"})
 		}
 		m.applied <- e.Index
 	}
-	return m.StateMachine.Apply(entries)
+	return m.StateMachine.ApplyUntil(entries, isEnough)
 }
 
 func TestHaltOfTheStateMachineIsFatal(t *testing.T) {

@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -53,11 +55,12 @@ type tlsStream struct {
 	close      context.CancelFunc
 	workers    sync.WaitGroup
 
-	mu       sync.Mutex
-	isClosed bool
-	inbound  int
-	shaking  map[string]int // handshakes under way, by remote address without port
-	conns    map[*trackedConn]struct{}
+	mu          sync.Mutex
+	isClosed    bool
+	isSuspended bool
+	inbound     int
+	shaking     map[string]int // handshakes under way, by remote address without port
+	conns       map[*trackedConn]struct{}
 	// moved are the nodes that are dialled where they were heard: each failure turns to the other address.
 	moved map[string]bool
 }
@@ -289,17 +292,29 @@ func (s *tlsStream) Close() error {
 		return nil
 	}
 	s.isClosed = true
-	conns := make([]*trackedConn, 0, len(s.conns))
-	for c := range s.conns {
-		conns = append(conns, c)
-	}
 	s.mu.Unlock()
 	s.close()
-	err := s.listener.Close()
+	defer s.cut()
+	return s.listener.Close()
+}
+
+// suspend cuts every connection and refuses new ones, or allows them again.
+func (s *tlsStream) suspend(isSuspended bool) {
+	s.mu.Lock()
+	s.isSuspended = isSuspended
+	s.mu.Unlock()
+	if isSuspended {
+		s.cut()
+	}
+}
+
+func (s *tlsStream) cut() {
+	s.mu.Lock()
+	conns := slices.Collect(maps.Keys(s.conns))
+	s.mu.Unlock()
 	for _, c := range conns {
 		_ = c.Close() // cut on purpose
 	}
-	return err
 }
 
 // trackedConn is a connection that Close of the stream can cut.
@@ -318,6 +333,9 @@ func (s *tlsStream) track(conn net.Conn, inbound bool) (*trackedConn, error) {
 	defer s.mu.Unlock()
 	if s.isClosed {
 		return nil, net.ErrClosed
+	}
+	if s.isSuspended {
+		return nil, errAbsent
 	}
 	if inbound && s.inbound >= maxConnections {
 		return nil, errors.New("too many raft connections")
