@@ -1,6 +1,13 @@
 package cluster
 
-import "golang.org/x/sync/errgroup"
+import (
+	"context"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"cadastre/cluster/clusterpb"
+)
 
 // MaxStatusCalls bounds how many nodes are asked at once.
 const MaxStatusCalls = 16
@@ -19,4 +26,15 @@ func askEach[Node, Answer any](nodes []Node, ask func(Node) Answer) []Answer {
 	}
 	_ = asking.Wait() // none fails
 	return answers
+}
+
+// Statuses returns the statuses of those of the nodes that answer in time.
+func (p *Peers) Statuses(ctx context.Context, nodeIDs []string) []*clusterpb.StatusResponse {
+	answers := askEach(nodeIDs, func(id string) *clusterpb.StatusResponse {
+		ctx, cancel := p.withTimeout(ctx, StatusTimeout, id)
+		defer cancel()
+		status, _ := p.Status(ctx, id) // nil after an error
+		return status
+	})
+	return slices.DeleteFunc(answers, func(s *clusterpb.StatusResponse) bool { return s == nil })
 }

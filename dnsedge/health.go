@@ -24,6 +24,12 @@ func (s *Server) IsLoading() bool {
 	}
 }
 
+// HasZones reports whether the server answers for at least one zone. It does not ask the source.
+func (s *Server) HasZones() bool {
+	view := s.view.Load()
+	return !s.IsLoading() && view != nil && len(view.zones) > 0
+}
+
 // Unfit lists why resolvers should be led to another server, nothing if they need not: what steers anycast asks this. The
 // server answers all the same.
 func (s *Server) Unfit(now time.Time) []string {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"cadastre/internal/durable"
@@ -62,5 +63,5 @@ func (n *node) serveDNSHealth(w http.ResponseWriter, r *http.Request) {
 	if n.cfg.isDrained() {
 		reasons = append(reasons, "the node is drained; cadastre node undrain ends that")
 	}
-	writeHealth(w, append(reasons, n.tooOld(now)...))
+	writeHealth(w, slices.Concat(reasons, n.farBehind(now), n.tooOld(now)))
 }

@@ -18,7 +18,7 @@ import (
 // fencedFile is the note of a node whose state was found to be wrong.
 func (c *Config) fencedFile() string { return filepath.Join(c.DataDir, "FENCED") }
 
-// fatalError takes the first error after which the process must end at once. If it says
+// fatalError takes the first error after which the node needs a restart. If it says
 // that the state is wrong, a note in the data folder keeps the node from being started
 // again: it would serve what the others deny.
 func (n *node) fatalError(err error) {
@@ -27,9 +27,8 @@ func (n *node) fatalError(err error) {
 	} else if ok && halt.Stack != nil {
 		n.logger.Error("an entry of the log cannot be applied", "index", halt.Index, "digest", halt.Digest, "stack", string(halt.Stack))
 	}
-	select {
-	case n.fatal <- err:
-	default: // the first one counts
+	if n.failedWith.CompareAndSwap(nil, &err) {
+		n.fatal <- err // it has room for one
 	}
 }
 
@@ -68,7 +67,7 @@ func (n *node) refuseToSeed() error {
 	if n.fenced.Load() {
 		return errors.New("it is fenced")
 	}
-	return nil
+	return n.failure()
 }
 
 // writeNote leaves a durable note for the next start.

@@ -443,6 +443,12 @@ func (n *node) unreadiness() []string {
 	if n.fenced.Load() {
 		return []string{"the node is fenced: its state differs from the leader's"}
 	}
+	if err := n.failure(); err != nil {
+		return []string{"needs a restart, and answers only DNS until then: " + exitReason(err.Error())}
+	}
+	if stall, _ := n.raft.Stall(); stall != "" {
+		return []string{"has left Raft for now, because " + stall}
+	}
 	status, err := n.raft.Status()
 	if err != nil {
 		return []string{err.Error()}

@@ -10,6 +10,7 @@ import (
 type raftDescs struct {
 	snapshots, installsSent                 *prometheus.Desc
 	lag, hashMatch, hashCompared, clockStep *prometheus.Desc
+	failed, stalled, stalls                 *prometheus.Desc
 	eppCommands                             *prometheus.Desc
 }
 
@@ -21,6 +22,9 @@ func newRaftDescs(desc func(name, help string, labels ...string) *prometheus.Des
 		hashMatch:    desc("state_hash_match", "0 once this node's state hash was found to differ from the leader's, else 1."),
 		hashCompared: desc("state_hash_compared_index", "Latest index at which this node's state hash was found equal to the leader's, since it was started."),
 		clockStep:    desc("clock_step_seconds", "Seconds by which this leader's clock is ahead of registry time while it is being ignored, else 0."),
+		failed:       desc("node_failed", "1 once this node has left Raft after a failure and needs a restart, else 0."),
+		stalled:      desc("disk_stalled", "1 while this node is out of Raft because its disk hangs or is too slow, else 0."),
+		stalls:       desc("disk_stalls_total", "Times that this node left Raft because its disk hung or was too slow."),
 		eppCommands:  desc("epp_commands_total", "EPP commands answered.", "verb", "code"),
 	}
 }
@@ -38,6 +42,10 @@ func (d *raftDescs) collect(out chan<- prometheus.Metric, n *node) {
 	}
 	counter(d.snapshots, stats.Snapshots)
 	counter(d.installsSent, stats.InstallsSent)
+	stall, stalls := n.raft.Stall()
+	gauge(d.stalled, boolValue(stall != ""))
+	counter(d.stalls, stalls)
+	gauge(d.failed, boolValue(n.failure() != nil))
 	gauge(d.hashMatch, boolValue(!n.fenced.Load()))
 	gauge(d.clockStep, n.raft.ClockStep().Seconds())
 	gauge(d.hashCompared, float64(stats.HashComparedIndex))

@@ -26,6 +26,9 @@ func (n *node) run(ctx context.Context) error {
 	failed := make(chan error, 1)
 	raft, base, inbound := newStage("raft", failed), newStage("cluster", failed), newStage("grpc", failed)
 	lead, edges := newStage("leader", failed), newStage("edges", failed)
+	// These two and inbound outlast a failure of the storage.
+	dnsFailed := make(chan error, 1)
+	dns, monitor := newStage("dns", dnsFailed), newStage("monitoring", failed)
 
 	n.backups = n.newBackups()
 	raft.start(n.raft.Run)
@@ -52,7 +55,6 @@ func (n *node) run(ctx context.Context) error {
 	base.start(n.replicator.Run)
 	inbound.start(func(ctx context.Context) error { return n.server.Serve(ctx, n.grpc) })
 	base.start(n.recordStats)
-	base.start(n.watchMetrics)
 	base.start(n.runRehearsals)
 	base.start(func(ctx context.Context) error { return service.RunSurveys(ctx, n.console != nil) })
 	base.start(n.server.FollowGossipKeys)
@@ -66,17 +68,21 @@ func (n *node) run(ctx context.Context) error {
 	n.startEdges(edges)
 	n.startMail(edges, service)
 	n.startReports(edges, service)
-	base.start(n.followSystemd)
-	if n.metrics != nil {
-		base.start(n.serveMetrics)
+	if n.dns != nil {
+		dns.start(n.dns.Run)
 	}
+	n.startMonitoring(monitor)
 	if n.backups != nil {
 		base.start(n.backups.Run)
 		base.start(n.keepErasureList)
 	}
 	n.logger.Info("node started", "cluster", n.creds.ClusterID(), "applied_index", n.raft.AppliedIndex(), "version", BuildVersion())
 
-	end := n.waitForEnd(ctx, failed)
+	end := n.waitForEnd(ctx, failed, dnsFailed)
+	if end.atOnce {
+		n.keepDNS(ctx, end.err, dnsFailed, edges, lead, base)
+	}
+	n.isExiting.Store(true)
 	n.notifySystemd(sdnotify.Stopping)
 	service.EndWaits()
 	if end.atOnce {
@@ -85,10 +91,23 @@ func (n *node) run(ctx context.Context) error {
 	// The order of stopping: the edges accept nothing new and drain, then the calls of other
 	// nodes and operators do; then this node gives up what it does as a leader, hands
 	// leadership over and leaves raft; then what that needed stops; last the state closes.
-	return errors.Join(end.err, n.stop(edges, inbound, lead, raft, base))
+	return errors.Join(end.err, n.stop(edges, dns, inbound, lead, raft, base, monitor))
 }
 
-// startEdges starts the services for the world.
+// startMonitoring starts what tells others how the node is.
+func (n *node) startMonitoring(monitor *stage) {
+	monitor.start(n.watchMetrics)
+	monitor.start(n.showExits)
+	monitor.start(n.followSystemd)
+	if n.metrics != nil {
+		monitor.start(n.serveMetrics)
+	}
+	if n.metrics != nil && n.dns != nil {
+		monitor.start(n.followLeaderProgress)
+	}
+}
+
+// startEdges starts the services for the world, except DNS.
 func (n *node) startEdges(edges *stage) {
 	n.startCourier(edges)
 	n.startWebhooks(edges)
@@ -114,9 +133,6 @@ func (n *node) startEdges(edges *stage) {
 	}
 	if n.api != nil {
 		edges.start(n.afterCatchingUp("api", n.serveAPI))
-	}
-	if n.dns != nil {
-		edges.start(n.dns.Run)
 	}
 }
 
@@ -171,16 +187,19 @@ type ending struct {
 	atOnce bool
 }
 
-func (n *node) waitForEnd(ctx context.Context, failed <-chan error) ending {
+func (n *node) waitForEnd(ctx context.Context, failed, dnsFailed <-chan error) ending {
 	select {
 	case <-ctx.Done():
 		n.logger.Info("node stops", "cause", "signal")
 		return ending{}
 	case reason := <-n.removed:
 		n.logger.Warn("node stops: it was removed from the cluster", "reason", reason)
+		n.removal = fmt.Errorf("it was removed from the cluster: %s", reason)
 		return ending{}
 	case err := <-n.fatal:
 		return n.fatalEnding(err)
+	case err := <-dnsFailed:
+		return ending{err: err}
 	case err := <-failed:
 		select {
 		case fatal := <-n.fatal: // the cause rather than the consequence

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -104,10 +105,17 @@ type node struct {
 	// published wakes the DNS edge; it lives as long as the node.
 	published *raftnode.Subscription
 
-	// fatal carries the first error after which the process must end at once.
-	fatal chan error
+	// fatal carries the first error after which the node needs a restart, and failedWith keeps it.
+	fatal      chan error
+	failedWith atomic.Pointer[error]
+	// isExiting tells failed nodes not to count on this one's name server.
+	isExiting      atomic.Bool
+	exits          exitLog
+	leaderProgress leaderProgress
 	// removed carries the reason if this node was removed from its cluster.
 	removed chan string
+	// removal is set when the node stops for that reason.
+	removal error
 	// certificates are those that services have beside the node's.
 	certificates []*certificateFiles
 	// backups is nil unless the node saves some by itself.
@@ -162,10 +170,13 @@ func Run(ctx context.Context, cfg *Config, log io.Writer, before func(*fsmpb.Com
 		return err
 	}
 	defer unlock()
-	if isOpen, err := n.open(ctx); !isOpen {
-		return err
+	n.openExits()
+	isOpen, err := n.open(ctx)
+	if isOpen {
+		err = n.run(ctx)
 	}
-	return n.run(ctx)
+	n.exits.record(cmp.Or(err, n.removal))
+	return err
 }
 
 // open opens the state and all parts. A node that is told to stop meanwhile does not finish that, which can take minutes with a long

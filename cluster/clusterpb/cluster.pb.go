@@ -1839,6 +1839,10 @@ type StatusResponse struct {
 	Unreached []string `protobuf:"bytes,178,rep,name=unreached,proto3" json:"unreached,omitempty"`
 	// Set if it was asked for.
 	Health *NodeHealth `protobuf:"bytes,540,opt,name=health,proto3" json:"health,omitempty"`
+	// The node has left Raft after a failure, and needs a restart.
+	Failed bool `protobuf:"varint,840,opt,name=failed,proto3" json:"failed,omitempty"`
+	// The node answers for no zone, or is about to exit. Older programs never set it.
+	NoDns bool `protobuf:"varint,841,opt,name=no_dns,json=noDns,proto3" json:"no_dns,omitempty"`
 	// Unset by programs that do not tell it.
 	Location *Location `protobuf:"bytes,720,opt,name=location,proto3" json:"location,omitempty"`
 	// Of a leader: the voters in the order in which they are to lead.
@@ -2113,6 +2117,20 @@ func (x *StatusResponse) GetHealth() *NodeHealth {
 		return x.Health
 	}
 	return nil
+}
+
+func (x *StatusResponse) GetFailed() bool {
+	if x != nil {
+		return x.Failed
+	}
+	return false
+}
+
+func (x *StatusResponse) GetNoDns() bool {
+	if x != nil {
+		return x.NoDns
+	}
+	return false
 }
 
 func (x *StatusResponse) GetLocation() *Location {
@@ -19936,7 +19954,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"about_node\x18\x01 \x01(\tR\taboutNode\x12 \n" +
 	"\vwith_health\x18\x9c\x04 \x01(\bR\n" +
-	"withHealth\"\xd2\v\n" +
+	"withHealth\"\x83\f\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12#\n" +
 	"\rapplied_index\x18\x02 \x01(\x04R\fappliedIndex\x12!\n" +
@@ -19978,7 +19996,9 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\fraft_address\x18\xb0\x01 \x01(\tR\vraftAddress\x12\"\n" +
 	"\fgrpc_address\x18\xb1\x01 \x01(\tR\vgrpcAddress\x12\x1d\n" +
 	"\tunreached\x18\xb2\x01 \x03(\tR\tunreached\x128\n" +
-	"\x06health\x18\x9c\x04 \x01(\v2\x1f.cadastre.cluster.v1.NodeHealthR\x06health\x12:\n" +
+	"\x06health\x18\x9c\x04 \x01(\v2\x1f.cadastre.cluster.v1.NodeHealthR\x06health\x12\x17\n" +
+	"\x06failed\x18\xc8\x06 \x01(\bR\x06failed\x12\x16\n" +
+	"\x06no_dns\x18\xc9\x06 \x01(\bR\x05noDns\x12:\n" +
 	"\blocation\x18\xd0\x05 \x01(\v2\x1d.cadastre.cluster.v1.LocationR\blocation\x12\x1f\n" +
 	"\n" +
 	"succession\x18\xd1\x05 \x03(\tR\n" +

@@ -33,6 +33,8 @@ type Watch struct {
 	coming []*clusterpb.NodeFinding
 	// rehearsed are what the weekly rehearsal has found.
 	rehearsed []*clusterpb.NodeFinding
+	// exits are about the ends of the node's earlier runs.
+	exits []*clusterpb.NodeFinding
 	// mailed are the keys of the findings that this node has mailed; mails is set if it does that.
 	mailed []string
 	mails  bool
@@ -104,6 +106,13 @@ func (w *Watch) SetRehearsed(findings []*clusterpb.NodeFinding) {
 	w.rehearsed = findings
 }
 
+// SetExits replaces the findings about the ends of the node's earlier runs.
+func (w *Watch) SetExits(findings []*clusterpb.NodeFinding) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.exits = findings
+}
+
 // CountRehearsed returns how many findings SetRehearsed was given.
 func (w *Watch) CountRehearsed() int {
 	w.mu.Lock()
@@ -115,7 +124,7 @@ func (w *Watch) CountRehearsed() int {
 func (w *Watch) Findings() []*clusterpb.NodeFinding {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Concat(w.findings, w.rehearsed)
+	return slices.Concat(w.findings, w.rehearsed, w.exits)
 }
 
 // Coming returns the findings whose rule the last sample met, but that have not lasted long enough.

@@ -520,6 +520,28 @@ groups:
           summary: "the prober of {{ $labels.instance }} is more than a day behind its schedule"
           description: "Delegations are tested less often than they should be. See docs/operators/prober.md, \"Watch it\"."
 
+      - alert: CadastreNodeFailed
+        expr: cadastre_node_failed == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has failed, and answers only DNS"
+          description: "Its zones get no changes and no new signatures until it is restarted. See docs/operators/disk-trouble.md, \"A write fails\"."
+
+      - alert: CadastreDiskHangs
+        expr: cadastre_disk_stalled == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "the disk of {{ $labels.instance }} hangs"
+          description: "The node answers DNS from memory, so do not restart it. See docs/operators/disk-trouble.md, \"The disk is slow or hangs\"."
+
+      - alert: CadastreDiskStalls
+        expr: increase(cadastre_disk_stalls_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} left Raft in the last hour because its disk was slow"
+          description: "It rejoins by itself. See docs/operators/disk-trouble.md, \"The disk is slow or hangs\"."
+
       - alert: CadastreStateDiffers
         expr: cadastre_state_hash_match == 0
         labels: {severity: critical}

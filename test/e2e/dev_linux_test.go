@@ -14,8 +14,9 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestStoryDevStorageFailure has the kernel refuse a node's writes: the process must end at once
-// with one clear line, and come back with everything that it acknowledged.
+// TestStoryDevStorageFailure has the kernel refuse a node's writes: as the only name server it
+// must stay until it is told to stop, end with one clear line, and come
+// back with everything that it acknowledged.
 func TestStoryDevStorageFailure(t *testing.T) {
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	c.MustCLI("epp", "create", "domain", "kept.example")
@@ -28,6 +29,11 @@ func TestStoryDevStorageFailure(t *testing.T) {
 	}
 	if r := c.CLI("epp", "create", "domain", "lost.example"); r.Code != cli.ExitError {
 		t.Errorf("a write to a full disk: status %d\n%s", r.Code, r.Stdout)
+	}
+	awaitPage(t, c, "n1", "/readyz", "needs a restart")
+	awaitPage(t, c, "n1", "/dnsz", `"ok":true`)
+	if err := errors.Join(os.Truncate(node.Log, 0), unix.Kill(node.PID, unix.SIGTERM)); err != nil {
+		t.Fatal(err)
 	}
 	c.Eventually(10*time.Second, "the end of n1", func() error {
 		if !strings.Contains(c.Output(), "n1 ended (exit status 1)") {

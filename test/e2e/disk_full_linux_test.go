@@ -226,21 +226,6 @@ func appendZeros(t *testing.T, path string, bytes int64) {
 	}
 }
 
-func fetch(t *testing.T, url string) string {
-	t.Helper()
-	client := http.Client{Timeout: 10 * time.Second}
-	response, err := client.Get(url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = response.Body.Close() }()
-	body, err := io.ReadAll(response.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(body)
-}
-
 func readyzSays(metricsURL, what string) error {
 	client := http.Client{Timeout: 10 * time.Second}
 	response, err := client.Get(strings.TrimSuffix(metricsURL, "/metrics") + "/readyz")

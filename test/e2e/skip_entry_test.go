@@ -3,6 +3,7 @@ package e2e
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -12,7 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/miekg/dns"
+
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/devcmd"
 	"cadastre/cmd/cadastre/rootcmd"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/devcluster"
@@ -37,7 +41,7 @@ func runFaulty() {
 	os.Exit(code)
 }
 
-// TestStorySkippedEntryEndsAnOutage has a majority end at a command, and again at the next start.
+// TestStorySkippedEntryEndsAnOutage has a majority halt at a command, and again at the next start.
 // The verb that the last line names brings the nodes back, equal, also one whose program would
 // apply the entry.
 func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
@@ -96,38 +100,38 @@ func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
 	}
 }
 
-// awaitHalts waits until as many nodes have ended by themselves at an entry, stops the others, and
-// returns the last line of one that ended.
+// awaitHalts waits until as many nodes have stopped applying the log at an entry, requires that all
+// still answer DNS, stops them, and returns the last line of one that had halted.
 func (o *offlineCluster) awaitHalts(count int) (last string) {
 	o.t.Helper()
-	ended := make(chan string, len(o.servers))
-	for id, command := range o.servers {
-		go func() {
-			_ = command.Wait() // its log says why
-			ended <- id
-		}()
-	}
-	deadline := time.After(30 * time.Second)
-	for range count {
-		select {
-		case id := <-ended:
-			delete(o.servers, id)
-			log, err := os.ReadFile(o.node(id).Log)
-			if err != nil {
-				o.t.Fatal(err)
+	var halted []string
+	o.c.Eventually(30*time.Second, "nodes that halt at the entry and answer DNS", func() error {
+		halted = nil
+		for id := range o.servers {
+			answer, err := devcmd.QueryDNS(o.t.Context(), o.node(id).DNS, "example", dns.TypeSOA)
+			if err != nil || len(answer.Answer) == 0 {
+				return errors.Join(err, fmt.Errorf("%s answers %v", id, answer))
 			}
-			lines := strings.Split(strings.TrimSpace(string(log)), "\n")
-			if last = lines[len(lines)-1]; !strings.Contains(last, "panicked") {
-				o.t.Errorf("%s ended with: %s", id, last)
+			if strings.Contains(fetch(o.t, o.node(id).Metrics), "\ncadastre_node_failed 1\n") {
+				halted = append(halted, id)
 			}
-		case <-deadline:
-			o.t.Fatalf("nodes go on at the entry\n%s", o.c.Logs())
 		}
-	}
+		if len(halted) < count {
+			return fmt.Errorf("only %v have halted", halted)
+		}
+		return nil
+	})
 	for id, command := range o.servers {
-		_ = command.Process.Signal(syscall.SIGTERM) // it may have ended, too
+		if err := command.Process.Signal(syscall.SIGTERM); err != nil {
+			o.t.Error(err)
+		}
+		_ = command.Wait() // its log says why
 		delete(o.servers, id)
-		<-ended
+	}
+	for _, id := range halted {
+		if last = devcmd.LastLogLine(o.node(id).Log); !strings.Contains(last, "panicked") {
+			o.t.Errorf("%s ended with: %s", id, last)
+		}
 	}
 	return last
 }
