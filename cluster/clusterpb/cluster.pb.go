@@ -1902,6 +1902,10 @@ type StatusResponse struct {
 	TurnClaims []*TurnClaim `protobuf:"bytes,830,rep,name=turn_claims,json=turnClaims,proto3" json:"turn_claims,omitempty"`
 	// Set if it was asked for.
 	Health *NodeHealth `protobuf:"bytes,540,opt,name=health,proto3" json:"health,omitempty"`
+	// The node has left Raft after a failure, and needs a restart.
+	Failed bool `protobuf:"varint,840,opt,name=failed,proto3" json:"failed,omitempty"`
+	// The node answers for no zone, or is about to exit. Older programs never set it.
+	NoDns bool `protobuf:"varint,841,opt,name=no_dns,json=noDns,proto3" json:"no_dns,omitempty"`
 	// Unset by programs that do not tell it.
 	Location *Location `protobuf:"bytes,720,opt,name=location,proto3" json:"location,omitempty"`
 	// Of a leader: the voters in the order in which they are to lead.
@@ -2183,6 +2187,20 @@ func (x *StatusResponse) GetHealth() *NodeHealth {
 		return x.Health
 	}
 	return nil
+}
+
+func (x *StatusResponse) GetFailed() bool {
+	if x != nil {
+		return x.Failed
+	}
+	return false
+}
+
+func (x *StatusResponse) GetNoDns() bool {
+	if x != nil {
+		return x.NoDns
+	}
+	return false
 }
 
 func (x *StatusResponse) GetLocation() *Location {
@@ -20010,7 +20028,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\tTurnClaim\x12\x12\n" +
 	"\x04work\x18\x01 \x01(\tR\x04work\x12\x16\n" +
 	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\x12\x1b\n" +
-	"\thas_begun\x18\x03 \x01(\bR\bhasBegun\"\x94\f\n" +
+	"\thas_begun\x18\x03 \x01(\bR\bhasBegun\"\xc5\f\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12#\n" +
 	"\rapplied_index\x18\x02 \x01(\x04R\fappliedIndex\x12!\n" +
@@ -20054,7 +20072,9 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\tunreached\x18\xb2\x01 \x03(\tR\tunreached\x12@\n" +
 	"\vturn_claims\x18\xbe\x06 \x03(\v2\x1e.cadastre.cluster.v1.TurnClaimR\n" +
 	"turnClaims\x128\n" +
-	"\x06health\x18\x9c\x04 \x01(\v2\x1f.cadastre.cluster.v1.NodeHealthR\x06health\x12:\n" +
+	"\x06health\x18\x9c\x04 \x01(\v2\x1f.cadastre.cluster.v1.NodeHealthR\x06health\x12\x17\n" +
+	"\x06failed\x18\xc8\x06 \x01(\bR\x06failed\x12\x16\n" +
+	"\x06no_dns\x18\xc9\x06 \x01(\bR\x05noDns\x12:\n" +
 	"\blocation\x18\xd0\x05 \x01(\v2\x1d.cadastre.cluster.v1.LocationR\blocation\x12\x1f\n" +
 	"\n" +
 	"succession\x18\xd1\x05 \x03(\tR\n" +
