@@ -42,7 +42,8 @@ func TestResolverWantsOneRightAnswerAndNoWrongOne(t *testing.T) {
 	must(t, err)
 	right, failing := answering(dns.RcodeSuccess, delegation), answering(dns.RcodeServerFailure)
 	must(t, resolve([]devcluster.Node{failing, right}, "a.example", true))
-	for _, nodes := range [][]devcluster.Node{{failing, failing}, {right, answering(dns.RcodeNameError)}, {right, answering(dns.RcodeSuccess)}} {
+	denying, empty := answering(dns.RcodeNameError), answering(dns.RcodeSuccess)
+	for _, nodes := range [][]devcluster.Node{{failing, failing}, {right, denying}, {right, empty}} {
 		if resolve(nodes, "a.example", true) == nil {
 			t.Errorf("%s beside %s is accepted", nodes[1].ID, nodes[0].ID)
 		}
