@@ -26,15 +26,15 @@ const cleanerScript = `trap '' HUP INT TERM; read -r _; rm -rf -- "$1"`
 // Make creates a private directory in parent, or in the system's temporary directory if that is "".
 // The caller calls remove when it is done. If the caller is killed first, a small process removes the
 // directory. If that is killed too, or the machine has no shell, the next Make with the same parent and
-// prefix does.
-func Make(parent, prefix string) (dir string, remove func() error, err error) {
+// pattern does. The pattern is that of os.MkdirTemp, with at most one "*".
+func Make(parent, pattern string) (dir string, remove func() error, err error) {
 	if parent, err = filepath.Abs(cmp.Or(parent, os.TempDir())); err != nil {
 		return "", nil, err
 	}
-	if err := removeAbandoned(parent, prefix); err != nil {
+	if err := RemoveAbandoned(parent, pattern); err != nil {
 		return "", nil, err
 	}
-	if dir, err = os.MkdirTemp(parent, prefix); err != nil {
+	if dir, err = os.MkdirTemp(parent, pattern); err != nil {
 		return "", nil, err
 	}
 	lock, err := markInUse(dir)
@@ -80,11 +80,13 @@ func startCleaner(dir string) (end func()) {
 	}
 }
 
-// removeAbandoned removes the directories that Make created for this user and that nobody uses.
-func removeAbandoned(parent, prefix string) (err error) {
+// RemoveAbandoned removes the directories that Make created for this user and that nobody uses.
+func RemoveAbandoned(parent, pattern string) (err error) {
+	prefix, suffix, _ := strings.Cut(pattern, "*")
 	entries, _ := os.ReadDir(parent) // one may be allowed to write there but not to list
 	for _, entry := range entries {
-		if dir := filepath.Join(parent, entry.Name()); strings.HasPrefix(entry.Name(), prefix) && isAbandoned(dir) {
+		matches := strings.HasPrefix(entry.Name(), prefix) && strings.HasSuffix(entry.Name(), suffix)
+		if dir := filepath.Join(parent, entry.Name()); matches && isAbandoned(dir) {
 			err = errors.Join(err, evenwrite.RemoveAll(dir))
 		}
 	}
