@@ -1,22 +1,19 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
-	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
 	"cadastre/cluster/seed"
-	"cadastre/internal/evenwrite"
 	"cadastre/internal/pause"
 	"cadastre/raftnode"
 	"cadastre/store"
@@ -34,9 +31,9 @@ const (
 	// backupSpaceFactor is the number of times the state must fit into the free space: it is
 	// written, and unpacked to be checked.
 	backupSpaceFactor = 2
-
-	backupSuffix = ".backup"
-	backupStamp  = "20060102T150405Z"
+	// backupCatchUp is how long a backup waits for a node that is far behind, as after a start, and
+	// backupCatchUpPoll how often it looks meanwhile.
+	backupCatchUp, backupCatchUpPoll = 10 * time.Minute, 5 * time.Second
 )
 
 // BackupConfig is about copies of the registry that this node saves once a day.
@@ -60,18 +57,24 @@ func (c *BackupConfig) validate() error {
 
 // backups saves the registry once a day, and catches up what was missed.
 type backups struct {
-	cfg       BackupConfig
-	nodeID    string
-	stateDir  string
-	writeTo   func(ctx context.Context, w io.Writer) error
-	inspect   func(fn func(*store.ReadTx) error) error
-	now       func() time.Time
-	log       *slog.Logger
-	lowWater  func() uint64
+	cfg                  BackupConfig
+	nodeID, clusterID    string
+	stateDir, damageFile string
+	writeTo              func(ctx context.Context, w io.Writer) error
+	// view reads the live state, and inspect a checkpoint of it.
+	view, inspect func(fn func(*store.ReadTx) error) error
+	now           func() time.Time
+	log           *slog.Logger
+	lowWater      func() uint64
+
+	// damage says why backups did not match their checksums, by file name. Only Run uses it.
+	damage map[string]string
+	// behindSince is when a backup began to wait for the node to catch up. Only Run uses it.
+	behindSince time.Time
+
 	mu        sync.Mutex
-	last      time.Time
-	lastFile  string
-	lastBytes uint64
+	last      *backupFile
+	unusable  map[string][]string
 	lastError string
 }
 
@@ -81,6 +84,7 @@ func (n *node) newBackups() *backups {
 	}
 	return &backups{
 		cfg: n.cfg.Backup, nodeID: n.cfg.NodeID, stateDir: n.cfg.storeDir(), now: time.Now, log: n.logger.With("part", "backup"),
+		clusterID: n.creds.ClusterID(), damageFile: filepath.Join(n.cfg.DataDir, backupDamageFile), view: n.store.View,
 		writeTo: func(ctx context.Context, w io.Writer) error {
 			_, err := n.raft.WriteCheckpoint(ctx, w)
 			return err
@@ -92,6 +96,7 @@ func (n *node) newBackups() *backups {
 
 // Run saves backups until ctx ends.
 func (b *backups) Run(ctx context.Context) error {
+	b.loadDamage()
 	wait := time.Duration(0)
 	for pause.For(ctx, wait) == nil {
 		var err error
@@ -105,37 +110,76 @@ func (b *backups) Run(ctx context.Context) error {
 // runOnce saves a backup if one is due, removes old ones, and returns after what time to look
 // again.
 func (b *backups) runOnce(ctx context.Context) (wait time.Duration, err error) {
-	files, err := b.list()
+	// Tidying comes first too, because the next backup may need the room. Its failure prevents no backup.
+	found, tidyErr := b.tidy()
+	if found == nil {
+		return backupDirRetry, tidyErr
+	}
+	if wait, err = b.untilNext(newestBackup(found.own)); wait > 0 {
+		return wait, errors.Join(err, tidyErr)
+	}
+	err = b.save(ctx, found)
+	_, tidyErr = b.tidy()
+	if err = errors.Join(err, tidyErr); err != nil {
+		return backupRetry, err
+	}
+	return b.untilNextLook(), nil
+}
+
+// tidy removes old and interrupted backups, and returns what is left. That is nil only if the directory
+// cannot be read.
+func (b *backups) tidy() (*backupListing, error) {
+	found, err := b.list()
 	if err != nil {
-		return backupDirRetry, err
+		return nil, err
 	}
-	due := b.dueAt(b.now())
-	if len(files) == 0 || files[len(files)-1].at.Before(due) {
-		saved, err := b.save(ctx, files)
-		if err != nil {
-			return backupRetry, err
+	removed, removeErr := b.removeOld(found.own)
+	if removed {
+		if found, err = b.list(); err != nil {
+			return nil, err
 		}
-		files = append(files, *saved)
 	}
-	newest := files[len(files)-1]
-	size, err := newest.bytes()
-	if err != nil {
-		return backupRetry, fmt.Errorf("look at the last backup: %w", err)
+	b.recordListing(found)
+	if err := seed.RemoveInterrupted(b.cfg.Folder, b.nodeID); err != nil {
+		return found, errors.Join(removeErr, fmt.Errorf("remove what an interrupted backup left: %w", err))
 	}
-	b.mu.Lock()
-	b.last, b.lastFile, b.lastBytes = newest.at, newest.path, uint64(size)
-	b.mu.Unlock()
-	keep := b.cfg.Keep
-	if keep == 0 {
-		keep = defaultKeptBackups
+	return found, removeErr
+}
+
+// untilNext returns 0 if a backup is to be saved now, or else when to look again. last may be nil.
+func (b *backups) untilNext(last *backupFile) (time.Duration, error) {
+	var index uint64
+	var stateAt time.Time
+	if err := b.view(func(tx *store.ReadTx) error {
+		index, _ = tx.Applied()
+		stateAt = tx.LeaderNow()
+		return nil
+	}); err != nil {
+		return backupRetry, fmt.Errorf("read the state: %w", err)
 	}
-	for _, old := range files[:max(0, len(files)-keep)] {
-		if err := evenwrite.RemoveAll(old.path); err != nil {
-			return backupRetry, fmt.Errorf("remove an old backup: %w", err)
-		}
-		b.log.Info("old backup removed", "file", old.path)
+	now := b.now()
+	isBehind := now.Sub(stateAt) > health.StaleBackup/2 // with a margin, so that no stale backup is repeated by another
+	isDue := last == nil || last.TakenAt.Before(b.dueAt(now)) || last.isStale() && !isBehind
+	if !isDue || !isBehind {
+		b.behindSince = time.Time{}
+	} else if b.behindSince.IsZero() {
+		b.behindSince = now
 	}
-	return max(time.Second, min(backupCheckInterval, due.AddDate(0, 0, 1).Sub(b.now()))), nil
+	switch {
+	case !isDue:
+		return b.untilNextLook(), nil
+	case isBehind && now.Sub(b.behindSince) < backupCatchUp:
+		return backupCatchUpPoll, nil
+	case isBehind && last != nil && last.AppliedIndex == index: // copies of one state would push out the earlier days
+		return backupRetry, fmt.Errorf("its data is still that of %s, which its last backup has: check that it reaches the leader",
+			stateAt.Format(time.RFC3339))
+	}
+	return 0, nil
+}
+
+func (b *backups) untilNextLook() time.Duration {
+	now := b.now()
+	return max(time.Second, min(backupCheckInterval, b.dueAt(now).AddDate(0, 0, 1).Sub(now)))
 }
 
 // dueAt returns since when a backup is due: the latest time of the day that is configured.
@@ -148,98 +192,48 @@ func (b *backups) dueAt(now time.Time) time.Time {
 	return due
 }
 
-// backupFile is a backup that this node made by itself.
-type backupFile struct {
-	path          string
-	at            time.Time
-	isIncremental bool
-}
-
-func (f *backupFile) bytes() (int64, error) {
-	if f.isIncremental {
-		info, err := seed.ReadBackupInfo(f.path)
-		if err != nil {
-			return 0, err
-		}
-		return info.ArchiveBytes, nil
-	}
-	info, err := os.Stat(f.path)
-	if err != nil {
-		return 0, err
-	}
-	return info.Size(), nil
-}
-
-// list returns the node's backups, the oldest first. What an interrupted one left is removed.
-func (b *backups) list() ([]backupFile, error) {
-	entries, err := os.ReadDir(b.cfg.Folder)
-	if err != nil {
-		return nil, fmt.Errorf(`look into the directory of backups (key "backup.folder"): %w`, err)
-	}
-	var files []backupFile
-	for _, entry := range entries {
-		rest, own := strings.CutPrefix(entry.Name(), b.prefix())
-		stamp, leftover, isBackup := strings.Cut(rest, backupSuffix)
-		at, err := time.Parse(backupStamp, stamp)
-		if !own || !isBackup || err != nil {
-			continue
-		}
-		path := filepath.Join(b.cfg.Folder, entry.Name())
-		info, err := entry.Info()
-		switch {
-		case errors.Is(err, fs.ErrNotExist):
-		case err != nil:
-			return nil, fmt.Errorf("look at a backup: %w", err)
-		case leftover != "" || info.Size() == 0 && !info.IsDir(): // its name was taken, and the node ended
-			if err := evenwrite.RemoveAll(path); err != nil {
-				return nil, fmt.Errorf("remove what an interrupted backup left: %w", err)
-			}
-		default:
-			files = append(files, backupFile{path: path, at: at, isIncremental: info.IsDir()})
-		}
-	}
-	slices.SortFunc(files, func(a, b backupFile) int { return a.at.Compare(b.at) })
-	return files, nil
-}
-
-func (b *backups) prefix() string { return "cadastre-" + b.nodeID + "-" }
-
-// save writes a backup, reads it back and checks it.
-func (b *backups) save(ctx context.Context, earlier []backupFile) (*backupFile, error) {
+// save is all the heavy work of a day: it checks earlier backups, writes a new one and reads it back.
+func (b *backups) save(ctx context.Context, found *backupListing) (err error) {
 	if err := b.requireDiskSpace(); err != nil {
-		return nil, err
+		return err
+	}
+	if err := b.checkEarlier(ctx, found.own); err != nil {
+		return err
 	}
 	at := b.now().UTC().Truncate(time.Second)
-	saved := &backupFile{path: filepath.Join(b.cfg.Folder, b.prefix()+at.Format(backupStamp)+backupSuffix), at: at, isIncremental: b.cfg.Incremental}
-	var err error
-	if saved.isIncremental {
-		err = b.saveIncrement(ctx, saved, earlier)
+	var info *seed.BackupInfo
+	if b.cfg.Incremental {
+		info, err = b.saveIncrement(ctx, at, cmp.Or(newestBackup(found.own), newestBackup(found.renamed)))
 	} else {
-		err = b.saveWhole(ctx, saved)
+		info, err = b.saveWhole(ctx, at)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("save the daily backup: %w", err)
+		return fmt.Errorf("save the daily backup: %w", err)
 	}
-	return saved, nil
+	log := b.log.With("file", b.pathAt(at), "state_at", info.StateAt, "applied_index", info.AppliedIndex, "bytes", info.ArchiveBytes)
+	if info.Increment != nil {
+		log = log.With("written_bytes", info.Increment.WrittenBytes)
+	}
+	log.Info("backup saved and read back")
+	return nil
 }
 
-func (b *backups) saveIncrement(ctx context.Context, to *backupFile, earlier []backupFile) error {
-	cfg := seed.SaveIncrementConfig{Path: to.path, ProgramVersion: BuildVersion(), TakenAt: to.at, Unusable: func(err error) {
-		b.log.Warn("the last backup cannot be built on, so all rows are written; if it is damaged, earlier ones may be too", "error", err)
-	}}
-	if last := len(earlier) - 1; last >= 0 && earlier[last].isIncremental {
-		cfg.Previous = earlier[last].path
+func (b *backups) saveIncrement(ctx context.Context, at time.Time, previous *backupFile) (info *seed.BackupInfo, err error) {
+	cfg := seed.SaveIncrementConfig{Path: b.pathAt(at), ProgramVersion: BuildVersion(), Node: b.nodeID, TakenAt: at}
+	cfg.Unusable = func(err error) {
+		b.log.Warn("the last backup cannot be built on, so all rows are written", "error", err)
 	}
-	return b.inspect(func(tx *store.ReadTx) error {
-		info, err := seed.SaveIncrement(ctx, tx, cfg)
-		if err == nil {
-			b.log.Info("backup saved and read back", "file", to.path, "applied_index", info.AppliedIndex, "bytes", info.ArchiveBytes, "written_bytes", info.Increment.WrittenBytes)
-		}
+	if previous != nil && previous.Increment != nil {
+		cfg.Previous = previous.path
+	}
+	err = b.inspect(func(tx *store.ReadTx) (err error) {
+		info, err = seed.SaveIncrement(ctx, tx, cfg)
 		return err
 	})
+	return info, err
 }
 
-func (b *backups) saveWhole(ctx context.Context, to *backupFile) error {
+func (b *backups) saveWhole(ctx context.Context, at time.Time) (*seed.BackupInfo, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	archive, from := io.Pipe()
@@ -248,14 +242,13 @@ func (b *backups) saveWhole(ctx context.Context, to *backupFile) error {
 		defer close(written)
 		_ = from.CloseWithError(b.writeTo(ctx, from)) // it never fails
 	}()
-	info, err := seed.SaveBackup(seed.SaveBackupConfig{Archive: archive, Path: to.path, ProgramVersion: BuildVersion(), TakenAt: to.at})
+	info, err := seed.SaveBackup(ctx, seed.SaveBackupConfig{
+		Archive: archive, Path: b.pathAt(at), ProgramVersion: BuildVersion(), Node: b.nodeID, TakenAt: at,
+	})
 	cancel()
 	_ = archive.Close() // it never fails; a writer that still waits goes on to its end
 	<-written
-	if err == nil {
-		b.log.Info("backup saved and read back", "file", to.path, "applied_index", info.AppliedIndex, "bytes", info.ArchiveBytes)
-	}
-	return err
+	return info, err
 }
 
 // requireDiskSpace refuses a backup that would fill the disk: it may be that of the state.
@@ -285,31 +278,8 @@ func (b *backups) requireDiskSpace() error {
 		needed, why = size+b.lowWater(), "the state, in case all of it is written,"
 	}
 	if free < needed {
-		return fmt.Errorf("%s has %d MiB free, a backup needs %d MiB: %s and the low-water mark of the data directory", b.cfg.Folder, free>>20, needed>>20+1, why)
+		return fmt.Errorf("%s has %d MiB free, a backup needs %d MiB: %s and the low-water mark of the data directory; "+
+			"make room, or lower backup.keep", b.cfg.Folder, free>>20, needed>>20+1, why)
 	}
 	return nil
-}
-
-func (b *backups) recordResult(err error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.lastError = ""
-	if err != nil {
-		b.lastError = err.Error()
-		b.log.Error("no backup could be saved", "error", err, "again_within", backupRetry)
-	}
-}
-
-// state returns the status of the backups, or nil if none are configured.
-func (b *backups) state() *clusterpb.BackupState {
-	if b == nil {
-		return nil
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	out := &clusterpb.BackupState{Problem: b.lastError, File: b.lastFile, Bytes: b.lastBytes, NextAtMs: b.dueAt(b.now()).AddDate(0, 0, 1).UnixMilli()}
-	if !b.last.IsZero() {
-		out.LastAtMs = b.last.UnixMilli()
-	}
-	return out
 }

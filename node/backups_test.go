@@ -18,8 +18,8 @@ import (
 // TestDailyBackups: one a day at the hour, what was missed is caught up, and only as many are kept
 // as were asked for.
 func TestDailyBackups(t *testing.T) {
-	archive := testArchive(t)
-	now := time.Date(2026, 12, 20, 14, 30, 0, 0, time.UTC)
+	archive, info := testArchive(t)
+	now := time.Date(2025, 12, 20, 14, 30, 0, 0, time.UTC) // before the state in the archive, which is thus never stale
 	var fault error
 	b := &backups{
 		cfg: BackupConfig{Folder: t.TempDir(), Hour: 3, Keep: 2}, nodeID: "n1", stateDir: t.TempDir(), log: slog.New(slog.DiscardHandler),
@@ -29,31 +29,32 @@ func TestDailyBackups(t *testing.T) {
 			return errors.Join(err, fault)
 		},
 	}
-	// What is not this node's own stays; what an interrupted backup left does not.
-	for _, name := range []string{"cadastre-n10-20200101T000000Z.backup", "notes.txt", "cadastre-n1-20261219T030000Z.backup", "cadastre-n1-20261219T030000Z.backup.partial"} {
-		content := "x"
-		if strings.HasPrefix(name, "cadastre-n1-") && strings.HasSuffix(name, ".backup") {
-			content = ""
-		}
-		if err := os.WriteFile(filepath.Join(b.cfg.Folder, name), []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+	site := newBackupSite(t, info.ClusterID, "n1", "")
+	b.clusterID, b.view = info.ClusterID, site.view
+	// What only has the name of a backup stays. A temporary directory that the node has marked does not.
+	site.must(os.Mkdir(filepath.Join(b.cfg.Folder, "cadastre-saving.n1.7.partial"), 0o700))
+	for _, name := range []string{
+		"cadastre-n10-20200101T000000Z.backup", "notes.txt", "cadastre-saving.n1.7.partial/~cadastre-temporary",
+		"cadastre-n1-20251219T030000Z.backup", "cadastre-n1-20251219T030000Z.backup.partial",
+	} {
+		site.must(os.WriteFile(filepath.Join(b.cfg.Folder, name), nil, 0o600))
 	}
 	step := func(at time.Time, want ...string) {
 		t.Helper()
 		now = at
+		site.hearLeader(at)
 		_, err := b.runOnce(t.Context())
 		b.recordResult(err)
 		files, listErr := b.list()
 		var got []string
-		for _, f := range files {
-			got = append(got, f.at.Format("02T15:04"))
+		for _, f := range files.own {
+			got = append(got, f.TakenAt.Format("02T15:04"))
 		}
 		if strings.Join(got, " ") != strings.Join(want, " ") || listErr != nil {
 			t.Fatalf("at %s: backups %v, want %v (%v, %v)", at, got, want, err, listErr)
 		}
 	}
-	at := func(day, hour int) time.Time { return time.Date(2026, 12, day, hour, 30, 0, 0, time.UTC) }
+	at := func(day, hour int) time.Time { return time.Date(2025, 12, day, hour, 30, 0, 0, time.UTC) }
 	step(at(20, 14), "20T14:30") // none is there: the one of three o'clock is made up for
 	step(at(21, 2), "20T14:30")
 	step(at(21, 3), "20T14:30", "21T03:30")
@@ -64,10 +65,10 @@ func TestDailyBackups(t *testing.T) {
 	}
 	fault = nil
 	step(at(22, 3), "21T03:30", "22T03:30")
-	if state := b.state(); state.GetProblem() != "" {
+	if state := b.state(); state.GetProblem() != "" || len(state.GetUnusable()) != 1 || state.GetUnusable()[0].GetCount() != 2 {
 		t.Errorf("operators are told %v", state)
 	}
-	path := filepath.Join(b.cfg.Folder, "cadastre-n1-20261222T033000Z.backup")
+	path := filepath.Join(b.cfg.Folder, "cadastre-n1-20251222T033000Z.backup")
 	if _, err := seed.UnpackBackup(path, filepath.Join(t.TempDir(), "state")); err != nil {
 		t.Error(err)
 	}
@@ -75,8 +76,8 @@ func TestDailyBackups(t *testing.T) {
 		t.Errorf("%v, %v: others may read it", info, err)
 	}
 	left, err := os.ReadDir(b.cfg.Folder)
-	if err != nil || len(left) != 4 {
-		t.Errorf("the folder has %v, want two backups and two files of others (%v)", left, err)
+	if err != nil || len(left) != 6 {
+		t.Errorf("the folder has %v, want two backups and four files of others (%v)", left, err)
 	}
 }
 
@@ -87,18 +88,20 @@ func TestIncrementalDailyBackups(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	now := time.Date(2026, 12, 20, 3, 0, 0, 0, time.UTC)
+	now := time.Date(2025, 12, 20, 3, 0, 0, 0, time.UTC)
 	b := &backups{
 		cfg: BackupConfig{Folder: t.TempDir(), Hour: 3, Keep: 2}, nodeID: "n1", stateDir: stateDir, log: slog.New(slog.DiscardHandler),
 		now: func() time.Time { return now }, lowWater: func() uint64 { return 0 },
 		writeTo: func(_ context.Context, w io.Writer) error {
-			_, err := w.Write(testArchive(t))
+			archive, _ := testArchive(t)
+			_, err := w.Write(archive)
 			return err
 		},
 		inspect: func(fn func(*store.ReadTx) error) error {
 			return store.InspectCheckpoint(filepath.Join(stateDir, seed.StateFolder), fn)
 		},
 	}
+	b.clusterID, b.view = want.ClusterID, b.inspect
 	for range 4 {
 		if _, err := b.runOnce(t.Context()); err != nil {
 			t.Fatal(err)
@@ -115,7 +118,7 @@ func TestIncrementalDailyBackups(t *testing.T) {
 }
 
 // testArchive is a state as nodes send it: that of a backup which a release made.
-func testArchive(t *testing.T) []byte {
+func testArchive(t *testing.T) ([]byte, *seed.BackupInfo) {
 	t.Helper()
 	path := filepath.Join("..", "testdata", "upgrade", "afb50ce", "registry.backup")
 	info, err := seed.ReadBackupInfo(path)
@@ -126,5 +129,5 @@ func testArchive(t *testing.T) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return content[:info.ArchiveBytes]
+	return content[:info.ArchiveBytes], info
 }

@@ -189,27 +189,6 @@ func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertific
 	}
 }
 
-func (r *Reading) backupFindings(now time.Time, on findingAdder) {
-	add, saves := on(TopicBackup, "CadastreBackupMissing"), false
-	for _, m := range r.Members.GetMembers() {
-		state := m.GetBackup()
-		if state == nil {
-			continue
-		}
-		saves = true
-		last := time.UnixMilli(state.GetLastAtMs())
-		switch {
-		case state.GetProblem() != "":
-			add(Soon, m.GetId(), "cannot save its daily backup: "+state.GetProblem(), "")
-		case state.GetLastAtMs() != 0 && now.Sub(last) > BackupWarning:
-			add(Soon, m.GetId(), "saved its last backup at "+last.UTC().Format(time.RFC3339), "look at its log")
-		}
-	}
-	if !saves && r.isEveryNodeReachable() {
-		on(TopicBackup, "")(Note, "backups", "no node saves daily backups", backupDirAdvice)
-	}
-}
-
 func (r *Reading) zoneFindings(now time.Time, on findingAdder) {
 	for _, z := range r.Zones {
 		if z.GetHeldAtMs() != 0 {

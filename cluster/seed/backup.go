@@ -2,6 +2,7 @@ package seed
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -12,10 +13,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"cadastre/internal/durable"
 	"cadastre/internal/evenwrite"
+	"cadastre/internal/tempdir"
 	"cadastre/raftnode"
 	"cadastre/store"
 )
@@ -53,6 +56,12 @@ type BackupInfo struct {
 	ProgramVersion string    `json:"program_version"`
 	AppliedIndex   uint64    `json:"applied_index"`
 	AppliedTerm    uint64    `json:"applied_term"`
+	// StateAt is the leader's time of the last entry in the state, whereas TakenAt is when the copy was
+	// made. Manifests up to release 0.3.0 lack it; UnpackBackup then reads it from the state.
+	StateAt time.Time `json:"state_at,omitzero"`
+	// Node is the node whose daily backup this is. It is "" for one that an operator made, and up to
+	// release 0.3.0.
+	Node string `json:"node,omitempty"`
 	// StateHash is the hash over all rows as of AppliedIndex, hexadecimal.
 	StateHash    string                    `json:"state_hash"`
 	ArchiveBytes int64                     `json:"archive_bytes"`
@@ -66,7 +75,8 @@ type SaveBackupConfig struct {
 	// Archive is a checkpoint stream; its end of file means that it is whole.
 	Archive io.Reader
 	Path    string
-	// ProgramVersion and TakenAt go into the manifest.
+	// ProgramVersion, Node and TakenAt go into the manifest.
+	Node           string
 	ProgramVersion string
 	TakenAt        time.Time
 	// Progress is called with the octets received of how many; nil is allowed.
@@ -78,42 +88,35 @@ type SaveBackupConfig struct {
 // SaveBackup writes a backup, reads it back and checks it. The file gets its name only when
 // all of that went well; an existing file is an error and stays as it is. Beside the file
 // there must be room for the state once more while it is checked.
-func SaveBackup(cfg SaveBackupConfig) (_ *BackupInfo, err error) {
-	// The name is taken at once, so that two backups to one file cannot meet.
-	claim, err := os.OpenFile(cfg.Path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+func SaveBackup(ctx context.Context, cfg SaveBackupConfig) (_ *BackupInfo, err error) {
+	if _, err := os.Lstat(cfg.Path); err == nil {
+		return nil, fmt.Errorf("make the backup file %s: %w", cfg.Path, syscall.EEXIST)
+	}
+	work, remove, err := tempdir.Make(filepath.Dir(cfg.Path), workPattern(cfg.Node))
 	if err != nil {
-		return nil, fmt.Errorf("make the backup file: %w", err)
+		return nil, fmt.Errorf("make the backup file %s: %w", cfg.Path, err)
 	}
-	if err := claim.Close(); err != nil {
-		return nil, fmt.Errorf("make the backup file: %w", err)
-	}
-	partial := cfg.Path + ".partial"
-	defer func() {
-		if err != nil {
-			_ = os.Remove(partial)  // it may not exist
-			_ = os.Remove(cfg.Path) // it is empty and ours
-		}
-	}()
+	defer func() { err = errors.Join(err, remove()) }()
+	partial := filepath.Join(work, "backup")
 	if err := writeArchive(cfg, partial); err != nil {
-		return nil, fmt.Errorf("write %s: %w", partial, err)
+		return nil, fmt.Errorf("write %s: %w", cfg.Path, err)
 	}
 	if cfg.Verifying != nil {
 		cfg.Verifying()
 	}
-	info, err := completeBackup(cfg, partial)
+	info, err := completeBackup(ctx, cfg, partial)
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(os.Rename(partial, cfg.Path), durable.SyncDir(filepath.Dir(cfg.Path))); err != nil {
+	if err := errors.Join(nameFile(partial, cfg.Path), durable.SyncDir(filepath.Dir(cfg.Path))); err != nil {
 		return nil, fmt.Errorf("name the finished backup: %w", err)
 	}
 	return info, nil
 }
 
-// writeArchive writes what arrives to a new file, durably. What an earlier attempt left
-// under its name is overwritten: it never was a backup.
+// writeArchive writes what arrives to a new file, durably.
 func writeArchive(cfg SaveBackupConfig, partial string) (err error) {
-	f, err := os.OpenFile(partial, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	f, err := os.OpenFile(partial, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
@@ -147,7 +150,7 @@ func (w *progressWriter) Write(p []byte) (int, error) {
 
 // completeBackup reads the written archive back as a state, and adds the manifest that says
 // what it holds.
-func completeBackup(cfg SaveBackupConfig, partial string) (info *BackupInfo, err error) {
+func completeBackup(ctx context.Context, cfg SaveBackupConfig, partial string) (info *BackupInfo, err error) {
 	f, err := os.OpenFile(partial, os.O_RDWR, 0)
 	if err != nil {
 		return nil, fmt.Errorf("read the backup back: %w", err)
@@ -157,16 +160,11 @@ func completeBackup(cfg SaveBackupConfig, partial string) (info *BackupInfo, err
 	if err != nil {
 		return nil, fmt.Errorf("read the backup back: %w", err)
 	}
-	stateDir := partial + ".state"
-	if err := os.RemoveAll(stateDir); err != nil {
-		return nil, fmt.Errorf("make room to check the backup: %w", err)
-	}
-	defer func() { err = errors.Join(err, evenwrite.RemoveAll(stateDir)) }()
-	found, err := unpackArchive(io.NewSectionReader(f, 0, end), stateDir)
+	found, err := unpackArchive(ctx, io.NewSectionReader(f, 0, end), partial+".state")
 	if err != nil {
 		return nil, fmt.Errorf("read the backup back: %w", err)
 	}
-	found.FormatVersion, found.TakenAt, found.ProgramVersion = backupFormat, cfg.TakenAt.UTC(), cfg.ProgramVersion
+	found.FormatVersion, found.TakenAt, found.ProgramVersion, found.Node = backupFormat, cfg.TakenAt.UTC(), cfg.ProgramVersion, cfg.Node
 	body, err := json.Marshal(found)
 	if err != nil {
 		return nil, fmt.Errorf("encode the backup's manifest: %w", err)
@@ -272,16 +270,16 @@ func readManifest(f io.ReaderAt, size int64, format int) (*BackupInfo, int64, er
 // exist, as store.Open wants it: every checksum, the position, and the state hash computed
 // anew from all rows. On an error dir does not exist after.
 func UnpackBackup(path, dir string) (*BackupInfo, error) {
-	info, err := unpackBackup(path, dir)
+	info, err := unpackBackup(context.Background(), path, dir)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return info, nil
 }
 
-func unpackBackup(path, dir string) (*BackupInfo, error) {
+func unpackBackup(ctx context.Context, path, dir string) (*BackupInfo, error) {
 	if isDirectory(path) {
-		return unpackIncrement(path, dir)
+		return unpackIncrement(ctx, path, dir)
 	}
 	f, err := os.Open(path)
 	if err != nil {
@@ -292,13 +290,14 @@ func unpackBackup(path, dir string) (*BackupInfo, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := unpackArchive(io.NewSectionReader(f, 0, info.ArchiveBytes), dir)
+	found, err := unpackArchive(ctx, io.NewSectionReader(f, 0, info.ArchiveBytes), dir)
 	if err != nil {
 		return nil, err
 	}
 	if err := info.compare(found); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
+	info.StateAt = found.StateAt
 	return info, nil
 }
 
@@ -312,6 +311,8 @@ func (b *BackupInfo) compare(found *BackupInfo) error {
 			ErrBadBackup, b.AppliedIndex, b.AppliedTerm, found.AppliedIndex, found.AppliedTerm)
 	case b.StateHash != found.StateHash:
 		return fmt.Errorf("%w: the manifest has state hash %s, the state %s", ErrBadBackup, b.StateHash, found.StateHash)
+	case !b.StateAt.IsZero() && !b.StateAt.Equal(found.StateAt):
+		return fmt.Errorf("%w: the manifest says that the state is of %s, but it is of %s", ErrBadBackup, b.StateAt, found.StateAt)
 	case !slices.Equal(b.Files, found.Files):
 		return fmt.Errorf("%w: the manifest names other files than the archive", ErrBadBackup)
 	}
@@ -320,7 +321,7 @@ func (b *BackupInfo) compare(found *BackupInfo) error {
 
 // unpackArchive unpacks a checkpoint stream into dir and returns what is in it, after
 // checking it against itself.
-func unpackArchive(archive *io.SectionReader, dir string) (_ *BackupInfo, err error) {
+func unpackArchive(ctx context.Context, archive *io.SectionReader, dir string) (_ *BackupInfo, err error) {
 	head, err := raftnode.ReadCheckpointInfo(archive)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrBadBackup, err)
@@ -336,14 +337,14 @@ func unpackArchive(archive *io.SectionReader, dir string) (_ *BackupInfo, err er
 			err = errors.Join(err, os.RemoveAll(dir))
 		}
 	}()
-	err = raftnode.UnpackCheckpoint(archive, filepath.Join(dir, StateFolder))
+	err = raftnode.UnpackCheckpoint(&contextReader{ctx: ctx, from: archive}, filepath.Join(dir, StateFolder))
 	if errors.Is(err, raftnode.ErrBadCheckpoint) {
 		return nil, fmt.Errorf("%w: %w", ErrBadBackup, err)
 	}
 	if err != nil {
 		return nil, err
 	}
-	found, err := VerifyState(dir)
+	found, err := verifyUnpacked(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -351,10 +352,8 @@ func unpackArchive(archive *io.SectionReader, dir string) (_ *BackupInfo, err er
 		return nil, fmt.Errorf("%w: the archive is labelled index %d of term %d, the state in it is at index %d of term %d",
 			ErrBadBackup, head.Index, head.Term, found.AppliedIndex, found.AppliedTerm)
 	}
-	return &BackupInfo{
-		ClusterID: found.ClusterID, AppliedIndex: found.AppliedIndex, AppliedTerm: found.AppliedTerm,
-		StateHash: hex.EncodeToString(found.StateHash), ArchiveBytes: head.StreamBytes, Files: head.Files,
-	}, nil
+	found.ArchiveBytes, found.Files = head.StreamBytes, head.Files
+	return found, nil
 }
 
 // VerifiedState is a state whose hash was computed anew from all of its rows and agrees
@@ -365,24 +364,36 @@ type VerifiedState struct {
 	StateHash                 []byte
 }
 
-// VerifyState opens the state in dir and verifies it. A state whose rows do not give the
-// hash that it carries is an error that matches ErrBadState.
-func VerifyState(dir string) (*VerifiedState, error) {
-	st, err := store.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	state, err := VerifyOpenState(st)
-	if err = errors.Join(err, st.Close()); err != nil {
-		return nil, err
-	}
-	return state, nil
+// verifyUnpacked verifies the state in dir and describes it. It opens the state read-only: a database
+// that is opened for writing on a full disk retries until the process ends, and this runs in nodes too.
+func verifyUnpacked(ctx context.Context, dir string) (found *BackupInfo, err error) {
+	err = store.InspectCheckpoint(filepath.Join(dir, StateFolder), func(tx *store.ReadTx) error {
+		found = describeState(tx)
+		var hash store.StateHash
+		tx.EachStoredRow(func(key, value []byte) bool {
+			hash.AddStored(key, value)
+			return ctx.Err() == nil
+		})
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		return compareHashes(hash.Bytes(), tx.StateHash(), found.AppliedIndex)
+	})
+	return found, err
+}
+
+// describeState returns the fields of a manifest that come from the state.
+func describeState(tx *store.ReadTx) *BackupInfo {
+	info := &BackupInfo{ClusterID: tx.ClusterID(), StateAt: tx.LeaderNow(), StateHash: hex.EncodeToString(tx.StateHash())}
+	info.AppliedIndex, info.AppliedTerm = tx.Applied()
+	return info
 }
 
 // ErrBadState is matched by the error about a state that differs from its own hash.
 var ErrBadState = errors.New("the state is damaged")
 
-// VerifyOpenState is VerifyState for a state that is open already.
+// VerifyOpenState verifies a state. If its rows do not give the hash that it carries, the error
+// matches ErrBadState.
 func VerifyOpenState(st *store.Store) (*VerifiedState, error) {
 	state := &VerifiedState{}
 	var recomputed []byte
@@ -395,8 +406,15 @@ func VerifyOpenState(st *store.Store) (*VerifiedState, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the state: %w", err)
 	}
-	if !bytes.Equal(recomputed, state.StateHash) {
-		return nil, fmt.Errorf("%w: its rows give hash %x, it carries %x at index %d", ErrBadState, recomputed, state.StateHash, state.AppliedIndex)
+	if err := compareHashes(recomputed, state.StateHash, state.AppliedIndex); err != nil {
+		return nil, err
 	}
 	return state, nil
+}
+
+func compareHashes(ofRows, carried []byte, index uint64) error {
+	if !bytes.Equal(ofRows, carried) {
+		return fmt.Errorf("%w: its rows give hash %x, it carries %x at index %d", ErrBadState, ofRows, carried, index)
+	}
+	return nil
 }

@@ -13,8 +13,7 @@ import (
 	"time"
 
 	"cadastre/internal/durable"
-	"cadastre/internal/evenwrite"
-	"cadastre/raftnode"
+	"cadastre/internal/tempdir"
 	"cadastre/store"
 )
 
@@ -62,6 +61,7 @@ type SaveIncrementConfig struct {
 	// Path is the directory to make, and Previous an incremental backup beside it, or "".
 	Path, Previous string
 	ProgramVersion string
+	Node           string
 	TakenAt        time.Time
 	// Unusable is told why Previous could not be built on, such as that it is damaged or that the file
 	// system has no hard links. All rows are written then.
@@ -109,19 +109,21 @@ func partName(number int) string { return fmt.Sprintf("part-%02d.zst", number) }
 
 // saveIncrement writes all rows if previous is nil.
 func saveIncrement(ctx context.Context, tx *store.ReadTx, cfg SaveIncrementConfig, previous *BackupInfo) (_ *BackupInfo, err error) {
-	info := &BackupInfo{
-		FormatVersion: incrementalFormat, ClusterID: tx.ClusterID(), TakenAt: cfg.TakenAt.UTC(), ProgramVersion: cfg.ProgramVersion,
-		StateHash: hex.EncodeToString(tx.StateHash()), Increment: &Increment{ScrubbedIndex: tx.ScrubNeed(0).Through, RestoreIndex: lastRestore(tx)},
-	}
-	info.AppliedIndex, info.AppliedTerm = tx.Applied()
+	info := describeState(tx)
+	info.FormatVersion, info.TakenAt, info.ProgramVersion, info.Node = incrementalFormat, cfg.TakenAt.UTC(), cfg.ProgramVersion, cfg.Node
+	info.Increment = &Increment{ScrubbedIndex: tx.ScrubNeed(0).Through, RestoreIndex: lastRestore(tx)}
 	if previous != nil {
 		info.Files, info.ArchiveBytes, info.Increment.ScrubbedIndex = slices.Clone(previous.Files), previous.ArchiveBytes, previous.Increment.ScrubbedIndex
 	}
-	partial := cfg.Path + ".partial"
+	work, remove, err := tempdir.Make(BesideBackup(cfg.Path), workPattern(cfg.Node))
+	if err != nil {
+		return nil, fmt.Errorf("make the backup's directory: %w", err)
+	}
+	defer func() { err = errors.Join(err, remove()) }()
+	partial := filepath.Join(work, "backup")
 	if err := os.Mkdir(partial, 0o700); err != nil {
 		return nil, fmt.Errorf("make the backup's directory: %w", err)
 	}
-	defer func() { err = errors.Join(err, evenwrite.RemoveAll(partial)) }() // it is gone if all went well
 	for _, part := range info.Files {
 		if err := os.Link(filepath.Join(cfg.Previous, part.Name), filepath.Join(partial, part.Name)); err != nil {
 			return nil, err
@@ -227,27 +229,13 @@ func eachRowOfIncrement(dir string, info *BackupInfo, fn func(key, value []byte)
 	return nil
 }
 
-// verifyParts compares the parts with their checksums, so that no damaged row gets into a database.
-func verifyParts(dir string, parts []raftnode.CheckpointFile) error {
-	for _, part := range parts {
-		sum, err := hashOfFile(filepath.Join(dir, part.Name))
-		if err != nil {
-			return fmt.Errorf("%w: %w", ErrBadBackup, err)
-		}
-		if hex.EncodeToString(sum) != part.SHA256 {
-			return fmt.Errorf("%w: part %s does not match its SHA-256", ErrBadBackup, part.Name)
-		}
-	}
-	return nil
-}
-
 // unpackIncrement is UnpackBackup for an incremental backup.
-func unpackIncrement(path, dir string) (_ *BackupInfo, err error) {
+func unpackIncrement(ctx context.Context, path, dir string) (_ *BackupInfo, err error) {
 	info, err := readIncrementInfo(path)
 	if err != nil {
 		return nil, err
 	}
-	if err := verifyParts(path, info.Files); err != nil {
+	if err := new(Checker).Check(ctx, path, info); err != nil { // so that no damaged row gets into a database
 		return nil, err
 	}
 	if err := os.Mkdir(dir, 0o700); err != nil {
@@ -265,13 +253,16 @@ func unpackIncrement(path, dir string) (_ *BackupInfo, err error) {
 	if readErr != nil {
 		return nil, readErr
 	}
-	found, err := VerifyState(dir)
+	found, err := verifyUnpacked(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	return info, info.compare(&BackupInfo{
-		ClusterID: found.ClusterID, AppliedIndex: found.AppliedIndex, AppliedTerm: found.AppliedTerm, StateHash: hex.EncodeToString(found.StateHash), Files: info.Files,
-	})
+	found.Files = info.Files
+	if err := info.compare(found); err != nil {
+		return nil, err
+	}
+	info.StateAt = found.StateAt
+	return info, nil
 }
 
 // isDirectory leaves it to the opening of a file to say what is wrong with a path.

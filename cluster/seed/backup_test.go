@@ -29,7 +29,7 @@ func TestSaveBackupLeavesNothingBehind(t *testing.T) {
 		{"nothing arrives", SaveBackupConfig{Archive: strings.NewReader("")}, raftnode.ErrBadCheckpoint},
 	} {
 		tt.archive.Path, tt.archive.TakenAt = path, time.Unix(0, 0)
-		if _, err := SaveBackup(tt.archive); !errors.Is(err, tt.want) {
+		if _, err := SaveBackup(t.Context(), tt.archive); !errors.Is(err, tt.want) {
 			t.Errorf("%s: %v, want %v", tt.name, err, tt.want)
 		}
 		if left, err := os.ReadDir(dir); err != nil || len(left) != 0 {
@@ -39,7 +39,7 @@ func TestSaveBackupLeavesNothingBehind(t *testing.T) {
 	if err := os.WriteFile(path, []byte("precious"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := SaveBackup(SaveBackupConfig{Archive: strings.NewReader(""), Path: path}); !errors.Is(err, os.ErrExist) {
+	if _, err := SaveBackup(t.Context(), SaveBackupConfig{Archive: strings.NewReader(""), Path: path}); !errors.Is(err, os.ErrExist) {
 		t.Errorf("over an existing file: %v", err)
 	}
 	if content, err := os.ReadFile(path); err != nil || string(content) != "precious" {

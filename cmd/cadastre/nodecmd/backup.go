@@ -14,6 +14,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
 	"cadastre/cluster/seed"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/node"
@@ -47,8 +48,8 @@ would a private key. The list of erasures is saved in the same directory: keep i
 			if err != nil {
 				return err
 			}
-			return a.PrintResult(info, fmt.Sprintf("Saved %s and read it back: cluster %s at index %d, state hash %.16s.",
-				out, info.ClusterID, info.AppliedIndex, info.StateHash))
+			return a.PrintResult(info, fmt.Sprintf("Saved %s and read it back: cluster %s at index %d, state hash %.16s.%s",
+				out, info.ClusterID, info.AppliedIndex, info.StateHash, staleText(info)))
 		},
 	}
 	// Only this verb talks to a node; those below it work on files.
@@ -74,7 +75,7 @@ func saveBackup(ctx context.Context, a *cli.App, flags *cli.ConnFlags, out strin
 	}
 	bar := a.NewProgressBar()
 	defer bar.End()
-	info, err := seed.SaveBackup(seed.SaveBackupConfig{
+	info, err := seed.SaveBackup(ctx, seed.SaveBackupConfig{
 		Archive: cluster.NewChunkReader(stream.Recv), Path: out, ProgramVersion: node.BuildVersion(), TakenAt: time.Now(),
 		Progress:  func(done, total int64) { bar.Show("receiving", done, total) },
 		Verifying: func() { bar.Println("received; reading it back") },
@@ -134,8 +135,13 @@ func newBackupInspectCommand(a *cli.App) *cobra.Command {
 }
 
 func backupText(info *seed.BackupInfo) string {
+	stateAt := `not in the manifest of this older backup; "cadastre backup verify" shows it`
+	if !info.StateAt.IsZero() {
+		stateAt = info.StateAt.Format(time.RFC3339)
+	}
 	rows := [][]string{
 		{"cluster", info.ClusterID},
+		{"data as of", stateAt},
 		{"taken at", info.TakenAt.Format(time.RFC3339)},
 		{"applied index", strconv.FormatUint(info.AppliedIndex, 10)},
 		{"term", strconv.FormatUint(info.AppliedTerm, 10)},
@@ -146,7 +152,19 @@ func backupText(info *seed.BackupInfo) string {
 	if info.Increment != nil {
 		rows = append(rows, []string{"new in it", sizeText(float64(info.Increment.WrittenBytes))})
 	}
-	return cli.FormatTable(rows)
+	if info.Node != "" {
+		rows = append(rows, []string{"saved by", info.Node})
+	}
+	return cli.FormatTable(rows) + staleText(info)
+}
+
+// staleText returns a line that warns of a backup whose data is much older than its file, or "".
+func staleText(info *seed.BackupInfo) string {
+	if info.StateAt.IsZero() || info.TakenAt.Sub(info.StateAt) <= health.StaleBackup {
+		return ""
+	}
+	return fmt.Sprintf("\nWarning: it has no change after %s, which is %s before it was taken. The node was behind, or a clock was wrong.",
+		info.StateAt.Format(time.RFC3339), info.TakenAt.Sub(info.StateAt).Round(time.Second))
 }
 
 // sizeText writes a number of bytes with about three digits, such as 114 kB or 1.5 GB.

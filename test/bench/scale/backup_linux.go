@@ -42,7 +42,7 @@ func (n *node) measureBackups(ctx context.Context) (err error) {
 	if err := errors.Join(n.createNames(ctx, changes), n.awaitPublished(ctx), n.stop()); err != nil {
 		return err
 	}
-	// A node tells by the name of its last backup that the next is due.
+	// A renamed backup does not count as today's, but the next one builds on it.
 	yesterday := filepath.Join(dir, "cadastre-"+n.Info.Nodes[0].ID+"-"+time.Now().UTC().AddDate(0, 0, -1).Format("20060102T150405Z")+".backup")
 	if err := os.Rename(saved[0], yesterday); err != nil {
 		return err
