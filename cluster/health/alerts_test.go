@@ -106,6 +106,12 @@ func troubles() map[string]trouble {
 			}
 		},
 	}
+	all["CadastreBackupStale"] = func(_ *Reading, m *clusterpb.Member) { m.Backup.LastAtMs, m.Backup.StateAtMs = in(0), in(-2*time.Hour) }
+	for name, reason := range map[string]string{"Damaged": "damaged", "FromFuture": "future", "OfOtherCluster": "foreign"} {
+		all["CadastreBackup"+name] = func(_ *Reading, m *clusterpb.Member) {
+			m.Backup.Unusable = []*clusterpb.UnusableBackups{{Reason: reason, Count: 1}}
+		}
+	}
 	for stage, left := range map[string]time.Duration{"ExpiresInAMonth": 29 * day, "Expires": 13 * day, "ExpiresNow": 2 * day, "Expired": 0} {
 		all["CadastreCertificate"+stage] = func(_ *Reading, m *clusterpb.Member) {
 			m.Certificates = []*clusterpb.ServiceCertificate{{Service: "node", ExpiresAtMs: in(left)}}

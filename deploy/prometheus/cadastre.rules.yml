@@ -286,12 +286,44 @@ groups:
           description: "Its owner has not used a newer certificate and cannot log in. Issue a new certificate with `cadastre ca operator`, `cadastre ca registrar` or `cadastre ca requester`. Pin a registrar's new certificate beside the old one before you hand it over. See docs/operators/certificates.md."
 
       - alert: CadastreBackupMissing
-        expr: cadastre_backup_failed == 1 or time() - cadastre_backup_last_seconds > 26 * 3600
+        expr: cadastre_backup_failed == 1 or abs(time() - cadastre_backup_last_seconds) > 26 * 3600
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has saved no backup for more than a day"
           description: "Run `cadastre status` to see why. Check that the backup directory exists, is writable and has space. See docs/operators/backup.md."
+
+      - alert: CadastreBackupStale
+        expr: abs(cadastre_backup_last_seconds - (cadastre_backup_state_seconds > 0)) > 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} was more than an hour behind when it saved its last backup, or its clock was wrong"
+          description: "Check that the node reaches the leader and that its clock is right. Meanwhile run `cadastre backup` against the leader. See docs/reference/backups.md, \"Findings\"."
+
+      - alert: CadastreBackupDamaged
+        expr: cadastre_backup_unusable_files{reason="damaged"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has damaged files among its backups"
+          description: "The node's log names them. Check the disk, and delete them or replace them with verified copies. See docs/reference/backups.md, \"Findings\"."
+
+      - alert: CadastreBackupFromFuture
+        expr: cadastre_backup_unusable_files{reason="future"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has backups that are dated in the future"
+          description: "Check the node's clock. If it is right, delete these backups or move them away. See docs/reference/backups.md, \"Findings\"."
+
+      - alert: CadastreBackupOfOtherCluster
+        expr: cadastre_backup_unusable_files{reason="foreign"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has backups of another cluster in its backup directory"
+          description: "Move them away, and give each cluster its own directory. See docs/reference/backups.md, \"Findings\"."
 
       - alert: CadastreTroubleAhead
         expr: cadastre_rehearsal_findings > 0
