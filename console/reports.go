@@ -101,9 +101,14 @@ func (c *clusterState) backupJobs() (all []job) {
 			result: cell{Text: "The first one is being saved", Class: "st wait"}}
 		if last := timeOfMs(state.GetLastAtMs()); !last.IsZero() {
 			d.result, d.size = cell{Text: upperFirst(nearTime(last, c.now)) + ", read back and whole", Class: "st"}, formatBytes(state.GetBytes())
-			if c.now.Sub(last) > health.BackupWarning {
+			if at := timeOfMs(state.GetStateAtMs()); !at.IsZero() && last.Sub(at).Abs() > health.StaleBackup {
+				d.result = cell{Text: "The last one has the data of " + formatMinute(at), Class: "st warn"}
+			} else if c.now.Sub(last).Abs() > health.BackupWarning {
 				d.result = cell{Text: "None since " + formatMinute(last), Class: "st warn"}
 			}
+		}
+		for _, files := range state.GetUnusable() {
+			d.result = cell{Text: d.result.Text + ". Unusable: " + files.GetExample(), Class: "st warn"}
 		}
 		if state.GetProblem() != "" {
 			d.result = cell{Text: "Not saved: " + state.GetProblem(), Class: "st warn"}

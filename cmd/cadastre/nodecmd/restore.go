@@ -47,9 +47,10 @@ newer than the backup, the zones are signed with those before the command ends.`
 				return err
 			}
 			document := map[string]any{"cluster_id": info.ClusterID, "node": cfg.NodeID, "backup_index": info.AppliedIndex}
+			document["state_at"] = info.StateAt
 			addSole(document, report)
 			return a.PrintResult(document, fmt.Sprintf("Restored cluster %s with node %s alone, from index %d of %s.\n%sStart it: cadastre server --config %s",
-				info.ClusterID, cfg.NodeID, info.AppliedIndex, info.TakenAt.Format("2006-01-02 15:04:05 UTC"), unknownErasuresText(from, info.ClusterID, report)+soleText(cfg, report), config))
+				info.ClusterID, cfg.NodeID, info.AppliedIndex, info.StateAt.Format("2006-01-02 15:04:05 UTC"), unknownErasuresText(from, info.ClusterID, report)+soleText(cfg, report), config))
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
