@@ -226,29 +226,35 @@ func (f *rehearseFlags) chooseBackup(cfg *node.Config, clusterID string) (file s
 		return "", fmt.Errorf("%w; run this on the node's machine, as the node's user", err)
 	}
 	defer func() { err = errors.Join(err, log.Close()) }()
-	fits := func(file string) error {
+	// indexOf returns the index of a backup that fits the log.
+	indexOf := func(file string) (uint64, error) {
 		info, err := seed.ReadBackupInfo(file)
 		switch {
 		case err != nil:
-			return err
+			return 0, err
 		case info.ClusterID != clusterID:
-			return fmt.Errorf("%s is of cluster %s, but the node is of %s", file, info.ClusterID, clusterID)
+			return 0, fmt.Errorf("%s is of cluster %s, but the node is of %s", file, info.ClusterID, clusterID)
 		case info.AppliedIndex+1 < log.First || info.AppliedIndex > log.Last:
-			return fmt.Errorf("%s is at index %d, but the node's log has the entries %d to %d: give a newer backup, or none", file, info.AppliedIndex, log.First, log.Last)
+			return 0, fmt.Errorf("%s is at index %d, but the node's log has the entries %d to %d: give a newer backup, or none",
+				file, info.AppliedIndex, log.First, log.Last)
 		}
-		return nil
+		return info.AppliedIndex, nil
 	}
 	if f.backup != "" {
-		return f.backup, fits(f.backup)
+		_, err := indexOf(f.backup)
+		return f.backup, err
 	}
 	if cfg.Backup.Folder == "" {
 		return "", nil
 	}
-	entries, err := os.ReadDir(cfg.Backup.Folder) // by name, and so by time
+	entries, err := os.ReadDir(cfg.Backup.Folder)
+	oldest := log.Last + 1
 	for _, entry := range entries {
-		if file := filepath.Join(cfg.Backup.Folder, entry.Name()); filepath.Ext(file) == ".backup" && fits(file) == nil {
-			return file, nil
+		if path := filepath.Join(cfg.Backup.Folder, entry.Name()); filepath.Ext(path) == ".backup" {
+			if index, err := indexOf(path); err == nil && index < oldest {
+				file, oldest = path, index
+			}
 		}
 	}
-	return "", err
+	return file, err
 }
