@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"os"
 	"path/filepath"
 
 	"cadastre/admin"
@@ -30,7 +29,7 @@ func (n *node) packer() *courier.Packer {
 	if n.cfg.Escrow.PGPKeyFile == "" {
 		return nil
 	}
-	dir := filepath.Join(cmp.Or(n.cfg.Escrow.Dir, n.cfg.DataDir), "deposits-of-"+n.cfg.NodeID) // its own, since it is emptied
+	dir := filepath.Join(cmp.Or(n.cfg.Escrow.Dir, n.cfg.DataDir), "deposits-of-"+n.cfg.NodeID) // the files in it have no names
 	return &courier.Packer{
 		Store: n.store, Services: escrowServices(), Dir: dir, PGPKeyFile: n.cfg.Escrow.PGPKeyFile,
 		FreeBytes: func() (uint64, error) {
@@ -50,7 +49,7 @@ func (n *node) startCourier(s *stage) {
 		Packer: *packer, NodeID: n.cfg.NodeID, Cluster: n.forwarder, SSHKeyFile: n.cfg.Escrow.SSHKeyFile, ICANN: n.cfg.Escrow.icann(),
 		Log: n.logger.With("part", "escrow"),
 	}
-	if err := cmp.Or(os.RemoveAll(packer.Dir), n.cfg.Escrow.checkKeys()); err != nil { // no reason to keep names from resolving
+	if err := n.cfg.Escrow.checkKeys(); err != nil { // no reason to keep names from resolving
 		c.Log.Error("this node will fail to send deposits", "error", err)
 	}
 	s.start(func(ctx context.Context) error {

@@ -119,7 +119,13 @@ func PromoteNext(dir string) error {
 	if err := os.Remove(filepath.Join(nextDir, CACertFile)); err != nil {
 		return err
 	}
-	return os.RemoveAll(nextDir)
+	if err := os.Remove(filepath.Join(nextDir, CAKeyFile)); err != nil {
+		return err
+	}
+	if err := os.Remove(nextDir); !errors.Is(err, fs.ErrExist) { // it stays if the operator has put files there
+		return err
+	}
+	return nil
 }
 
 // FinishPromotion completes a PromoteNext that was interrupted between its two files.
