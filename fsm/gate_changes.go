@@ -24,6 +24,7 @@ func (r *applier) putDomain(old, next *registry.Domain) {
 	}
 	r.gate(&domainChange{old: old, next: next})
 	r.followFailing(old, next)
+	r.countDeparture(old, next)
 	if r.has(registry.LevelDerivedPublication) {
 		r.markChangedDomain(old, next)
 	}

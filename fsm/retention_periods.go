@@ -116,6 +116,7 @@ func (r *applier) retireContact(c *registry.Contact, period registry.RetentionPe
 		r.notify(registry.PollMessage{Registrar: c.Sponsor, Kind: registry.PollUnusedContact, Object: registry.KindContact, Key: string(c.ID), ROID: c.ROID, ActAt: horizon})
 	case !r.afterFreezes(announced, period.Notice()).After(r.now):
 		r.deleteContactFor(c, registry.CauseUnused)
+		r.tx.CountRetiredContact()
 	default:
 		return 3 * costUnusedLook
 	}

@@ -32,3 +32,6 @@ func CheckFeatureLevel(level uint32) error {
 		return nil
 	}
 }
+
+// LevelDepartures is that from which on each zone counts the names that leave it, by cause.
+const LevelDepartures uint32 = 7

@@ -113,6 +113,7 @@ func (tx *Tx) dropOldAbuseReports(period registry.RetentionPeriod, after string,
 	for _, r := range old {
 		tx.del(tableAbuseReport.key().tail(r.ID))
 		tx.moveIndexes(abuseReportKeys(r), nil)
+		tx.cache.retired.AbuseReports++
 		tx.NoteErased(tx.Now())
 	}
 	if isDone {

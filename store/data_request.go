@@ -87,6 +87,7 @@ func (tx *Tx) dropOldDataRequests(period registry.RetentionPeriod, budget *int) 
 	})
 	for _, r := range old {
 		tx.DeleteDataRequest(r)
+		tx.cache.retired.DataRequests++
 		tx.NoteErased(tx.Now())
 	}
 	return isDone

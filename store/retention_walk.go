@@ -140,6 +140,7 @@ func (tx *Tx) dropOldMessages(id registry.RegistrarID, period registry.Retention
 			return true
 		}
 		tx.DeletePollHead(id)
+		tx.cache.retired.Messages++
 		tx.NoteErased(tx.Now())
 	}
 	return false
@@ -154,6 +155,7 @@ func (tx *Tx) dropOldDisclosures(period registry.RetentionPeriod, budget *int) (
 		if isDone = *budget > 0; isDone {
 			*budget -= costScan
 			tx.del(tableDisclosure.key().bytes(rest))
+			tx.cache.retired.Disclosures++
 			tx.NoteErased(tx.Now())
 		}
 		return isDone
@@ -193,6 +195,9 @@ func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeri
 	*budget -= 2 * costWrite
 	tx.putErasedMark(roid, erasedMark{through: old.Place()})
 	job := &erasureJob{Erasure: registry.Erasure{ROID: roid, At: tx.Now(), Fields: tx.FormerFields(roid, old)}, ordered: old.Place()}
+	if len(job.Fields) > 0 {
+		tx.cache.retired.Histories++
+	}
 	if len(job.Fields) > 0 && !tx.erase(job, budget, nil) {
 		tx.putErasureJob(job)
 		return false

@@ -15,3 +15,11 @@ func (tx *ReadTx) DataBytes(next func() bool) (total uint64) {
 	}
 	return total
 }
+
+// JournalBytes returns the size of the journals of all zones, from registry.LevelLargeZones on.
+func (tx *ReadTx) JournalBytes() (total uint64) {
+	for _, tld := range tx.TLDs() {
+		total += tx.journalSpan(tld.Name, tx.ZoneState(tld.Name).Publications).bytes
+	}
+	return total
+}

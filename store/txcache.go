@@ -45,6 +45,8 @@ func isMissed(t table) bool {
 // txCache is what a transaction knows without asking the disk: its own writes, what the
 // current command has read, and the hot rows. It is used again for the next transaction.
 type txCache struct {
+	retired RetentionCounts
+
 	db      source
 	hot     hotRows
 	dirty   *dirtyNames

@@ -35,6 +35,8 @@ type ZoneGuard struct {
 	// registrar's choice outlives the bounds that admitted it.
 	KeySetUntil, DSUntil time.Time
 	LongestTTLSeconds    uint32
+	// Departures are the names that left on the last days, from registry.LevelDepartures on.
+	Departures []registry.Departures
 }
 
 // ZoneGuard returns the zone's row, zero if there is none.
@@ -68,4 +70,13 @@ func zoneGuardFields(f *fields, g *ZoneGuard) {
 	f.time(11, &g.DSUntil)
 	number(f, 12, &g.LongestTTLSeconds)
 	f.time(13, &g.DSAbsentAt)
+	messages(f, 820, &g.Departures, departuresFields)
+}
+
+func departuresFields(f *fields, d *registry.Departures) {
+	f.time(1, &d.Day)
+	number(f, 2, &d.Cause)
+	number(f, 3, &d.Names)
+	text(f, 4, &d.Example)
+	number(f, 5, &d.Delegations)
 }

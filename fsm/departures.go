@@ -1,0 +1,19 @@
+package fsm
+
+import (
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// countDeparture records why a domain leaves its zone, if it does. Either version may be nil.
+func (r *applier) countDeparture(old, next *registry.Domain) {
+	if old == nil || !old.IsDelegated() || next != nil && next.IsDelegated() || !r.has(registry.LevelDepartures) {
+		return
+	}
+	guard := r.tx.ZoneGuard(old.TLD)
+	guard.Departures = policy.AddDepartures(guard.Departures, registry.Departures{
+		Day: policy.Midnight(r.now), Cause: policy.DepartureCause(old, next, r.now),
+		Names: 1, Example: old.Name, Delegations: guard.Delegations,
+	})
+	r.tx.PutZoneGuard(old.TLD, &guard)
+}
