@@ -58,6 +58,12 @@ func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterp
 		HeldAtMs: milliseconds(guard.HeldAt), DsGoneAtMs: milliseconds(guard.DSGoneAt),
 		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), Waiting: tx.CountDirty(tld.Name), LeftOut: leftOut,
 	}
+	if loss := policy.LargeLoss(guard.Departures, guard.Delegations, tx.Now()); loss.Lost > 0 {
+		out.Loss = &clusterpb.ZoneLoss{Lost: loss.Lost, Before: loss.Before}
+		for _, d := range loss.Causes {
+			out.Loss.Causes = append(out.Loss.Causes, &clusterpb.ZoneLoss_Cause{Cause: uint32(d.Cause), Names: d.Names, Example: string(d.Example)})
+		}
+	}
 	out.HasWaiting = out.GetWaiting() > 0
 	if tld.Policy.Signing.Denial == registry.DenialNone {
 		out.KeyTroubles = dnssec.ProblemsOfUnsigned(tld, tx.ZoneKeys(tld.Name))

@@ -147,6 +147,7 @@ func (s *Server) QueryMember(ctx context.Context, m *clusterpb.Member) *clusterp
 	}
 	m.Reachable, m.AppliedIndex, m.StateHash = true, status.AppliedIndex, status.StateHash
 	m.Version, m.ClockMs, m.DiskLow, m.DiskFreeBytes = status.GetVersion(), status.GetClockMs(), status.GetDiskLow(), status.GetDiskFreeBytes()
+	m.DiskLowWaterBytes, m.LogRoomBytes = status.GetDiskLowWaterBytes(), status.GetLogRoomBytes()
 	m.DiskBytes, m.EppSessions = status.GetDiskBytes(), status.GetEppSessions()
 	m.AppendMicroseconds, m.OldClients = status.GetAppendMicroseconds(), status.GetOldClients()
 	m.SendsDeposits, m.Health, m.Location = status.GetSendsDeposits(), status.GetHealth(), status.GetLocation()

@@ -20,6 +20,7 @@ func (n *node) fillStatus(status *clusterpb.StatusResponse) {
 		expires, _ := files.state()
 		status.Certificates = append(status.Certificates, &clusterpb.ServiceCertificate{Service: files.service, ExpiresAtMs: expires.UnixMilli()})
 	}
+	status.DiskLowWaterBytes, status.LogRoomBytes = disk.LowWaterBytes, n.raft.LogRoomBytes()
 	status.SendsDeposits = n.cfg.Escrow.PGPKeyFile != ""
 	status.Backup, status.BootEpoch = n.backups.state(), n.bootEpoch
 	status.RaftAddress, status.GrpcAddress = n.cfg.advertisedRaft(), n.cfg.advertisedGRPC()

@@ -152,3 +152,11 @@ func (n *Node) Log() (LogStatus, error) {
 	}
 	return s, nil
 }
+
+// LogRoomBytes returns by how much the log may grow before it is cut for its size.
+func (n *Node) LogRoomBytes() uint64 {
+	if _, err := n.running(); err != nil {
+		return n.cfg.RetainBytes
+	}
+	return n.cfg.RetainBytes - min(n.log.sizes.bytes(), n.cfg.RetainBytes)
+}

@@ -185,6 +185,13 @@ groups:
           summary: "publication of the zone {{ $labels.tld }} is paused"
           description: "More delegations would leave the zone than its policy allows. `cadastre zone status` shows one of them. If the removals are intended, run `cadastre zone release`. See docs/operators/paused-zone.md."
 
+      - alert: CadastreZoneShrinks
+        expr: max by (job, tld) (cadastre_zone_lost_delegations) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "the zone {{ $labels.tld }} has lost a tenth or more of its delegations within seven days"
+          description: "`cadastre status` gives the causes and one of the names. See docs/operators/paused-zone.md."
+
       - alert: CadastreSignaturesNotRenewed
         expr: (time() - max by (job, tld) (cadastre_zone_signature_renewal_seconds)) > 86400
         labels: {severity: critical}
