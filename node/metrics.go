@@ -17,6 +17,7 @@ import (
 
 	"cadastre/dnsedge"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -66,6 +67,7 @@ type nodeCollector struct {
 	unconfirmed, held, overdueRequests                            *prometheus.Desc
 	zoneBlocked, zoneKeys, zoneHeld, zoneDelegations, zoneRenewal *prometheus.Desc
 	dnsOverflow, dnsRateLimited, certStale, clientExpirySecond    *prometheus.Desc
+	zoneLost                                                      *prometheus.Desc
 	whoisLimited, whoisAvailability, crawlers, panics             *prometheus.Desc
 }
 
@@ -112,6 +114,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		overdueRequests:    desc("data_requests_overdue", "Requests for withheld data that have had no answer for more than 72 hours."),
 		zoneHeld:           desc("zone_held_since_seconds", "Unix time at which publication of the zone was paused, or 0 if it is not paused.", "tld"),
 		zoneDelegations:    desc("zone_delegations", "Delegations in the published zone.", "tld"),
+		zoneLost:           desc("zone_lost_delegations", "Delegations lost within seven days, if a tenth of the zone or more; else 0.", "tld"),
 		zoneRenewal:        desc("zone_signature_renewal_seconds", "Unix time at which the zone's next signatures are due for renewal. A time in the past means that renewal is late.", "tld"),
 		zoneBlocked:        desc("zone_publish_blocked_since_seconds", "Unix time since which the leader has been unable to update the zone, or 0.", "tld"),
 		zoneKeys:           desc("zone_key_trouble_since_seconds", "Unix time since which the zone's keys or its DS record at the parent have needed attention, or 0.", "tld"),
@@ -260,6 +263,7 @@ func (c *nodeCollector) collectZones(out chan<- prometheus.Metric) {
 				gauge(c.zoneRenewal, float64(at.Unix()), string(tld.Name))
 			}
 			if guard.IsCounted {
+				gauge(c.zoneLost, float64(policy.LargeLoss(guard.Departures, guard.Delegations, tx.Now()).Lost), string(tld.Name))
 				gauge(c.zoneDelegations, float64(guard.Delegations), string(tld.Name))
 			}
 		}

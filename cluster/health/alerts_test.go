@@ -86,6 +86,9 @@ func troubles() map[string]trouble {
 		"CadastreSecondaryBehind": func(r *Reading, _ *clusterpb.Member) {
 			r.Secondaries = []*clusterpb.ZoneSecondary{{Zone: "example", Serial: 7, Held: 6, HeldAtMs: in(0), AcknowledgedAtMs: in(-15 * time.Minute)}}
 		},
+		"CadastreZoneShrinks": func(r *Reading, _ *clusterpb.Member) {
+			r.Zones[0].Loss = &clusterpb.ZoneLoss{Lost: 10, Before: 100, Causes: []*clusterpb.ZoneLoss_Cause{{Cause: 1, Names: 10}}}
+		},
 		"CadastreTroubleAhead": func(_ *Reading, m *clusterpb.Member) {
 			var w Watch
 			w.SetRehearsed([]*clusterpb.NodeFinding{{About: "acme", Text: "it runs out of credit"}})

@@ -215,6 +215,7 @@ func (r *Reading) zoneFindings(now time.Time, on findingAdder) {
 		if z.GetHeldAtMs() != 0 {
 			on(TopicHeld, "CadastreZoneHeld")(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "cadastre zone release "+z.GetTld()+", once you have checked that the removals are intended")
 		}
+		lossFinding(z, on)
 		for _, problem := range z.GetKeyTroubles() {
 			on(TopicKeys, "CadastreZoneKeys")(Now, z.GetTld(), problem, "")
 		}
