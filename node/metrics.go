@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -38,6 +39,10 @@ const (
 
 // nodeCollector reads the numbers of a node when they are asked for.
 type nodeCollector struct {
+	// now and skipped are the clock, and the parts to leave out. A rehearsal has its own.
+	now     func() time.Time
+	skipped []string
+
 	node      *node
 	storage   *storageDescs
 	backup    *backupDescs
@@ -77,6 +82,7 @@ func newNodeCollector(n *node) *nodeCollector {
 	}
 	return &nodeCollector{
 		node:    n,
+		now:     time.Now,
 		storage: newStorageDescs(desc), backup: newBackupDescs(desc), escrow: newEscrowDescs(desc), prober: newProberDescs(desc),
 		work:               newRaftDescs(desc),
 		tmch:               newTMCHDescs(desc),
@@ -167,6 +173,9 @@ func (c *nodeCollector) Collect(out chan<- prometheus.Metric) {
 
 // collectPart keeps a panic within one part of the metrics: outside of it, it would end the process.
 func (c *nodeCollector) collectPart(out chan<- prometheus.Metric, part string, collect func(chan<- prometheus.Metric)) {
+	if slices.Contains(c.skipped, part) {
+		return
+	}
 	defer func() {
 		if cause := recover(); cause != nil {
 			c.node.logger.Error("a part of the metrics cannot be collected", "part", part, "cause", fmt.Sprint(cause), "stack", string(debug.Stack()))
@@ -220,9 +229,10 @@ const unconfirmedAfter = 24 * time.Hour
 // how much waits of registrars with a limit, and how many requests for data are overdue.
 func (c *nodeCollector) collectProposals(out chan<- prometheus.Metric) {
 	unconfirmed, held, overdue := 0, 0, 0
+	now := c.now()
 	_ = c.node.store.View(func(tx *store.ReadTx) error { // a failing store ends the node
 		tx.EachOpenProposal(store.QueueOfUnsettled, 0, func(p *registry.Proposal) bool {
-			if p.State == registry.ProposalDisputed || time.Since(p.At) > unconfirmedAfter {
+			if p.State == registry.ProposalDisputed || now.Sub(p.At) > unconfirmedAfter {
 				unconfirmed++
 			}
 			return true

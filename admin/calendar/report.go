@@ -57,6 +57,10 @@ const (
 	KindCheck       Kind = "check"
 	KindChange      Kind = "change"
 	KindUpgrade     Kind = "upgrade"
+	KindAuction     Kind = "auction"
+	KindRetention   Kind = "retention"
+	// KindStatus is a finding of "cadastre status" that has no other kind.
+	KindStatus Kind = "status"
 )
 
 // Event is something that happens on a day.
@@ -71,6 +75,10 @@ type Event struct {
 type Finding struct {
 	Event
 	Fix string `json:"fix"`
+	// Alert is set for a finding of "cadastre status" that has one, and IsPresent if the status has the
+	// finding already when the rehearsal begins.
+	Alert     string `json:"alert,omitempty"`
+	IsPresent bool   `json:"present,omitempty"`
 }
 
 // Zone has the names of a TLD. Each series has a value for each of the report's dates.
@@ -79,8 +87,8 @@ type Zone struct {
 	NamesAtStart int64  `json:"names_at_start"`
 	// Names are those at the end of each day.
 	Names []int64 `json:"names"`
-	// Expired counts the names that reach their expiry date, and Renewed those of them that the
-	// registry renews.
+	// Expired counts the names that reach their expiry date, and Renewed those of them that are
+	// renewed then.
 	Expired  []int64 `json:"expired"`
 	Renewed  []int64 `json:"renewed"`
 	LeftZone []int64 `json:"left_zone"`

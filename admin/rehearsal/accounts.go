@@ -9,13 +9,21 @@ import (
 	"cadastre/store"
 )
 
-func (r *run) beginAccounts() {
+// addAccounts adds the accounts that the report lacks. Those that a change opens begin at zero.
+func (r *run) addAccounts() {
 	r.view(func(tx *store.ReadTx) {
 		for _, registrar := range tx.Registrars() {
 			for _, a := range registrar.Accounts() {
-				r.report.Accounts = append(r.report.Accounts, &calendar.Account{
-					Registrar: string(registrar.ID), Currency: a.Currency, StartMinor: tx.BalanceMinor(store.RegistrarAccount(registrar.ID), a.Currency),
-				})
+				if r.report.Account(string(registrar.ID), a.Currency) != nil {
+					continue
+				}
+				account := &calendar.Account{Registrar: string(registrar.ID), Currency: a.Currency}
+				if days := len(r.report.Dates); days > 0 {
+					account.BalanceMinor = make([]int64, days-1)
+				} else {
+					account.StartMinor = tx.BalanceMinor(store.RegistrarAccount(registrar.ID), a.Currency)
+				}
+				r.report.Accounts = append(r.report.Accounts, account)
 			}
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cadastre/admin/calendar"
+	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -122,6 +123,33 @@ func (r *run) listPolicyDates(start time.Time) {
 			for _, phase := range p.LaunchPhases {
 				add(phase.StartsAt, calendar.KindLaunch, "the phase %s begins", phase.Phase)
 				add(phase.EndsAt, calendar.KindLaunch, "the phase %s ends", phase.Phase)
+			}
+		}
+	})
+}
+
+// auctionsAtOnce bounds the auctions that are in memory.
+const auctionsAtOnce = 10_000
+
+// listAuctions puts the auctions into the calendar that end from now until the end of the day.
+func (r *run) listAuctions(end time.Time) {
+	r.view(func(tx *store.ReadTx) {
+		for _, z := range r.zones {
+			var count int64
+			var example, after registry.DomainName
+			for more := !tx.IsFrozen(z.name); more && r.goesOn(); more = after != "" {
+				var page []listing.Auction
+				page, after = listing.Auctions(tx, []registry.DomainName{z.name}, after, auctionsAtOnce)
+				for _, a := range page {
+					if !a.FreeAt.After(end) && (a.State == listing.AuctionOpen || a.State == listing.AuctionAwarded) {
+						count, example = count+1, cmp.Or(example, a.Name)
+					}
+				}
+			}
+			if count == 1 {
+				r.event(end, calendar.KindAuction, string(z.name), "end of the auction of %s", example)
+			} else if count > 1 {
+				r.event(end, calendar.KindAuction, string(z.name), "end of %d auctions, such as that of %s", count, example)
 			}
 		}
 	})

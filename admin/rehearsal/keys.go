@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"cadastre/admin/calendar"
-	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/standin"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -23,14 +22,14 @@ import (
 // keyIDBytes is the length of a key's id.
 const keyIDBytes = 16
 
-// vault has the private keys of the stand-ins by id, in memory only.
-type vault map[string]crypto.Signer
+// Vault has the private keys of the stand-ins by id, in memory only.
+type Vault map[string]crypto.Signer
 
 // Enabled reports that it makes keys.
-func (vault) Enabled() bool { return true }
+func (Vault) Enabled() bool { return true }
 
 // Generate makes a key.
-func (v vault) Generate(tld registry.DomainName, role registry.KeyRole, algorithm uint8) (*registry.ZoneKey, error) {
+func (v Vault) Generate(tld registry.DomainName, role registry.KeyRole, algorithm uint8) (*registry.ZoneKey, error) {
 	k, signer, err := dnssec.NewZoneKey(tld, role, algorithm)
 	if err != nil {
 		return nil, err
@@ -43,13 +42,32 @@ func (v vault) Generate(tld registry.DomainName, role registry.KeyRole, algorith
 }
 
 // Delete forgets a key.
-func (v vault) Delete(k *registry.ZoneKey) error {
+func (v Vault) Delete(k *registry.ZoneKey) error {
 	delete(v, k.ID)
 	return nil
 }
 
+// Discard forgets a key.
+func (v Vault) Discard(k *registry.ZoneKey) error { return v.Delete(k) }
+
+// Has reports whether the key has a stand-in.
+func (v Vault) Has(k *registry.ZoneKey) bool { return v[k.ID] != nil }
+
+// IsShared reports that no other node uses the key.
+func (Vault) IsShared(*registry.ZoneKey) bool { return false }
+
+func errPrivateKeys() error {
+	return &registry.Error{Code: registry.CodeStatusProhibits, Reason: "a rehearsal signs only with stand-in keys"}
+}
+
+// Put refuses a real key: it would sign records of the future, which resolvers accept.
+func (Vault) Put(*registry.ZoneKey, []byte) error { return errPrivateKeys() }
+
+// Private refuses to give a key away.
+func (Vault) Private(*registry.ZoneKey) ([]byte, error) { return nil, errPrivateKeys() }
+
 // Signer returns the private key.
-func (v vault) Signer(k *registry.ZoneKey) (crypto.Signer, error) {
+func (v Vault) Signer(k *registry.ZoneKey) (crypto.Signer, error) {
 	if signer := v[k.ID]; signer != nil {
 		return signer, nil
 	}
@@ -125,6 +143,9 @@ func (r *run) listKeySteps(tx *store.ReadTx, z *zoneWatch) {
 
 // withRealTags replaces the tags of stand-ins in a message of the keeper or the publisher.
 func (r *run) withRealTags(tld registry.DomainName, text string) string {
+	if r.zone(tld) == nil {
+		return text
+	}
 	return regexp.MustCompile(`(key|`+regexp.QuoteMeta(string(tld))+`) \d+\b`).ReplaceAllStringFunc(text, func(match string) string {
 		word, tag, _ := strings.Cut(match, " ")
 		for _, k := range r.zone(tld).keys {
@@ -156,37 +177,16 @@ func (r *run) keyTimes(tx *store.ReadTx, z *zoneWatch) []time.Time {
 	return times
 }
 
-// roll begins a rollover, as "cadastre key roll" does.
-func (r *run) roll(c *Change) (err error) {
-	var input dnssec.RolloverInput
-	r.view(func(tx *store.ReadTx) {
-		if tld, found := tx.TLD(c.TLD); found {
-			input, err = dnssec.ReadRolloverInput(tx, tld)
-		}
-	})
-	if err != nil || input.TLD == nil {
-		return errors.Join(err, errNoTLD)
-	}
-	successions, err := dnssec.BeginRollover(&input, c.Role, c.Algorithm, c.IsEmergency)
-	if err != nil {
-		return err
-	}
-	for _, next := range successions {
-		for err = registry.CodeKeyTagTaken; errors.Is(err, registry.CodeKeyTagTaken); {
-			k := next.Takes
-			if k == nil {
-				if k, err = r.vault.Generate(c.TLD, next.Old.Role, next.Algorithm); err != nil {
-					return err
-				}
+// withStandInTag returns the arguments of a "key" command, with the stand-in's tag for a real one
+// that follows the TLD.
+func (r *run) withStandInTag(c *Change) []string {
+	args, z := slices.Clone(c.Args), r.zone(c.TLD)
+	if at := slices.Index(args, c.Object) + 1; args[0] == "key" && z != nil && at < len(args) {
+		for _, k := range z.keys {
+			if k.label == c.Args[at] {
+				args[at] = fmt.Sprint(k.tag)
 			}
-			_, err = r.apply(&fsmpb.Command{Body: &fsmpb.Command_ZoneKeyAdd{ZoneKeyAdd: &fsmpb.ZoneKeyAdd{
-				Tld: string(c.TLD), Id: k.ID, Role: uint32(k.Role), Algorithm: uint32(k.Algorithm), PublicKey: k.PublicKey,
-				Rolling: true, Replaces: next.Old.ID, Emergency: c.IsEmergency,
-			}}})
-		}
-		if err != nil {
-			return err
 		}
 	}
-	return nil
+	return args
 }

@@ -29,6 +29,8 @@ type dueName struct {
 	expiresAt               time.Time
 	sponsor                 registry.RegistrarID
 	isDelegated, willExpire bool
+	// isUnverified is set if the deadline for the deletion of an unverified name has passed.
+	isUnverified bool
 }
 
 func (r *run) beginNames() {
@@ -40,13 +42,53 @@ func (r *run) beginNames() {
 		for _, tld := range tx.TLDs() {
 			r.addZone(tld.Name)
 		}
-		counts := map[registry.DomainName]int64{}
-		tx.EachDomainFrom("", "", func(name registry.DomainName) bool {
-			counts[name.Parent()]++
-			return r.goesOn()
-		})
+		counts := r.namesByTLD(tx)
 		for _, z := range r.zones {
 			z.figures.NamesAtStart = counts[z.name]
+		}
+	})
+}
+
+func (r *run) namesByTLD(tx *store.ReadTx) map[registry.DomainName]int64 {
+	counts := map[registry.DomainName]int64{}
+	if tx.HasNameCounts() {
+		for _, registrar := range tx.Registrars() {
+			for _, z := range r.zones {
+				counts[z.name] += int64(tx.NamesOf(z.name, registrar.ID))
+			}
+		}
+		tx.EachApplication(func(a *registry.Application) bool { // which those counts include
+			if !a.Status.IsFinal() {
+				counts[a.Domain.TLD]--
+			}
+			return r.goesOn()
+		})
+		return counts
+	}
+	tx.EachDomainFrom("", "", func(name registry.DomainName) bool {
+		counts[name.Parent()]++
+		return r.goesOn()
+	})
+	return counts
+}
+
+// countChange makes a change, and adds to today's figures by how much it changes the TLDs and zones.
+func (r *run) countChange(change func()) {
+	var names map[registry.DomainName]int64
+	delegations := map[registry.DomainName]int64{}
+	r.view(func(tx *store.ReadTx) {
+		names = r.namesByTLD(tx)
+		for _, z := range r.zones {
+			delegations[z.name] = int64(tx.ZoneGuard(z.name).Delegations)
+		}
+	})
+	change()
+	r.view(func(tx *store.ReadTx) {
+		after, today := r.namesByTLD(tx), len(r.report.Dates)-1
+		for _, z := range r.zones {
+			z.figures.Names[today] += max(0, after[z.name]-names[z.name])
+			z.figures.Purged[today] += max(0, names[z.name]-after[z.name])
+			z.figures.LeftZone[today] += max(0, delegations[z.name]-int64(tx.ZoneGuard(z.name).Delegations))
 		}
 	})
 }
@@ -89,7 +131,8 @@ func (r *run) readDue(until time.Time) (due []dueName) {
 			if d, found := tx.Domain(name); found {
 				due = append(due, dueName{
 					name: name, expiresAt: d.ExpiresAt, sponsor: d.Sponsor, isDelegated: d.IsDelegated(),
-					willExpire: d.Phase == registry.PhaseNone && d.ExpiresAt.After(from) && !d.ExpiresAt.After(until) && d.ExpiryGraceEndsAt.IsZero(),
+					willExpire:   d.Phase == registry.PhaseNone && d.ExpiresAt.After(from) && !d.ExpiresAt.After(until) && d.ExpiryGraceEndsAt.IsZero(),
+					isUnverified: d.Verification != nil && d.Verification.DeletionWaits,
 				})
 			}
 			return r.goesOn()
@@ -118,6 +161,9 @@ func (r *run) countNames(due []dueName) {
 			if was.willExpire && !isRenewed {
 				z.examples["lapses"] = cmp.Or(z.examples["lapses"], was.name)
 			}
+			if !exists && was.isUnverified {
+				z.unverifiedPurges[len(z.unverifiedPurges)-1]++
+			}
 			count(was.willExpire, "expires", z.figures.Expired)
 			count(isRenewed, "renewed", z.figures.Renewed)
 			count(was.isDelegated && (!exists || !d.IsDelegated()), "leaves-zone", z.figures.LeftZone)
@@ -130,6 +176,7 @@ func (z *zoneWatch) beginDay() {
 	f := z.figures
 	f.Names = append(f.Names, f.NamesAtEnd())
 	f.Expired, f.Renewed, f.LeftZone, f.Purged = append(f.Expired, 0), append(f.Renewed, 0), append(f.LeftZone, 0), append(f.Purged, 0)
+	z.unverifiedPurges = append(z.unverifiedPurges, 0)
 	clear(z.examples)
 }
 
@@ -138,31 +185,49 @@ func (r *run) endDayOfNames(z *zoneWatch) {
 	f := z.figures
 	today := len(f.Names) - 1
 	f.Names[today] -= f.Purged[today]
+	renewal := "automatic renewal"
+	r.view(func(tx *store.ReadTx) {
+		if tld, found := tx.TLD(z.name); found && !tld.Policy.AutoRenew {
+			renewal = "renewal"
+		}
+	})
 	for _, wave := range []struct {
 		event, text string
 		count       int64
 	}{
 		{"lapses", "expiry", f.Expired[today] - f.Renewed[today]},
-		{"renewed", "automatic renewal", f.Renewed[today]},
+		{"renewed", renewal, f.Renewed[today]},
 		{"leaves-zone", "removal from the zone", f.LeftZone[today]},
 		{"purged", "purge", f.Purged[today]},
 	} {
 		switch {
 		case wave.count == 0 || wave.count*waveShare < f.NamesAtStart:
+		case z.examples[wave.event] == "": // a change did it
+			r.event(r.now, calendar.KindNames, f.TLD, "%s of %s", wave.text, counted(wave.count, "name"))
 		case wave.count == 1:
 			r.event(r.now, calendar.KindNames, f.TLD, "%s of %s", wave.text, z.examples[wave.event])
 		default:
 			r.event(r.now, calendar.KindNames, f.TLD, "%s of %d names, such as %s", wave.text, wave.count, z.examples[wave.event])
 		}
 	}
-	var purged int64
-	for _, n := range f.Purged[max(0, today+1-purgeDays):] {
-		purged += n
+	var purged, unverified int64
+	for i := max(0, today+1-purgeDays); i <= today; i++ {
+		purged, unverified = purged+f.Purged[i], unverified+z.unverifiedPurges[i]
 	}
-	if f.NamesAtStart >= minNamesForPurge && purged*purgeShare >= f.NamesAtStart {
-		r.find("", calendar.Date(r.now), calendar.KindPurge, f.TLD, fmt.Sprintf("%d of the %d names are purged within %d days, up to this one", purged, f.NamesAtStart, purgeDays),
-			"have their registrars renew them, or check auto_renew and the grace periods of the policy; cadastre rehearse --names FILE lists them")
+	names := max(f.NamesAtStart, f.Names[today]+purged) // a change may have added some
+	if names >= minNamesForPurge && purged*purgeShare >= names {
+		r.find("", calendar.Date(r.now), calendar.KindPurge, f.TLD,
+			fmt.Sprintf("%d of the %d names are purged within %d days, up to this one", purged, names, purgeDays),
+			purgeAdvice(purged, unverified, "have their registrars renew them, or check auto_renew and the grace periods of the policy"))
 	}
+}
+
+// purgeAdvice returns the given advice, unless most of the names were deleted for a missing verification.
+func purgeAdvice(purged, unverified int64, advice string) string {
+	if 2*unverified > purged {
+		advice = "have their registrants verified in time, withdraw the requests, or check verification.delete_after_days in the policy"
+	}
+	return advice + "; cadastre rehearse --names FILE lists them"
 }
 
 func (r *run) endNames() {
@@ -177,11 +242,13 @@ func (r *run) endNames() {
 func (r *run) comparePurges(without *calendar.Report) {
 	for _, z := range r.report.Zones {
 		other := without.Zone(z.TLD)
+		var unverified int64
 		for i := 0; other != nil && i < len(z.Names); i++ {
+			unverified += r.zone(registry.DomainName(z.TLD)).unverifiedPurges[i]
 			if lost := other.Names[i] - z.Names[i]; lost > 0 && lost*purgeShare >= z.NamesAtStart {
 				r.find("change", r.report.Dates[i], calendar.KindPurge, z.TLD,
 					fmt.Sprintf("by this day the changes have purged %d of the %d names, which would be there without them", lost, z.NamesAtStart),
-					"keep auto_renew and the grace periods as they are, or have the registrars renew these names first; cadastre rehearse --names FILE lists them")
+					purgeAdvice(lost, unverified, "leave the change out, or have the registrars renew these names first"))
 				break
 			}
 		}

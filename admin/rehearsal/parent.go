@@ -142,7 +142,11 @@ func (r *run) steerParent(c *Change) (err error) {
 		return errNoTLD
 	}
 	r.view(func(tx *store.ReadTx) {
-		tld, _ := tx.TLD(c.TLD)
+		tld, found := tx.TLD(c.TLD)
+		if !found {
+			err = errNoTLD
+			return
+		}
 		if above, isServedHere := tx.TLDOf(c.TLD); isServedHere {
 			if c.Action != actionDSGone {
 				err = fmt.Errorf("its parent %s is served here, and follows the keys by itself", above.Name)

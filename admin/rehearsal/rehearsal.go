@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"cadastre/admin/calendar"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -41,11 +42,15 @@ type Job struct {
 	Days   int
 	// ParentDelay is how long a parent takes to change its DS records.
 	ParentDelay time.Duration
+	// RenewalPercent of the names that expire in a TLD without auto_renew are renewed by their registrars.
+	RenewalPercent int
 	// Changes are tried, and the report compares that with a run without them.
 	Changes      []Change
 	Certificates []Certificate
 	Disks        []Disk
 
+	// Commands runs the changes that come from a script.
+	Commands Commands `json:"-"`
 	// Upgrade, if set, is replayed first.
 	Upgrade *Upgrade `json:"-"`
 	// Names, if set, gets a line of CSV for each thing that happens to a name.
@@ -64,11 +69,13 @@ type Progress struct {
 // Disk is the free space of a node.
 type Disk struct {
 	Node      string
-	FreeBytes int64
+	FreeBytes uint64
+	// LowWaterBytes must stay free, and the log may grow by LogRoomBytes.
+	LowWaterBytes, LogRoomBytes uint64
 }
 
 // Run rehearses. It returns the error of ctx if that ends first.
-func Run(ctx context.Context, job *Job) (_ *calendar.Report, err error) {
+func Run(ctx context.Context, job *Job, newNode NewNode) (_ *calendar.Report, err error) {
 	if job.Days > MaxDays || job.Days < 0 || job.Days == 0 && job.Upgrade == nil {
 		return nil, fmt.Errorf("%d days cannot be rehearsed: give 1 to %d", job.Days, MaxDays)
 	}
@@ -77,7 +84,8 @@ func Run(ctx context.Context, job *Job) (_ *calendar.Report, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, scratch.Close()) }()
-	r := newRun(ctx, job, scratch)
+	r := newRun(ctx, job, scratch, newNode)
+	r.checkRenewalRate()
 	if job.Upgrade != nil {
 		if r.upgrade(); r.err != nil || job.Days == 0 || !r.report.Upgrade.IsSame {
 			r.report.Days = 0
@@ -99,7 +107,7 @@ func Run(ctx context.Context, job *Job) (_ *calendar.Report, err error) {
 	if r.live(); r.err != nil {
 		return nil, r.err
 	}
-	without, err := runWithout(ctx, *job, second)
+	without, err := runWithout(ctx, *job, second, newNode)
 	if err != nil {
 		return nil, err
 	}
@@ -112,14 +120,14 @@ func Run(ctx context.Context, job *Job) (_ *calendar.Report, err error) {
 }
 
 // runWithout rehearses the job on the copy in dir, without its changes.
-func runWithout(ctx context.Context, job Job, dir string) (_ *calendar.Report, err error) {
+func runWithout(ctx context.Context, job Job, dir string, newNode NewNode) (_ *calendar.Report, err error) {
 	job.Changes, job.Names = nil, nil
 	scratch, err := store.Open(dir)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, scratch.Close()) }()
-	r := newRun(ctx, &job, scratch)
+	r := newRun(ctx, &job, scratch, newNode)
 	r.daysBefore = job.Days
 	r.live()
 	return r.finish()
@@ -150,6 +158,16 @@ func (r *run) assumptions() []string {
 		"Nothing is sent, so deposits, mail and messages wait, and no name server of a domain is asked.",
 		"Sizes count the past as it is archived and other data uncompressed, without the zones' journals. The log is what is written to it, without the ticks of an idle leader; nodes keep only its end.",
 	}
+	if r.job.RenewalPercent > 0 {
+		lines[0] = fmt.Sprintf("In TLDs without auto_renew, registrars renew about %d%% of the names just before they expire, "+
+			"for the shortest period and even without credit. They do nothing else.", r.job.RenewalPercent)
+	}
+	r.view(func(tx *store.ReadTx) {
+		if tx.FeatureLevel() < registry.LevelDepartures {
+			lines = append(lines, fmt.Sprintf("Below feature level %d, a zone that loses many names is only in the calendar.",
+				registry.LevelDepartures))
+		}
+	})
 	if len(r.job.Certificates) == 0 {
 		lines = append(lines, "Of the certificates, only the cluster's CAs were looked at.")
 	}

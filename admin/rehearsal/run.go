@@ -6,6 +6,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"log/slog"
+	"sync"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -45,7 +46,8 @@ type run struct {
 	// daysBefore and daysAfter are those of the other run.
 	daysBefore, daysAfter int
 
-	vault             vault
+	node              Node
+	vault             Vault
 	publisher         *publisher.Publisher
 	keeper            *publisher.Keeper
 	alarms, keyAlarms publisher.Alarms
@@ -56,10 +58,21 @@ type run struct {
 	logBytes int64
 	// found has the keys of the findings.
 	found map[string]bool
+	// lastSeen has when the status last had a finding, by its subject.
+	lastSeen map[string]time.Time
+	// retention has the calendar's lines about retention, by month and kind of data.
+	retention map[string]retentionLine
+	// journalBytes is the size of the zones' journals at the start, and after each day.
+	journalBytes []uint64
+
+	// commitMu lets one of the commands that a change sends in parallel use the run at a time.
+	commitMu sync.Mutex
 }
 
-func newRun(ctx context.Context, job *Job, scratch *store.Store) *run {
-	r := &run{ctx: ctx, job: job, store: scratch, log: raftnode.NewRehearsal(scratch), vault: vault{}, found: map[string]bool{}}
+func newRun(ctx context.Context, job *Job, scratch *store.Store, newNode NewNode) *run {
+	r := &run{ctx: ctx, job: job, store: scratch, log: raftnode.NewRehearsal(scratch), vault: Vault{}, found: map[string]bool{}}
+	r.node = newNode(Copy{Store: scratch, Keys: r.vault, Commit: r.commit})
+	r.lastSeen, r.retention = map[string]time.Time{}, map[string]retentionLine{}
 	r.report = &calendar.Report{
 		Source: job.Source, Days: job.Days, Changes: []string{}, Assumptions: []string{}, Findings: []calendar.Finding{}, Events: []calendar.Event{},
 		Dates: []string{}, Zones: []*calendar.Zone{}, Accounts: []*calendar.Account{}, LogBytes: []int64{}, Sizes: []calendar.Size{},
@@ -88,9 +101,12 @@ func (r *run) live() {
 	r.check()
 	r.progress("signing with stand-in keys", 0)
 	r.beginNames()
-	r.beginAccounts()
+	r.addAccounts()
 	r.beginZones()
+	r.readStatus()
+	r.store.TakeRetentionCounts() // those of an upgrade's replay
 	r.listEnds()
+	r.measureJournals()
 	r.measure()
 	for done := 0; r.err == nil && done <= r.job.Days; done++ {
 		r.progress("rehearsing", done)
@@ -114,6 +130,7 @@ func (r *run) liveDay(number int) {
 	for _, z := range r.zones {
 		z.beginDay()
 	}
+	r.listAuctions(end)
 	if number == 0 {
 		r.step(r.now)
 	}
@@ -126,6 +143,9 @@ func (r *run) liveDay(number int) {
 		r.countResigning(z, r.now.Sub(start))
 	}
 	r.endDayOfAccounts()
+	r.listRetention()
+	r.readStatus()
+	r.measureJournals()
 	r.report.LogBytes, r.logBytes = append(r.report.LogBytes, r.logBytes), 0
 	if number == r.job.Days || number > 0 && number%max(minDaysBetweenSizes, r.job.Days/sizesOfRun) == 0 {
 		r.measure()
@@ -153,6 +173,7 @@ func (r *run) nextStop(midnight, end time.Time) time.Time {
 // step moves the clock, and does all that can be done then.
 func (r *run) step(to time.Time) {
 	due := r.readDue(to)
+	r.renew(due)
 	r.now = to
 	for _, z := range r.zones {
 		r.checkSignatures(z)
@@ -163,7 +184,6 @@ func (r *run) step(to time.Time) {
 	for r.err == nil && len(r.changes) > 0 && !r.changes[0].At.After(r.now) {
 		r.try(&r.changes[0])
 		r.changes = r.changes[1:]
-		r.settle()
 	}
 }
 
@@ -262,12 +282,14 @@ func (r *run) event(at time.Time, kind calendar.Kind, object, format string, arg
 	r.report.Events = append(r.report.Events, calendar.Event{Date: calendar.Date(at), Kind: kind, Object: object, Text: fmt.Sprintf(format, args...)})
 }
 
-// find adds a finding, unless there is one of that kind and object with the same key.
-func (r *run) find(key, date string, kind calendar.Kind, object, text, fix string) {
+// find adds a finding and returns it, unless there is one of that kind and object with the same key.
+func (r *run) find(key, date string, kind calendar.Kind, object, text, fix string) *calendar.Finding {
 	if key = fmt.Sprint(kind, "\x00", object, "\x00", key); !r.found[key] {
 		r.found[key] = true
 		r.report.Findings = append(r.report.Findings, calendar.Finding{Event: calendar.Event{Date: date, Kind: kind, Object: object, Text: text}, Fix: fix})
+		return &r.report.Findings[len(r.report.Findings)-1]
 	}
+	return nil
 }
 
 // check runs "cadastre check", without the state hash: that follows from the writes, and reads all history.

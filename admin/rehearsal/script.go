@@ -1,41 +1,56 @@
 package rehearsal
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/spf13/pflag"
+	"unicode"
 
 	"cadastre/admin/calendar"
+	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/standin"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 
-// maxChanges bounds the commands of a script.
-const maxChanges = 10_000
+const (
+	// maxChanges bounds the commands of a script.
+	maxChanges = 10_000
+	// commandTimeout ends a command that waits for something which never comes. An import of millions
+	// of names takes less.
+	commandTimeout = 2 * time.Hour
+)
 
-// What a script can do. All but the parent's are spelled as on the command line.
+// What a rehearsal does without the command line: it applies the policy of --policy or of the console,
+// and plays the parents of zones.
 const (
 	actionPolicy       = "tld apply"
-	actionRoll         = "key roll"
 	actionDSGone       = "key ds-gone"
-	actionRegistrar    = "registrar set"
 	actionParentStop   = "parent stop"
 	actionParentResume = "parent resume"
 	actionParentDrop   = "parent drop"
 	actionParentSwitch = "parent switch"
 )
 
-var actions = []string{actionPolicy, actionRoll, actionDSGone, actionRegistrar, actionParentStop, actionParentResume, actionParentDrop, actionParentSwitch}
+var parentActions = []string{actionParentStop, actionParentResume, actionParentDrop, actionParentSwitch}
+
+// Commands is the program's command line.
+type Commands interface {
+	// Check finds the mistakes in a command that show without a registry. It returns the command's first
+	// argument, if there is one.
+	Check(ctx context.Context, args []string) (object string, err error)
+	// Run runs a command against the service.
+	Run(ctx context.Context, service clusterpb.AdminClient, args []string) error
+}
 
 var errNoTLD = errors.New("there is no such TLD")
 
@@ -50,13 +65,10 @@ type Change struct {
 	TLD    registry.DomainName
 	// Policy is a document in TOML.
 	Policy string
-	// Of a rollover.
-	Role        registry.KeyRole
-	Algorithm   uint8
-	IsEmergency bool
-	// Of a registrar's account.
-	Registrar                      string
-	DepositMinor, CreditLimitMinor *int64
+	// Args are the words of a command for the job's Commands, and Object is its first argument. Such a
+	// change has no Action.
+	Args   []string
+	Object string
 }
 
 // PolicyChange returns the change that applies a policy document at the start. name says for people
@@ -69,16 +81,13 @@ func PolicyChange(name, text string) (Change, error) {
 	return Change{Text: fmt.Sprintf("%s -f %s", actionPolicy, name), Action: actionPolicy, TLD: tld.Name, Policy: text}, nil
 }
 
-// ParseScript reads a script: on each line a time and a command. readFile gives the policy files that
-// it names.
-func ParseScript(name, text string, readFile func(name string) (string, error)) (changes []Change, err error) {
+// ParseScript reads a script: on each line a time and a command.
+func ParseScript(ctx context.Context, name, text string, commands Commands) (changes []Change, err error) {
 	for i, line := range strings.Split(text, "\n") {
-		line, _, _ = strings.Cut(line, "#")
-		words := strings.Fields(line)
-		if len(words) == 0 {
+		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 			continue
 		}
-		c, err := parseLine(words, readFile)
+		c, err := parseLine(ctx, line, commands)
 		if err != nil {
 			return nil, fmt.Errorf("%s, line %d: %w", name, i+1, err)
 		}
@@ -92,49 +101,66 @@ func ParseScript(name, text string, readFile func(name string) (string, error)) 
 	return changes, nil
 }
 
-func parseLine(words []string, readFile func(string) (string, error)) (c Change, err error) {
+func parseLine(ctx context.Context, line string, commands Commands) (c Change, err error) {
+	words, written, err := splitWords(line)
+	if err != nil {
+		return c, err
+	}
 	if err := c.parseTime(words[0]); err != nil {
 		return c, err
 	}
-	if words = words[1:]; len(words) > 0 && words[0] == "cadastre" {
-		words = words[1:]
+	first := 1
+	if len(words) > 1 && words[1] == "cadastre" {
+		first++
 	}
-	c.Text, c.Action = strings.Join(words, " "), strings.Join(words[:min(2, len(words))], " ")
-	if !slices.Contains(actions, c.Action) {
-		return c, fmt.Errorf("%q is not a command of scripts, which are: %s", c.Action, strings.Join(actions, ", "))
+	words, c.Text = words[first:], strings.Join(written[first:], " ")
+	if len(words) == 0 {
+		return c, errors.New("a time alone is not a command: write one after it")
 	}
-	var file, role, deposit, limit string
-	flags := pflag.NewFlagSet(c.Action, pflag.ContinueOnError)
-	flags.SetOutput(io.Discard)
-	switch c.Action {
-	case actionPolicy:
-		flags.StringVarP(&file, "file", "f", "", "")
-	case actionRoll:
-		flags.StringVar(&role, "role", "", "")
-		flags.Uint8Var(&c.Algorithm, "algorithm", 0, "")
-		flags.BoolVar(&c.IsEmergency, "emergency", false, "")
-	case actionRegistrar:
-		flags.StringVar(&deposit, "deposit", "", "")
-		flags.StringVar(&limit, "credit-limit", "", "")
-	}
-	if err := flags.Parse(words[2:]); err != nil {
-		return c, fmt.Errorf("%s: %w", c.Action, err)
-	}
-	switch {
-	case c.Action == actionPolicy && (file == "" || flags.NArg() > 0):
-		return c, fmt.Errorf("%s takes -f FILE and nothing else", c.Action)
-	case c.Action == actionPolicy:
-		return c, c.readPolicy(file, readFile)
-	case flags.NArg() != 1:
-		return c, fmt.Errorf("%s takes one name, not %d", c.Action, flags.NArg())
-	case c.Action == actionRegistrar:
-		c.Registrar = flags.Arg(0)
-		return c, c.parseAmounts(deposit, limit)
-	}
-	if c.TLD, err = document.ParseDomainName(flags.Arg(0)); err != nil {
+	if words[0] != "parent" {
+		c.Args = words
+		c.Object, err = commands.Check(ctx, words)
+		if words[0] == "key" {
+			c.TLD, _ = document.ParseDomainName(c.Object) // the command itself refuses a wrong one
+		}
 		return c, err
 	}
-	return c, c.parseKey(role)
+	if len(words) != 3 || !slices.Contains(parentActions, "parent "+words[1]) {
+		return c, fmt.Errorf("%q: write one of %s, and then only a TLD", c.Text, strings.Join(parentActions, ", "))
+	}
+	c.Action = "parent " + words[1]
+	c.TLD, err = document.ParseDomainName(words[2])
+	return c, err
+}
+
+// splitWords returns the words before a comment, without their quotes and as they are written. Single
+// or double quotes keep spaces and # within a word.
+func splitWords(line string) (words, written []string, err error) {
+	var word, raw []rune
+	var quote rune
+	for _, c := range line + " " {
+		switch {
+		case quote == 0 && (unicode.IsSpace(c) || c == '#'):
+			if len(raw) > 0 {
+				words, written, word, raw = append(words, string(word)), append(written, string(raw)), nil, nil
+			}
+			if c == '#' {
+				return words, written, nil
+			}
+			continue
+		case quote == 0 && (c == '\'' || c == '"'):
+			quote = c
+		case quote != 0 && c == quote:
+			quote = 0
+		default:
+			word = append(word, c)
+		}
+		raw = append(raw, c)
+	}
+	if quote != 0 {
+		return nil, nil, fmt.Errorf("the quote %c is not closed", quote)
+	}
+	return words, written, nil
 }
 
 func (c *Change) parseTime(word string) (err error) {
@@ -150,49 +176,6 @@ func (c *Change) parseTime(word string) (err error) {
 		}
 	}
 	return fmt.Errorf("%q is not a time such as 2027-03-01, 2027-03-01T12:00:00Z or +30d", word)
-}
-
-func (c *Change) readPolicy(file string, readFile func(string) (string, error)) error {
-	text, err := readFile(file)
-	if err != nil {
-		return err
-	}
-	read, err := PolicyChange(file, text)
-	c.TLD, c.Policy = read.TLD, read.Policy
-	return err
-}
-
-func (c *Change) parseKey(role string) error {
-	for _, known := range []registry.KeyRole{registry.KeyKSK, registry.KeyZSK, registry.KeyCSK} {
-		if strings.EqualFold(role, known.String()) {
-			c.Role = known
-		}
-	}
-	if role != "" && c.Role == 0 {
-		return fmt.Errorf("--role %q is none of ksk, zsk and csk", role)
-	}
-	if c.Algorithm != 0 && !policy.IsZoneAlgorithm(c.Algorithm) {
-		return fmt.Errorf("--algorithm %d is none of 8, 13 and 15", c.Algorithm)
-	}
-	return nil
-}
-
-func (c *Change) parseAmounts(deposit, limit string) (err error) {
-	if deposit == "" && limit == "" {
-		return fmt.Errorf("%s needs --deposit or --credit-limit", c.Action)
-	}
-	parse := func(flag, text string) *int64 {
-		if text == "" {
-			return nil
-		}
-		minor, wrong := document.ParseAmount(text)
-		if wrong != nil {
-			err = fmt.Errorf("--%s: %w", flag, wrong)
-		}
-		return &minor
-	}
-	c.DepositMinor, c.CreditLimitMinor = parse("deposit", deposit), parse("credit-limit", limit)
-	return err
 }
 
 // schedule gives each change its time, and refuses those outside the days that are rehearsed.
@@ -217,32 +200,66 @@ func (r *run) schedule() {
 
 // try makes a change. If the registry would refuse it on that day, that is a finding.
 func (r *run) try(c *Change) {
-	var err error
-	switch c.Action {
-	case actionPolicy:
-		err = r.applyPolicy(c)
-	case actionRoll:
-		err = r.roll(c)
-	case actionRegistrar:
-		_, err = r.apply(&fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{
-			Id: c.Registrar, DepositMinor: c.DepositMinor, CreditLimitMinor: c.CreditLimitMinor,
-		}}})
-	case actionDSGone:
-		if _, err = r.apply(&fsmpb.Command{Body: &fsmpb.Command_ZoneDsGone{ZoneDsGone: &fsmpb.ZoneDSGone{Tld: string(c.TLD)}}}); err == nil {
+	r.countChange(func() {
+		var err error
+		before := r.logBytes
+		switch c.Action {
+		case "":
+			err = r.runCommand(c)
+		case actionPolicy:
+			err = r.applyPolicy(c)
+		default:
 			err = r.steerParent(c)
 		}
-	default:
-		err = r.steerParent(c)
+		if err == nil && c.Action == "" && r.logBytes == before {
+			c.Text += " (changes nothing)"
+		}
+		r.reportChange(c, err)
+		r.settle()
+	})
+	r.addAccounts()
+}
+
+func (r *run) runCommand(c *Change) error {
+	ctx, cancel := context.WithTimeout(r.ctx, commandTimeout)
+	defer cancel()
+	err := r.job.Commands.Run(ctx, r.node.Admin(), r.withStandInTag(c))
+	if r.goesOn() {
+		r.fail(standin.Prepare(r.store, nil)) // the command may have changed roles or the rules of approval
 	}
-	object, date := string(c.TLD)+c.Registrar, calendar.Date(r.now)
-	if err == nil {
+	return err
+}
+
+// commit applies a command that the present change sends, and does the work that it may wait for.
+func (r *run) commit(c *fsmpb.Command) (*fsmpb.Result, error) {
+	r.commitMu.Lock()
+	defer r.commitMu.Unlock()
+	result, refusal := r.apply(c)
+	if put := c.GetTldPut(); put != nil {
+		tld := registry.DomainName(put.GetName())
+		if r.changes[0].TLD = tld; refusal == nil && r.zone(tld) == nil {
+			r.startModel(r.addZone(tld))
+		}
+	}
+	if gone := c.GetZoneDsGone(); gone != nil && refusal == nil {
+		r.fail(r.steerParent(&Change{Action: actionDSGone, TLD: registry.DomainName(gone.GetTld())}))
+	}
+	for _, work := range []func(){r.tick, r.settle} { // some tasks go on only after a publication
+		isDue := false
+		if r.view(func(tx *store.ReadTx) { isDue = tx.DueNow() }); isDue {
+			work()
+		}
+	}
+	return result, r.err
+}
+
+func (r *run) reportChange(c *Change, refusal error) {
+	object, date := cmp.Or(string(c.TLD), c.Object, "registry"), calendar.Date(r.now)
+	if refusal == nil {
 		r.event(r.now, calendar.KindChange, object, "%s", c.Text)
 		return
 	}
-	reason := err.Error()
-	if r.zone(c.TLD) != nil {
-		reason = r.withRealTags(c.TLD, reason)
-	}
+	reason := r.withRealTags(c.TLD, strings.ReplaceAll(refusal.Error(), "\n", "; "))
 	r.find(date+c.Text, date, calendar.KindChange, object, fmt.Sprintf("%q is refused: %s", c.Text, reason), "correct the change, or give it another date; the rehearsal went on without it")
 }
 

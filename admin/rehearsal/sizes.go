@@ -2,6 +2,7 @@ package rehearsal
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"cadastre/admin/calendar"
@@ -36,14 +37,29 @@ func (r *run) countResigning(z *zoneWatch, span time.Duration) {
 	})
 }
 
-// checkDisks finds the nodes whose free space the data outgrows.
+func (r *run) measureJournals() {
+	r.view(func(tx *store.ReadTx) { r.journalBytes = append(r.journalBytes, tx.JournalBytes()) })
+}
+
+// checkDisks finds the nodes whose free space falls below their low-water mark. It counts the largest
+// size that the journals have had, and a log that is cut only for its size.
 func (r *run) checkDisks() {
-	for _, disk := range r.job.Disks {
-		for _, size := range r.report.Sizes {
-			if grown := size.Bytes - r.report.Sizes[0].Bytes; grown > disk.FreeBytes {
-				r.find("", size.Date, calendar.KindDisk, "node "+disk.Node,
-					fmt.Sprintf("by this day the data has grown by %s, and the disk has %s free", calendar.FormatBytes(grown), calendar.FormatBytes(disk.FreeBytes)),
-					"give the node a larger disk")
+	if r.err != nil {
+		return
+	}
+	for _, size := range r.report.Sizes[1:] {
+		days := slices.Index(r.report.Dates, size.Date) + 1
+		data, journals := size.Bytes-r.report.Sizes[0].Bytes, int64(slices.Max(r.journalBytes[:days+1])-r.journalBytes[0])
+		var written int64
+		for _, bytes := range r.report.LogBytes[:days] {
+			written += bytes
+		}
+		for _, disk := range r.job.Disks {
+			grown, room := data+journals+min(written, int64(disk.LogRoomBytes)), int64(disk.FreeBytes)-int64(disk.LowWaterBytes)
+			if grown > room {
+				text := fmt.Sprintf("by this day the data, the zones' journals and the log have grown by %s, and the node refuses commands after %s",
+					calendar.FormatBytes(max(0, grown)), calendar.FormatBytes(max(0, room)))
+				r.find("", size.Date, calendar.KindDisk, "node "+disk.Node, text, "give the node a larger disk")
 			}
 		}
 	}

@@ -25,7 +25,7 @@ type message struct {
 
 // Work is the process in which a node has a rehearsal run. It reads the job from in, and writes its
 // progress and then the report to out. It ends when in is closed, as it is when the node ends.
-func Work(ctx context.Context, in io.Reader, out io.Writer) error {
+func Work(ctx context.Context, in io.Reader, out io.Writer, newNode NewNode) error {
 	var job Job
 	if err := json.NewDecoder(in).Decode(&job); err != nil {
 		return fmt.Errorf("read the job: %w", err)
@@ -38,7 +38,7 @@ func Work(ctx context.Context, in io.Reader, out io.Writer) error {
 	}()
 	lines := json.NewEncoder(out)
 	job.Progress = func(p Progress) { _ = lines.Encode(message{Progress: &p}) } // the report's line has the error too
-	report, err := Run(ctx, &job)
+	report, err := Run(ctx, &job, newNode)
 	if err != nil {
 		return err
 	}

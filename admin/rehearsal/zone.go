@@ -30,6 +30,8 @@ type zoneWatch struct {
 	figures *calendar.Zone
 	// examples has a name for each thing that happened to names today.
 	examples map[string]registry.DomainName
+	// unverifiedPurges counts, for each day, the purged names whose registrant was not verified in time.
+	unverifiedPurges []int64
 
 	sample     *caches.Zone
 	longestTTL uint32 // of the signatures in the sample
@@ -157,15 +159,14 @@ func (r *run) published(z *zoneWatch, sampled []*fsmpb.OwnerChange) {
 // tend does for a zone what staff and its parent would do now, and reports whether that was anything.
 func (r *run) tend(z *zoneWatch) (moved bool) {
 	var commands []*fsmpb.Command
+	isHeld := false
 	r.view(func(tx *store.ReadTx) {
 		tld, found := tx.TLD(z.name)
 		if !found {
 			return
 		}
 		if guard := tx.ZoneGuard(z.name); !guard.HeldAt.IsZero() {
-			date := calendar.Date(r.now)
-			r.find(date, date, calendar.KindHold, string(z.name), "the zone is held and no change is published: "+guard.Limit,
-				fmt.Sprintf("have the names renewed, raise the limits under [publication] before that day, or be there to run cadastre zone release %s", z.name))
+			isHeld = true
 			commands = append(commands, &fsmpb.Command{Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: string(z.name)}}})
 		}
 		r.listKeySteps(tx, z)
@@ -175,6 +176,9 @@ func (r *run) tend(z *zoneWatch) (moved bool) {
 		moved = r.tendParent(tx, z, tld)
 		commands = append(commands, r.confirmations(tx, z, tld)...)
 	})
+	if isHeld { // which does not last until the end of the day
+		r.readStatus()
+	}
 	for _, c := range commands {
 		r.must(c)
 	}
@@ -267,7 +271,8 @@ func (r *run) readAlarms() {
 			fmt.Sprintf("look at cadastre zone status and cadastre key list %s", a.TLD))
 	}
 	for _, a := range r.keyAlarms.List() {
-		text := r.withRealTags(a.TLD, a.Reason)
-		r.find(text, date, calendar.KindKey, string(a.TLD), text, fmt.Sprintf("look at cadastre key list %s", a.TLD))
+		for text := range strings.SplitSeq(r.withRealTags(a.TLD, a.Reason), "; ") {
+			r.find(text, date, calendar.KindKey, string(a.TLD), text, fmt.Sprintf("look at cadastre key list %s", a.TLD))
+		}
 	}
 }

@@ -12,13 +12,20 @@ import (
 // Operator is the person who may do everything in a prepared copy, without a second one.
 const Operator = "cadastre-rehearse"
 
-// Prepare gives the copy a manual clock and its Operator, and replaces the zones' keys that have
-// the ids of the given ones. The publisher then signs those zones anew.
+// Node is the only node of a prepared copy. It has all private keys.
+const Node = "rehearsal"
+
+// Prepare gives the copy a manual clock, its Node and its Operator, and replaces the zones' keys
+// that have the ids of the given ones. The publisher then signs those zones anew.
 func Prepare(scratch *store.Store, keys []registry.ZoneKey) error {
 	return scratch.Update(func(tx *store.Tx) error {
 		index, term := tx.Applied()
 		tx.BeginEntry(index+1, term)
 		tx.SetClockMode(registry.ClockManual)
+		for _, node := range tx.Nodes() {
+			tx.DeleteNode(node.ID)
+		}
+		tx.PutNode(&registry.Node{ID: Node, Role: registry.RoleVoter})
 		tx.PutPerson(&registry.Person{Name: Operator, Roles: registry.StaffRoles()})
 		if rules := tx.ApprovalRules(); len(rules.Groups) > 0 {
 			rules.Groups = nil

@@ -107,7 +107,8 @@ func rules() []rule {
 		{"admin/calendar", []string{"registry"}, "the console shows a rehearsal's report without bringing the rehearsal along"},
 		{
 			"admin/rehearsal",
-			with(machine, "raftnode", "zone", "zone/dnssec", "zone/publisher", "query/check", "registry/policy/document", "admin/calendar"),
+			with(machine, "raftnode", "zone", "zone/dnssec", "zone/publisher", "query/check", "registry/policy/document", "admin/calendar",
+				"query/listing", "cluster/clusterpb", "cluster/health"),
 			"a rehearsal has nothing that sends, and nothing that reaches private keys",
 		},
 		{"admin/bankfile", with(machine, "registry/policy/document"), "a bank statement means the same wherever it is handed in"},

@@ -101,6 +101,9 @@ type Client struct {
 
 // Dial returns a connection to the first node that answers.
 func (f *ConnFlags) Dial(ctx context.Context) (*Client, error) {
+	if client, err := f.dialRehearsal(ctx); client != nil || err != nil {
+		return client, err
+	}
 	addresses, paths, err := f.Resolve()
 	if err != nil {
 		return nil, err
@@ -159,7 +162,11 @@ func DialNode(ctx context.Context, creds *identity.Credentials, nodeID, address 
 }
 
 // Close closes the connection.
-func (c *Client) Close() { _ = c.conn.Close() } // nothing depends on it any more
+func (c *Client) Close() {
+	if c.conn != nil { // a rehearsal has none
+		_ = c.conn.Close() // nothing depends on it any more
+	}
+}
 
 // Commit commits an operator's command and returns its result; a refusal is an error.
 func (c *Client) Commit(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {

@@ -12,6 +12,9 @@ import (
 // SaveErasureList brings the cluster's list of erasures in a directory of backups up to date, and
 // returns its path.
 func SaveErasureList(ctx context.Context, client *Client, dir string) (path string, err error) {
+	if ctx.Value(rehearsalKey{}) != nil { // a restore would carry them out
+		return "", &UsageError{"the erasures of a rehearsal cannot be saved"}
+	}
 	listed, err := client.Erasures(ctx, &clusterpb.ErasuresRequest{})
 	if err != nil {
 		return "", err

@@ -19,6 +19,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/tempdir"
 	"cadastre/internal/textfile"
+	"cadastre/node"
 	"cadastre/registry/policy/document"
 )
 
@@ -28,17 +29,20 @@ const defaultFollow = time.Minute
 const rehearseHelp = `Copies the state of a node, or unpacks a backup, and runs the copy forward in this process. It prints
 a calendar: names that expire, leave the zone and are purged, registrars that run out of credit, prices,
 launch phases, key rollovers, certificates and tokens that end, holds of the zone, and the growth of the
-data. It validates the zone against a model of resolvers' caches, and checks the state.
+data. It validates the zone against a model of resolvers' caches, and checks the state. On each day
+it looks for the findings of "cadastre status" that follow from the state.
 
 The copy sends nothing and signs with stand-in keys. It holds personal data, so copying a node needs
-the keeper role. It is removed at the end, also after Ctrl-C. Registrars do nothing in a rehearsal.
+the keeper role. It is removed at the end, also after Ctrl-C. Registrars do nothing in a rehearsal,
+except for the renewals of --renewal-rate.
 
 --policy and --script try changes, and the report shows the difference from a run without them. A
-script has a time and a command on each line:
+script has a time and any staff command on each line:
 
   2027-03-01  tld apply -f example.toml
   +30d        key roll example --algorithm 15
   +30d        parent stop example
+  +60d        retention set --unused-contacts 90d
   +90d        registrar set acme --deposit 5000.00
 
 --upgrade is for a new program on a node's machine, before it is installed. It replays that node's log
@@ -50,7 +54,8 @@ The exit status is 0 if nothing needs attention, 3 if something does, and 1 if t
 // rehearseFlags are the flags of "rehearse".
 type rehearseFlags struct {
 	conn                   cli.ConnFlags
-	days                   int
+	commands               func(dir string) rehearsal.Commands
+	days, renewalRate      int
 	backup, temp           string
 	parentDelay            string
 	policies, certificates []string
@@ -60,9 +65,10 @@ type rehearseFlags struct {
 	follow                 time.Duration
 }
 
-// NewRehearseCommand returns the command "rehearse".
-func NewRehearseCommand(a *cli.App) *cobra.Command {
-	var f rehearseFlags
+// NewRehearseCommand returns the command "rehearse". commands gives the command line for a script in
+// a directory.
+func NewRehearseCommand(a *cli.App, commands func(dir string) rehearsal.Commands) *cobra.Command {
+	f := rehearseFlags{commands: commands}
 	cmd := &cobra.Command{
 		Use:   "rehearse",
 		Short: "See the next 400 days on a copy of the registry",
@@ -72,7 +78,7 @@ func NewRehearseCommand(a *cli.App) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.isWorker {
-				return rehearsal.Work(cmd.Context(), a.Stdin, a.Stdout)
+				return rehearsal.Work(cmd.Context(), a.Stdin, a.Stdout, node.NewStandIn)
 			}
 			if err := f.check(cmd.Flags().Changed); err != nil {
 				return err
@@ -90,6 +96,7 @@ func NewRehearseCommand(a *cli.App) *cobra.Command {
 	f.conn.AddFlags(cmd)
 	flags := cmd.Flags()
 	flags.IntVar(&f.days, "days", rehearsal.DefaultDays, "how many days to rehearse")
+	flags.IntVar(&f.renewalRate, "renewal-rate", 0, "in TLDs without auto_renew: how many of 100 expiring names their registrars renew")
 	flags.StringVar(&f.backup, "backup", "", "rehearse on this backup instead of a node's state")
 	flags.StringVar(&f.temp, "temp-dir", "", "where to keep the copy (default: beside the backup, or the system's temporary directory)")
 	flags.StringVar(&f.parentDelay, "parent-delay", "7d", "how long a parent zone takes to change its DS records")
@@ -111,6 +118,8 @@ func (f *rehearseFlags) check(isGiven func(flag string) bool) error {
 	switch {
 	case f.days < 1 || f.days > rehearsal.MaxDays:
 		reason = fmt.Sprintf("--days %d is not from 1 to %d", f.days, rehearsal.MaxDays)
+	case f.renewalRate < 0 || f.renewalRate > 100:
+		reason = fmt.Sprintf("--renewal-rate %d is not a percentage from 0 to 100", f.renewalRate)
 	case !f.isUpgrade && (isGiven("config") || isGiven("follow")):
 		reason = "--config and --follow are only for --upgrade"
 	case !f.isUpgrade && f.backup != "" && f.conn != cli.ConnFlags{}:
@@ -121,7 +130,7 @@ func (f *rehearseFlags) check(isGiven func(flag string) bool) error {
 	case f.follow < 0:
 		reason = fmt.Sprintf("--follow %s is below 0", f.follow)
 	case isGiven("days"):
-	case len(f.policies)+len(f.certificates) > 0 || f.script != "" || f.names != "" || isGiven("parent-delay"):
+	case len(f.policies)+len(f.certificates) > 0 || f.script != "" || f.names != "" || isGiven("parent-delay") || isGiven("renewal-rate"):
 		reason = "with --upgrade, the flags of the calendar need --days"
 	default:
 		f.days = 0
@@ -133,13 +142,13 @@ func (f *rehearseFlags) check(isGiven func(flag string) bool) error {
 }
 
 // job reads all files that the flags name, so that a mistake shows before the state is copied.
-func (f *rehearseFlags) job() (*rehearsal.Job, error) {
+func (f *rehearseFlags) job(ctx context.Context) (*rehearsal.Job, error) {
 	addDelay, err := cli.ParseSpan(f.parentDelay)
 	if err != nil {
 		return nil, err
 	}
 	now := time.Now().UTC()
-	job := &rehearsal.Job{Days: f.days, ParentDelay: addDelay(now).Sub(now)}
+	job := &rehearsal.Job{Days: f.days, RenewalPercent: f.renewalRate, ParentDelay: addDelay(now).Sub(now)}
 	for _, file := range f.policies {
 		text, err := readText(file)
 		if err != nil {
@@ -156,12 +165,8 @@ func (f *rehearseFlags) job() (*rehearsal.Job, error) {
 		if err != nil {
 			return nil, err
 		}
-		changes, err := rehearsal.ParseScript(f.script, text, func(file string) (string, error) {
-			if !filepath.IsAbs(file) {
-				file = filepath.Join(filepath.Dir(f.script), file)
-			}
-			return readText(file)
-		})
+		job.Commands = f.commands(filepath.Dir(f.script))
+		changes, err := rehearsal.ParseScript(ctx, f.script, text, job.Commands)
 		if err != nil {
 			return nil, err
 		}
@@ -188,12 +193,16 @@ func readText(file string) (string, error) {
 }
 
 func (f *rehearseFlags) rehearse(ctx context.Context, a *cli.App) (_ *calendar.Report, err error) {
-	job, err := f.job()
+	job, err := f.job(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if f.backup != "" {
 		f.temp = cmp.Or(f.temp, seed.BesideBackup(f.backup))
+	}
+	// A script's commands run in another working directory.
+	if f.temp, err = filepath.Abs(cmp.Or(f.temp, os.TempDir())); err != nil {
+		return nil, err
 	}
 	dir, remove, err := tempdir.Make(f.temp, "cadastre-rehearse-")
 	if err != nil {
@@ -224,7 +233,7 @@ func (f *rehearseFlags) rehearse(ctx context.Context, a *cli.App) (_ *calendar.R
 		return nil, err
 	}
 	defer done()
-	report, err := rehearsal.Run(ctx, job)
+	report, err := rehearsal.Run(ctx, job, node.NewStandIn)
 	if err == nil && f.names != "" {
 		err = cli.WriteAtomic(f.names, names.String(), 0o600)
 	}

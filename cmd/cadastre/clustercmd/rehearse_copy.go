@@ -101,7 +101,9 @@ func describeMembers(members *clusterpb.MembersResponse, job *rehearsal.Job) {
 	clients := map[string]int64{} // a renewed certificate may have been shown to one node only
 	for _, m := range members.GetMembers() {
 		if m.GetDiskFreeBytes() > 0 {
-			job.Disks = append(job.Disks, rehearsal.Disk{Node: m.GetId(), FreeBytes: int64(m.GetDiskFreeBytes())})
+			job.Disks = append(job.Disks, rehearsal.Disk{
+				Node: m.GetId(), FreeBytes: m.GetDiskFreeBytes(), LowWaterBytes: m.GetDiskLowWaterBytes(), LogRoomBytes: m.GetLogRoomBytes(),
+			})
 		}
 		for _, c := range m.GetCertificates() {
 			certificate := rehearsal.Certificate{

@@ -11,6 +11,7 @@ import (
 	"cadastre/admin/rehearsal"
 	"cadastre/cmd/cadastre/clustercmd"
 	"cadastre/internal/tempdir"
+	"cadastre/node"
 	"cadastre/registry"
 )
 
@@ -31,7 +32,7 @@ func (s *demo) rehearse(ctx context.Context) (err error) {
 	if err := clustercmd.CopyNode(ctx, client, job); err != nil {
 		return err
 	}
-	report, err := rehearsal.Run(ctx, job)
+	report, err := rehearsal.Run(ctx, job, node.NewStandIn)
 	if err != nil {
 		return err
 	}

@@ -10,10 +10,13 @@ import (
 // commandGroup is a heading of "cadastre --help" and of the command reference.
 type commandGroup struct{ title, commands string }
 
+// The groups whose commands are about machines, and not about the registry's data.
+const nodeGroup, clusterGroup = "Set up and run a node", "Operate the cluster"
+
 var commandGroups = []commandGroup{
 	{"Try Cadastre", "dev demo"},
-	{"Set up and run a node", "setup server backup restore node"},
-	{"Operate the cluster", "status doctor check rehearse cluster ca operator gossip clock"},
+	{nodeGroup, "setup server backup restore node"},
+	{clusterGroup, "status doctor check rehearse cluster ca operator gossip clock"},
 	{"TLDs, prices and launches", "tld premium reserved launch tmch token"},
 	{"Registrars", "registrar billing maintenance"},
 	{"Domains, hosts and contacts", "search domain host contact org history show note freeze retention disclosure"},

@@ -17,6 +17,7 @@ import (
 	"cadastre/admin/rehearsal"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/node"
 	"cadastre/raftnode"
 	"cadastre/registry"
 	"cadastre/store"
@@ -98,7 +99,7 @@ func measure(ctx context.Context, job *rehearsal.Job) error {
 			fmt.Fprintf(os.Stderr, "%6.0f s  day %d: %s\n", time.Since(started).Seconds(), p.Done, p.Step)
 		}
 	}
-	report, err := rehearsal.Run(ctx, job)
+	report, err := rehearsal.Run(ctx, job, node.NewStandIn)
 	if err != nil {
 		return err
 	}

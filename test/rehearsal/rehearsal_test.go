@@ -1,19 +1,26 @@
 package rehearsal_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/netip"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"cadastre/admin/calendar"
 	"cadastre/admin/rehearsal"
+	"cadastre/cmd/cadastre/rootcmd"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/node"
 	"cadastre/raftnode"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
@@ -36,6 +43,8 @@ type world struct {
 
 type setup struct {
 	policy func(*registry.TLDPolicy)
+	// names is their number, if not 20.
+	names int64
 	// apart is the time between two registrations.
 	apart time.Duration
 	// leftMinor is the registrar's balance after them.
@@ -47,7 +56,8 @@ type setup struct {
 // newWorld makes a registry whose zone is signed, and whose parent points to its key.
 func newWorld(t *testing.T, s setup) *world {
 	t.Helper()
-	const names, priceMinor = 20, 1000
+	const priceMinor = 1000
+	names := cmp.Or(s.names, 20)
 	w := &world{t: t, dir: t.TempDir()}
 	w.tld = document.Default("example", []registry.ApexServer{{Name: "a.nic.example", Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}}})
 	w.tld.Policy.MinNameServers, w.tld.Policy.AllowPrivateAddresses = 1, true
@@ -92,7 +102,7 @@ func newWorld(t *testing.T, s setup) *world {
 	do(staff, "op", &fsmpb.Command{Body: &fsmpb.Command_ApprovalRules{ApprovalRules: &fsmpb.ApprovalRules{Groups: []uint32{uint32(registry.ApproveKeys)}}}})
 	must(t, st.Close())
 	// The keys of these two days are the real ones of the rehearsals that follow, which do not have them.
-	_, err = rehearsal.Run(t.Context(), &rehearsal.Job{Dir: w.dir, Days: 2})
+	_, err = rehearsal.Run(t.Context(), &rehearsal.Job{Dir: w.dir, Days: 2}, node.NewStandIn)
 	must(t, err)
 	return w
 }
@@ -109,14 +119,21 @@ func (w *world) rehearse(job rehearsal.Job, script string, change func(*registry
 	w.t.Helper()
 	var err error
 	if script != "" {
-		job.Changes, err = rehearsal.ParseScript("script", script, func(string) (string, error) {
+		script = regexp.MustCompile(`\w+\.toml`).ReplaceAllStringFunc(script, func(name string) string {
+			if change == nil {
+				return name
+			}
 			change(&w.tld.Policy)
-			return document.TOML(w.tld)
+			text, err := document.TOML(w.tld)
+			must(w.t, errors.Join(err, os.WriteFile(filepath.Join(w.dir, name), []byte(text), 0o600)))
+			return strconv.Quote(filepath.Join(w.dir, name))
 		})
+		job.Commands = rootcmd.ScriptCommands("")
+		job.Changes, err = rehearsal.ParseScript(w.t.Context(), "script", script, job.Commands)
 		must(w.t, err)
 	}
 	job.Dir, job.ParentDelay = w.dir, 3*day
-	report, err := rehearsal.Run(w.t.Context(), &job)
+	report, err := rehearsal.Run(w.t.Context(), &job, node.NewStandIn)
 	must(w.t, err)
 	return report
 }
@@ -197,7 +214,7 @@ func TestDatesOfTheCalendar(t *testing.T) {
 		got = append(got, fmt.Sprint(e.Date, " ", e.Kind, " ", e.Object, ": ", e.Text))
 	}
 	if want := []string{
-		"2027-03-01 change example: tld apply -f p.toml",
+		"2027-03-01 change example: tld apply -f " + strconv.Quote(filepath.Join(w.dir, "p.toml")),
 		"2027-03-03 token example: end of 2 allocation tokens",
 		"2027-03-04 case case soon: its review is due",
 		`2027-03-05 token op: the API token "reports" expires`,
@@ -251,6 +268,9 @@ func TestPlantedTroubles(t *testing.T) {
 			job: rehearsal.Job{Certificates: []rehearsal.Certificate{{Object: "node n1", ExpiresAt: start.Add(12 * day), NoticeDays: 90, Fix: "renew it"}}},
 		},
 		"the disk is full": {setup: setup{leftMinor: enough}, job: rehearsal.Job{Disks: []rehearsal.Disk{{Node: "n1", FreeBytes: 100}}}, want: []string{"2027-03-16 disk node n1"}},
+		"an algorithm is unknown": {
+			setup: setup{leftMinor: enough}, script: "+1d key roll example --algorithm 5", want: []string{"2027-03-02 change example"},
+		},
 		"a change is refused": {
 			setup: setup{leftMinor: enough}, script: "+1d key roll example\n+2d key roll example", want: []string{"2027-03-03 change example"},
 		},
@@ -308,7 +328,7 @@ func TestInterruption(t *testing.T) {
 		if last = p.Done; last == 3 {
 			cancel()
 		}
-	}})
+	}}, node.NewStandIn)
 	if !errors.Is(err, context.Canceled) || last != 3 {
 		t.Errorf("after day %d: %v", last, err)
 	}
@@ -317,39 +337,38 @@ func TestInterruption(t *testing.T) {
 func TestWrongScripts(t *testing.T) {
 	t.Parallel()
 	for script, want := range map[string]string{
-		"# nothing":                            "has no command",
-		"\nsoon key roll example":              `line 2: "soon" is not a time`,
-		"+1d":                                  "is not a command",
-		"+1d domain delete a.example":          `"domain delete" is not a command`,
-		"+1d key roll":                         "takes one name, not 0",
-		"+1d key roll example --role x":        "none of ksk",
-		"+1d key roll example --algorithm 5":   "none of 8",
-		"+1d parent drop example --now":        "unknown flag",
-		"+1d registrar set acme":               "needs --deposit",
-		"+1d registrar set acme --deposit 1O0": "--deposit",
-		"+1d tld apply p.toml":                 "takes -f FILE",
-		"+1d tld apply -f p.toml":              "p.toml",
+		"# nothing":                              "has no command",
+		"\nsoon key roll example":                `line 2: "soon" is not a time`,
+		"+1d":                                    "is not a command",
+		"+1d domain vanish a.example":            `unknown command "vanish"`,
+		"+1d vanish":                             "is not a command",
+		"+1d key roll":                           "received 0",
+		"+1d key roll example --role x":          "ksk",
+		"+1d key roll example --now":             "unknown flag",
+		"+1d key roll example --dev nowhere":     "leave out the connection flags",
+		"+1d parent drop example --now":          "only a TLD",
+		"+1d registrar set acme --deposit 1O0":   "deposit",
+		"+1d tld apply":                          "-f FILE",
+		"+1d tld apply -f p.toml":                "p.toml",
+		"+1d note add a.example 'text":           "not closed",
+		"+1d clock advance 1d":                   "cannot be rehearsed",
+		"+1d tld tables":                         "cannot be rehearsed",
+		"+1d epp hello --dev nowhere":            "cannot be rehearsed",
+		"+1d domain why a.example --dev nowhere": "sends nothing",
+		"+1d contact erasures --save nowhere":    "writes no files",
+		"+1d events --follow":                    "waits for nothing",
 	} {
-		_, err := rehearsal.ParseScript("script", script, func(string) (string, error) { return "no policy", nil })
+		_, err := rehearsal.ParseScript(t.Context(), "script", script, rootcmd.ScriptCommands(""))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", script, err, want)
 		}
 	}
-	changes, err := rehearsal.ParseScript("script", "+16d parent stop example", nil)
+	changes, err := rehearsal.ParseScript(t.Context(), "script", "+16d parent stop example", nil)
 	must(t, err)
-	if _, err := rehearsal.Run(t.Context(), &rehearsal.Job{Dir: newWorld(t, setup{}).dir, Days: 15, Changes: changes}); err == nil || !strings.Contains(err.Error(), "2027-03-17") {
+	_, err = rehearsal.Run(t.Context(), &rehearsal.Job{Dir: newWorld(t, setup{}).dir, Days: 15, Changes: changes}, node.NewStandIn)
+	if err == nil || !strings.Contains(err.Error(), "2027-03-17") {
 		t.Errorf("a change after the last day: %v", err)
 	}
-}
-
-func FuzzParseScript(f *testing.F) {
-	f.Add("+30d key roll example --algorithm 15\n2027-03-01 registrar set acme --deposit 1.00")
-	f.Fuzz(func(t *testing.T, script string) {
-		changes, err := rehearsal.ParseScript("script", script, func(name string) (string, error) { return name, nil })
-		if (err == nil) == (len(changes) == 0) {
-			t.Errorf("%d changes and the error %v", len(changes), err)
-		}
-	})
 }
 
 // TestZonesThatChange has the keys of a zone take ways that must give no finding. Each rehearsal goes

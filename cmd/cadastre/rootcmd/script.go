@@ -1,0 +1,126 @@
+package rootcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/admin/rehearsal"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+)
+
+// ScriptCommands returns the command line for a rehearsal's script. While a command runs, dir is the
+// working directory of the process, unless it is empty.
+func ScriptCommands(dir string) rehearsal.Commands { return scriptCommands{dir} }
+
+type scriptCommands struct{ dir string }
+
+// Check runs the command up to where it connects, by when it has read its flags and most files.
+func (s scriptCommands) Check(ctx context.Context, args []string) (object string, err error) {
+	connects := false
+	object, err = s.run(ctx, args, func() (clusterpb.AdminClient, error) {
+		connects = true
+		return nil, errors.New("the command is only checked")
+	})
+	switch {
+	case connects:
+		return object, nil
+	case err == nil:
+		return "", errors.New("this command does not work on the registry: run it by itself")
+	default:
+		return "", err
+	}
+}
+
+// Run runs the command against the service, and discards what it prints.
+func (s scriptCommands) Run(ctx context.Context, service clusterpb.AdminClient, args []string) error {
+	_, err := s.run(ctx, args, func() (clusterpb.AdminClient, error) { return service, nil })
+	return err
+}
+
+func (s scriptCommands) run(ctx context.Context, args []string, connect func() (clusterpb.AdminClient, error)) (object string, err error) {
+	temp, err := os.MkdirTemp("", "cadastre-script-")
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
+	if s.dir != "" {
+		var before string
+		if before, err = os.Getwd(); err != nil {
+			return "", err
+		}
+		if err := os.Chdir(s.dir); err != nil {
+			return "", err
+		}
+		defer func() { err = errors.Join(err, os.Chdir(before)) }()
+	}
+	root := New(&cli.App{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard})
+	cmd, rest, err := root.Find(args)
+	if err != nil {
+		return "", err
+	}
+	if err := cmd.ParseFlags(rest); err != nil {
+		return "", err
+	}
+	if err := admitToScript(cmd); err != nil {
+		return "", err
+	}
+	operands := cmd.Flags().Args()
+	err = errors.Join(setScriptFlags(cmd, temp), cmd.ValidateArgs(operands), cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups())
+	if err != nil {
+		return "", err
+	}
+	cmd.SetContext(cli.InRehearsal(ctx, connect))
+	return cmd.Flags().Arg(0), cmd.RunE(cmd, operands)
+}
+
+// admitToScript refuses the commands that would reach beyond the copy.
+func admitToScript(cmd *cobra.Command) error {
+	if !cmd.HasParent() {
+		return fmt.Errorf("%q is not a command: see cadastre --help", cmd.Flags().Arg(0))
+	}
+	path, top := strings.TrimPrefix(cmd.CommandPath(), "cadastre "), cmd
+	for top.Parent().HasParent() {
+		top = top.Parent()
+	}
+	// Only the commands that connect as staff have --urgent.
+	isStaff := cmd.Flag("urgent") != nil && !slices.Contains(strings.Fields(unusedFlags()[path]), "addr")
+	if !isStaff || top.GroupID == nodeGroup || top.GroupID == clusterGroup {
+		return fmt.Errorf("%q cannot be rehearsed: a script takes the commands with which staff work on the registry's data", path)
+	}
+	if cmd.Flag("resolver") != nil {
+		return fmt.Errorf("%q asks name servers, and a rehearsal sends nothing: leave it out", path)
+	}
+	for _, name := range []string{"out", "output", "results", "save", "follow", "wait"} {
+		if flag := cmd.Flag(name); flag != nil && !slices.Contains([]string{"", "false", "0s"}, flag.Value.String()) {
+			return fmt.Errorf("%q cannot be rehearsed with --%s %s: a script writes no files and waits for nothing", path, name, flag.Value)
+		}
+	}
+	return nil
+}
+
+// setScriptFlags answers questions and gives a reason, unless the script does. An import keeps its
+// progress in temp, so that the real one does not take it for its own.
+func setScriptFlags(cmd *cobra.Command, temp string) (err error) {
+	values := map[string]string{"yes": "true", "reason": "a rehearsal"}
+	if cmd.Parent().Name() == "import" {
+		if cmd.Flags().Changed("state") {
+			return errors.New("a rehearsed import keeps no progress: leave out --state")
+		}
+		values["state"], values["report"] = filepath.Join(temp, "state"), filepath.Join(temp, "report")
+	}
+	for name, value := range values {
+		if flag := cmd.Flag(name); flag != nil && !flag.Changed {
+			err = errors.Join(err, cmd.Flags().Set(name, value))
+		}
+	}
+	return err
+}
