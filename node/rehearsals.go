@@ -118,13 +118,13 @@ func (n *node) rehearseWeekly(ctx context.Context, last *weekly) {
 	}
 }
 
-// findings returns those for the next statusDays.
+// findings returns those for the next statusDays, except what the status shows by itself.
 func (w *weekly) findings(now time.Time) (findings []*clusterpb.NodeFinding) {
 	if w.Problem != "" {
 		return []*clusterpb.NodeFinding{{Text: "its weekly rehearsal failed: " + w.Problem, Command: "cadastre rehearse"}}
 	}
 	for _, f := range w.Findings {
-		if f.Date <= calendar.Date(now.AddDate(0, 0, statusDays)) {
+		if !f.IsPresent && f.Date <= calendar.Date(now.AddDate(0, 0, statusDays)) {
 			// The kind comes first, because mail tells findings apart by their first words.
 			text := fmt.Sprintf("trouble ahead (%s) on %s, by the rehearsal of %s: %s", f.Kind, f.Date, calendar.Date(w.At), f.Text)
 			findings = append(findings, &clusterpb.NodeFinding{About: f.Object, Text: text, Command: f.Fix})
@@ -147,7 +147,10 @@ func (n *node) rehearse(ctx context.Context, job *rehearsal.Job) (report *calend
 	defer stop(nil)
 	r.update(func() { r.stop = stop })
 	job.Dir, job.Source, job.ParentDelay = filepath.Join(n.cfg.DataDir, rehearsalCopyDir), "a copy of node "+n.cfg.NodeID, rehearsal.DefaultParentDelay
-	job.Disks = []rehearsal.Disk{{Node: n.cfg.NodeID, FreeBytes: int64(n.raft.Disk().FreeBytes)}}
+	disk := n.raft.Disk()
+	job.Disks = []rehearsal.Disk{{
+		Node: n.cfg.NodeID, FreeBytes: disk.FreeBytes, LowWaterBytes: disk.LowWaterBytes, LogRoomBytes: n.raft.LogRoomBytes(),
+	}}
 	job.Progress = func(p rehearsal.Progress) {
 		r.update(func() { r.latest.Step, r.latest.Percent = p.Step, 100*p.Done/p.Total })
 	}

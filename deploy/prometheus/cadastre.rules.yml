@@ -190,7 +190,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the zone {{ $labels.tld }} has lost a tenth or more of its delegations within seven days"
-          description: "`cadastre status` gives the causes and one of the names. See docs/operators/paused-zone.md."
+          description: "Run `cadastre status` for the causes and one of the names. See docs/operators/paused-zone.md."
 
       - alert: CadastreSignaturesNotRenewed
         expr: (time() - max by (job, tld) (cadastre_zone_signature_renewal_seconds)) > 86400
