@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -17,6 +18,7 @@ import (
 
 	"cadastre/dnsedge"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -37,6 +39,10 @@ const (
 
 // nodeCollector reads the numbers of a node when they are asked for.
 type nodeCollector struct {
+	// now and skipped are the clock, and the parts to leave out. A rehearsal has its own.
+	now     func() time.Time
+	skipped []string
+
 	node      *node
 	storage   *storageDescs
 	backup    *backupDescs
@@ -66,6 +72,7 @@ type nodeCollector struct {
 	unconfirmed, held, overdueRequests                            *prometheus.Desc
 	zoneBlocked, zoneKeys, zoneHeld, zoneDelegations, zoneRenewal *prometheus.Desc
 	dnsOverflow, dnsRateLimited, certStale, clientExpirySecond    *prometheus.Desc
+	zoneLost                                                      *prometheus.Desc
 	whoisLimited, whoisAvailability, crawlers, panics             *prometheus.Desc
 }
 
@@ -75,6 +82,7 @@ func newNodeCollector(n *node) *nodeCollector {
 	}
 	return &nodeCollector{
 		node:    n,
+		now:     time.Now,
 		storage: newStorageDescs(desc), backup: newBackupDescs(desc), escrow: newEscrowDescs(desc), prober: newProberDescs(desc),
 		work:               newRaftDescs(desc),
 		tmch:               newTMCHDescs(desc),
@@ -112,6 +120,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		overdueRequests:    desc("data_requests_overdue", "Requests for withheld data that have had no answer for more than 72 hours."),
 		zoneHeld:           desc("zone_held_since_seconds", "Unix time at which publication of the zone was paused, or 0 if it is not paused.", "tld"),
 		zoneDelegations:    desc("zone_delegations", "Delegations in the published zone.", "tld"),
+		zoneLost:           desc("zone_lost_delegations", "Delegations lost within seven days, if a tenth of the zone or more; else 0.", "tld"),
 		zoneRenewal:        desc("zone_signature_renewal_seconds", "Unix time at which the zone's next signatures are due for renewal. A time in the past means that renewal is late.", "tld"),
 		zoneBlocked:        desc("zone_publish_blocked_since_seconds", "Unix time since which the leader has been unable to update the zone, or 0.", "tld"),
 		zoneKeys:           desc("zone_key_trouble_since_seconds", "Unix time since which the zone's keys or its DS record at the parent have needed attention, or 0.", "tld"),
@@ -164,6 +173,9 @@ func (c *nodeCollector) Collect(out chan<- prometheus.Metric) {
 
 // collectPart keeps a panic within one part of the metrics: outside of it, it would end the process.
 func (c *nodeCollector) collectPart(out chan<- prometheus.Metric, part string, collect func(chan<- prometheus.Metric)) {
+	if slices.Contains(c.skipped, part) {
+		return
+	}
 	defer func() {
 		if cause := recover(); cause != nil {
 			c.node.logger.Error("a part of the metrics cannot be collected", "part", part, "cause", fmt.Sprint(cause), "stack", string(debug.Stack()))
@@ -217,9 +229,10 @@ const unconfirmedAfter = 24 * time.Hour
 // how much waits of registrars with a limit, and how many requests for data are overdue.
 func (c *nodeCollector) collectProposals(out chan<- prometheus.Metric) {
 	unconfirmed, held, overdue := 0, 0, 0
+	now := c.now()
 	_ = c.node.store.View(func(tx *store.ReadTx) error { // a failing store ends the node
 		tx.EachOpenProposal(store.QueueOfUnsettled, 0, func(p *registry.Proposal) bool {
-			if p.State == registry.ProposalDisputed || time.Since(p.At) > unconfirmedAfter {
+			if p.State == registry.ProposalDisputed || now.Sub(p.At) > unconfirmedAfter {
 				unconfirmed++
 			}
 			return true
@@ -260,6 +273,7 @@ func (c *nodeCollector) collectZones(out chan<- prometheus.Metric) {
 				gauge(c.zoneRenewal, float64(at.Unix()), string(tld.Name))
 			}
 			if guard.IsCounted {
+				gauge(c.zoneLost, float64(policy.LargeLoss(guard.Departures, guard.Delegations, tx.Now()).Lost), string(tld.Name))
 				gauge(c.zoneDelegations, float64(guard.Delegations), string(tld.Name))
 			}
 		}
