@@ -140,6 +140,8 @@ func rightsOfOutbox() []right {
 		{"POST /v1/portal-requests/K7M2QX9ABC/refuse", `{"reason": "test"}`, "portal refuse K7M2QX9ABC --reason test", ""},
 		{"POST /v1/portal-requests/K7M2QX9ABC/erase", `{"reason": "test"}`, "portal erase K7M2QX9ABC", ""},
 		{"GET /v1/mail/notices", "", "mail list", ""},
+		{"GET /v1/periods", "", "periods status", "/periods"},
+		{"POST /v1/periods/resume", `{"reason": "test"}`, "periods resume --reason test", ""},
 		{"GET /v1/registrars/registrar-a/mail", "", "mail show registrar:registrar-a", ""},
 		{"PATCH /v1/registrars/registrar-a/mail", `{"language": "de"}`, "mail set registrar:registrar-a --language de", ""},
 		{"GET /v1/staff/support/mail", "", "mail show staff:support", ""},

@@ -80,6 +80,8 @@ type accountView struct {
 	Requesters map[registry.RegistrarID]string
 	Names      []link
 	Messages   uint64
+	// Restored asks the registrar to repeat its lost changes while a restore holds the periods.
+	Restored link
 	// The viewer may send orders, change access, set the warning, and the credit limit.
 	MayOrder, MayAccess, MayWarn, MayCredit bool
 }
@@ -115,6 +117,7 @@ func accountPage(req *request) error {
 	h := head{Tab: r.Name, Crumbs: []link{{Text: r.Name + ", account in " + r.Currency}}, Actions: req.accountActions(r)}
 	err = req.view(func(tx *store.ReadTx) error {
 		names := page.readNames(req, tx)
+		page.Restored = req.restoreNotice(tx)
 		switch {
 		case !req.may(home + "/ledger"):
 			h.Title, h.Subtitle = counted(names, "name", "names")+", "+counted(page.Messages, "message waits", "messages wait"), page.Connection.Message+"."

@@ -55,6 +55,7 @@ func newActionNames() actionNames {
 		"zone_publish": "Zone published", "zone_hold": "Zone publication paused", "zone_release": "Zone publication resumed", "zone_serial_raise": "Serial raised",
 		"zone_key_add": "Key created", "zone_key_import": "Key imported", "zone_key_retire": "Key retired", "zone_key_step": "Key rollover advanced",
 		"zone_keys_adopt": "Keys taken from the disk by a restore", "numbers_raise": "Numbers raised by a restore",
+		"periods_resume":   "Hold of periods ended or moved",
 		"zone_key_ds_seen": "DS record seen at the parent", "zone_ds_gone": "DS record gone from the parent", "zone_ds_missing": "DS record missing at the parent",
 	}
 }

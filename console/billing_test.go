@@ -87,4 +87,11 @@ func TestStoryBillingOfTwoCurrenciesAndARestoreInTheConsole(t *testing.T) {
 	finance.get("/billing/resume").submit(showChanges, "last", last, "files", archive.String()).has("registrar-a, 12.10 USD").
 		submit("Resume invoices", "reason", "restored").has("2027-03 is over")
 	holdsAll(t, s.run(t, "billing", "close", "--month", "2027-03"), "Invoices and credit notes: 0")
+
+	keeper := s.as(t, "keeper")
+	keeper.get("/mail").has("Nothing is sent at the moment")
+	keeper.get("/registrars/registrar-a").has("Repeat lost changes by")
+	keeper.get("/restore").has("cadastre outbox resume").follow("Periods").has("Periods stand still from 2027-04-01").
+		follow("End or extend the hold").submit(showChanges, "in_hours", "0").
+		submit("Resume periods", "reason", "all are done").has("No restore holds the periods")
 }

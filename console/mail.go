@@ -50,6 +50,10 @@ func listNotices(req *request) (*list, error) {
 		if hasMore {
 			l.Head.Subtitle += " Only the latest " + formatCount(listing.MaxNotices) + " are listed; choose a recipient or a state."
 		}
+		if tx.Outbox().IsHeld() {
+			l.Head.Subtitle += " " + outboxHeldText
+			l.Head.Actions = append(l.Head.Actions, link{Text: "Resume sending", URL: "/outbox/resume"})
+		}
 		for _, n := range notices {
 			problem := n.Problem()
 			if problem != "" && n.ReplyCode() != 0 {

@@ -56,7 +56,7 @@ func routes() []route {
 		erasureRoutes(),
 		mailRoutes(),
 		rehearsalRoutes(),
-		webhookRoutes(),
+		webhookRoutes(), periodRoutes(),
 		billingRoutes(), bankRoutes(),
 		peopleRoutes(), apiTokenRoutes(),
 	)

@@ -21,6 +21,7 @@ type queue struct {
 var queues = []queue{
 	{URL: "/cases", One: "case is overdue for review", Many: "cases are overdue for review", Class: "stop", count: countOverdueCases},
 	{URL: "/billing", One: "problem keeps invoices from being issued", Many: "problems keep invoices from being issued", Class: "stop", count: countBillingWaits},
+	{URL: "/restore", One: "thing is held back since a restore", Many: "things are held back since a restore", Class: "warn", count: countHolds},
 	{URL: "/data-requests", One: "request for data needs an answer", Many: "requests for data need an answer", Class: "warn", count: countDataRequests},
 	{URL: abusePath, One: "abuse report waits for a decision", Many: "abuse reports wait for a decision", Class: "warn", count: countAbuseReports},
 	{URL: "/approvals", One: "proposal waits for your decision", Many: "proposals wait for your decision", count: countProposals},

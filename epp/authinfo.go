@@ -132,7 +132,7 @@ func (c *call) checkAuthInfo(tx *store.ReadTx, given *eppxml.AuthInfo, target *a
 	switch {
 	case given.Ext != nil:
 		return refuse(registry.CodeUnimplementedOption, "authInfo", "", "the transfer code (authInfo) must be a password; use the pw element")
-	case target.sponsor == c.registrar && given.Password == "" && !target.stored.IsSet(tx.Now()):
+	case target.sponsor == c.registrar && given.Password == "" && !target.stored.IsSet(tx.ValidityTime()):
 		return nil
 	default:
 		return c.present(tx, given, target)
@@ -149,7 +149,7 @@ func (c *call) present(tx *store.ReadTx, given *eppxml.AuthInfo, target *authTar
 			return err
 		}
 	}
-	if matchesAuthInfo(target.stored, given.Password, tx.Now()) {
+	if matchesAuthInfo(target.stored, given.Password, tx.ValidityTime()) {
 		return nil
 	}
 	if isOther && given.Password != "" {

@@ -75,7 +75,7 @@ func (c *call) domainInfo(ctx context.Context, q *eppxml.DomainInfo) (*commandRe
 func (c *call) checkDomainAuthInfo(tx *store.ReadTx, domain *registry.Domain, given *eppxml.AuthInfo) error {
 	target := targetBehind(tx, domain, given)
 	isOwn := given.ROID == "" || registry.ROID(given.ROID) == domain.ROID
-	if !isOwn && !target.stored.IsSet(tx.Now()) {
+	if !isOwn && !target.stored.IsSet(tx.ValidityTime()) {
 		return refuse(registry.CodeInvalidAuthInfo, "authInfo", "", "the transfer code (authInfo) does not belong to a contact of the domain")
 	}
 	return c.checkAuthInfo(tx, given, target)

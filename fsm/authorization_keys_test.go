@@ -43,6 +43,7 @@ func keyAttempts() []attempt {
 		{"zone_release", "a zone that is held", rightOperator, `{"tld": "launch"}`},
 		{"zone_keys_adopt", "a zone", rightOffline, `{"tld": "example"}`},
 		{"numbers_raise", "the ledger", rightOffline, `{"floor": 1000}`},
+		{"periods_resume", "the cluster", rightOperator, `{}`},
 		{"zone_ds_gone", "a zone", rightOperator, `{"tld": "example"}`},
 		{"zone_key_retire", "the key that the zone rests on", rightOperator, `{"tld": "example", "id": "` + activeKey + `"}`},
 	}

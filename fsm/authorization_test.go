@@ -174,8 +174,6 @@ func court(t *testing.T, before string) *world {
 		w.must(`system abuse_report_add {"name": "plain.example", "category": "spam", "details": "seen"}`)
 	}
 	w.must(w.withDigest(`operator! abuse_report_decide {"id": "OPENREPORT", "decision": "dismissed"}`))
-	w.apply(asOffline(w.command("operator", "numbers_raise", `{}`))) // so that there are invoices to resume
-	w.must(`operator outbox_hold {}`)
 	return w
 }
 
@@ -195,6 +193,20 @@ type attempt struct {
 	right        right
 	// body is the command in JSON; PROOF stands for authorisation information, THEDOMAIN for the identifier of plain.example.
 	body string
+}
+
+// prepareFor restores the registry for an attempt that ends a hold, and reports whether it did. The
+// holds would stand in the way of other attempts.
+func (w *world) prepareFor(a *attempt) bool {
+	if a.verb != "billing_resume" && a.verb != "periods_resume" {
+		return false
+	}
+	body := `{}`
+	if a.verb == "periods_resume" {
+		body = `{"periods": {"from_ms": 1000, "hours": 1}}`
+	}
+	w.apply(asOffline(w.command("operator", "numbers_raise", body)))
+	return true
 }
 
 // send has the sender do the attempt and returns the result code as EPP has it.
@@ -225,6 +237,7 @@ func TestAuthorization(t *testing.T) {
 		w := court(t, s.before)
 		for i := range attempts {
 			a := &attempts[i]
+			isPrepared := w.prepareFor(a)
 			before := w.stateHash()
 			code := w.send(&s, a)
 			after := w.stateHash()
@@ -237,7 +250,7 @@ func TestAuthorization(t *testing.T) {
 			case (a.right == rightOperator || a.right == rightSystem || a.right == rightAutomatic || a.right == rightOffline) && !a.right.admits(&s) && code != registry.CodeAuthorization:
 				t.Errorf("%s by %s, which is for %s, is refused with %v only", a.verb, s.title, a.right, code)
 			}
-			if code.IsSuccess() {
+			if code.IsSuccess() || isPrepared {
 				w = court(t, s.before)
 			}
 		}

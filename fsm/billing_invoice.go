@@ -15,7 +15,7 @@ const MaxRecoveredInvoices = 2000
 
 func errAwaitsResume() error {
 	return refuse(registry.CodeStatusProhibits, "invoices", "",
-		"the registry was restored, and invoices issued after the backup may be missing; confirm the last number first: cadastre billing resume")
+		"the registry was restored, and may lack invoices or closed months from after the backup; confirm them first: cadastre billing resume")
 }
 
 // nextInvoice returns the place in the sequence of the next document.
@@ -89,10 +89,10 @@ func (r *applier) bookCreditNote(note *store.Invoice, row *store.LedgerRow) {
 }
 
 // holdInvoices keeps a restored registry from issuing documents: the lost part of the log may have
-// given out their numbers.
+// given out their numbers. It also closes no month, which may have been exported with other figures.
 func (r *applier) holdInvoices() {
 	books := r.tx.Books()
-	books.IsHeld = true
+	books.IsHeld, books.HoldsMonths = true, r.has(registry.LevelRestoreHolds)
 	r.tx.PutBooks(&books)
 }
 
@@ -119,7 +119,7 @@ func (r *applier) billingResume(c *fsmpb.BillingResume) (*fsmpb.Result, error) {
 	case c.GetLastNumber() < books.LastInvoice:
 		return nil, refuse(registry.CodeParameterRange, "last", fmt.Sprint(c.GetLastNumber()), "the registry knows documents up to number %d", books.LastInvoice)
 	case c.GetLastNumber() < next:
-		books.IsHeld = false
+		books.IsHeld, books.HoldsMonths = false, false
 	case len(c.GetInvoices()) < MaxRecoveredInvoices:
 		return nil, errInvoiceMissing(next)
 	}

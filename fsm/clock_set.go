@@ -20,7 +20,7 @@ func (r *applier) clockSet(c *fsmpb.ClockSet) (*fsmpb.Result, error) {
 	if goal := r.tx.ClockGoal(); target.Before(goal) {
 		return nil, refuse(registry.CodeParameterRange, "time", target.Format(time.RFC3339), "registry time is on its way to %s", goal.Format(time.RFC3339))
 	}
-	if len(r.tx.DueUntil(target, 1)) > 0 {
+	if hold, isHeld := r.tx.PeriodHold(); len(r.tx.DueUntil(target, 1)) > 0 || isHeld && hold.Until.Before(target) {
 		r.tx.SetClockGoal(target)
 		return ok(), nil
 	}

@@ -101,6 +101,7 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"join_token_create":   row(4, fromOperatorCall|fromOffline, (*checker).joinTokenCreate, (*applier).joinTokenCreate),
 	"feature_level_raise": row(4, fromOperatorCall|fromOffline, nil, (*applier).featureLevelRaise),
 	"numbers_raise":       row(6, fromOffline, (*checker).numbersRaise, (*applier).numbersRaise),
+	"periods_resume":      row(7, fromOperator, (*checker).periodsResume, (*applier).periodsResume),
 	"leader_transfer":     row(5, fromOperatorCall, nil, (*applier).nodeDeed),
 	"node_certificate":    row(5, fromOperatorCall, nil, (*applier).nodeDeed),
 	"trust_put":           row(4, fromOperatorCall|fromOffline, (*checker).trustPut, (*applier).trustPut),

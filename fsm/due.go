@@ -12,6 +12,11 @@ import (
 // before the next.
 func (r *applier) doDue(limit int) (done int, more bool, err error) {
 	goal := r.tx.ClockGoal()
+	hold, isHeld := r.tx.PeriodHold()
+	endsHold := isHeld && !hold.Until.After(goal)
+	if endsHold { // a manual clock stops there, and the next tick ends the hold
+		goal = hold.Until
+	}
 	for done < limit {
 		due := r.tx.NextDue(goal)
 		if look := r.noticesDue(goal, due); look != nil {
@@ -20,7 +25,7 @@ func (r *applier) doDue(limit int) (done int, more bool, err error) {
 		}
 		if len(due) == 0 {
 			r.passTo(goal)
-			return done, false, nil
+			return done, endsHold, nil
 		}
 		if r.hasVersion(r.dueROID(due[0])) {
 			return done, true, nil

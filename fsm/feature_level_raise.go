@@ -96,6 +96,6 @@ func (r *applier) beginGate() {
 		from = due[0].At.Add(-day)
 	}
 	for _, tld := range r.tx.Frozen() {
-		r.beginFreeze(tld, from)
+		r.recordFreeze(store.Freeze{TLD: tld, From: from})
 	}
 }

@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"slices"
-	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -36,9 +35,9 @@ func (r *applier) freeze(c *fsmpb.Freeze) (*fsmpb.Result, error) {
 	switch {
 	case !r.has(registry.LevelPausedPeriods):
 	case c.GetOn():
-		r.beginFreeze(tld, r.now)
+		r.recordFreeze(store.Freeze{TLD: tld, From: r.now})
 	default:
-		r.endFreeze(tld)
+		r.endFreeze(func(f store.Freeze) bool { return f.TLD == tld && !f.IsRestore })
 	}
 	return ok(), nil
 }
@@ -53,7 +52,7 @@ const (
 	thawStep = 1000
 )
 
-func (r *applier) beginFreeze(tld registry.DomainName, from time.Time) {
+func (r *applier) recordFreeze(begun store.Freeze) {
 	hasEnded := func(f store.Freeze) bool { return !f.Until.IsZero() }
 	freezes := slices.DeleteFunc(r.tx.Freezes(), func(f store.Freeze) bool {
 		return hasEnded(f) && policy.AddYears(f.Until, freezeMemoryYears).Before(r.now)
@@ -61,13 +60,17 @@ func (r *applier) beginFreeze(tld registry.DomainName, from time.Time) {
 	if at := slices.IndexFunc(freezes, hasEnded); len(freezes) >= maxFreezes && at >= 0 {
 		freezes = slices.Delete(freezes, at, at+1)
 	}
-	r.tx.PutFreezes(append(freezes, store.Freeze{TLD: tld, From: from}))
+	freezes = append(freezes, begun)
+	if begun.IsRestore { // it begins in the past
+		slices.SortStableFunc(freezes, func(a, b store.Freeze) int { return a.From.Compare(b.From) })
+	}
+	r.tx.PutFreezes(freezes)
 }
 
-func (r *applier) endFreeze(tld registry.DomainName) {
+func (r *applier) endFreeze(matches func(store.Freeze) bool) {
 	freezes := r.tx.Freezes()
 	for i := range freezes {
-		if freezes[i].TLD == tld && freezes[i].Until.IsZero() {
+		if matches(freezes[i]) && freezes[i].Until.IsZero() {
 			freezes[i].Until = r.now
 		}
 	}

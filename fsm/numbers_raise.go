@@ -14,12 +14,19 @@ const maxNumberFloor = 1 << 52
 
 func (k *checker) numbersRaise(c *fsmpb.NumbersRaise) {
 	k.require(c.GetFloor() <= maxNumberFloor, "floor", fmt.Sprint(c.GetFloor()), "numbers go on above at most %d; check this machine's clock", uint64(maxNumberFloor))
+	if c.GetPeriods() != nil {
+		k.periodsHold(c.GetPeriods())
+	}
 }
 
-// numbersRaise skips the numbers that a lost part of the log may have given out.
+// numbersRaise skips the numbers that a lost part of the log may have given out, and begins the
+// holds. Each of those has a row in the table of query/holds.
 func (r *applier) numbersRaise(c *fsmpb.NumbersRaise) (*fsmpb.Result, error) {
 	if !r.tx.RaiseNumbers(c.GetFloor(), r.now) {
 		return nil, refuse(registry.CodeConflict, "floor", fmt.Sprint(c.GetFloor()), "the ledger is being written in the same entry; send the command alone")
+	}
+	if c.GetPeriods() != nil && r.has(registry.LevelRestoreHolds) {
+		r.holdPeriods(c.GetPeriods())
 	}
 	r.holdInvoices()
 	r.noteRestore(c.GetFloor())

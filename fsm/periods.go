@@ -10,7 +10,7 @@ import (
 )
 
 // From registry.LevelPausedPeriods on, a period does not run while its owner cannot act: during a
-// freeze, and under a lock.
+// freeze, and under a lock. The hold after a restore (period_hold.go) counts as a freeze here.
 
 // timeToRenew is how long a name can be renewed whose term ended during a freeze or under a lock.
 // After a shorter freeze it is as long as that lasted.
@@ -125,7 +125,7 @@ func (r *applier) carryOnStoppedTime() {
 			r.tx.PutTask(store.TaskStoppedTime, "", cursor)
 			return
 		}
-		if d.PausedAt.IsZero() && !r.tx.IsFrozen(d.TLD) && r.hasVersion(r.withStoppedTime(d).ROID) {
+		if d.PausedAt.IsZero() && !r.tx.IsTimeStopped(d.TLD) && r.hasVersion(r.withStoppedTime(d).ROID) {
 			written++
 		}
 		cursor = string(d.Name)
@@ -233,7 +233,7 @@ func (r *applier) carryOnLockedNames() {
 // postponesContact puts off the transfer of a contact while it reaches into a frozen TLD, and for
 // the time in which its registrar could not answer. It reports whether it did.
 func (r *applier) postponesContact(c *registry.Contact, due store.Due) bool {
-	if r.requireUnfrozen(&reach{links: []registry.ObjectLink{contactLink(c)}}) != nil {
+	if r.tx.HoldsPeriods() || r.requireUnfrozen(&reach{links: []registry.ObjectLink{contactLink(c)}}) != nil {
 		r.tx.Park(due)
 		return true
 	}

@@ -19,7 +19,7 @@ func TestEveryCommandThatCanWaitHasAVersion(t *testing.T) {
 		"domain_import", "host_import", "object_import",
 		// These change no domain, host, contact or organisation, and no rule names them.
 		"api_token_revoke", "api_tokens_resume",
-		"login_end", "passkey_add", "approval_decide", "call_propose", "call_end", "freeze", "clock_set", "disclosure_grant", "disclosure_revoke", "note_add",
+		"login_end", "passkey_add", "approval_decide", "call_propose", "call_end", "freeze", "periods_resume", "clock_set", "disclosure_grant", "disclosure_revoke", "note_add",
 		"maintenance_create", "maintenance_update", "maintenance_cancel", "escrow_send", "allocation_token_create", "allocation_token_revoke",
 		"abuse_report_add", "abuse_report_decide", "abuse_report_erase", "data_request_add", "data_request_answer", "outbox_hold", "webhook_set", "webhook_remove", "webhook_test",
 		"tmch_load", "lordn_decide",

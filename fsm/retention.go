@@ -22,7 +22,7 @@ func (r *applier) forget() (more bool) {
 		if t.Name != "" {
 			tld, found = r.tx.TLDOf(t.Name)
 		}
-		if !found || policy.ForgetsToken(tld, t, r.now) {
+		if !found || policy.ForgetsToken(tld, t, r.tx.ValidityTime()) {
 			r.tx.DeleteAllocationToken(t)
 		}
 	})

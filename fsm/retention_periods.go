@@ -107,7 +107,7 @@ func (r *applier) keepRequestedContacts(d *registry.Domain, c *fsmpb.DomainUpdat
 func (r *applier) retireContact(c *registry.Contact, period registry.RetentionPeriod) (cost int) {
 	horizon := r.now.Add(period.Notice())
 	end, isDue := UnusedUntil(&r.tx.ReadTx, c, period, horizon)
-	if !isDue || r.tx.IsFrozen("") || r.hasVersion(c.ROID) {
+	if !isDue || r.tx.IsTimeStopped("") || r.hasVersion(c.ROID) {
 		return costUnusedLook
 	}
 	switch announced, found := r.tx.UnusedNotice(c.ID); {
@@ -126,6 +126,9 @@ func (r *applier) retireContact(c *registry.Contact, period registry.RetentionPe
 // not act on it.
 func (r *applier) afterFreezes(end time.Time, notice time.Duration) time.Time {
 	begin := end.Add(-notice)
+	if r.has(registry.LevelRestoreHolds) { // a freeze and a hold can overlap
+		return store.Postpone(end, r.frozenTimes("", begin))
+	}
 	for _, freeze := range r.tx.Freezes() {
 		if freeze.TLD == "" && freeze.From.Before(end) && freeze.Until.After(begin) {
 			end = end.Add(freeze.Until.Sub(later(freeze.From, begin)))

@@ -58,6 +58,7 @@ func TestRolesOfStaff(t *testing.T) {
 		w := staffedCourt(t, &m)
 		for i := range attempts {
 			a := &attempts[i]
+			isPrepared := w.prepareFor(a)
 			before := w.stateHash()
 			code := w.send(&sender{kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, id: "member"}, a)
 			cells[i] = append(cells[i], eppCode(t, code))
@@ -75,7 +76,7 @@ func TestRolesOfStaff(t *testing.T) {
 			case !code.IsSuccess() && w.stateHash() != before:
 				t.Errorf("%s of %s by %s is refused with %v and leaves something behind", a.verb, a.object, m.title, code)
 			}
-			if code.IsSuccess() {
+			if code.IsSuccess() || isPrepared {
 				w = staffedCourt(t, &m)
 			}
 		}

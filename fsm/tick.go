@@ -42,6 +42,9 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	if known {
 		r.effects.HashComparedIndex = c.GetHashIndex()
 	}
+	if r.followPeriodHold() { // the audit log keeps that only of a command that changes no object
+		return &fsmpb.Result{Code: uint32(registry.CodeOK), MoreDue: true}, nil
+	}
 	r.carryOnThaw()
 	done, more, err := r.doDue(tickDueLimit)
 	if err != nil {
@@ -112,7 +115,7 @@ func (r *applier) domainDue(due store.Due) error {
 		return err
 	}
 	if r.has(registry.LevelPausedPeriods) {
-		if r.tx.IsFrozen(d.TLD) && !r.isPurgeDecided(d) {
+		if r.tx.IsTimeStopped(d.TLD) && !r.isPurgeDecided(d) {
 			r.tx.Park(due)
 			return nil
 		}

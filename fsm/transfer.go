@@ -14,7 +14,7 @@ import (
 func (r *applier) matchesProof(stored registry.AuthInfo, proof *fsmpb.AuthProof) bool {
 	salt := subtle.ConstantTimeCompare(stored.Salt, proof.GetSalt())
 	hash := subtle.ConstantTimeCompare(stored.Hash, proof.GetHash())
-	return stored.IsSet(r.now) && salt&hash == 1
+	return stored.IsSet(r.tx.ValidityTime()) && salt&hash == 1
 }
 
 func errAuthInfo() error {

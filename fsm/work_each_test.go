@@ -103,7 +103,8 @@ func (w *world) crowd(around int) {
 func TestWorkOfEachCommand(t *testing.T) {
 	attempts := authorizationAttempts()
 	rank := func(a attempt) int { // what ends things comes last
-		return map[bool]int{strings.Contains(a.verb, "delete"): 1, a.verb == "tick" || a.verb == "clock_set": 2}[true]
+		return map[bool]int{strings.Contains(a.verb, "delete"): 1, a.verb == "tick" || a.verb == "clock_set": 2,
+			a.verb == "periods_resume": 3}[true]
 	}
 	slices.SortStableFunc(attempts, func(a, b attempt) int { return rank(a) - rank(b) })
 	for _, around := range []int{10, manyObjects()} {
@@ -119,6 +120,9 @@ func TestWorkOfEachCommand(t *testing.T) {
 					continue // part of a restore, while nobody waits for an answer
 				}
 				s := slices.IndexFunc(senders(), func(s sender) bool { return a.right.admits(&s) })
+				if w.prepareFor(a) {
+					w.must(`operator outbox_hold {}`) // later attempts need it
+				}
 				before := w.store.Work()
 				code := w.send(&senders()[s], a)
 				limit := uint64(usualRows)

@@ -30,7 +30,7 @@ type outboxDescs struct{ held, webhooks, unsent *prometheus.Desc }
 
 func newOutboxDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *outboxDescs {
 	return &outboxDescs{
-		held:     desc("outbox_held", "1 while webhooks or mail are set up and nothing is sent, as after a restore, else 0."),
+		held:     desc("outbox_held", "1 while a restore has stopped webhooks and mail, or an operator has and some are set up; else 0."),
 		webhooks: desc("webhooks", "Webhooks of the staff or of registrars that are active, failing, off, or abandoned: switched off after failures.", "owner", "state"),
 		unsent:   desc("webhooks_without_sender", "1 while there are webhooks to serve and no node sends them, else 0."),
 	}
@@ -56,7 +56,7 @@ func (d *outboxDescs) collect(out chan<- prometheus.Metric, n *node) {
 			}
 		}
 		isHeld := tx.Outbox().IsHeld()
-		gauge(d.held, boolValue(isHeld && (len(all) > 0 || n.alwaysSends.Load())))
+		gauge(d.held, boolValue(isHeld && (tx.Outbox().HeldBy == "" || len(all) > 0 || n.alwaysSends.Load())))
 		gauge(d.unsent, boolValue(!isHeld && lacksWebhookSender(tx)))
 		return nil
 	})

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/store"
 )
@@ -20,13 +21,14 @@ func numberFloor(now time.Time) uint64 {
 }
 
 // raiseNumbers keeps the numbers of lost ledger rows, messages, proposals and deposits from naming
-// other things.
-func (t *takeover) raiseNumbers(ctx context.Context) error {
+// other things. The same command begins the holds, that of the periods as of lostFrom.
+func (t *takeover) raiseNumbers(ctx context.Context, lostFrom time.Time) error {
 	stamped, err := t.stateTime()
 	if err != nil {
 		return err
 	}
 	raise := &fsmpb.NumbersRaise{Floor: max(numberFloor(time.Now()), numberFloor(stamped))} // this machine's clock may be behind
+	raise.Periods = &fsmpb.PeriodsHold{FromMs: lostFrom.UnixMilli(), Hours: fsm.RestoreHoldHours}
 	if err := t.commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_NumbersRaise{NumbersRaise: raise}}); err != nil {
 		return fmt.Errorf("raise the numbers of ledger rows and messages above %d: %w", raise.GetFloor(), err)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/holds"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -28,6 +29,8 @@ type RecoveryReport struct {
 	// RepeatedErasures is how many erasures of the files in ErasureLists the state lacked.
 	RepeatedErasures int
 	ErasureLists     []string
+	// Periods says until when periods stand still, and which names that protects.
+	Periods *holds.HeldPeriods
 }
 
 // fitFiles makes the state, which may be of another time than this node's files, fit them: a

@@ -48,15 +48,19 @@ func (n *node) newTakeover(reason string, st *store.Store, propose proposeFunc) 
 }
 
 func (t *takeover) run(ctx context.Context) (report *RecoveryReport, err error) {
-	// The jumps are computed before the first command, whose time would hide the age of the state.
+	// The jumps and the time are read before the first command, whose time would hide the age of the state.
 	jumps, err := t.serialJumps()
+	if err != nil {
+		return nil, err
+	}
+	lostFrom, err := t.registryTime()
 	if err != nil {
 		return nil, err
 	}
 	if err := t.raiseLevel(ctx); err != nil {
 		return nil, err
 	}
-	if err := t.raiseNumbers(ctx); err != nil {
+	if err := t.raiseNumbers(ctx, lostFrom); err != nil {
 		return nil, err
 	}
 	if err := t.jumpSerials(ctx, jumps); err != nil {
@@ -73,7 +77,7 @@ func (t *takeover) run(ctx context.Context) (report *RecoveryReport, err error) 
 	if report.RepeatedErasures, err = t.repeatErasures(ctx); err != nil {
 		return nil, err
 	}
-	return report, nil
+	return report, t.reportPeriods(report)
 }
 
 // commit sends the command, as whoever has the data directory unless it names an actor. Anything

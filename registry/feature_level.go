@@ -21,6 +21,9 @@ const (
 	Level6 uint32 = 6
 )
 
+// LevelRestoreHolds has a restore hold all periods, and the closing of months without invoices.
+const LevelRestoreHolds uint32 = 7
+
 // CheckFeatureLevel says whether this program can take part in a cluster of the level.
 func CheckFeatureLevel(level uint32) error {
 	switch {

@@ -42,6 +42,8 @@ type Books struct {
 	LastInvoice uint64
 	// IsHeld is set from a restore until staff have said which invoices were issued after the backup.
 	IsHeld bool
+	// HoldsMonths extends IsHeld to a registry without invoices, from registry.LevelRestoreHolds on.
+	HoldsMonths bool
 	// FirstRecovered is the earliest month of such an invoice.
 	FirstRecovered registry.Month
 	// Closing is nil unless a month is being closed.
@@ -75,8 +77,11 @@ func (tx *ReadTx) Books() Books {
 // PutBooks writes it.
 func (tx *Tx) PutBooks(b *Books) { tx.set(tableMeta.key().tail(metaBooks), writeRow(b, booksFields)) }
 
-// AwaitsResume reports whether no invoice may be issued, because a restore may have lost some.
-func (b *Books) AwaitsResume() bool { return b.IsHeld && b.IssuesInvoices }
+// AwaitsResume reports whether no invoice may be issued and no month closed, because a restore may
+// have lost invoices or exports that others have seen.
+func (b *Books) AwaitsResume() bool {
+	return b.IsHeld && (b.IssuesInvoices || b.HoldsMonths && b.SettingsRevision != 0)
+}
 
 // NextMonth returns the month to close next. Before the first closing that is a matter of choice,
 // unless months close by themselves or a restore has lost the invoices of one.
@@ -187,6 +192,7 @@ func booksFields(f *fields, b *Books) {
 		f.bytes(5, &c.Line)
 		text(f, 6, &c.WaitsFor)
 	})
+	f.flag(11, &b.HoldsMonths)
 }
 
 func billingSettingsFields(f *fields, s *registry.BillingSettings) {

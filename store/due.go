@@ -81,6 +81,9 @@ func (tx *ReadTx) IsChangeDue() bool {
 	if look, found := tx.NoticeScan(); found && !look.Day.After(goal) {
 		return true
 	}
+	if hold, isHeld := tx.PeriodHold(); isHeld && !hold.Until.After(goal) {
+		return true
+	}
 	if _, _, due := tx.NextRelock(goal); due {
 		return true
 	}

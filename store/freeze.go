@@ -23,6 +23,8 @@ type Freeze struct {
 	TLD registry.DomainName
 	// Until is zero while the freeze lasts.
 	From, Until time.Time
+	// IsRestore marks the time of a PeriodHold, which stops periods but not registrars.
+	IsRestore bool
 }
 
 // Frozen returns the TLDs that are frozen; the empty name stands for all, and for what belongs to
@@ -110,6 +112,7 @@ func freezesFields(f *fields, freezes *[]Freeze) {
 		text(f, 1, &freeze.TLD)
 		f.time(2, &freeze.From)
 		f.time(3, &freeze.Until)
+		f.flag(4, &freeze.IsRestore)
 	})
 }
 
@@ -157,7 +160,7 @@ func (tx *Tx) Unpark(cursor string, limit int) string {
 			if c, found := tx.Contact(registry.ContactID(name)); found {
 				tx.moveContactDue(nil, c)
 			}
-		} else if tx.IsFrozen(name.Parent()) {
+		} else if tx.IsTimeStopped(name.Parent()) {
 			continue
 		} else if d, found := tx.Domain(name); found && !d.FirstDueAt().IsZero() {
 			tx.set(dueKey(d.FirstDueAt(), name), nil)

@@ -219,7 +219,7 @@ func (tx *ReadTx) awaitsThaw(row key, due Due) bool {
 		return false
 	}
 	_, isThawing := tx.FirstTask(TaskThaw)
-	return isThawing || due.Contact != "" && len(tx.Frozen()) > 0 || tx.IsFrozen(due.Domain.Parent())
+	return isThawing || due.Contact != "" && len(tx.Frozen()) > 0 || tx.IsTimeStopped(due.Domain.Parent())
 }
 
 // VerifyIndexes compares the indexes with the objects in both directions. It calls next for each

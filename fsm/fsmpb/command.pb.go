@@ -313,7 +313,7 @@ func (x TmchLoad_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TmchLoad_Step.Descriptor instead.
 func (TmchLoad_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226, 0}
 }
 
 type LordnStep_Step int32
@@ -375,7 +375,7 @@ func (x LordnStep_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LordnStep_Step.Descriptor instead.
 func (LordnStep_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227, 0}
 }
 
 // Envelope is the content of one Raft log entry.
@@ -699,6 +699,7 @@ type Command struct {
 	//	*Command_ZoneSerialRaise
 	//	*Command_ZoneKeyImport
 	//	*Command_NumbersRaise
+	//	*Command_PeriodsResume
 	//	*Command_ZoneKeysAdopt
 	//	*Command_ReportSent
 	//	*Command_ZoneDsMissing
@@ -1532,6 +1533,15 @@ func (x *Command) GetNumbersRaise() *NumbersRaise {
 	if x != nil {
 		if x, ok := x.Body.(*Command_NumbersRaise); ok {
 			return x.NumbersRaise
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetPeriodsResume() *PeriodsResume {
+	if x != nil {
+		if x, ok := x.Body.(*Command_PeriodsResume); ok {
+			return x.PeriodsResume
 		}
 	}
 	return nil
@@ -2580,6 +2590,10 @@ type Command_NumbersRaise struct {
 	NumbersRaise *NumbersRaise `protobuf:"bytes,540,opt,name=numbers_raise,json=numbersRaise,proto3,oneof"`
 }
 
+type Command_PeriodsResume struct {
+	PeriodsResume *PeriodsResume `protobuf:"bytes,1010,opt,name=periods_resume,json=periodsResume,proto3,oneof"`
+}
+
 type Command_ZoneKeysAdopt struct {
 	ZoneKeysAdopt *ZoneKeysAdopt `protobuf:"bytes,541,opt,name=zone_keys_adopt,json=zoneKeysAdopt,proto3,oneof"`
 }
@@ -3057,6 +3071,8 @@ func (*Command_ZoneSerialRaise) isCommand_Body() {}
 func (*Command_ZoneKeyImport) isCommand_Body() {}
 
 func (*Command_NumbersRaise) isCommand_Body() {}
+
+func (*Command_PeriodsResume) isCommand_Body() {}
 
 func (*Command_ZoneKeysAdopt) isCommand_Body() {}
 
@@ -13195,9 +13211,11 @@ func (x *ZoneKeysAdopt) GetMissing() []string {
 }
 
 // NumbersRaise has the numbers that others see go on above all that a lost part of the log may have given out.
+// It also begins all that a restore holds back.
 type NumbersRaise struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Floor         uint64                 `protobuf:"varint,1,opt,name=floor,proto3" json:"floor,omitempty"`
+	Periods       *PeriodsHold           `protobuf:"bytes,2,opt,name=periods,proto3" json:"periods,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -13239,6 +13257,114 @@ func (x *NumbersRaise) GetFloor() uint64 {
 	return 0
 }
 
+func (x *NumbersRaise) GetPeriods() *PeriodsHold {
+	if x != nil {
+		return x.Periods
+	}
+	return nil
+}
+
+// PeriodsHold stops all periods after a restore or a recovery, while registrars repeat their lost changes.
+type PeriodsHold struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Registry time in the restored state.
+	FromMs int64 `protobuf:"varint,1,opt,name=from_ms,json=fromMs,proto3" json:"from_ms,omitempty"`
+	// How long from now the hold lasts.
+	Hours         uint32 `protobuf:"varint,2,opt,name=hours,proto3" json:"hours,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PeriodsHold) Reset() {
+	*x = PeriodsHold{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PeriodsHold) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PeriodsHold) ProtoMessage() {}
+
+func (x *PeriodsHold) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PeriodsHold.ProtoReflect.Descriptor instead.
+func (*PeriodsHold) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
+}
+
+func (x *PeriodsHold) GetFromMs() int64 {
+	if x != nil {
+		return x.FromMs
+	}
+	return 0
+}
+
+func (x *PeriodsHold) GetHours() uint32 {
+	if x != nil {
+		return x.Hours
+	}
+	return 0
+}
+
+// PeriodsResume ends that hold.
+type PeriodsResume struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// How long from now it ends, 0 for at once.
+	InHours       uint32 `protobuf:"varint,1,opt,name=in_hours,json=inHours,proto3" json:"in_hours,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PeriodsResume) Reset() {
+	*x = PeriodsResume{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PeriodsResume) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PeriodsResume) ProtoMessage() {}
+
+func (x *PeriodsResume) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PeriodsResume.ProtoReflect.Descriptor instead.
+func (*PeriodsResume) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
+}
+
+func (x *PeriodsResume) GetInHours() uint32 {
+	if x != nil {
+		return x.InHours
+	}
+	return 0
+}
+
 type ImportedKey struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -13252,7 +13378,7 @@ type ImportedKey struct {
 
 func (x *ImportedKey) Reset() {
 	*x = ImportedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13264,7 +13390,7 @@ func (x *ImportedKey) String() string {
 func (*ImportedKey) ProtoMessage() {}
 
 func (x *ImportedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13277,7 +13403,7 @@ func (x *ImportedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedKey.ProtoReflect.Descriptor instead.
 func (*ImportedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *ImportedKey) GetId() string {
@@ -13319,7 +13445,7 @@ type ZoneKeyStep struct {
 
 func (x *ZoneKeyStep) Reset() {
 	*x = ZoneKeyStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13331,7 +13457,7 @@ func (x *ZoneKeyStep) String() string {
 func (*ZoneKeyStep) ProtoMessage() {}
 
 func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13344,7 +13470,7 @@ func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyStep.ProtoReflect.Descriptor instead.
 func (*ZoneKeyStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *ZoneKeyStep) GetTld() string {
@@ -13375,7 +13501,7 @@ type ZoneKeyMove struct {
 
 func (x *ZoneKeyMove) Reset() {
 	*x = ZoneKeyMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13387,7 +13513,7 @@ func (x *ZoneKeyMove) String() string {
 func (*ZoneKeyMove) ProtoMessage() {}
 
 func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13400,7 +13526,7 @@ func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyMove.ProtoReflect.Descriptor instead.
 func (*ZoneKeyMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *ZoneKeyMove) GetId() string {
@@ -13442,7 +13568,7 @@ type ZoneKeyDSSeen struct {
 
 func (x *ZoneKeyDSSeen) Reset() {
 	*x = ZoneKeyDSSeen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13454,7 +13580,7 @@ func (x *ZoneKeyDSSeen) String() string {
 func (*ZoneKeyDSSeen) ProtoMessage() {}
 
 func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13467,7 +13593,7 @@ func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyDSSeen.ProtoReflect.Descriptor instead.
 func (*ZoneKeyDSSeen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *ZoneKeyDSSeen) GetTld() string {
@@ -13495,7 +13621,7 @@ type ZoneDSMissing struct {
 
 func (x *ZoneDSMissing) Reset() {
 	*x = ZoneDSMissing{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13507,7 +13633,7 @@ func (x *ZoneDSMissing) String() string {
 func (*ZoneDSMissing) ProtoMessage() {}
 
 func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13520,7 +13646,7 @@ func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSMissing.ProtoReflect.Descriptor instead.
 func (*ZoneDSMissing) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *ZoneDSMissing) GetTld() string {
@@ -13548,7 +13674,7 @@ type ZoneKeyRetire struct {
 
 func (x *ZoneKeyRetire) Reset() {
 	*x = ZoneKeyRetire{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13560,7 +13686,7 @@ func (x *ZoneKeyRetire) String() string {
 func (*ZoneKeyRetire) ProtoMessage() {}
 
 func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13573,7 +13699,7 @@ func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyRetire.ProtoReflect.Descriptor instead.
 func (*ZoneKeyRetire) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *ZoneKeyRetire) GetTld() string {
@@ -13604,7 +13730,7 @@ type ZoneHold struct {
 
 func (x *ZoneHold) Reset() {
 	*x = ZoneHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13616,7 +13742,7 @@ func (x *ZoneHold) String() string {
 func (*ZoneHold) ProtoMessage() {}
 
 func (x *ZoneHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13629,7 +13755,7 @@ func (x *ZoneHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHold.ProtoReflect.Descriptor instead.
 func (*ZoneHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *ZoneHold) GetTld() string {
@@ -13663,7 +13789,7 @@ type ZoneRelease struct {
 
 func (x *ZoneRelease) Reset() {
 	*x = ZoneRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13675,7 +13801,7 @@ func (x *ZoneRelease) String() string {
 func (*ZoneRelease) ProtoMessage() {}
 
 func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13688,7 +13814,7 @@ func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneRelease.ProtoReflect.Descriptor instead.
 func (*ZoneRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *ZoneRelease) GetTld() string {
@@ -13710,7 +13836,7 @@ type ZoneSerialRaise struct {
 
 func (x *ZoneSerialRaise) Reset() {
 	*x = ZoneSerialRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13722,7 +13848,7 @@ func (x *ZoneSerialRaise) String() string {
 func (*ZoneSerialRaise) ProtoMessage() {}
 
 func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13735,7 +13861,7 @@ func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSerialRaise.ProtoReflect.Descriptor instead.
 func (*ZoneSerialRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *ZoneSerialRaise) GetTld() string {
@@ -13762,7 +13888,7 @@ type ZoneDSGone struct {
 
 func (x *ZoneDSGone) Reset() {
 	*x = ZoneDSGone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13774,7 +13900,7 @@ func (x *ZoneDSGone) String() string {
 func (*ZoneDSGone) ProtoMessage() {}
 
 func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13787,7 +13913,7 @@ func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSGone.ProtoReflect.Descriptor instead.
 func (*ZoneDSGone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *ZoneDSGone) GetTld() string {
@@ -13812,7 +13938,7 @@ type PremiumName struct {
 
 func (x *PremiumName) Reset() {
 	*x = PremiumName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13824,7 +13950,7 @@ func (x *PremiumName) String() string {
 func (*PremiumName) ProtoMessage() {}
 
 func (x *PremiumName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13837,7 +13963,7 @@ func (x *PremiumName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumName.ProtoReflect.Descriptor instead.
 func (*PremiumName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *PremiumName) GetLabel() string {
@@ -13886,7 +14012,7 @@ type PremiumLoad struct {
 
 func (x *PremiumLoad) Reset() {
 	*x = PremiumLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13898,7 +14024,7 @@ func (x *PremiumLoad) String() string {
 func (*PremiumLoad) ProtoMessage() {}
 
 func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13911,7 +14037,7 @@ func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumLoad.ProtoReflect.Descriptor instead.
 func (*PremiumLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *PremiumLoad) GetTld() string {
@@ -13938,7 +14064,7 @@ type PremiumRemove struct {
 
 func (x *PremiumRemove) Reset() {
 	*x = PremiumRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13950,7 +14076,7 @@ func (x *PremiumRemove) String() string {
 func (*PremiumRemove) ProtoMessage() {}
 
 func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13963,7 +14089,7 @@ func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumRemove.ProtoReflect.Descriptor instead.
 func (*PremiumRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *PremiumRemove) GetTld() string {
@@ -13992,7 +14118,7 @@ type IdentityNumber struct {
 
 func (x *IdentityNumber) Reset() {
 	*x = IdentityNumber{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14004,7 +14130,7 @@ func (x *IdentityNumber) String() string {
 func (*IdentityNumber) ProtoMessage() {}
 
 func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14017,7 +14143,7 @@ func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityNumber.ProtoReflect.Descriptor instead.
 func (*IdentityNumber) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *IdentityNumber) GetType() string {
@@ -14054,7 +14180,7 @@ type ReservedLoad struct {
 
 func (x *ReservedLoad) Reset() {
 	*x = ReservedLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14066,7 +14192,7 @@ func (x *ReservedLoad) String() string {
 func (*ReservedLoad) ProtoMessage() {}
 
 func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14079,7 +14205,7 @@ func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedLoad.ProtoReflect.Descriptor instead.
 func (*ReservedLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *ReservedLoad) GetTld() string {
@@ -14113,7 +14239,7 @@ type ReservedRemove struct {
 
 func (x *ReservedRemove) Reset() {
 	*x = ReservedRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14125,7 +14251,7 @@ func (x *ReservedRemove) String() string {
 func (*ReservedRemove) ProtoMessage() {}
 
 func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14138,7 +14264,7 @@ func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedRemove.ProtoReflect.Descriptor instead.
 func (*ReservedRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *ReservedRemove) GetTld() string {
@@ -14175,7 +14301,7 @@ type DSFollow struct {
 
 func (x *DSFollow) Reset() {
 	*x = DSFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14187,7 +14313,7 @@ func (x *DSFollow) String() string {
 func (*DSFollow) ProtoMessage() {}
 
 func (x *DSFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14200,7 +14326,7 @@ func (x *DSFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSFollow.ProtoReflect.Descriptor instead.
 func (*DSFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *DSFollow) GetName() string {
@@ -14264,7 +14390,7 @@ type DSRollback struct {
 
 func (x *DSRollback) Reset() {
 	*x = DSRollback{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14276,7 +14402,7 @@ func (x *DSRollback) String() string {
 func (*DSRollback) ProtoMessage() {}
 
 func (x *DSRollback) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14289,7 +14415,7 @@ func (x *DSRollback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSRollback.ProtoReflect.Descriptor instead.
 func (*DSRollback) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *DSRollback) GetName() string {
@@ -14322,7 +14448,7 @@ type ServersFollow struct {
 
 func (x *ServersFollow) Reset() {
 	*x = ServersFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14334,7 +14460,7 @@ func (x *ServersFollow) String() string {
 func (*ServersFollow) ProtoMessage() {}
 
 func (x *ServersFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14347,7 +14473,7 @@ func (x *ServersFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServersFollow.ProtoReflect.Descriptor instead.
 func (*ServersFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *ServersFollow) GetName() string {
@@ -14392,7 +14518,7 @@ type OwnRecord struct {
 
 func (x *OwnRecord) Reset() {
 	*x = OwnRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14404,7 +14530,7 @@ func (x *OwnRecord) String() string {
 func (*OwnRecord) ProtoMessage() {}
 
 func (x *OwnRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14417,7 +14543,7 @@ func (x *OwnRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnRecord.ProtoReflect.Descriptor instead.
 func (*OwnRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *OwnRecord) GetName() string {
@@ -14453,7 +14579,7 @@ type ParkingPolicy struct {
 
 func (x *ParkingPolicy) Reset() {
 	*x = ParkingPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14465,7 +14591,7 @@ func (x *ParkingPolicy) String() string {
 func (*ParkingPolicy) ProtoMessage() {}
 
 func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14478,7 +14604,7 @@ func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ParkingPolicy.ProtoReflect.Descriptor instead.
 func (*ParkingPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *ParkingPolicy) GetAddresses() [][]byte {
@@ -14506,7 +14632,7 @@ type ApexServer struct {
 
 func (x *ApexServer) Reset() {
 	*x = ApexServer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14518,7 +14644,7 @@ func (x *ApexServer) String() string {
 func (*ApexServer) ProtoMessage() {}
 
 func (x *ApexServer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14531,7 +14657,7 @@ func (x *ApexServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApexServer.ProtoReflect.Descriptor instead.
 func (*ApexServer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *ApexServer) GetName() string {
@@ -14564,7 +14690,7 @@ type PostalInfo struct {
 
 func (x *PostalInfo) Reset() {
 	*x = PostalInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14576,7 +14702,7 @@ func (x *PostalInfo) String() string {
 func (*PostalInfo) ProtoMessage() {}
 
 func (x *PostalInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14589,7 +14715,7 @@ func (x *PostalInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfo.ProtoReflect.Descriptor instead.
 func (*PostalInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *PostalInfo) GetType() string {
@@ -14658,7 +14784,7 @@ type Phone struct {
 
 func (x *Phone) Reset() {
 	*x = Phone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14670,7 +14796,7 @@ func (x *Phone) String() string {
 func (*Phone) ProtoMessage() {}
 
 func (x *Phone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14683,7 +14809,7 @@ func (x *Phone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Phone.ProtoReflect.Descriptor instead.
 func (*Phone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Phone) GetNumber() string {
@@ -14710,7 +14836,7 @@ type Disclose struct {
 
 func (x *Disclose) Reset() {
 	*x = Disclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14722,7 +14848,7 @@ func (x *Disclose) String() string {
 func (*Disclose) ProtoMessage() {}
 
 func (x *Disclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14735,7 +14861,7 @@ func (x *Disclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disclose.ProtoReflect.Descriptor instead.
 func (*Disclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Disclose) GetFlag() bool {
@@ -14767,7 +14893,7 @@ type AuthInfo struct {
 
 func (x *AuthInfo) Reset() {
 	*x = AuthInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14779,7 +14905,7 @@ func (x *AuthInfo) String() string {
 func (*AuthInfo) ProtoMessage() {}
 
 func (x *AuthInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14792,7 +14918,7 @@ func (x *AuthInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfo.ProtoReflect.Descriptor instead.
 func (*AuthInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *AuthInfo) GetSalt() []byte {
@@ -14835,7 +14961,7 @@ type AuthInfoFailure struct {
 
 func (x *AuthInfoFailure) Reset() {
 	*x = AuthInfoFailure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14847,7 +14973,7 @@ func (x *AuthInfoFailure) String() string {
 func (*AuthInfoFailure) ProtoMessage() {}
 
 func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14860,7 +14986,7 @@ func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfoFailure.ProtoReflect.Descriptor instead.
 func (*AuthInfoFailure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *AuthInfoFailure) GetRoid() string {
@@ -14893,7 +15019,7 @@ type ContactCreate struct {
 
 func (x *ContactCreate) Reset() {
 	*x = ContactCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14905,7 +15031,7 @@ func (x *ContactCreate) String() string {
 func (*ContactCreate) ProtoMessage() {}
 
 func (x *ContactCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14918,7 +15044,7 @@ func (x *ContactCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactCreate.ProtoReflect.Descriptor instead.
 func (*ContactCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *ContactCreate) GetId() string {
@@ -15043,7 +15169,7 @@ type ContactUpdate struct {
 
 func (x *ContactUpdate) Reset() {
 	*x = ContactUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15055,7 +15181,7 @@ func (x *ContactUpdate) String() string {
 func (*ContactUpdate) ProtoMessage() {}
 
 func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15068,7 +15194,7 @@ func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactUpdate.ProtoReflect.Descriptor instead.
 func (*ContactUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *ContactUpdate) GetId() string {
@@ -15198,7 +15324,7 @@ type PostalInfoChange struct {
 
 func (x *PostalInfoChange) Reset() {
 	*x = PostalInfoChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15210,7 +15336,7 @@ func (x *PostalInfoChange) String() string {
 func (*PostalInfoChange) ProtoMessage() {}
 
 func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15223,7 +15349,7 @@ func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfoChange.ProtoReflect.Descriptor instead.
 func (*PostalInfoChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *PostalInfoChange) GetType() string {
@@ -15274,7 +15400,7 @@ type Address struct {
 
 func (x *Address) Reset() {
 	*x = Address{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15286,7 +15412,7 @@ func (x *Address) String() string {
 func (*Address) ProtoMessage() {}
 
 func (x *Address) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15299,7 +15425,7 @@ func (x *Address) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Address.ProtoReflect.Descriptor instead.
 func (*Address) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Address) GetStreet() []string {
@@ -15346,7 +15472,7 @@ type ContactDelete struct {
 
 func (x *ContactDelete) Reset() {
 	*x = ContactDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15358,7 +15484,7 @@ func (x *ContactDelete) String() string {
 func (*ContactDelete) ProtoMessage() {}
 
 func (x *ContactDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15371,7 +15497,7 @@ func (x *ContactDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDelete.ProtoReflect.Descriptor instead.
 func (*ContactDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *ContactDelete) GetId() string {
@@ -15395,7 +15521,7 @@ type HostCreate struct {
 
 func (x *HostCreate) Reset() {
 	*x = HostCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15407,7 +15533,7 @@ func (x *HostCreate) String() string {
 func (*HostCreate) ProtoMessage() {}
 
 func (x *HostCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15420,7 +15546,7 @@ func (x *HostCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostCreate.ProtoReflect.Descriptor instead.
 func (*HostCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *HostCreate) GetName() string {
@@ -15478,7 +15604,7 @@ type HostUpdate struct {
 
 func (x *HostUpdate) Reset() {
 	*x = HostUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15490,7 +15616,7 @@ func (x *HostUpdate) String() string {
 func (*HostUpdate) ProtoMessage() {}
 
 func (x *HostUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15503,7 +15629,7 @@ func (x *HostUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUpdate.ProtoReflect.Descriptor instead.
 func (*HostUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *HostUpdate) GetName() string {
@@ -15585,7 +15711,7 @@ type HostDelete struct {
 
 func (x *HostDelete) Reset() {
 	*x = HostDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15597,7 +15723,7 @@ func (x *HostDelete) String() string {
 func (*HostDelete) ProtoMessage() {}
 
 func (x *HostDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15610,7 +15736,7 @@ func (x *HostDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostDelete.ProtoReflect.Descriptor instead.
 func (*HostDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *HostDelete) GetName() string {
@@ -15631,7 +15757,7 @@ type HostReturn struct {
 
 func (x *HostReturn) Reset() {
 	*x = HostReturn{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15643,7 +15769,7 @@ func (x *HostReturn) String() string {
 func (*HostReturn) ProtoMessage() {}
 
 func (x *HostReturn) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15656,7 +15782,7 @@ func (x *HostReturn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostReturn.ProtoReflect.Descriptor instead.
 func (*HostReturn) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *HostReturn) GetName() string {
@@ -15677,7 +15803,7 @@ type DomainContact struct {
 
 func (x *DomainContact) Reset() {
 	*x = DomainContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15689,7 +15815,7 @@ func (x *DomainContact) String() string {
 func (*DomainContact) ProtoMessage() {}
 
 func (x *DomainContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15702,7 +15828,7 @@ func (x *DomainContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainContact.ProtoReflect.Descriptor instead.
 func (*DomainContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *DomainContact) GetRole() string {
@@ -15734,7 +15860,7 @@ type DelegationSigner struct {
 
 func (x *DelegationSigner) Reset() {
 	*x = DelegationSigner{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15746,7 +15872,7 @@ func (x *DelegationSigner) String() string {
 func (*DelegationSigner) ProtoMessage() {}
 
 func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15759,7 +15885,7 @@ func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSigner.ProtoReflect.Descriptor instead.
 func (*DelegationSigner) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *DelegationSigner) GetKeyTag() uint32 {
@@ -15810,7 +15936,7 @@ type PublicKey struct {
 
 func (x *PublicKey) Reset() {
 	*x = PublicKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15822,7 +15948,7 @@ func (x *PublicKey) String() string {
 func (*PublicKey) ProtoMessage() {}
 
 func (x *PublicKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15835,7 +15961,7 @@ func (x *PublicKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicKey.ProtoReflect.Descriptor instead.
 func (*PublicKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *PublicKey) GetFlags() uint32 {
@@ -15878,7 +16004,7 @@ type HostAttribute struct {
 
 func (x *HostAttribute) Reset() {
 	*x = HostAttribute{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15890,7 +16016,7 @@ func (x *HostAttribute) String() string {
 func (*HostAttribute) ProtoMessage() {}
 
 func (x *HostAttribute) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15903,7 +16029,7 @@ func (x *HostAttribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostAttribute.ProtoReflect.Descriptor instead.
 func (*HostAttribute) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *HostAttribute) GetName() string {
@@ -15955,7 +16081,7 @@ type DomainCreate struct {
 
 func (x *DomainCreate) Reset() {
 	*x = DomainCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15967,7 +16093,7 @@ func (x *DomainCreate) String() string {
 func (*DomainCreate) ProtoMessage() {}
 
 func (x *DomainCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15980,7 +16106,7 @@ func (x *DomainCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCreate.ProtoReflect.Descriptor instead.
 func (*DomainCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *DomainCreate) GetName() string {
@@ -16157,7 +16283,7 @@ type DomainUpdate struct {
 
 func (x *DomainUpdate) Reset() {
 	*x = DomainUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16169,7 +16295,7 @@ func (x *DomainUpdate) String() string {
 func (*DomainUpdate) ProtoMessage() {}
 
 func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16182,7 +16308,7 @@ func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUpdate.ProtoReflect.Descriptor instead.
 func (*DomainUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *DomainUpdate) GetName() string {
@@ -16341,7 +16467,7 @@ type DomainDelete struct {
 
 func (x *DomainDelete) Reset() {
 	*x = DomainDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16353,7 +16479,7 @@ func (x *DomainDelete) String() string {
 func (*DomainDelete) ProtoMessage() {}
 
 func (x *DomainDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16366,7 +16492,7 @@ func (x *DomainDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDelete.ProtoReflect.Descriptor instead.
 func (*DomainDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *DomainDelete) GetName() string {
@@ -16390,7 +16516,7 @@ type DomainRenew struct {
 
 func (x *DomainRenew) Reset() {
 	*x = DomainRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16402,7 +16528,7 @@ func (x *DomainRenew) String() string {
 func (*DomainRenew) ProtoMessage() {}
 
 func (x *DomainRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16415,7 +16541,7 @@ func (x *DomainRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRenew.ProtoReflect.Descriptor instead.
 func (*DomainRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *DomainRenew) GetName() string {
@@ -16458,7 +16584,7 @@ type Fee struct {
 
 func (x *Fee) Reset() {
 	*x = Fee{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16470,7 +16596,7 @@ func (x *Fee) String() string {
 func (*Fee) ProtoMessage() {}
 
 func (x *Fee) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16483,7 +16609,7 @@ func (x *Fee) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fee.ProtoReflect.Descriptor instead.
 func (*Fee) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Fee) GetAmountMinor() int64 {
@@ -16511,7 +16637,7 @@ type DomainRestoreRequest struct {
 
 func (x *DomainRestoreRequest) Reset() {
 	*x = DomainRestoreRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16523,7 +16649,7 @@ func (x *DomainRestoreRequest) String() string {
 func (*DomainRestoreRequest) ProtoMessage() {}
 
 func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16536,7 +16662,7 @@ func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreRequest.ProtoReflect.Descriptor instead.
 func (*DomainRestoreRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *DomainRestoreRequest) GetName() string {
@@ -16570,7 +16696,7 @@ type DomainRestoreReport struct {
 
 func (x *DomainRestoreReport) Reset() {
 	*x = DomainRestoreReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16582,7 +16708,7 @@ func (x *DomainRestoreReport) String() string {
 func (*DomainRestoreReport) ProtoMessage() {}
 
 func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16595,7 +16721,7 @@ func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreReport.ProtoReflect.Descriptor instead.
 func (*DomainRestoreReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *DomainRestoreReport) GetName() string {
@@ -16668,7 +16794,7 @@ type Case struct {
 
 func (x *Case) Reset() {
 	*x = Case{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16680,7 +16806,7 @@ func (x *Case) String() string {
 func (*Case) ProtoMessage() {}
 
 func (x *Case) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16693,7 +16819,7 @@ func (x *Case) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Case.ProtoReflect.Descriptor instead.
 func (*Case) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Case) GetType() string {
@@ -16730,7 +16856,7 @@ type DomainServerUpdate struct {
 
 func (x *DomainServerUpdate) Reset() {
 	*x = DomainServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16742,7 +16868,7 @@ func (x *DomainServerUpdate) String() string {
 func (*DomainServerUpdate) ProtoMessage() {}
 
 func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16755,7 +16881,7 @@ func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerUpdate.ProtoReflect.Descriptor instead.
 func (*DomainServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *DomainServerUpdate) GetName() string {
@@ -16800,7 +16926,7 @@ type DomainServerTransfer struct {
 
 func (x *DomainServerTransfer) Reset() {
 	*x = DomainServerTransfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16812,7 +16938,7 @@ func (x *DomainServerTransfer) String() string {
 func (*DomainServerTransfer) ProtoMessage() {}
 
 func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16825,7 +16951,7 @@ func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerTransfer.ProtoReflect.Descriptor instead.
 func (*DomainServerTransfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *DomainServerTransfer) GetName() string {
@@ -16869,7 +16995,7 @@ type DomainServerDelete struct {
 
 func (x *DomainServerDelete) Reset() {
 	*x = DomainServerDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16881,7 +17007,7 @@ func (x *DomainServerDelete) String() string {
 func (*DomainServerDelete) ProtoMessage() {}
 
 func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16894,7 +17020,7 @@ func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerDelete.ProtoReflect.Descriptor instead.
 func (*DomainServerDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *DomainServerDelete) GetName() string {
@@ -16929,7 +17055,7 @@ type DomainServerRestore struct {
 
 func (x *DomainServerRestore) Reset() {
 	*x = DomainServerRestore{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16941,7 +17067,7 @@ func (x *DomainServerRestore) String() string {
 func (*DomainServerRestore) ProtoMessage() {}
 
 func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16954,7 +17080,7 @@ func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRestore.ProtoReflect.Descriptor instead.
 func (*DomainServerRestore) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *DomainServerRestore) GetName() string {
@@ -16986,7 +17112,7 @@ type DomainServerRenew struct {
 
 func (x *DomainServerRenew) Reset() {
 	*x = DomainServerRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16998,7 +17124,7 @@ func (x *DomainServerRenew) String() string {
 func (*DomainServerRenew) ProtoMessage() {}
 
 func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17011,7 +17137,7 @@ func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRenew.ProtoReflect.Descriptor instead.
 func (*DomainServerRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *DomainServerRenew) GetName() string {
@@ -17059,7 +17185,7 @@ type DomainServerSet struct {
 
 func (x *DomainServerSet) Reset() {
 	*x = DomainServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17071,7 +17197,7 @@ func (x *DomainServerSet) String() string {
 func (*DomainServerSet) ProtoMessage() {}
 
 func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17084,7 +17210,7 @@ func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerSet.ProtoReflect.Descriptor instead.
 func (*DomainServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *DomainServerSet) GetName() string {
@@ -17138,7 +17264,7 @@ type NameServerSet struct {
 
 func (x *NameServerSet) Reset() {
 	*x = NameServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17150,7 +17276,7 @@ func (x *NameServerSet) String() string {
 func (*NameServerSet) ProtoMessage() {}
 
 func (x *NameServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17163,7 +17289,7 @@ func (x *NameServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameServerSet.ProtoReflect.Descriptor instead.
 func (*NameServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *NameServerSet) GetNames() []string {
@@ -17182,7 +17308,7 @@ type DelegationSignerSet struct {
 
 func (x *DelegationSignerSet) Reset() {
 	*x = DelegationSignerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17194,7 +17320,7 @@ func (x *DelegationSignerSet) String() string {
 func (*DelegationSignerSet) ProtoMessage() {}
 
 func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17207,7 +17333,7 @@ func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSignerSet.ProtoReflect.Descriptor instead.
 func (*DelegationSignerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *DelegationSignerSet) GetRecords() []*DelegationSigner {
@@ -17233,7 +17359,7 @@ type RegistrarMove struct {
 
 func (x *RegistrarMove) Reset() {
 	*x = RegistrarMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17245,7 +17371,7 @@ func (x *RegistrarMove) String() string {
 func (*RegistrarMove) ProtoMessage() {}
 
 func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17258,7 +17384,7 @@ func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarMove.ProtoReflect.Descriptor instead.
 func (*RegistrarMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *RegistrarMove) GetId() string {
@@ -17308,7 +17434,7 @@ type HostServerUpdate struct {
 
 func (x *HostServerUpdate) Reset() {
 	*x = HostServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17320,7 +17446,7 @@ func (x *HostServerUpdate) String() string {
 func (*HostServerUpdate) ProtoMessage() {}
 
 func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17333,7 +17459,7 @@ func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostServerUpdate.ProtoReflect.Descriptor instead.
 func (*HostServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *HostServerUpdate) GetName() string {
@@ -17376,7 +17502,7 @@ type ContactServerUpdate struct {
 
 func (x *ContactServerUpdate) Reset() {
 	*x = ContactServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17388,7 +17514,7 @@ func (x *ContactServerUpdate) String() string {
 func (*ContactServerUpdate) ProtoMessage() {}
 
 func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17401,7 +17527,7 @@ func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactServerUpdate.ProtoReflect.Descriptor instead.
 func (*ContactServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *ContactServerUpdate) GetId() string {
@@ -17445,7 +17571,7 @@ type TTL struct {
 
 func (x *TTL) Reset() {
 	*x = TTL{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17457,7 +17583,7 @@ func (x *TTL) String() string {
 func (*TTL) ProtoMessage() {}
 
 func (x *TTL) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17470,7 +17596,7 @@ func (x *TTL) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTL.ProtoReflect.Descriptor instead.
 func (*TTL) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *TTL) GetType() string {
@@ -17502,7 +17628,7 @@ type TTLBounds struct {
 
 func (x *TTLBounds) Reset() {
 	*x = TTLBounds{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17514,7 +17640,7 @@ func (x *TTLBounds) String() string {
 func (*TTLBounds) ProtoMessage() {}
 
 func (x *TTLBounds) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17527,7 +17653,7 @@ func (x *TTLBounds) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTLBounds.ProtoReflect.Descriptor instead.
 func (*TTLBounds) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *TTLBounds) GetType() string {
@@ -17570,7 +17696,7 @@ type AdditionalEmail struct {
 
 func (x *AdditionalEmail) Reset() {
 	*x = AdditionalEmail{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17582,7 +17708,7 @@ func (x *AdditionalEmail) String() string {
 func (*AdditionalEmail) ProtoMessage() {}
 
 func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17595,7 +17721,7 @@ func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdditionalEmail.ProtoReflect.Descriptor instead.
 func (*AdditionalEmail) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *AdditionalEmail) GetAddress() string {
@@ -17626,7 +17752,7 @@ type AuthProof struct {
 
 func (x *AuthProof) Reset() {
 	*x = AuthProof{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17638,7 +17764,7 @@ func (x *AuthProof) String() string {
 func (*AuthProof) ProtoMessage() {}
 
 func (x *AuthProof) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17651,7 +17777,7 @@ func (x *AuthProof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthProof.ProtoReflect.Descriptor instead.
 func (*AuthProof) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *AuthProof) GetRoid() string {
@@ -17689,7 +17815,7 @@ type DomainTransferRequest struct {
 
 func (x *DomainTransferRequest) Reset() {
 	*x = DomainTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17701,7 +17827,7 @@ func (x *DomainTransferRequest) String() string {
 func (*DomainTransferRequest) ProtoMessage() {}
 
 func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17714,7 +17840,7 @@ func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferRequest.ProtoReflect.Descriptor instead.
 func (*DomainTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *DomainTransferRequest) GetName() string {
@@ -17761,7 +17887,7 @@ type DomainTransferApprove struct {
 
 func (x *DomainTransferApprove) Reset() {
 	*x = DomainTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17773,7 +17899,7 @@ func (x *DomainTransferApprove) String() string {
 func (*DomainTransferApprove) ProtoMessage() {}
 
 func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17786,7 +17912,7 @@ func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferApprove.ProtoReflect.Descriptor instead.
 func (*DomainTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *DomainTransferApprove) GetName() string {
@@ -17805,7 +17931,7 @@ type DomainTransferReject struct {
 
 func (x *DomainTransferReject) Reset() {
 	*x = DomainTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17817,7 +17943,7 @@ func (x *DomainTransferReject) String() string {
 func (*DomainTransferReject) ProtoMessage() {}
 
 func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17830,7 +17956,7 @@ func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferReject.ProtoReflect.Descriptor instead.
 func (*DomainTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *DomainTransferReject) GetName() string {
@@ -17849,7 +17975,7 @@ type DomainTransferCancel struct {
 
 func (x *DomainTransferCancel) Reset() {
 	*x = DomainTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17861,7 +17987,7 @@ func (x *DomainTransferCancel) String() string {
 func (*DomainTransferCancel) ProtoMessage() {}
 
 func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17874,7 +18000,7 @@ func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferCancel.ProtoReflect.Descriptor instead.
 func (*DomainTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *DomainTransferCancel) GetName() string {
@@ -17894,7 +18020,7 @@ type ContactTransferRequest struct {
 
 func (x *ContactTransferRequest) Reset() {
 	*x = ContactTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17906,7 +18032,7 @@ func (x *ContactTransferRequest) String() string {
 func (*ContactTransferRequest) ProtoMessage() {}
 
 func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17919,7 +18045,7 @@ func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferRequest.ProtoReflect.Descriptor instead.
 func (*ContactTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *ContactTransferRequest) GetId() string {
@@ -17945,7 +18071,7 @@ type ContactTransferApprove struct {
 
 func (x *ContactTransferApprove) Reset() {
 	*x = ContactTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17957,7 +18083,7 @@ func (x *ContactTransferApprove) String() string {
 func (*ContactTransferApprove) ProtoMessage() {}
 
 func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17970,7 +18096,7 @@ func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferApprove.ProtoReflect.Descriptor instead.
 func (*ContactTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *ContactTransferApprove) GetId() string {
@@ -17989,7 +18115,7 @@ type ContactTransferReject struct {
 
 func (x *ContactTransferReject) Reset() {
 	*x = ContactTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18001,7 +18127,7 @@ func (x *ContactTransferReject) String() string {
 func (*ContactTransferReject) ProtoMessage() {}
 
 func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18014,7 +18140,7 @@ func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferReject.ProtoReflect.Descriptor instead.
 func (*ContactTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *ContactTransferReject) GetId() string {
@@ -18033,7 +18159,7 @@ type ContactTransferCancel struct {
 
 func (x *ContactTransferCancel) Reset() {
 	*x = ContactTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18045,7 +18171,7 @@ func (x *ContactTransferCancel) String() string {
 func (*ContactTransferCancel) ProtoMessage() {}
 
 func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18058,7 +18184,7 @@ func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferCancel.ProtoReflect.Descriptor instead.
 func (*ContactTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *ContactTransferCancel) GetId() string {
@@ -18085,7 +18211,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18097,7 +18223,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18110,7 +18236,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *Transfer) GetStatus() uint32 {
@@ -18167,7 +18293,7 @@ type PollAck struct {
 
 func (x *PollAck) Reset() {
 	*x = PollAck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18179,7 +18305,7 @@ func (x *PollAck) String() string {
 func (*PollAck) ProtoMessage() {}
 
 func (x *PollAck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18192,7 +18318,7 @@ func (x *PollAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PollAck.ProtoReflect.Descriptor instead.
 func (*PollAck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *PollAck) GetSequence() uint64 {
@@ -18232,7 +18358,7 @@ type ZonePublish struct {
 
 func (x *ZonePublish) Reset() {
 	*x = ZonePublish{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18244,7 +18370,7 @@ func (x *ZonePublish) String() string {
 func (*ZonePublish) ProtoMessage() {}
 
 func (x *ZonePublish) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18257,7 +18383,7 @@ func (x *ZonePublish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZonePublish.ProtoReflect.Descriptor instead.
 func (*ZonePublish) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *ZonePublish) GetTld() string {
@@ -18339,7 +18465,7 @@ type OwnerChange struct {
 
 func (x *OwnerChange) Reset() {
 	*x = OwnerChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18351,7 +18477,7 @@ func (x *OwnerChange) String() string {
 func (*OwnerChange) ProtoMessage() {}
 
 func (x *OwnerChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18364,7 +18490,7 @@ func (x *OwnerChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnerChange.ProtoReflect.Descriptor instead.
 func (*OwnerChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *OwnerChange) GetOwner() string {
@@ -18428,7 +18554,7 @@ type OrgLink struct {
 
 func (x *OrgLink) Reset() {
 	*x = OrgLink{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18440,7 +18566,7 @@ func (x *OrgLink) String() string {
 func (*OrgLink) ProtoMessage() {}
 
 func (x *OrgLink) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18453,7 +18579,7 @@ func (x *OrgLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgLink.ProtoReflect.Descriptor instead.
 func (*OrgLink) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *OrgLink) GetRole() string {
@@ -18482,7 +18608,7 @@ type OrgRole struct {
 
 func (x *OrgRole) Reset() {
 	*x = OrgRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18494,7 +18620,7 @@ func (x *OrgRole) String() string {
 func (*OrgRole) ProtoMessage() {}
 
 func (x *OrgRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18507,7 +18633,7 @@ func (x *OrgRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgRole.ProtoReflect.Descriptor instead.
 func (*OrgRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *OrgRole) GetType() string {
@@ -18544,7 +18670,7 @@ type OrgContact struct {
 
 func (x *OrgContact) Reset() {
 	*x = OrgContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18556,7 +18682,7 @@ func (x *OrgContact) String() string {
 func (*OrgContact) ProtoMessage() {}
 
 func (x *OrgContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18569,7 +18695,7 @@ func (x *OrgContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgContact.ProtoReflect.Descriptor instead.
 func (*OrgContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *OrgContact) GetType() string {
@@ -18614,7 +18740,7 @@ type OrgCreate struct {
 
 func (x *OrgCreate) Reset() {
 	*x = OrgCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18626,7 +18752,7 @@ func (x *OrgCreate) String() string {
 func (*OrgCreate) ProtoMessage() {}
 
 func (x *OrgCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18639,7 +18765,7 @@ func (x *OrgCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgCreate.ProtoReflect.Descriptor instead.
 func (*OrgCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *OrgCreate) GetId() string {
@@ -18744,7 +18870,7 @@ type OrgUpdate struct {
 
 func (x *OrgUpdate) Reset() {
 	*x = OrgUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18756,7 +18882,7 @@ func (x *OrgUpdate) String() string {
 func (*OrgUpdate) ProtoMessage() {}
 
 func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18769,7 +18895,7 @@ func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgUpdate.ProtoReflect.Descriptor instead.
 func (*OrgUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *OrgUpdate) GetId() string {
@@ -18872,7 +18998,7 @@ type OrgDelete struct {
 
 func (x *OrgDelete) Reset() {
 	*x = OrgDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18884,7 +19010,7 @@ func (x *OrgDelete) String() string {
 func (*OrgDelete) ProtoMessage() {}
 
 func (x *OrgDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18897,7 +19023,7 @@ func (x *OrgDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgDelete.ProtoReflect.Descriptor instead.
 func (*OrgDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *OrgDelete) GetId() string {
@@ -18919,7 +19045,7 @@ type OrgServerUpdate struct {
 
 func (x *OrgServerUpdate) Reset() {
 	*x = OrgServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18931,7 +19057,7 @@ func (x *OrgServerUpdate) String() string {
 func (*OrgServerUpdate) ProtoMessage() {}
 
 func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18944,7 +19070,7 @@ func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgServerUpdate.ProtoReflect.Descriptor instead.
 func (*OrgServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *OrgServerUpdate) GetId() string {
@@ -18987,7 +19113,7 @@ type KeyrelayCreate struct {
 
 func (x *KeyrelayCreate) Reset() {
 	*x = KeyrelayCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18999,7 +19125,7 @@ func (x *KeyrelayCreate) String() string {
 func (*KeyrelayCreate) ProtoMessage() {}
 
 func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19012,7 +19138,7 @@ func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyrelayCreate.ProtoReflect.Descriptor instead.
 func (*KeyrelayCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *KeyrelayCreate) GetName() string {
@@ -19049,7 +19175,7 @@ type RelayedKey struct {
 
 func (x *RelayedKey) Reset() {
 	*x = RelayedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19061,7 +19187,7 @@ func (x *RelayedKey) String() string {
 func (*RelayedKey) ProtoMessage() {}
 
 func (x *RelayedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19074,7 +19200,7 @@ func (x *RelayedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedKey.ProtoReflect.Descriptor instead.
 func (*RelayedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *RelayedKey) GetKey() *PublicKey {
@@ -19125,7 +19251,7 @@ type MaintenanceItem struct {
 
 func (x *MaintenanceItem) Reset() {
 	*x = MaintenanceItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19137,7 +19263,7 @@ func (x *MaintenanceItem) String() string {
 func (*MaintenanceItem) ProtoMessage() {}
 
 func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19150,7 +19276,7 @@ func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceItem.ProtoReflect.Descriptor instead.
 func (*MaintenanceItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *MaintenanceItem) GetName() string {
@@ -19257,7 +19383,7 @@ type MaintenanceText struct {
 
 func (x *MaintenanceText) Reset() {
 	*x = MaintenanceText{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19269,7 +19395,7 @@ func (x *MaintenanceText) String() string {
 func (*MaintenanceText) ProtoMessage() {}
 
 func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19282,7 +19408,7 @@ func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceText.ProtoReflect.Descriptor instead.
 func (*MaintenanceText) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *MaintenanceText) GetText() string {
@@ -19318,7 +19444,7 @@ type MaintenanceSystem struct {
 
 func (x *MaintenanceSystem) Reset() {
 	*x = MaintenanceSystem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19330,7 +19456,7 @@ func (x *MaintenanceSystem) String() string {
 func (*MaintenanceSystem) ProtoMessage() {}
 
 func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19343,7 +19469,7 @@ func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceSystem.ProtoReflect.Descriptor instead.
 func (*MaintenanceSystem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *MaintenanceSystem) GetName() string {
@@ -19378,7 +19504,7 @@ type MaintenanceIntervention struct {
 
 func (x *MaintenanceIntervention) Reset() {
 	*x = MaintenanceIntervention{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19390,7 +19516,7 @@ func (x *MaintenanceIntervention) String() string {
 func (*MaintenanceIntervention) ProtoMessage() {}
 
 func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19403,7 +19529,7 @@ func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceIntervention.ProtoReflect.Descriptor instead.
 func (*MaintenanceIntervention) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *MaintenanceIntervention) GetConnection() bool {
@@ -19431,7 +19557,7 @@ type MaintenanceCreate struct {
 
 func (x *MaintenanceCreate) Reset() {
 	*x = MaintenanceCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19443,7 +19569,7 @@ func (x *MaintenanceCreate) String() string {
 func (*MaintenanceCreate) ProtoMessage() {}
 
 func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19456,7 +19582,7 @@ func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCreate.ProtoReflect.Descriptor instead.
 func (*MaintenanceCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *MaintenanceCreate) GetRoid() string {
@@ -19486,7 +19612,7 @@ type MaintenanceUpdate struct {
 
 func (x *MaintenanceUpdate) Reset() {
 	*x = MaintenanceUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19498,7 +19624,7 @@ func (x *MaintenanceUpdate) String() string {
 func (*MaintenanceUpdate) ProtoMessage() {}
 
 func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19511,7 +19637,7 @@ func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceUpdate.ProtoReflect.Descriptor instead.
 func (*MaintenanceUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *MaintenanceUpdate) GetId() string {
@@ -19544,7 +19670,7 @@ type MaintenanceCancel struct {
 
 func (x *MaintenanceCancel) Reset() {
 	*x = MaintenanceCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19556,7 +19682,7 @@ func (x *MaintenanceCancel) String() string {
 func (*MaintenanceCancel) ProtoMessage() {}
 
 func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19569,7 +19695,7 @@ func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCancel.ProtoReflect.Descriptor instead.
 func (*MaintenanceCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *MaintenanceCancel) GetId() string {
@@ -19590,7 +19716,7 @@ type LaunchPhaseName struct {
 
 func (x *LaunchPhaseName) Reset() {
 	*x = LaunchPhaseName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19602,7 +19728,7 @@ func (x *LaunchPhaseName) String() string {
 func (*LaunchPhaseName) ProtoMessage() {}
 
 func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19615,7 +19741,7 @@ func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhaseName.ProtoReflect.Descriptor instead.
 func (*LaunchPhaseName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *LaunchPhaseName) GetType() string {
@@ -19650,7 +19776,7 @@ type LaunchPhase struct {
 
 func (x *LaunchPhase) Reset() {
 	*x = LaunchPhase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19662,7 +19788,7 @@ func (x *LaunchPhase) String() string {
 func (*LaunchPhase) ProtoMessage() {}
 
 func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19675,7 +19801,7 @@ func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhase.ProtoReflect.Descriptor instead.
 func (*LaunchPhase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *LaunchPhase) GetPhase() *LaunchPhaseName {
@@ -19747,7 +19873,7 @@ type ClaimsNotice struct {
 
 func (x *ClaimsNotice) Reset() {
 	*x = ClaimsNotice{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19759,7 +19885,7 @@ func (x *ClaimsNotice) String() string {
 func (*ClaimsNotice) ProtoMessage() {}
 
 func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19772,7 +19898,7 @@ func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimsNotice.ProtoReflect.Descriptor instead.
 func (*ClaimsNotice) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *ClaimsNotice) GetId() string {
@@ -19816,7 +19942,7 @@ type LaunchCode struct {
 
 func (x *LaunchCode) Reset() {
 	*x = LaunchCode{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19828,7 +19954,7 @@ func (x *LaunchCode) String() string {
 func (*LaunchCode) ProtoMessage() {}
 
 func (x *LaunchCode) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19841,7 +19967,7 @@ func (x *LaunchCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchCode.ProtoReflect.Descriptor instead.
 func (*LaunchCode) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *LaunchCode) GetCode() string {
@@ -19883,7 +20009,7 @@ type SignedMark struct {
 
 func (x *SignedMark) Reset() {
 	*x = SignedMark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19895,7 +20021,7 @@ func (x *SignedMark) String() string {
 func (*SignedMark) ProtoMessage() {}
 
 func (x *SignedMark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19908,7 +20034,7 @@ func (x *SignedMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedMark.ProtoReflect.Descriptor instead.
 func (*SignedMark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *SignedMark) GetId() string {
@@ -19978,7 +20104,7 @@ type TmchAuthority struct {
 
 func (x *TmchAuthority) Reset() {
 	*x = TmchAuthority{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19990,7 +20116,7 @@ func (x *TmchAuthority) String() string {
 func (*TmchAuthority) ProtoMessage() {}
 
 func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20003,7 +20129,7 @@ func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchAuthority.ProtoReflect.Descriptor instead.
 func (*TmchAuthority) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *TmchAuthority) GetCertificate() []byte {
@@ -20025,7 +20151,7 @@ type TmchEntry struct {
 
 func (x *TmchEntry) Reset() {
 	*x = TmchEntry{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20037,7 +20163,7 @@ func (x *TmchEntry) String() string {
 func (*TmchEntry) ProtoMessage() {}
 
 func (x *TmchEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20050,7 +20176,7 @@ func (x *TmchEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchEntry.ProtoReflect.Descriptor instead.
 func (*TmchEntry) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *TmchEntry) GetKey() string {
@@ -20100,7 +20226,7 @@ type TmchLoad struct {
 
 func (x *TmchLoad) Reset() {
 	*x = TmchLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20112,7 +20238,7 @@ func (x *TmchLoad) String() string {
 func (*TmchLoad) ProtoMessage() {}
 
 func (x *TmchLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20125,7 +20251,7 @@ func (x *TmchLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchLoad.ProtoReflect.Descriptor instead.
 func (*TmchLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *TmchLoad) GetList() string {
@@ -20225,7 +20351,7 @@ type LordnStep struct {
 
 func (x *LordnStep) Reset() {
 	*x = LordnStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20237,7 +20363,7 @@ func (x *LordnStep) String() string {
 func (*LordnStep) ProtoMessage() {}
 
 func (x *LordnStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20250,7 +20376,7 @@ func (x *LordnStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnStep.ProtoReflect.Descriptor instead.
 func (*LordnStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *LordnStep) GetTld() string {
@@ -20322,7 +20448,7 @@ type LordnDecide struct {
 
 func (x *LordnDecide) Reset() {
 	*x = LordnDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20334,7 +20460,7 @@ func (x *LordnDecide) String() string {
 func (*LordnDecide) ProtoMessage() {}
 
 func (x *LordnDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20347,7 +20473,7 @@ func (x *LordnDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnDecide.ProtoReflect.Descriptor instead.
 func (*LordnDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *LordnDecide) GetTld() string {
@@ -20387,7 +20513,7 @@ type LaunchApplicationCreate struct {
 
 func (x *LaunchApplicationCreate) Reset() {
 	*x = LaunchApplicationCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20399,7 +20525,7 @@ func (x *LaunchApplicationCreate) String() string {
 func (*LaunchApplicationCreate) ProtoMessage() {}
 
 func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20412,7 +20538,7 @@ func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationCreate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *LaunchApplicationCreate) GetDomain() *DomainCreate {
@@ -20461,7 +20587,7 @@ type LaunchApplicationUpdate struct {
 
 func (x *LaunchApplicationUpdate) Reset() {
 	*x = LaunchApplicationUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20473,7 +20599,7 @@ func (x *LaunchApplicationUpdate) String() string {
 func (*LaunchApplicationUpdate) ProtoMessage() {}
 
 func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20486,7 +20612,7 @@ func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationUpdate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *LaunchApplicationUpdate) GetApplicationId() string {
@@ -20521,7 +20647,7 @@ type LaunchApplicationDelete struct {
 
 func (x *LaunchApplicationDelete) Reset() {
 	*x = LaunchApplicationDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20533,7 +20659,7 @@ func (x *LaunchApplicationDelete) String() string {
 func (*LaunchApplicationDelete) ProtoMessage() {}
 
 func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20546,7 +20672,7 @@ func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDelete.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *LaunchApplicationDelete) GetApplicationId() string {
@@ -20586,7 +20712,7 @@ type LaunchApplicationDecide struct {
 
 func (x *LaunchApplicationDecide) Reset() {
 	*x = LaunchApplicationDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20598,7 +20724,7 @@ func (x *LaunchApplicationDecide) String() string {
 func (*LaunchApplicationDecide) ProtoMessage() {}
 
 func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20611,7 +20737,7 @@ func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDecide.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *LaunchApplicationDecide) GetApplicationId() string {
@@ -20673,7 +20799,7 @@ type AllocationTokenCreate struct {
 
 func (x *AllocationTokenCreate) Reset() {
 	*x = AllocationTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20685,7 +20811,7 @@ func (x *AllocationTokenCreate) String() string {
 func (*AllocationTokenCreate) ProtoMessage() {}
 
 func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20698,7 +20824,7 @@ func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenCreate.ProtoReflect.Descriptor instead.
 func (*AllocationTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *AllocationTokenCreate) GetTokenSha256() []byte {
@@ -20794,7 +20920,7 @@ type AllocationTokenRevoke struct {
 
 func (x *AllocationTokenRevoke) Reset() {
 	*x = AllocationTokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20806,7 +20932,7 @@ func (x *AllocationTokenRevoke) String() string {
 func (*AllocationTokenRevoke) ProtoMessage() {}
 
 func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20819,7 +20945,7 @@ func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenRevoke.ProtoReflect.Descriptor instead.
 func (*AllocationTokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *AllocationTokenRevoke) GetTokenSha256() []byte {
@@ -20841,7 +20967,7 @@ type HostImport struct {
 
 func (x *HostImport) Reset() {
 	*x = HostImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20853,7 +20979,7 @@ func (x *HostImport) String() string {
 func (*HostImport) ProtoMessage() {}
 
 func (x *HostImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20866,7 +20992,7 @@ func (x *HostImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostImport.ProtoReflect.Descriptor instead.
 func (*HostImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *HostImport) GetRegistrar() string {
@@ -20900,7 +21026,7 @@ type ObjectImport struct {
 
 func (x *ObjectImport) Reset() {
 	*x = ObjectImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20912,7 +21038,7 @@ func (x *ObjectImport) String() string {
 func (*ObjectImport) ProtoMessage() {}
 
 func (x *ObjectImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20925,7 +21051,7 @@ func (x *ObjectImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectImport.ProtoReflect.Descriptor instead.
 func (*ObjectImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *ObjectImport) GetObjects() []*ImportedObject {
@@ -20988,7 +21114,7 @@ type ImportedObject struct {
 
 func (x *ImportedObject) Reset() {
 	*x = ImportedObject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21000,7 +21126,7 @@ func (x *ImportedObject) String() string {
 func (*ImportedObject) ProtoMessage() {}
 
 func (x *ImportedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21013,7 +21139,7 @@ func (x *ImportedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedObject.ProtoReflect.Descriptor instead.
 func (*ImportedObject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *ImportedObject) GetKind() uint32 {
@@ -21235,7 +21361,7 @@ type ImportedCheck struct {
 
 func (x *ImportedCheck) Reset() {
 	*x = ImportedCheck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21247,7 +21373,7 @@ func (x *ImportedCheck) String() string {
 func (*ImportedCheck) ProtoMessage() {}
 
 func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21260,7 +21386,7 @@ func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedCheck.ProtoReflect.Descriptor instead.
 func (*ImportedCheck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *ImportedCheck) GetField() string {
@@ -21330,7 +21456,7 @@ type ImportedDeadline struct {
 
 func (x *ImportedDeadline) Reset() {
 	*x = ImportedDeadline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21342,7 +21468,7 @@ func (x *ImportedDeadline) String() string {
 func (*ImportedDeadline) ProtoMessage() {}
 
 func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21355,7 +21481,7 @@ func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedDeadline.ProtoReflect.Descriptor instead.
 func (*ImportedDeadline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{239}
 }
 
 func (x *ImportedDeadline) GetFields() []string {
@@ -21426,7 +21552,7 @@ type ImportedPeriod struct {
 
 func (x *ImportedPeriod) Reset() {
 	*x = ImportedPeriod{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21438,7 +21564,7 @@ func (x *ImportedPeriod) String() string {
 func (*ImportedPeriod) ProtoMessage() {}
 
 func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21451,7 +21577,7 @@ func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPeriod.ProtoReflect.Descriptor instead.
 func (*ImportedPeriod) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{238}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *ImportedPeriod) GetStatus() string {
@@ -21480,7 +21606,7 @@ type ImportedPrices struct {
 
 func (x *ImportedPrices) Reset() {
 	*x = ImportedPrices{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21492,7 +21618,7 @@ func (x *ImportedPrices) String() string {
 func (*ImportedPrices) ProtoMessage() {}
 
 func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21505,7 +21631,7 @@ func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPrices.ProtoReflect.Descriptor instead.
 func (*ImportedPrices) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{239}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *ImportedPrices) GetRenewMinor() int64 {
@@ -21558,7 +21684,7 @@ type DomainImport struct {
 
 func (x *DomainImport) Reset() {
 	*x = DomainImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21570,7 +21696,7 @@ func (x *DomainImport) String() string {
 func (*DomainImport) ProtoMessage() {}
 
 func (x *DomainImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21583,7 +21709,7 @@ func (x *DomainImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainImport.ProtoReflect.Descriptor instead.
 func (*DomainImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{240}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *DomainImport) GetRegistrar() string {
@@ -21681,7 +21807,7 @@ type ImportedHost struct {
 
 func (x *ImportedHost) Reset() {
 	*x = ImportedHost{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21693,7 +21819,7 @@ func (x *ImportedHost) String() string {
 func (*ImportedHost) ProtoMessage() {}
 
 func (x *ImportedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21706,7 +21832,7 @@ func (x *ImportedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedHost.ProtoReflect.Descriptor instead.
 func (*ImportedHost) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{241}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{243}
 }
 
 func (x *ImportedHost) GetName() string {
@@ -21751,7 +21877,7 @@ type WebhookProgress_Report struct {
 
 func (x *WebhookProgress_Report) Reset() {
 	*x = WebhookProgress_Report{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21763,7 +21889,7 @@ func (x *WebhookProgress_Report) String() string {
 func (*WebhookProgress_Report) ProtoMessage() {}
 
 func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21866,7 +21992,7 @@ type EscrowStep_Count struct {
 
 func (x *EscrowStep_Count) Reset() {
 	*x = EscrowStep_Count{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21878,7 +22004,7 @@ func (x *EscrowStep_Count) String() string {
 func (*EscrowStep_Count) ProtoMessage() {}
 
 func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21918,7 +22044,7 @@ type LordnStep_Result struct {
 
 func (x *LordnStep_Result) Reset() {
 	*x = LordnStep_Result{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21930,7 +22056,7 @@ func (x *LordnStep_Result) String() string {
 func (*LordnStep_Result) ProtoMessage() {}
 
 func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21943,7 +22069,7 @@ func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnStep_Result.ProtoReflect.Descriptor instead.
 func (*LordnStep_Result) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227, 0}
 }
 
 func (x *LordnStep_Result) GetRoid() string {
@@ -21983,7 +22109,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"boot_epoch\x18\x02 \x01(\x04R\tbootEpoch\x12\x18\n" +
 	"\acounter\x18\x03 \x01(\x04R\acounter\x12\x19\n" +
 	"\bvia_node\x18\x04 \x01(\tR\aviaNode\x12\x17\n" +
-	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\xbf]\n" +
+	"\x06digest\x18\xf8\x05 \x01(\x06R\x06digest\"\x89^\n" +
 	"\aCommand\x12,\n" +
 	"\x05actor\x18\x01 \x01(\v2\x16.cadastre.fsm.v1.ActorR\x05actor\x129\n" +
 	"\n" +
@@ -22078,7 +22204,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"zoneDsGone\x12O\n" +
 	"\x11zone_serial_raise\x18\xe5\x01 \x01(\v2 .cadastre.fsm.v1.ZoneSerialRaiseH\x00R\x0fzoneSerialRaise\x12I\n" +
 	"\x0fzone_key_import\x18\xc0\x02 \x01(\v2\x1e.cadastre.fsm.v1.ZoneKeyImportH\x00R\rzoneKeyImport\x12E\n" +
-	"\rnumbers_raise\x18\x9c\x04 \x01(\v2\x1d.cadastre.fsm.v1.NumbersRaiseH\x00R\fnumbersRaise\x12I\n" +
+	"\rnumbers_raise\x18\x9c\x04 \x01(\v2\x1d.cadastre.fsm.v1.NumbersRaiseH\x00R\fnumbersRaise\x12H\n" +
+	"\x0eperiods_resume\x18\xf2\a \x01(\v2\x1e.cadastre.fsm.v1.PeriodsResumeH\x00R\rperiodsResume\x12I\n" +
 	"\x0fzone_keys_adopt\x18\x9d\x04 \x01(\v2\x1e.cadastre.fsm.v1.ZoneKeysAdoptH\x00R\rzoneKeysAdopt\x12?\n" +
 	"\vreport_sent\x18\xc1\x02 \x01(\v2\x1b.cadastre.fsm.v1.ReportSentH\x00R\n" +
 	"reportSent\x12I\n" +
@@ -23125,9 +23252,15 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\rZoneKeysAdopt\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x120\n" +
 	"\x04keys\x18\x02 \x03(\v2\x1c.cadastre.fsm.v1.ImportedKeyR\x04keys\x12\x18\n" +
-	"\amissing\x18\x03 \x03(\tR\amissing\"$\n" +
+	"\amissing\x18\x03 \x03(\tR\amissing\"\\\n" +
 	"\fNumbersRaise\x12\x14\n" +
-	"\x05floor\x18\x01 \x01(\x04R\x05floor\"n\n" +
+	"\x05floor\x18\x01 \x01(\x04R\x05floor\x126\n" +
+	"\aperiods\x18\x02 \x01(\v2\x1c.cadastre.fsm.v1.PeriodsHoldR\aperiods\"<\n" +
+	"\vPeriodsHold\x12\x17\n" +
+	"\afrom_ms\x18\x01 \x01(\x03R\x06fromMs\x12\x14\n" +
+	"\x05hours\x18\x02 \x01(\rR\x05hours\"*\n" +
+	"\rPeriodsResume\x12\x19\n" +
+	"\bin_hours\x18\x01 \x01(\rR\ainHours\"n\n" +
 	"\vImportedKey\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12\x1c\n" +
@@ -23891,7 +24024,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 }
 
 var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 245)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 247)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(ActorKind)(0),                     // 0: cadastre.fsm.v1.ActorKind
 	(MailStep_Step)(0),                 // 1: cadastre.fsm.v1.MailStep.Step
@@ -24025,125 +24158,127 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*ZoneKeyImport)(nil),              // 129: cadastre.fsm.v1.ZoneKeyImport
 	(*ZoneKeysAdopt)(nil),              // 130: cadastre.fsm.v1.ZoneKeysAdopt
 	(*NumbersRaise)(nil),               // 131: cadastre.fsm.v1.NumbersRaise
-	(*ImportedKey)(nil),                // 132: cadastre.fsm.v1.ImportedKey
-	(*ZoneKeyStep)(nil),                // 133: cadastre.fsm.v1.ZoneKeyStep
-	(*ZoneKeyMove)(nil),                // 134: cadastre.fsm.v1.ZoneKeyMove
-	(*ZoneKeyDSSeen)(nil),              // 135: cadastre.fsm.v1.ZoneKeyDSSeen
-	(*ZoneDSMissing)(nil),              // 136: cadastre.fsm.v1.ZoneDSMissing
-	(*ZoneKeyRetire)(nil),              // 137: cadastre.fsm.v1.ZoneKeyRetire
-	(*ZoneHold)(nil),                   // 138: cadastre.fsm.v1.ZoneHold
-	(*ZoneRelease)(nil),                // 139: cadastre.fsm.v1.ZoneRelease
-	(*ZoneSerialRaise)(nil),            // 140: cadastre.fsm.v1.ZoneSerialRaise
-	(*ZoneDSGone)(nil),                 // 141: cadastre.fsm.v1.ZoneDSGone
-	(*PremiumName)(nil),                // 142: cadastre.fsm.v1.PremiumName
-	(*PremiumLoad)(nil),                // 143: cadastre.fsm.v1.PremiumLoad
-	(*PremiumRemove)(nil),              // 144: cadastre.fsm.v1.PremiumRemove
-	(*IdentityNumber)(nil),             // 145: cadastre.fsm.v1.IdentityNumber
-	(*ReservedLoad)(nil),               // 146: cadastre.fsm.v1.ReservedLoad
-	(*ReservedRemove)(nil),             // 147: cadastre.fsm.v1.ReservedRemove
-	(*DSFollow)(nil),                   // 148: cadastre.fsm.v1.DSFollow
-	(*DSRollback)(nil),                 // 149: cadastre.fsm.v1.DSRollback
-	(*ServersFollow)(nil),              // 150: cadastre.fsm.v1.ServersFollow
-	(*OwnRecord)(nil),                  // 151: cadastre.fsm.v1.OwnRecord
-	(*ParkingPolicy)(nil),              // 152: cadastre.fsm.v1.ParkingPolicy
-	(*ApexServer)(nil),                 // 153: cadastre.fsm.v1.ApexServer
-	(*PostalInfo)(nil),                 // 154: cadastre.fsm.v1.PostalInfo
-	(*Phone)(nil),                      // 155: cadastre.fsm.v1.Phone
-	(*Disclose)(nil),                   // 156: cadastre.fsm.v1.Disclose
-	(*AuthInfo)(nil),                   // 157: cadastre.fsm.v1.AuthInfo
-	(*AuthInfoFailure)(nil),            // 158: cadastre.fsm.v1.AuthInfoFailure
-	(*ContactCreate)(nil),              // 159: cadastre.fsm.v1.ContactCreate
-	(*ContactUpdate)(nil),              // 160: cadastre.fsm.v1.ContactUpdate
-	(*PostalInfoChange)(nil),           // 161: cadastre.fsm.v1.PostalInfoChange
-	(*Address)(nil),                    // 162: cadastre.fsm.v1.Address
-	(*ContactDelete)(nil),              // 163: cadastre.fsm.v1.ContactDelete
-	(*HostCreate)(nil),                 // 164: cadastre.fsm.v1.HostCreate
-	(*HostUpdate)(nil),                 // 165: cadastre.fsm.v1.HostUpdate
-	(*HostDelete)(nil),                 // 166: cadastre.fsm.v1.HostDelete
-	(*HostReturn)(nil),                 // 167: cadastre.fsm.v1.HostReturn
-	(*DomainContact)(nil),              // 168: cadastre.fsm.v1.DomainContact
-	(*DelegationSigner)(nil),           // 169: cadastre.fsm.v1.DelegationSigner
-	(*PublicKey)(nil),                  // 170: cadastre.fsm.v1.PublicKey
-	(*HostAttribute)(nil),              // 171: cadastre.fsm.v1.HostAttribute
-	(*DomainCreate)(nil),               // 172: cadastre.fsm.v1.DomainCreate
-	(*DomainUpdate)(nil),               // 173: cadastre.fsm.v1.DomainUpdate
-	(*DomainDelete)(nil),               // 174: cadastre.fsm.v1.DomainDelete
-	(*DomainRenew)(nil),                // 175: cadastre.fsm.v1.DomainRenew
-	(*Fee)(nil),                        // 176: cadastre.fsm.v1.Fee
-	(*DomainRestoreRequest)(nil),       // 177: cadastre.fsm.v1.DomainRestoreRequest
-	(*DomainRestoreReport)(nil),        // 178: cadastre.fsm.v1.DomainRestoreReport
-	(*Case)(nil),                       // 179: cadastre.fsm.v1.Case
-	(*DomainServerUpdate)(nil),         // 180: cadastre.fsm.v1.DomainServerUpdate
-	(*DomainServerTransfer)(nil),       // 181: cadastre.fsm.v1.DomainServerTransfer
-	(*DomainServerDelete)(nil),         // 182: cadastre.fsm.v1.DomainServerDelete
-	(*DomainServerRestore)(nil),        // 183: cadastre.fsm.v1.DomainServerRestore
-	(*DomainServerRenew)(nil),          // 184: cadastre.fsm.v1.DomainServerRenew
-	(*DomainServerSet)(nil),            // 185: cadastre.fsm.v1.DomainServerSet
-	(*NameServerSet)(nil),              // 186: cadastre.fsm.v1.NameServerSet
-	(*DelegationSignerSet)(nil),        // 187: cadastre.fsm.v1.DelegationSignerSet
-	(*RegistrarMove)(nil),              // 188: cadastre.fsm.v1.RegistrarMove
-	(*HostServerUpdate)(nil),           // 189: cadastre.fsm.v1.HostServerUpdate
-	(*ContactServerUpdate)(nil),        // 190: cadastre.fsm.v1.ContactServerUpdate
-	(*TTL)(nil),                        // 191: cadastre.fsm.v1.TTL
-	(*TTLBounds)(nil),                  // 192: cadastre.fsm.v1.TTLBounds
-	(*AdditionalEmail)(nil),            // 193: cadastre.fsm.v1.AdditionalEmail
-	(*AuthProof)(nil),                  // 194: cadastre.fsm.v1.AuthProof
-	(*DomainTransferRequest)(nil),      // 195: cadastre.fsm.v1.DomainTransferRequest
-	(*DomainTransferApprove)(nil),      // 196: cadastre.fsm.v1.DomainTransferApprove
-	(*DomainTransferReject)(nil),       // 197: cadastre.fsm.v1.DomainTransferReject
-	(*DomainTransferCancel)(nil),       // 198: cadastre.fsm.v1.DomainTransferCancel
-	(*ContactTransferRequest)(nil),     // 199: cadastre.fsm.v1.ContactTransferRequest
-	(*ContactTransferApprove)(nil),     // 200: cadastre.fsm.v1.ContactTransferApprove
-	(*ContactTransferReject)(nil),      // 201: cadastre.fsm.v1.ContactTransferReject
-	(*ContactTransferCancel)(nil),      // 202: cadastre.fsm.v1.ContactTransferCancel
-	(*Transfer)(nil),                   // 203: cadastre.fsm.v1.Transfer
-	(*PollAck)(nil),                    // 204: cadastre.fsm.v1.PollAck
-	(*ZonePublish)(nil),                // 205: cadastre.fsm.v1.ZonePublish
-	(*OwnerChange)(nil),                // 206: cadastre.fsm.v1.OwnerChange
-	(*OrgLink)(nil),                    // 207: cadastre.fsm.v1.OrgLink
-	(*OrgRole)(nil),                    // 208: cadastre.fsm.v1.OrgRole
-	(*OrgContact)(nil),                 // 209: cadastre.fsm.v1.OrgContact
-	(*OrgCreate)(nil),                  // 210: cadastre.fsm.v1.OrgCreate
-	(*OrgUpdate)(nil),                  // 211: cadastre.fsm.v1.OrgUpdate
-	(*OrgDelete)(nil),                  // 212: cadastre.fsm.v1.OrgDelete
-	(*OrgServerUpdate)(nil),            // 213: cadastre.fsm.v1.OrgServerUpdate
-	(*KeyrelayCreate)(nil),             // 214: cadastre.fsm.v1.KeyrelayCreate
-	(*RelayedKey)(nil),                 // 215: cadastre.fsm.v1.RelayedKey
-	(*MaintenanceItem)(nil),            // 216: cadastre.fsm.v1.MaintenanceItem
-	(*MaintenanceText)(nil),            // 217: cadastre.fsm.v1.MaintenanceText
-	(*MaintenanceSystem)(nil),          // 218: cadastre.fsm.v1.MaintenanceSystem
-	(*MaintenanceIntervention)(nil),    // 219: cadastre.fsm.v1.MaintenanceIntervention
-	(*MaintenanceCreate)(nil),          // 220: cadastre.fsm.v1.MaintenanceCreate
-	(*MaintenanceUpdate)(nil),          // 221: cadastre.fsm.v1.MaintenanceUpdate
-	(*MaintenanceCancel)(nil),          // 222: cadastre.fsm.v1.MaintenanceCancel
-	(*LaunchPhaseName)(nil),            // 223: cadastre.fsm.v1.LaunchPhaseName
-	(*LaunchPhase)(nil),                // 224: cadastre.fsm.v1.LaunchPhase
-	(*ClaimsNotice)(nil),               // 225: cadastre.fsm.v1.ClaimsNotice
-	(*LaunchCode)(nil),                 // 226: cadastre.fsm.v1.LaunchCode
-	(*SignedMark)(nil),                 // 227: cadastre.fsm.v1.SignedMark
-	(*TmchAuthority)(nil),              // 228: cadastre.fsm.v1.TmchAuthority
-	(*TmchEntry)(nil),                  // 229: cadastre.fsm.v1.TmchEntry
-	(*TmchLoad)(nil),                   // 230: cadastre.fsm.v1.TmchLoad
-	(*LordnStep)(nil),                  // 231: cadastre.fsm.v1.LordnStep
-	(*LordnDecide)(nil),                // 232: cadastre.fsm.v1.LordnDecide
-	(*LaunchApplicationCreate)(nil),    // 233: cadastre.fsm.v1.LaunchApplicationCreate
-	(*LaunchApplicationUpdate)(nil),    // 234: cadastre.fsm.v1.LaunchApplicationUpdate
-	(*LaunchApplicationDelete)(nil),    // 235: cadastre.fsm.v1.LaunchApplicationDelete
-	(*LaunchApplicationDecide)(nil),    // 236: cadastre.fsm.v1.LaunchApplicationDecide
-	(*AllocationTokenCreate)(nil),      // 237: cadastre.fsm.v1.AllocationTokenCreate
-	(*AllocationTokenRevoke)(nil),      // 238: cadastre.fsm.v1.AllocationTokenRevoke
-	(*HostImport)(nil),                 // 239: cadastre.fsm.v1.HostImport
-	(*ObjectImport)(nil),               // 240: cadastre.fsm.v1.ObjectImport
-	(*ImportedObject)(nil),             // 241: cadastre.fsm.v1.ImportedObject
-	(*ImportedCheck)(nil),              // 242: cadastre.fsm.v1.ImportedCheck
-	(*ImportedDeadline)(nil),           // 243: cadastre.fsm.v1.ImportedDeadline
-	(*ImportedPeriod)(nil),             // 244: cadastre.fsm.v1.ImportedPeriod
-	(*ImportedPrices)(nil),             // 245: cadastre.fsm.v1.ImportedPrices
-	(*DomainImport)(nil),               // 246: cadastre.fsm.v1.DomainImport
-	(*ImportedHost)(nil),               // 247: cadastre.fsm.v1.ImportedHost
-	(*WebhookProgress_Report)(nil),     // 248: cadastre.fsm.v1.WebhookProgress.Report
-	(*EscrowStep_Count)(nil),           // 249: cadastre.fsm.v1.EscrowStep.Count
-	(*LordnStep_Result)(nil),           // 250: cadastre.fsm.v1.LordnStep.Result
+	(*PeriodsHold)(nil),                // 132: cadastre.fsm.v1.PeriodsHold
+	(*PeriodsResume)(nil),              // 133: cadastre.fsm.v1.PeriodsResume
+	(*ImportedKey)(nil),                // 134: cadastre.fsm.v1.ImportedKey
+	(*ZoneKeyStep)(nil),                // 135: cadastre.fsm.v1.ZoneKeyStep
+	(*ZoneKeyMove)(nil),                // 136: cadastre.fsm.v1.ZoneKeyMove
+	(*ZoneKeyDSSeen)(nil),              // 137: cadastre.fsm.v1.ZoneKeyDSSeen
+	(*ZoneDSMissing)(nil),              // 138: cadastre.fsm.v1.ZoneDSMissing
+	(*ZoneKeyRetire)(nil),              // 139: cadastre.fsm.v1.ZoneKeyRetire
+	(*ZoneHold)(nil),                   // 140: cadastre.fsm.v1.ZoneHold
+	(*ZoneRelease)(nil),                // 141: cadastre.fsm.v1.ZoneRelease
+	(*ZoneSerialRaise)(nil),            // 142: cadastre.fsm.v1.ZoneSerialRaise
+	(*ZoneDSGone)(nil),                 // 143: cadastre.fsm.v1.ZoneDSGone
+	(*PremiumName)(nil),                // 144: cadastre.fsm.v1.PremiumName
+	(*PremiumLoad)(nil),                // 145: cadastre.fsm.v1.PremiumLoad
+	(*PremiumRemove)(nil),              // 146: cadastre.fsm.v1.PremiumRemove
+	(*IdentityNumber)(nil),             // 147: cadastre.fsm.v1.IdentityNumber
+	(*ReservedLoad)(nil),               // 148: cadastre.fsm.v1.ReservedLoad
+	(*ReservedRemove)(nil),             // 149: cadastre.fsm.v1.ReservedRemove
+	(*DSFollow)(nil),                   // 150: cadastre.fsm.v1.DSFollow
+	(*DSRollback)(nil),                 // 151: cadastre.fsm.v1.DSRollback
+	(*ServersFollow)(nil),              // 152: cadastre.fsm.v1.ServersFollow
+	(*OwnRecord)(nil),                  // 153: cadastre.fsm.v1.OwnRecord
+	(*ParkingPolicy)(nil),              // 154: cadastre.fsm.v1.ParkingPolicy
+	(*ApexServer)(nil),                 // 155: cadastre.fsm.v1.ApexServer
+	(*PostalInfo)(nil),                 // 156: cadastre.fsm.v1.PostalInfo
+	(*Phone)(nil),                      // 157: cadastre.fsm.v1.Phone
+	(*Disclose)(nil),                   // 158: cadastre.fsm.v1.Disclose
+	(*AuthInfo)(nil),                   // 159: cadastre.fsm.v1.AuthInfo
+	(*AuthInfoFailure)(nil),            // 160: cadastre.fsm.v1.AuthInfoFailure
+	(*ContactCreate)(nil),              // 161: cadastre.fsm.v1.ContactCreate
+	(*ContactUpdate)(nil),              // 162: cadastre.fsm.v1.ContactUpdate
+	(*PostalInfoChange)(nil),           // 163: cadastre.fsm.v1.PostalInfoChange
+	(*Address)(nil),                    // 164: cadastre.fsm.v1.Address
+	(*ContactDelete)(nil),              // 165: cadastre.fsm.v1.ContactDelete
+	(*HostCreate)(nil),                 // 166: cadastre.fsm.v1.HostCreate
+	(*HostUpdate)(nil),                 // 167: cadastre.fsm.v1.HostUpdate
+	(*HostDelete)(nil),                 // 168: cadastre.fsm.v1.HostDelete
+	(*HostReturn)(nil),                 // 169: cadastre.fsm.v1.HostReturn
+	(*DomainContact)(nil),              // 170: cadastre.fsm.v1.DomainContact
+	(*DelegationSigner)(nil),           // 171: cadastre.fsm.v1.DelegationSigner
+	(*PublicKey)(nil),                  // 172: cadastre.fsm.v1.PublicKey
+	(*HostAttribute)(nil),              // 173: cadastre.fsm.v1.HostAttribute
+	(*DomainCreate)(nil),               // 174: cadastre.fsm.v1.DomainCreate
+	(*DomainUpdate)(nil),               // 175: cadastre.fsm.v1.DomainUpdate
+	(*DomainDelete)(nil),               // 176: cadastre.fsm.v1.DomainDelete
+	(*DomainRenew)(nil),                // 177: cadastre.fsm.v1.DomainRenew
+	(*Fee)(nil),                        // 178: cadastre.fsm.v1.Fee
+	(*DomainRestoreRequest)(nil),       // 179: cadastre.fsm.v1.DomainRestoreRequest
+	(*DomainRestoreReport)(nil),        // 180: cadastre.fsm.v1.DomainRestoreReport
+	(*Case)(nil),                       // 181: cadastre.fsm.v1.Case
+	(*DomainServerUpdate)(nil),         // 182: cadastre.fsm.v1.DomainServerUpdate
+	(*DomainServerTransfer)(nil),       // 183: cadastre.fsm.v1.DomainServerTransfer
+	(*DomainServerDelete)(nil),         // 184: cadastre.fsm.v1.DomainServerDelete
+	(*DomainServerRestore)(nil),        // 185: cadastre.fsm.v1.DomainServerRestore
+	(*DomainServerRenew)(nil),          // 186: cadastre.fsm.v1.DomainServerRenew
+	(*DomainServerSet)(nil),            // 187: cadastre.fsm.v1.DomainServerSet
+	(*NameServerSet)(nil),              // 188: cadastre.fsm.v1.NameServerSet
+	(*DelegationSignerSet)(nil),        // 189: cadastre.fsm.v1.DelegationSignerSet
+	(*RegistrarMove)(nil),              // 190: cadastre.fsm.v1.RegistrarMove
+	(*HostServerUpdate)(nil),           // 191: cadastre.fsm.v1.HostServerUpdate
+	(*ContactServerUpdate)(nil),        // 192: cadastre.fsm.v1.ContactServerUpdate
+	(*TTL)(nil),                        // 193: cadastre.fsm.v1.TTL
+	(*TTLBounds)(nil),                  // 194: cadastre.fsm.v1.TTLBounds
+	(*AdditionalEmail)(nil),            // 195: cadastre.fsm.v1.AdditionalEmail
+	(*AuthProof)(nil),                  // 196: cadastre.fsm.v1.AuthProof
+	(*DomainTransferRequest)(nil),      // 197: cadastre.fsm.v1.DomainTransferRequest
+	(*DomainTransferApprove)(nil),      // 198: cadastre.fsm.v1.DomainTransferApprove
+	(*DomainTransferReject)(nil),       // 199: cadastre.fsm.v1.DomainTransferReject
+	(*DomainTransferCancel)(nil),       // 200: cadastre.fsm.v1.DomainTransferCancel
+	(*ContactTransferRequest)(nil),     // 201: cadastre.fsm.v1.ContactTransferRequest
+	(*ContactTransferApprove)(nil),     // 202: cadastre.fsm.v1.ContactTransferApprove
+	(*ContactTransferReject)(nil),      // 203: cadastre.fsm.v1.ContactTransferReject
+	(*ContactTransferCancel)(nil),      // 204: cadastre.fsm.v1.ContactTransferCancel
+	(*Transfer)(nil),                   // 205: cadastre.fsm.v1.Transfer
+	(*PollAck)(nil),                    // 206: cadastre.fsm.v1.PollAck
+	(*ZonePublish)(nil),                // 207: cadastre.fsm.v1.ZonePublish
+	(*OwnerChange)(nil),                // 208: cadastre.fsm.v1.OwnerChange
+	(*OrgLink)(nil),                    // 209: cadastre.fsm.v1.OrgLink
+	(*OrgRole)(nil),                    // 210: cadastre.fsm.v1.OrgRole
+	(*OrgContact)(nil),                 // 211: cadastre.fsm.v1.OrgContact
+	(*OrgCreate)(nil),                  // 212: cadastre.fsm.v1.OrgCreate
+	(*OrgUpdate)(nil),                  // 213: cadastre.fsm.v1.OrgUpdate
+	(*OrgDelete)(nil),                  // 214: cadastre.fsm.v1.OrgDelete
+	(*OrgServerUpdate)(nil),            // 215: cadastre.fsm.v1.OrgServerUpdate
+	(*KeyrelayCreate)(nil),             // 216: cadastre.fsm.v1.KeyrelayCreate
+	(*RelayedKey)(nil),                 // 217: cadastre.fsm.v1.RelayedKey
+	(*MaintenanceItem)(nil),            // 218: cadastre.fsm.v1.MaintenanceItem
+	(*MaintenanceText)(nil),            // 219: cadastre.fsm.v1.MaintenanceText
+	(*MaintenanceSystem)(nil),          // 220: cadastre.fsm.v1.MaintenanceSystem
+	(*MaintenanceIntervention)(nil),    // 221: cadastre.fsm.v1.MaintenanceIntervention
+	(*MaintenanceCreate)(nil),          // 222: cadastre.fsm.v1.MaintenanceCreate
+	(*MaintenanceUpdate)(nil),          // 223: cadastre.fsm.v1.MaintenanceUpdate
+	(*MaintenanceCancel)(nil),          // 224: cadastre.fsm.v1.MaintenanceCancel
+	(*LaunchPhaseName)(nil),            // 225: cadastre.fsm.v1.LaunchPhaseName
+	(*LaunchPhase)(nil),                // 226: cadastre.fsm.v1.LaunchPhase
+	(*ClaimsNotice)(nil),               // 227: cadastre.fsm.v1.ClaimsNotice
+	(*LaunchCode)(nil),                 // 228: cadastre.fsm.v1.LaunchCode
+	(*SignedMark)(nil),                 // 229: cadastre.fsm.v1.SignedMark
+	(*TmchAuthority)(nil),              // 230: cadastre.fsm.v1.TmchAuthority
+	(*TmchEntry)(nil),                  // 231: cadastre.fsm.v1.TmchEntry
+	(*TmchLoad)(nil),                   // 232: cadastre.fsm.v1.TmchLoad
+	(*LordnStep)(nil),                  // 233: cadastre.fsm.v1.LordnStep
+	(*LordnDecide)(nil),                // 234: cadastre.fsm.v1.LordnDecide
+	(*LaunchApplicationCreate)(nil),    // 235: cadastre.fsm.v1.LaunchApplicationCreate
+	(*LaunchApplicationUpdate)(nil),    // 236: cadastre.fsm.v1.LaunchApplicationUpdate
+	(*LaunchApplicationDelete)(nil),    // 237: cadastre.fsm.v1.LaunchApplicationDelete
+	(*LaunchApplicationDecide)(nil),    // 238: cadastre.fsm.v1.LaunchApplicationDecide
+	(*AllocationTokenCreate)(nil),      // 239: cadastre.fsm.v1.AllocationTokenCreate
+	(*AllocationTokenRevoke)(nil),      // 240: cadastre.fsm.v1.AllocationTokenRevoke
+	(*HostImport)(nil),                 // 241: cadastre.fsm.v1.HostImport
+	(*ObjectImport)(nil),               // 242: cadastre.fsm.v1.ObjectImport
+	(*ImportedObject)(nil),             // 243: cadastre.fsm.v1.ImportedObject
+	(*ImportedCheck)(nil),              // 244: cadastre.fsm.v1.ImportedCheck
+	(*ImportedDeadline)(nil),           // 245: cadastre.fsm.v1.ImportedDeadline
+	(*ImportedPeriod)(nil),             // 246: cadastre.fsm.v1.ImportedPeriod
+	(*ImportedPrices)(nil),             // 247: cadastre.fsm.v1.ImportedPrices
+	(*DomainImport)(nil),               // 248: cadastre.fsm.v1.DomainImport
+	(*ImportedHost)(nil),               // 249: cadastre.fsm.v1.ImportedHost
+	(*WebhookProgress_Report)(nil),     // 250: cadastre.fsm.v1.WebhookProgress.Report
+	(*EscrowStep_Count)(nil),           // 251: cadastre.fsm.v1.EscrowStep.Count
+	(*LordnStep_Result)(nil),           // 252: cadastre.fsm.v1.LordnStep.Result
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	9,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
@@ -24162,53 +24297,53 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	60,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
 	58,  // 14: cadastre.fsm.v1.Command.registrar_test_pass:type_name -> cadastre.fsm.v1.RegistrarTestPass
 	62,  // 15: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
-	159, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
-	160, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
-	163, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
-	164, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
-	165, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
-	166, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
-	172, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
-	173, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
-	174, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
-	175, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
-	205, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
-	195, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
-	196, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
-	197, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
-	198, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
-	199, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
-	200, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
-	201, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
-	202, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
-	204, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
-	177, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
-	178, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
+	161, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
+	162, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
+	165, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
+	166, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
+	167, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
+	168, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
+	174, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
+	175, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
+	176, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
+	177, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
+	207, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
+	197, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
+	198, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
+	199, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
+	200, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
+	201, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
+	202, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
+	203, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
+	204, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
+	206, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
+	179, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
+	180, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
 	61,  // 38: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
-	180, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	189, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
-	190, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
-	233, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
-	234, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
-	235, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
-	236, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
-	237, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
-	238, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
-	158, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
+	182, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	191, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
+	192, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
+	235, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
+	236, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
+	237, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
+	238, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
+	239, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
+	240, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
+	160, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
 	49,  // 49: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
-	210, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
-	211, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
-	212, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
-	213, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
-	214, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
-	143, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
-	144, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
-	146, // 57: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
-	147, // 58: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
-	167, // 59: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
-	220, // 60: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
-	221, // 61: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
-	222, // 62: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
+	212, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
+	213, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
+	214, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
+	215, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
+	216, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
+	145, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
+	146, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
+	148, // 57: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
+	149, // 58: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
+	169, // 59: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
+	222, // 60: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
+	223, // 61: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
+	224, // 62: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
 	44,  // 63: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
 	45,  // 64: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
 	47,  // 65: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
@@ -24216,288 +24351,290 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	46,  // 67: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
 	48,  // 68: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
 	128, // 69: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
-	133, // 70: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
-	135, // 71: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
-	137, // 72: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
-	138, // 73: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
-	139, // 74: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
-	141, // 75: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
-	140, // 76: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
+	135, // 70: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
+	137, // 71: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
+	139, // 72: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
+	140, // 73: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
+	141, // 74: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
+	143, // 75: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
+	142, // 76: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
 	129, // 77: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
 	131, // 78: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
-	130, // 79: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
-	54,  // 80: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
-	136, // 81: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
-	123, // 82: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	125, // 83: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
-	126, // 84: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
-	104, // 85: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
-	113, // 86: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
-	239, // 87: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
-	246, // 88: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
-	240, // 89: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
-	181, // 90: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	182, // 91: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	185, // 92: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	188, // 93: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	101, // 94: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
-	63,  // 95: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
-	100, // 96: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
-	31,  // 97: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
-	32,  // 98: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
-	33,  // 99: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
-	34,  // 100: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
-	35,  // 101: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
-	36,  // 102: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
-	37,  // 103: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
-	38,  // 104: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
-	96,  // 105: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	97,  // 106: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
-	99,  // 107: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
-	98,  // 108: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
-	65,  // 109: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
-	66,  // 110: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
-	94,  // 111: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
-	67,  // 112: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	68,  // 113: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
-	70,  // 114: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
-	69,  // 115: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
-	71,  // 116: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
-	105, // 117: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
-	106, // 118: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
-	109, // 119: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
-	110, // 120: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
-	110, // 121: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
-	111, // 122: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
-	228, // 123: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
-	230, // 124: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
-	231, // 125: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
-	232, // 126: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
-	72,  // 127: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
-	121, // 128: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
-	26,  // 129: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
-	27,  // 130: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
-	30,  // 131: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
-	14,  // 132: cadastre.fsm.v1.Command.billing_book:type_name -> cadastre.fsm.v1.BillingBook
-	19,  // 133: cadastre.fsm.v1.Command.billing_settings:type_name -> cadastre.fsm.v1.BillingSettings
-	20,  // 134: cadastre.fsm.v1.Command.billing_close:type_name -> cadastre.fsm.v1.BillingClose
-	24,  // 135: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
-	21,  // 136: cadastre.fsm.v1.Command.billing_import:type_name -> cadastre.fsm.v1.BillingImport
-	23,  // 137: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
-	95,  // 138: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
-	183, // 139: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
-	184, // 140: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
-	74,  // 141: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
-	89,  // 142: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
-	90,  // 143: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
-	91,  // 144: cadastre.fsm.v1.Command.abuse_report_add:type_name -> cadastre.fsm.v1.AbuseReportAdd
-	92,  // 145: cadastre.fsm.v1.Command.abuse_report_decide:type_name -> cadastre.fsm.v1.AbuseReportDecide
-	93,  // 146: cadastre.fsm.v1.Command.abuse_report_erase:type_name -> cadastre.fsm.v1.AbuseReportErase
-	148, // 147: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
-	149, // 148: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
-	150, // 149: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
-	75,  // 150: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
-	77,  // 151: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
-	78,  // 152: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
-	79,  // 153: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
-	80,  // 154: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
-	81,  // 155: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
-	82,  // 156: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
-	83,  // 157: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
-	85,  // 158: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
-	86,  // 159: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
-	87,  // 160: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
-	88,  // 161: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
-	10,  // 162: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
-	203, // 163: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
-	12,  // 164: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
-	15,  // 165: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
-	16,  // 166: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
-	15,  // 167: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
-	18,  // 168: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
-	16,  // 169: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
-	22,  // 170: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
-	25,  // 171: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
-	16,  // 172: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
-	28,  // 173: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
-	29,  // 174: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
-	40,  // 175: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
-	40,  // 176: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
-	51,  // 177: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
-	53,  // 178: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
-	52,  // 179: cadastre.fsm.v1.ActivityBatch.uptimes:type_name -> cadastre.fsm.v1.Uptime
-	105, // 180: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	59,  // 181: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	57,  // 182: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	17,  // 183: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
-	59,  // 184: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	57,  // 185: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	102, // 186: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	64,  // 187: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
-	186, // 188: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
-	169, // 189: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	73,  // 190: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
-	1,   // 191: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
-	76,  // 192: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
-	154, // 193: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	155, // 194: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
-	145, // 195: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	84,  // 196: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	84,  // 197: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	2,   // 198: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
-	153, // 199: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
-	142, // 200: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
-	117, // 201: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
-	116, // 202: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
-	115, // 203: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
-	192, // 204: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
-	224, // 205: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
-	127, // 206: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
-	122, // 207: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
-	118, // 208: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
-	114, // 209: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
-	103, // 210: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
-	151, // 211: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
-	152, // 212: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
-	108, // 213: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
-	107, // 214: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
-	248, // 215: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
-	3,   // 216: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
-	249, // 217: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
-	119, // 218: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	119, // 219: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	124, // 220: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
-	132, // 221: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	132, // 222: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
-	132, // 223: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	134, // 224: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
-	142, // 225: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
-	169, // 226: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	170, // 227: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
-	171, // 228: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	154, // 229: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	155, // 230: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	155, // 231: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	157, // 232: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	156, // 233: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	193, // 234: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	207, // 235: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	145, // 236: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	73,  // 237: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	161, // 238: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	155, // 239: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	155, // 240: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	157, // 241: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	156, // 242: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	193, // 243: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	207, // 244: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	207, // 245: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	207, // 246: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	145, // 247: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	73,  // 248: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	162, // 249: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
-	191, // 250: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	207, // 251: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	191, // 252: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	207, // 253: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	207, // 254: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	207, // 255: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	170, // 256: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
-	168, // 257: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
-	157, // 258: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	169, // 259: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	170, // 260: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
-	176, // 261: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
-	191, // 262: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	207, // 263: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	171, // 264: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	223, // 265: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	225, // 266: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
-	227, // 267: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
-	168, // 268: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	168, // 269: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	157, // 270: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	169, // 271: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	170, // 272: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
-	169, // 273: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	170, // 274: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
-	191, // 275: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	207, // 276: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	207, // 277: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	207, // 278: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	171, // 279: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	176, // 280: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
-	176, // 281: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	179, // 282: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	179, // 283: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
-	179, // 284: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
-	179, // 285: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
-	179, // 286: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
-	186, // 287: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
-	187, // 288: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
-	179, // 289: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
-	169, // 290: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
-	179, // 291: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
-	179, // 292: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	179, // 293: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	194, // 294: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	176, // 295: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	194, // 296: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	206, // 297: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
-	208, // 298: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
-	154, // 299: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	155, // 300: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	155, // 301: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	209, // 302: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
-	209, // 303: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	209, // 304: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	208, // 305: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
-	208, // 306: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
-	161, // 307: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	155, // 308: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	155, // 309: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	179, // 310: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	194, // 311: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	215, // 312: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
-	170, // 313: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
-	217, // 314: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
-	218, // 315: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
-	217, // 316: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
-	219, // 317: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
-	216, // 318: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	216, // 319: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	223, // 320: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	4,   // 321: cadastre.fsm.v1.TmchLoad.step:type_name -> cadastre.fsm.v1.TmchLoad.Step
-	229, // 322: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
-	105, // 323: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	5,   // 324: cadastre.fsm.v1.LordnStep.step:type_name -> cadastre.fsm.v1.LordnStep.Step
-	250, // 325: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
-	105, // 326: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	172, // 327: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	226, // 328: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
-	223, // 329: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	173, // 330: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
-	223, // 331: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	241, // 332: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
-	203, // 333: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
-	172, // 334: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	164, // 335: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
-	159, // 336: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
-	56,  // 337: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
-	244, // 338: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
-	245, // 339: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
-	242, // 340: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
-	243, // 341: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
-	247, // 342: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
-	169, // 343: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	107, // 344: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
-	107, // 345: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
-	112, // 346: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
-	347, // [347:347] is the sub-list for method output_type
-	347, // [347:347] is the sub-list for method input_type
-	347, // [347:347] is the sub-list for extension type_name
-	347, // [347:347] is the sub-list for extension extendee
-	0,   // [0:347] is the sub-list for field type_name
+	133, // 79: cadastre.fsm.v1.Command.periods_resume:type_name -> cadastre.fsm.v1.PeriodsResume
+	130, // 80: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
+	54,  // 81: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
+	138, // 82: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
+	123, // 83: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	125, // 84: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
+	126, // 85: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
+	104, // 86: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
+	113, // 87: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
+	241, // 88: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
+	248, // 89: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
+	242, // 90: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
+	183, // 91: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	184, // 92: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	187, // 93: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	190, // 94: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	101, // 95: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
+	63,  // 96: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
+	100, // 97: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
+	31,  // 98: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
+	32,  // 99: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
+	33,  // 100: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
+	34,  // 101: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
+	35,  // 102: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
+	36,  // 103: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
+	37,  // 104: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
+	38,  // 105: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
+	96,  // 106: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	97,  // 107: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
+	99,  // 108: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
+	98,  // 109: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
+	65,  // 110: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
+	66,  // 111: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
+	94,  // 112: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
+	67,  // 113: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	68,  // 114: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
+	70,  // 115: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
+	69,  // 116: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
+	71,  // 117: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
+	105, // 118: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
+	106, // 119: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
+	109, // 120: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
+	110, // 121: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
+	110, // 122: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
+	111, // 123: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
+	230, // 124: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
+	232, // 125: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
+	233, // 126: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
+	234, // 127: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
+	72,  // 128: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
+	121, // 129: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
+	26,  // 130: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
+	27,  // 131: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
+	30,  // 132: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
+	14,  // 133: cadastre.fsm.v1.Command.billing_book:type_name -> cadastre.fsm.v1.BillingBook
+	19,  // 134: cadastre.fsm.v1.Command.billing_settings:type_name -> cadastre.fsm.v1.BillingSettings
+	20,  // 135: cadastre.fsm.v1.Command.billing_close:type_name -> cadastre.fsm.v1.BillingClose
+	24,  // 136: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
+	21,  // 137: cadastre.fsm.v1.Command.billing_import:type_name -> cadastre.fsm.v1.BillingImport
+	23,  // 138: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
+	95,  // 139: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
+	185, // 140: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	186, // 141: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
+	74,  // 142: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
+	89,  // 143: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
+	90,  // 144: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
+	91,  // 145: cadastre.fsm.v1.Command.abuse_report_add:type_name -> cadastre.fsm.v1.AbuseReportAdd
+	92,  // 146: cadastre.fsm.v1.Command.abuse_report_decide:type_name -> cadastre.fsm.v1.AbuseReportDecide
+	93,  // 147: cadastre.fsm.v1.Command.abuse_report_erase:type_name -> cadastre.fsm.v1.AbuseReportErase
+	150, // 148: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
+	151, // 149: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
+	152, // 150: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
+	75,  // 151: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
+	77,  // 152: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
+	78,  // 153: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
+	79,  // 154: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
+	80,  // 155: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
+	81,  // 156: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
+	82,  // 157: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
+	83,  // 158: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
+	85,  // 159: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
+	86,  // 160: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
+	87,  // 161: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
+	88,  // 162: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
+	10,  // 163: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
+	205, // 164: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
+	12,  // 165: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
+	15,  // 166: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
+	16,  // 167: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
+	15,  // 168: cadastre.fsm.v1.BillingSettings.seller:type_name -> cadastre.fsm.v1.BillingParty
+	18,  // 169: cadastre.fsm.v1.BillingSettings.bank_accounts:type_name -> cadastre.fsm.v1.BillingBankAccount
+	16,  // 170: cadastre.fsm.v1.BillingSettings.tax:type_name -> cadastre.fsm.v1.BillingTax
+	22,  // 171: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
+	25,  // 172: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
+	16,  // 173: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
+	28,  // 174: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
+	29,  // 175: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
+	40,  // 176: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
+	40,  // 177: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
+	51,  // 178: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
+	53,  // 179: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
+	52,  // 180: cadastre.fsm.v1.ActivityBatch.uptimes:type_name -> cadastre.fsm.v1.Uptime
+	105, // 181: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	59,  // 182: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	57,  // 183: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	17,  // 184: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
+	59,  // 185: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	57,  // 186: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	102, // 187: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	64,  // 188: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
+	188, // 189: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
+	171, // 190: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	73,  // 191: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
+	1,   // 192: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
+	76,  // 193: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
+	156, // 194: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	157, // 195: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
+	147, // 196: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	84,  // 197: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	84,  // 198: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	2,   // 199: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
+	155, // 200: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
+	144, // 201: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
+	117, // 202: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
+	116, // 203: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
+	115, // 204: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
+	194, // 205: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
+	226, // 206: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
+	127, // 207: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
+	122, // 208: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
+	118, // 209: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
+	114, // 210: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
+	103, // 211: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
+	153, // 212: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
+	154, // 213: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
+	108, // 214: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
+	107, // 215: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
+	250, // 216: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
+	3,   // 217: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
+	251, // 218: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
+	119, // 219: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	119, // 220: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	124, // 221: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
+	134, // 222: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	134, // 223: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
+	134, // 224: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	132, // 225: cadastre.fsm.v1.NumbersRaise.periods:type_name -> cadastre.fsm.v1.PeriodsHold
+	136, // 226: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
+	144, // 227: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
+	171, // 228: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	172, // 229: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
+	173, // 230: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	156, // 231: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	157, // 232: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	157, // 233: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	159, // 234: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	158, // 235: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	195, // 236: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	209, // 237: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	147, // 238: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	73,  // 239: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	163, // 240: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	157, // 241: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	157, // 242: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	159, // 243: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	158, // 244: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	195, // 245: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	209, // 246: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	209, // 247: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	209, // 248: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	147, // 249: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	73,  // 250: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	164, // 251: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
+	193, // 252: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	209, // 253: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	193, // 254: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	209, // 255: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	209, // 256: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	209, // 257: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	172, // 258: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
+	170, // 259: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
+	159, // 260: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	171, // 261: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	172, // 262: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
+	178, // 263: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
+	193, // 264: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	209, // 265: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	173, // 266: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	225, // 267: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	227, // 268: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
+	229, // 269: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
+	170, // 270: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	170, // 271: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	159, // 272: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	171, // 273: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	172, // 274: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
+	171, // 275: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	172, // 276: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
+	193, // 277: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	209, // 278: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	209, // 279: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	209, // 280: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	173, // 281: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	178, // 282: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
+	178, // 283: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	181, // 284: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	181, // 285: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
+	181, // 286: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
+	181, // 287: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
+	181, // 288: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
+	188, // 289: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
+	189, // 290: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
+	181, // 291: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
+	171, // 292: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
+	181, // 293: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
+	181, // 294: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	181, // 295: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	196, // 296: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	178, // 297: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	196, // 298: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	208, // 299: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
+	210, // 300: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
+	156, // 301: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	157, // 302: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	157, // 303: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	211, // 304: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
+	211, // 305: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	211, // 306: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	210, // 307: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
+	210, // 308: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
+	163, // 309: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	157, // 310: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	157, // 311: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	181, // 312: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	196, // 313: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	217, // 314: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
+	172, // 315: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
+	219, // 316: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
+	220, // 317: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
+	219, // 318: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
+	221, // 319: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
+	218, // 320: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	218, // 321: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	225, // 322: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	4,   // 323: cadastre.fsm.v1.TmchLoad.step:type_name -> cadastre.fsm.v1.TmchLoad.Step
+	231, // 324: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
+	105, // 325: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	5,   // 326: cadastre.fsm.v1.LordnStep.step:type_name -> cadastre.fsm.v1.LordnStep.Step
+	252, // 327: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
+	105, // 328: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	174, // 329: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	228, // 330: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
+	225, // 331: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	175, // 332: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
+	225, // 333: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	243, // 334: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
+	205, // 335: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
+	174, // 336: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	166, // 337: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
+	161, // 338: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
+	56,  // 339: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
+	246, // 340: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
+	247, // 341: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
+	244, // 342: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
+	245, // 343: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
+	249, // 344: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
+	171, // 345: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	107, // 346: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
+	107, // 347: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
+	112, // 348: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
+	349, // [349:349] is the sub-list for method output_type
+	349, // [349:349] is the sub-list for method input_type
+	349, // [349:349] is the sub-list for extension type_name
+	349, // [349:349] is the sub-list for extension extendee
+	0,   // [0:349] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -24579,6 +24716,7 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_ZoneSerialRaise)(nil),
 		(*Command_ZoneKeyImport)(nil),
 		(*Command_NumbersRaise)(nil),
+		(*Command_PeriodsResume)(nil),
 		(*Command_ZoneKeysAdopt)(nil),
 		(*Command_ReportSent)(nil),
 		(*Command_ZoneDsMissing)(nil),
@@ -24668,23 +24806,23 @@ func file_fsm_fsmpb_command_proto_init() {
 	file_fsm_fsmpb_command_proto_msgTypes[56].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[71].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[103].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[154].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[155].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[167].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[179].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[185].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[199].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[205].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[209].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[210].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[231].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[156].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[157].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[169].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[181].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[187].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[201].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[207].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[211].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[212].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[233].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   245,
+			NumMessages:   247,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -24,10 +24,10 @@ func (b *books) locks(e *event, t *touch) {
 // freezes sees that registrars change nothing under a frozen TLD, and that nothing falls due there.
 func (b *books) freezes(e *event, t *touch) {
 	d := t.domain()
-	if !e.was.isFrozen(d.TLD) {
+	if !e.was.isTimeStopped(d.TLD) {
 		return
 	}
-	if e.by != "" {
+	if e.by != "" && e.was.isFrozen(d.TLD) { // the hold after a restore stops only time
 		isRestore := t.old != nil && t.next != nil && t.old.Phase != t.next.Phase
 		b.require(e, t.effects == 0 && !isRestore, freezes, "%s is frozen and was changed: %v", d.Name, t.effects)
 	}

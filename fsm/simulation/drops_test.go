@@ -101,7 +101,7 @@ func dropFeesIn(rows []store.LedgerRow) (minor int64) {
 // drops holds purges and registrations against what was announced.
 func (b *books) drops(e *event) {
 	for name, r := range b.dropped.released {
-		if !e.was.isFrozen(name.Parent()) {
+		if !e.was.isTimeStopped(name.Parent()) {
 			r.age += e.is.now.Sub(e.was.now)
 		}
 		if tld := e.was.tldOf(name); tld == nil || len(tld.Policy.DropFees) == 0 && r.age >= 0 {

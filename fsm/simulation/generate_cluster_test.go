@@ -33,7 +33,8 @@ func clusterGenerators() []generator {
 		{"node_role", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeRole{NodeId: g.nodeID(), Role: g.nodeRole()} }},
 		{"leader_transfer", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeDeed{Id: g.nodeID()} }},
 		{"node_certificate", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeDeed{Id: g.nodeID()} }},
-		{"numbers_raise", "nodes", 1, byOffline(), func(g *dice) proto.Message { return &fsmpb.NumbersRaise{Floor: uint64(g.number + g.IntN(50))} }},
+		{"numbers_raise", "nodes", 1, byOffline(), (*dice).restoreBackup},
+		{"periods_resume", "nodes", 2, byStaff(registry.KeeperRole), (*dice).periodsResume},
 		{"trust_put", "nodes", 1, keeper, (*dice).trustPut},
 		{"report_sent", "records", 1, keeper, func(g *dice) proto.Message {
 			return &fsmpb.ReportSent{Tld: g.tld(), MonthMs: g.month(), Kind: uint32(registry.ReportActivity), Sha256: g.sum(2)}

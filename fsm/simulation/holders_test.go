@@ -134,7 +134,7 @@ func (b *books) askedFor(e *event, old, d *registry.Domain) {
 			stored = c.AuthInfo
 		}
 	}
-	b.require(e, isProven(stored, proof, e.is.now) && d.Transfer.Requester == e.by, codes, "%s asks for %s without its code", d.Transfer.Requester, d.Name)
+	b.require(e, isProven(stored, proof, e.is.timeOfCodes()) && d.Transfer.Requester == e.by, codes, "%s asks for %s without its code", d.Transfer.Requester, d.Name)
 	isForbidden := old.Statuses.Has(registry.StatusClientTransferProhibited, registry.StatusServerTransferProhibited, registry.StatusPendingDelete, registry.StatusPendingCreate)
 	b.require(e, !isForbidden, holders, "%s asks for %s, which is %v", e.by, d.Name, old.Statuses)
 	b.require(e, e.is.mayHold(e.by, d.TLD), rights, "%s asks for %s and may not register there", e.by, d.Name)
@@ -205,7 +205,7 @@ func (b *books) owners(e *event) {
 		case next.Sponsor != old.Sponsor:
 			b.contactHandedOver(e, old, next)
 		case !old.Transfer.IsPending() && next.Transfer.IsPending():
-			isProven := isProven(old.AuthInfo, e.executed.GetContactTransferRequest().GetAuthProof(), e.is.now)
+			isProven := isProven(old.AuthInfo, e.executed.GetContactTransferRequest().GetAuthProof(), e.is.timeOfCodes())
 			b.require(e, isProven && next.Transfer.Requester == e.by, codes, "%s asks for the contact %s without its code", e.by, old.ID)
 		case next.Email != old.Email || next.Postal[0].Name != old.Postal[0].Name || isNewCode(old.AuthInfo, next.AuthInfo):
 			b.require(e, e.does == "contact_update" && e.by == old.Sponsor, holders, "%q changed the contact %s of %s", e.by, old.ID, old.Sponsor)

@@ -42,7 +42,7 @@ func (b *books) runPeriods(e *event) {
 		r := b.names[d.ROID]
 		for kind := range periodKinds {
 			p := &r.periods[kind]
-			if !p.runs || e.was.isFrozen(d.TLD) {
+			if !p.runs || e.was.isTimeStopped(d.TLD) {
 				continue
 			}
 			isPaused := e.was.isCaseLocked(d.Name) || kind >= toRestore && e.was.isLocked(d)

@@ -62,6 +62,8 @@ type state struct {
 	people       []*registry.Person
 	rules        registry.ApprovalRules
 	frozen       []registry.DomainName
+	holdsPeriods bool
+	hold         store.PeriodHold
 }
 
 func orNil[T any](object *T, found bool) *T {
@@ -108,6 +110,7 @@ func readCase(tx *store.ReadTx, id string) *openCase {
 
 // readSettings follows the store in what has no versions, as far as the command is about it.
 func (s *state) readSettings(tx *store.ReadTx, verb string) {
+	s.hold, s.holdsPeriods = tx.PeriodHold() // a tick can end that
 	switch subject, _, _ := strings.Cut(verb, "_"); subject {
 	case "person", "operator", "approval":
 		s.people, s.rules = tx.People(), tx.ApprovalRules()

@@ -87,7 +87,8 @@ func (w *world) checkFeed(tx *store.ReadTx) {
 	}
 	id := registrarIDs()[0]
 	for _, e := range follow(tx, &registry.Person{Registrar: id, Roles: registry.RegistrarRoles()}, 100) {
-		if !ids[e.ID] || e.Data.Registrar != string(id) && (len(e.Data.Statuses) > 0 || e.Data.To == "" && !e.Data.Purged) {
+		isForAll := e.Type == "periods.held" || e.Type == "periods.resumed"
+		if !ids[e.ID] || !isForAll && e.Data.Registrar != string(id) && (len(e.Data.Statuses) > 0 || e.Data.To == "" && !e.Data.Purged) {
 			w.books.fail(feed, "", "%s sees %+v", id, e)
 		}
 	}

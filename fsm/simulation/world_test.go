@@ -132,6 +132,9 @@ func (w *world) pass(target time.Time) {
 			} else if len(due) > 0 || !isSettled && tx.DueNow() { // what the last command left to ticks
 				next = w.now
 			}
+			if hold, isHeld := tx.PeriodHold(); isHeld && isManual && hold.Until.After(w.now) && hold.Until.Before(next) {
+				next = hold.Until
+			}
 			if at, _, found := tx.NextRelock(next); found && at.After(w.now) {
 				next = at
 			}

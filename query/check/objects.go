@@ -41,6 +41,7 @@ func (c *checker) objects() {
 	o.failingDelegations()
 	o.reservedMoney()
 	o.webhooks()
+	o.periodHold()
 	o.trademarks()
 	o.apiTokens()
 	o.mail()

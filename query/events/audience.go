@@ -42,6 +42,9 @@ func (a *Audience) shape(tx *store.ReadTx, f *fact) bool {
 	if a.isStaff {
 		return a.showsStaff(tx, f)
 	}
+	if kindOf(f.Type) == "periods" {
+		return a.registrar != ""
+	}
 	if a.registrar == "" || !slices.Contains(f.parties, a.registrar) {
 		return false
 	}
@@ -67,7 +70,7 @@ func (a *Audience) showsStaff(tx *store.ReadTx, f *fact) bool {
 		return false
 	case a.isOutside:
 		return kind != "case" || !f.isSecret
-	case len(a.tlds) == 0:
+	case len(a.tlds) == 0, kind == "periods":
 		return true
 	case kind == "case":
 		file, found := tx.CaseFile(f.Data.ID)

@@ -221,6 +221,10 @@ func (f *fact) ofCluster(tx *store.ReadTx, c *store.Change) *fact {
 		f.Type, f.Data.ID = "approval.decided", strconv.FormatUint(c.Proposal, 10)
 	case c.Proposal != 0:
 		f.Type, f.Data.ID, f.Data.Command = "approval.requested", strconv.FormatUint(c.Proposal, 10), verb
+	case c.Key == fsm.PeriodsResumed && (verb == "periods_resume" || verb == "tick"):
+		f.Type = "periods.resumed"
+	case verb == "numbers_raise" && c.Key != "" || verb == "periods_resume":
+		f.Type, f.Data.ExpiresAt = "periods.held", c.Key
 	case verb == "contact_erase": // of a contact that was deleted before
 		f.Type, f.Data.ID = "contact.erased", c.Key
 		tx.VersionsBack(registry.ROID(c.Key), c.Index, c.InEntry, func(v *store.Version) bool { // the command may name its ROID

@@ -60,7 +60,7 @@ func (w *world) expect(who string, got []events.Event, want ...string) {
 	w.t.Helper()
 	var lines []string
 	for _, e := range got {
-		lines = append(lines, e.Type+" "+e.Data.Name+e.Data.ID)
+		lines = append(lines, strings.TrimSpace(e.Type+" "+e.Data.Name+e.Data.ID))
 	}
 	if diff := cmp.Diff(want, lines); diff != "" {
 		w.t.Errorf("events of %s (-want +got):\n%s", who, diff)
@@ -300,6 +300,9 @@ func casesOfStaff() []typeCase {
 			`staff maintenance_create {"roid": "M1", "item": {"systems": [{"name": "EPP", "impact": "full"}], "environment": "production", "start_ms": 4102444800000, "end_ms": 4102448400000}}`,
 			`staff maintenance_cancel {"id": "M1-REG"}`,
 		}, "maintenance.created M1-REG, maintenance.updated M1-REG"},
+		{"a restore", []string{
+			`offline numbers_raise {"periods": {"from_ms": 1000, "hours": 1}}`, `staff periods_resume {"in_hours": 2}`, `staff periods_resume {}`,
+		}, "periods.held, periods.held, periods.resumed"},
 		{"a case", []string{
 			create("reg-a", "a.example"), `staff case_open {"id": "one", "type": "court", "names": ["a.example"]}`, `staff case_act {"id": "one", "lock": true}`, `staff case_close {"id": "one"}`,
 		}, "case.opened one, case.updated one, case.closed one"},

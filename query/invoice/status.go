@@ -14,7 +14,7 @@ type BillingStatus struct {
 	NextMonth  string              `json:"next_month" doc:"The month to close next. Before the first closing, the last one that is over."`
 	Closing    string              `json:"closing" doc:"The month that is being closed, if any."`
 	WaitsFor   string              `json:"waits_for" doc:"The registrar whose billing details the closing waits for."`
-	Held       bool                `json:"held" doc:"The registry was restored, and issues nothing until invoices are resumed."`
+	Held       bool                `json:"held" doc:"The registry was restored, and issues and closes nothing until billing is resumed."`
 	LastNumber uint64              `json:"last_number" doc:"The place in the sequence of the last invoice or credit note."`
 	Months     []ClosedMonth       `json:"months"`
 	Incomplete []IncompleteDetails `json:"incomplete" doc:"Registrars whose invoices would lack something."`
@@ -61,6 +61,9 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	switch {
 	case books.SettingsRevision == 0:
 		s.Summary = "No month can be closed until the registry's details are set."
+	case s.Held && !books.IssuesInvoices:
+		s.Summary = fmt.Sprintf("The registry was restored, and closes no month until billing is resumed. "+
+			"If %s or a later month was exported before, closing it again may give other figures: replace that export.", s.NextMonth)
 	case s.Held:
 		s.Summary = fmt.Sprintf("The registry was restored. It knows documents up to number %d, and issues none until invoices are resumed.", books.LastInvoice)
 	case s.WaitsFor != "":

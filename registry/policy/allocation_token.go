@@ -13,8 +13,9 @@ const MaxDiscountPercent = 100
 // CheckToken says whether the token, nil if there is none of the hash presented, lets the
 // registrar have the name below the TLD now. Who guesses learns nothing: all refusals are
 // of one code (RFC 8495 sections 3.2.1 and 3.2.4). A token that does not fit is refused also where the name needs none,
-// so that nobody pays a price that the token was to lower.
-func CheckToken(t *registry.AllocationToken, registrar registry.RegistrarID, tld, name registry.DomainName, now time.Time) error {
+// so that nobody pays a price that the token was to lower. Its end is compared with asOf, which is
+// earlier than now while a restore holds the periods.
+func CheckToken(t *registry.AllocationToken, registrar registry.RegistrarID, tld, name registry.DomainName, now, asOf time.Time) error {
 	reason := ""
 	switch {
 	case t == nil, t.Registrar != "" && t.Registrar != registrar, t.Name != "" && t.Name != name, t.Name == "" && t.TLD != tld:
@@ -25,7 +26,7 @@ func CheckToken(t *registry.AllocationToken, registrar registry.RegistrarID, tld
 		reason = "the allocation token was used already"
 	case !t.ValidFrom.IsZero() && now.Before(t.ValidFrom):
 		reason = "the allocation token is not valid yet"
-	case !t.ValidUntil.IsZero() && !now.Before(t.ValidUntil):
+	case !t.ValidUntil.IsZero() && !asOf.Before(t.ValidUntil):
 		reason = "the allocation token has expired"
 	default:
 		return nil

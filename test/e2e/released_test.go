@@ -24,6 +24,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/clustercmd"
+	"cadastre/cmd/cadastre/nodecmd"
 	"cadastre/cmd/cadastre/objectcmd"
 	"cadastre/cmd/cadastre/registrarcmd"
 	"cadastre/cmd/cadastre/rootcmd"
@@ -35,6 +36,7 @@ import (
 	"cadastre/query/check"
 	"cadastre/query/contactcopy"
 	"cadastre/query/events"
+	"cadastre/query/holds"
 	"cadastre/query/invoice"
 	"cadastre/query/ledger"
 	"cadastre/query/search"
@@ -139,6 +141,8 @@ func printedTypes() map[string]reflect.Type {
 		"billing revenue ":             reflect.TypeFor[ledger.RevenueReport](),
 		"billing settings ":            reflect.TypeFor[invoice.BillingSettings](),
 		"billing status ":              reflect.TypeFor[invoice.BillingStatus](),
+		"periods status ":              reflect.TypeFor[holds.HeldPeriods](),
+		"periods resume ":              reflect.TypeFor[nodecmd.HoldEndDocument](),
 		"case open left_out[].":        reflect.TypeFor[jsondoc.LeftOut](),
 		"check problems[].":            reflect.TypeFor[check.Problem](),
 		"contact erasures erasures[].": reflect.TypeFor[jsondoc.Erasure](),
@@ -185,6 +189,7 @@ func printingFiles() map[string]string {
 		"escrowcmd/import_run.go":               "import zone",
 		"escrowcmd/report.go":                   "report send",
 		"nodecmd/find_peers.go":                 "cluster recover",
+		"nodecmd/periods.go":                    "periods resume",
 		"nodecmd/node_rebuild.go":               "node rebuild",
 		"nodecmd/offline.go":                    "cluster recover",
 		"nodecmd/restore.go":                    "restore",

@@ -166,7 +166,7 @@ func firstLoss(path string, kept, got any) string {
 		}
 	case []any:
 		items, isList := got.([]any)
-		if want, items = withoutNodeUpdates(want), withoutNodeUpdates(items); isList && len(items) == len(want) {
+		if want, items = withoutPeriodHold(withoutNodeUpdates(want)), withoutPeriodHold(withoutNodeUpdates(items)); isList && len(items) == len(want) {
 			for i := range want {
 				if lost := firstLoss(fmt.Sprintf("%s[%d]", path, i), want[i], items[i]); lost != "" {
 					return lost
@@ -179,6 +179,21 @@ func firstLoss(path string, kept, got any) string {
 		return ""
 	}
 	return fmt.Sprintf("at %q the release answered %v, and this program %v", path, kept, got)
+}
+
+// withoutPeriodHold leaves out what a restore by this program adds to one by a release below level 7:
+// the event of the hold, and its end as the subject in the audit log.
+func withoutPeriodHold(items []any) (rest []any) {
+	for _, item := range items {
+		members, _ := item.(map[string]any)
+		if members["verb"] == "numbers_raise" {
+			delete(members, "name")
+		}
+		if members["type"] != "periods.held" {
+			rest = append(rest, item)
+		}
+	}
+	return rest
 }
 
 // withoutNodeUpdates leaves out the entry of the audit log that a node on new ports writes at some time

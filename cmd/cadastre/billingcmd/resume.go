@@ -20,10 +20,13 @@ func newResumeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "resume --last NUMBER",
-		Short: "Issue invoices again after a restore",
+		Short: "Issue invoices and close months again after a restore",
 		Long: `A restored registry does not know which invoices were issued after its backup, so it issues none until you tell it.
 Name the last invoice or credit note that was ever issued, and give a directory with the UBL files of those that
-were lost. They keep their numbers, and closing their month again bills only what differs.`,
+were lost. They keep their numbers, and closing their month again bills only what differs.
+
+With no_invoices, months wait too, because one that was exported may now close with other figures. Give --last none
+if the registry never issued an invoice.`,
 		Example: "  cadastre billing resume --last INV-000212 --from invoices\n  cadastre billing resume --last none",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

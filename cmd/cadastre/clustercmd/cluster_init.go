@@ -39,7 +39,7 @@ time for a test environment in which you move the time yourself.`,
 				return err
 			}
 			return a.PrintResult(map[string]string{"cluster_id": clusterID, "node": cfg.NodeID},
-				fmt.Sprintf("Made cluster %s with node %s. Start it: cadastre server --config %s", clusterID, cfg.NodeID, config))
+				fmt.Sprintf("Made cluster %s with node %s. Start it: %s", clusterID, cfg.NodeID, nodecmd.StartCommand(config, cfg)))
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")

@@ -45,7 +45,7 @@ with the same join token and it continues.
 			}
 			return a.PrintResult(map[string]any{
 				"cluster_id": joined.ClusterID, "node": cfg.NodeID, "role": joined.Role.String(), "applied_index": joined.SeedIndex,
-			}, fmt.Sprintf("Node %s joined cluster %s as %s. Start it: cadastre server --config %s", cfg.NodeID, joined.ClusterID, joined.Role, config))
+			}, fmt.Sprintf("Node %s joined cluster %s as %s. Start it: %s", cfg.NodeID, joined.ClusterID, joined.Role, nodecmd.StartCommand(config, cfg)))
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")

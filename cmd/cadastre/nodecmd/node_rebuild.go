@@ -86,8 +86,8 @@ func rebuildNode(ctx context.Context, a *cli.App, cfg *node.Config, o *RebuildOp
 	if o.keep {
 		kept = fmt.Sprintf(" What was damaged is in %s.", r.Journal.Aside)
 	}
-	return a.PrintResult(document, fmt.Sprintf("Node %s has a new, verified state and is a %s again; a voter gets its vote once it is well.%s Start it: cadastre server --config %s",
-		cfg.NodeID, r.Journal.Role, kept, o.config))
+	return a.PrintResult(document, fmt.Sprintf("Node %s has a new, verified state and is a %s again; a voter gets its vote once it is well.%s Start it: %s",
+		cfg.NodeID, r.Journal.Role, kept, StartCommand(o.config, cfg)))
 }
 
 // PrepareRebuild connects, locks the folder, and finds what an earlier attempt left or

@@ -9,6 +9,7 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/node"
+	"cadastre/query/holds"
 )
 
 // NewNodeCommand returns the command "node".
@@ -141,8 +142,8 @@ log after the applied index become committed, whether the cluster had committed 
 	document := heldDocument(cfg, held)
 	document["recovered"] = true
 	addSole(document, report)
-	return a.PrintResult(document, heldText(cfg, held)+fmt.Sprintf("\nNode %s is the only member now; %d entries of its log beyond its state became committed.\n%sStart it: cadastre server --config %s",
-		cfg.NodeID, report.Committed, soleText(cfg, report), configPath))
+	return a.PrintResult(document, heldText(cfg, held)+fmt.Sprintf("\nNode %s is the only member now; %d entries of its log beyond its state became committed.\n%sStart it: %s",
+		cfg.NodeID, report.Committed, soleText(cfg, report), StartCommand(configPath, cfg)))
 }
 
 // soleText is what the operator has to know and do before the node is started.
@@ -154,7 +155,7 @@ func soleText(cfg *node.Config, r *node.RecoveryReport) string {
 	if r.RepeatedErasures > 0 {
 		text += fmt.Sprintf("Erasures of personal data that were repeated: %d, from %s.\n", r.RepeatedErasures, strings.Join(r.ErasureLists, ", "))
 	}
-	text += "No invoice is issued until a bookkeeper has confirmed the last number: cadastre billing resume\n"
+	text += holdsText(*r.Periods)
 	if r.Trusted > 0 {
 		text += fmt.Sprintf("The cluster now trusts the CAs in %s, which differ from those it trusted before.\n", cfg.TLS.CA)
 	}
@@ -190,4 +191,5 @@ func addSole(document map[string]any, r *node.RecoveryReport) {
 	document["removed"], document["trusted_authorities"], document["missing_keys"] = cli.NonNil(r.Removed), r.Trusted, cli.NonNil(r.MissingKeys)
 	document["adopted_keys"], document["key_problems"] = append([]node.AdoptedKey{}, r.AdoptedKeys...), cli.NonNil(r.KeyProblems)
 	document["signed_zones"] = cli.NonNil(r.SignedZones)
+	document["holds"], document["periods"] = holds.All(), r.Periods
 }

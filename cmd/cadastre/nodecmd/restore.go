@@ -27,6 +27,9 @@ backup was taken from. What was acknowledged after the backup is lost. Zone seri
 of ledger rows, messages and proposals go on above all that were given out since. Never start nodes
 of the old cluster on their old data again.
 
+Periods stand still while registrars repeat their lost changes. The command lists the names that this
+protects, and all else that is held back.
+
 Put your newest copy of the directory "keys" into the data directory first. If it has keys that are
 newer than the backup, the zones are signed with those before the command ends.`,
 		Example: "  cadastre restore --new-cluster --from monday.backup --config n1.toml",
@@ -48,8 +51,8 @@ newer than the backup, the zones are signed with those before the command ends.`
 			}
 			document := map[string]any{"cluster_id": info.ClusterID, "node": cfg.NodeID, "backup_index": info.AppliedIndex}
 			addSole(document, report)
-			return a.PrintResult(document, fmt.Sprintf("Restored cluster %s with node %s alone, from index %d of %s.\n%sStart it: cadastre server --config %s",
-				info.ClusterID, cfg.NodeID, info.AppliedIndex, info.TakenAt.Format("2006-01-02 15:04:05 UTC"), unknownErasuresText(from, info.ClusterID, report)+soleText(cfg, report), config))
+			return a.PrintResult(document, fmt.Sprintf("Restored cluster %s with node %s alone, from index %d of %s.\n%sStart it: %s",
+				info.ClusterID, cfg.NodeID, info.AppliedIndex, info.TakenAt.Format("2006-01-02 15:04:05 UTC"), unknownErasuresText(from, info.ClusterID, report)+soleText(cfg, report), StartCommand(config, cfg)))
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")

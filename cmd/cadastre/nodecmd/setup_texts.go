@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -137,14 +135,7 @@ func (s *setup) backupNote() string {
 
 // startCommand starts the node: with its unit, if that is installed and for this directory.
 func (s *setup) startCommand() string {
-	isInstalled := slices.ContainsFunc(UnitDirs(), func(dir string) bool {
-		_, err := os.Stat(filepath.Join(dir, "cadastre.service"))
-		return err == nil
-	})
-	if s.dir == SetupConfigDir && isInstalled {
-		return "systemctl enable --now cadastre"
-	}
-	return "cadastre server --config " + s.path(setupConfigFile)
+	return startCommandFor(UnitDirs(), s.path(setupConfigFile), "", false) // setup has given the files to the service
 }
 
 // printNextSteps prints the next steps for the new node.

@@ -135,6 +135,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		nodecmd.NewServerCommand(a),
 		nodecmd.NewBackupCommand(a),
 		nodecmd.NewRestoreCommand(a),
+		nodecmd.NewPeriodsCommand(a),
 		nodecmd.NewNodeCommand(a),
 		objectcmd.NewHistoryCommand(a),
 		objectcmd.NewSearchCommand(a),

@@ -1,0 +1,24 @@
+package admin
+
+import (
+	"context"
+	"encoding/json"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/query/holds"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// HeldPeriods reports whether a restore holds the periods, and lists the names that this protects.
+func (s *Service) HeldPeriods(ctx context.Context, req *clusterpb.HeldPeriodsRequest) (*clusterpb.HeldPeriodsResponse, error) {
+	out := &clusterpb.HeldPeriodsResponse{}
+	return out, s.ReadNewest(ctx, func(tx *store.ReadTx) (err error) {
+		id := registry.RegistrarID(req.GetRegistrar())
+		if _, found := tx.Registrar(id); id != "" && !found {
+			return &registry.Error{Code: registry.CodeObjectDoesNotExist, Field: "registrar", Value: string(id), Reason: "there is no such registrar"}
+		}
+		out.Json, err = json.Marshal(holds.ReadPeriods(tx, id))
+		return err
+	})
+}

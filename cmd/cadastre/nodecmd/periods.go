@@ -1,0 +1,120 @@
+package nodecmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/holds"
+)
+
+// namesAfterRestore is how many held names a restore prints, so that its other lines stay on the screen.
+const namesAfterRestore = 10
+
+// HoldEndDocument is the output of "periods resume --json".
+type HoldEndDocument struct {
+	Held      bool   `json:"held"`
+	Until     string `json:"until"`
+	RaftIndex uint64 `json:"raft_index"`
+}
+
+// NewPeriodsCommand returns the command "periods".
+func NewPeriodsCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	cmd := &cobra.Command{
+		Use:   "periods",
+		Short: "Show, extend or end the hold of periods after a restore",
+		Long: `After a restore or a recovery, periods stand still while registrars repeat their lost changes. Time
+transfers, renews, deletes and purges no name. Afterwards each period goes on with what it had left.`,
+		Example: "  cadastre periods status\n  cadastre periods resume --reason 'all registrars are done'",
+	}
+	flags.AddFlags(cmd)
+	cmd.AddCommand(newPeriodsStatusCommand(a, flags), newPeriodsResumeCommand(a, flags))
+	return cmd
+}
+
+func newPeriodsStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	request := &clusterpb.HeldPeriodsRequest{}
+	cmd := &cobra.Command{
+		Use:   "status",
+		Short: "Show until when periods are held, and the names that this protects",
+		Long: `Lists the names that would have been transferred, deleted, purged or suspended before the hold ends.
+A name leaves the list when its registrar has averted that.`,
+		Example: "  cadastre periods status --registrar registrar-a",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				response, err := client.HeldPeriods(ctx, request)
+				if err != nil {
+					return cli.UserError(err)
+				}
+				var periods holds.HeldPeriods
+				if err := json.Unmarshal(response.GetJson(), &periods); err != nil {
+					return fmt.Errorf("read the node's answer: %w", err)
+				}
+				return a.PrintResult(periods, periodsText(&periods))
+			})
+		},
+	}
+	cmd.Flags().StringVar(&request.Registrar, "registrar", "", "list only the names of this registrar")
+	return cmd
+}
+
+func newPeriodsResumeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	resume := &fsmpb.PeriodsResume{}
+	command := &fsmpb.Command{Body: &fsmpb.Command_PeriodsResume{PeriodsResume: resume}}
+	cmd := &cobra.Command{
+		Use:     "resume --reason TEXT",
+		Short:   "Let periods run again, now or later",
+		Long:    "Ends the hold, which cannot be undone. With --in-hours, it gives the hold an earlier or later end.",
+		Example: "  cadastre periods resume --reason 'all registrars are done'\n  cadastre periods resume --in-hours 120 --reason 'holidays'",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if command.GetReason() == "" {
+				return &cli.UsageError{Reason: "--reason is missing; the history keeps it"}
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				result, err := client.Commit(ctx, command)
+				if err != nil {
+					return err
+				}
+				text, until := "Periods run again.", cli.FormatTime(result.GetExpiresAtMs())
+				if until != "" {
+					text = "Periods stand still until " + until + "."
+				}
+				return a.PrintResult(HoldEndDocument{Held: until != "", Until: until, RaftIndex: result.GetIndex()}, text)
+			})
+		},
+	}
+	cmd.Flags().Uint32Var(&resume.InHours, "in-hours", 0, "end the hold so many hours from now instead of at once")
+	cmd.Flags().StringVar(&command.Reason, "reason", "", "reason, recorded in the history")
+	return cmd
+}
+
+func periodsText(p *holds.HeldPeriods) string {
+	if len(p.Names) == 0 {
+		return p.Summary() + "\n"
+	}
+	rows := [][]string{{"NAME", "REGISTRAR", "HELD ACTION", "DUE"}}
+	for _, n := range p.Names {
+		rows = append(rows, []string{n.Name, n.Registrar, n.Action, n.DueAt})
+	}
+	return p.Summary() + "\n" + cli.FormatTable(rows)
+}
+
+// holdsText tells the operator what a restore or a recovery has stopped.
+func holdsText(periods holds.HeldPeriods) string {
+	text := "\nHeld back, as far as this registry uses them:\n"
+	for _, h := range holds.All() {
+		text += fmt.Sprintf("  %-8s %s\n           first:  %s\n           resume: %s\n", h.Name, h.Effect, h.Advice, h.Command)
+	}
+	periods.Names = periods.Names[:min(len(periods.Names), namesAfterRestore)]
+	return text + "\n" + periodsText(&periods) +
+		"Time in which the node does not run is added. For the present end and all names: cadastre periods status\n" +
+		"All further steps are in docs/operators/restore.md, \"After a restore\".\n\n"
+}

@@ -1,0 +1,112 @@
+package console
+
+import (
+	"fmt"
+	"strconv"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/holds"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func periodRoutes() []route {
+	viewers := access{Staff: registry.ViewerRole, Registrar: []registry.PersonRole{registry.TechnicalRole}}
+	return []route{
+		{Path: "/restore", Access: access{Staff: registry.ViewerRole}, List: listHolds},
+		{Path: "/periods", Access: viewers, List: listHeldNames},
+		{Path: "/periods/resume", Access: access{Staff: registry.KeeperRole}, Change: resumePeriods},
+	}
+}
+
+func countHolds(_ *request, tx *store.ReadTx) int { return len(holds.InForce(tx)) }
+
+// restoreNotice returns what a registrar's page says while periods are held, and is empty otherwise.
+func (req *request) restoreNotice(tx *store.ReadTx) (notice link) {
+	hold, isHeld := tx.PeriodHold()
+	if !isHeld {
+		return notice
+	}
+	notice.Text = fmt.Sprintf("The registry was restored to its state of %s. Repeat lost changes by %s; until then, periods stand still.",
+		formatMinute(hold.From), formatMinute(hold.Until))
+	if req.may("/periods") {
+		notice.URL = "/periods"
+	}
+	return notice
+}
+
+func listHolds(req *request) (*list, error) {
+	l := &list{
+		Head:  head{Title: "After a restore", Subtitle: "A restore or a recovery holds these back until they are resumed."},
+		Empty: "Nothing is held back.",
+		Columns: []column{
+			{Name: "name", Label: "Held"}, {Name: "effect", Label: "Effect"},
+			{Name: "advice", Label: "First"}, {Name: "command", Label: "Command"},
+		},
+	}
+	pages := map[string]string{
+		holds.Tokens: "/api-tokens/resume", holds.Outbox: "/outbox/resume", holds.Periods: "/periods", holds.Billing: "/billing",
+	}
+	return l, req.view(func(tx *store.ReadTx) error {
+		for _, h := range holds.InForce(tx) {
+			name := cell{Text: keyText(h.Name), Value: h.Name}
+			if req.may(pages[h.Name]) {
+				name.URL = pages[h.Name]
+			}
+			l.Rows = append(l.Rows, row{Cells: []cell{
+				name, {Text: h.Effect, Class: "brk"}, {Text: h.Advice, Class: "brk"}, {Text: h.Command, Class: "m brk"},
+			}})
+		}
+		return nil
+	})
+}
+
+func listHeldNames(req *request) (*list, error) {
+	l := &list{
+		Head: head{Title: "Periods after a restore"}, Empty: "No name is affected.",
+		Columns: []column{
+			{Name: "name", Label: "Name"}, {Name: "registrar", Label: "Registrar"},
+			{Name: "action", Label: "Held action"}, {Name: "due_at", Label: "Due"},
+		},
+	}
+	return l, req.view(func(tx *store.ReadTx) error {
+		periods := holds.ReadPeriods(tx, req.Registrar)
+		if l.Head.Subtitle = periods.Summary(); periods.Held {
+			l.Head.Actions = []link{{Text: "End or extend the hold", URL: "/periods/resume"}}
+		}
+		for _, n := range periods.Names {
+			l.Rows = append(l.Rows, row{Cells: []cell{
+				{Text: n.Name, URL: pathTo("domains", n.Name)}, {Text: n.Registrar}, {Text: keyText(n.Action), Value: n.Action}, {Text: n.DueAt},
+			}})
+		}
+		return nil
+	})
+}
+
+func resumePeriods(req *request) (*change, error) {
+	return &change{
+		Head: head{Title: "End or extend the hold of periods", Crumbs: []link{{Text: "Periods", URL: "/periods"}}}, Back: "/periods",
+		Fields: []field{{Name: "in_hours", Label: "Hours from now", Hint: "0 ends the hold at once.", Value: "0", Required: true}},
+		Plan: func() (*plan, error) {
+			hours, err := strconv.ParseUint(req.value("in_hours"), 10, 32)
+			if err != nil || hours > fsm.MaxHoldHours {
+				return nil, &registry.Error{
+					Code: registry.CodeParameterRange, Field: "in_hours", Value: req.value("in_hours"),
+					Reason: fmt.Sprintf("give a whole number of hours from 0 to %d", fsm.MaxHoldHours),
+				}
+			}
+			p := &plan{
+				Button: "Set the end", Done: "The hold has its new end.",
+				Rows:     []difference{{Subject: "Periods run again", After: "In " + counted(int(hours), "hour", "hours")}},
+				Lines:    []string{req.reasoned("periods", "resume", "--in-hours", fmt.Sprint(hours))},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PeriodsResume{PeriodsResume: &fsmpb.PeriodsResume{InHours: uint32(hours)}}}},
+			}
+			if hours == 0 {
+				p.Button, p.Done, p.Rows[0].After = "Resume periods", "Periods run again.", "Now"
+				p.Warnings = []string{"This cannot be undone. Registrars that have not repeated their lost changes may then lose names."}
+			}
+			return p, nil
+		},
+	}, nil
+}

@@ -1,0 +1,33 @@
+package simulation_test
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+func (g *dice) restoreBackup() proto.Message {
+	raise := &fsmpb.NumbersRaise{Floor: uint64(g.number + g.IntN(50))}
+	if g.level >= registry.LevelRestoreHolds {
+		raise.Periods = &fsmpb.PeriodsHold{FromMs: g.now.UnixMilli(), Hours: pick[uint32](g, 1, 72, 720)}
+	}
+	return raise
+}
+
+func (g *dice) periodsResume() proto.Message {
+	return &fsmpb.PeriodsResume{InHours: pick[uint32](g, 0, 0, 0, 48)}
+}
+
+// isTimeStopped reports whether no period runs under the TLD.
+func (s *state) isTimeStopped(tld registry.DomainName) bool { return s.holdsPeriods || s.isFrozen(tld) }
+
+// timeOfCodes returns the time at which a transfer code must have been valid to be accepted now.
+func (s *state) timeOfCodes() time.Time {
+	if s.holdsPeriods {
+		return s.hold.From
+	}
+	return s.now
+}

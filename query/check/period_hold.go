@@ -1,0 +1,18 @@
+package check
+
+// periodHold checks that the hold after a restore and the record of its time exist together. With
+// only one of them, periods would lose that time or never end.
+func (o *objectCheck) periodHold() {
+	open, want := 0, 0
+	for _, f := range o.tx.Freezes() {
+		if f.IsRestore && f.Until.IsZero() {
+			open++
+		}
+	}
+	if o.tx.HoldsPeriods() {
+		want = 1
+	}
+	if open != want {
+		o.problem(MissingReference, "the hold of periods", "it has %d open records of stopped time, not %d", open, want)
+	}
+}

@@ -1,0 +1,117 @@
+// Package holds says what a restore or a recovery holds back, and which names that protects.
+//
+// Start with holds.go.
+package holds
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// The names of the holds. Programs may rely on them.
+const (
+	Tokens  = "tokens"
+	Outbox  = "outbox"
+	Periods = "periods"
+	Billing = "billing"
+)
+
+// Hold is something that a restore stops.
+type Hold struct {
+	Name    string `json:"name" enum:"tokens,outbox,periods,billing"`
+	Effect  string `json:"effect" doc:"What does not happen meanwhile."`
+	Advice  string `json:"advice" doc:"What to do before ending the hold."`
+	Command string `json:"command" doc:"The command that ends it."`
+}
+
+// table has all that a restore holds back, in the order in which an operator deals with it. The
+// output of restore and recover, the findings, the console and the manual's steps come from it.
+var table = []struct {
+	Hold
+	isHeld func(*store.ReadTx) bool
+}{
+	{Hold{
+		Name: Tokens, Effect: "API tokens from before the restore are refused",
+		Advice: "revoke again those that were revoked in the lost time", Command: "cadastre api token resume",
+	}, hasSuspendedTokens},
+	{Hold{
+		Name: Outbox, Effect: "no webhooks and no mail are sent",
+		Advice: "make sure that this registry is not a drill", Command: "cadastre outbox resume",
+	}, func(tx *store.ReadTx) bool { return tx.Outbox().IsHeld() && tx.Outbox().HeldBy == "" }},
+	{Hold{
+		Name: Periods, Effect: "periods stand still, so time transfers, renews, deletes and purges no name",
+		Advice:  fmt.Sprintf("have registrars repeat their lost changes; by default the hold ends after %d hours", fsm.RestoreHoldHours),
+		Command: "cadastre periods resume --reason TEXT",
+	}, (*store.ReadTx).HoldsPeriods},
+	{Hold{
+		Name: Billing, Effect: "no invoices are issued and no month is closed",
+		Advice:  "find out which invoices were issued and which months were exported in the lost time",
+		Command: "cadastre billing resume --last NUMBER",
+	}, func(tx *store.ReadTx) bool {
+		books := tx.Books()
+		return books.AwaitsResume()
+	}},
+}
+
+func hasSuspendedTokens(tx *store.ReadTx) (found bool) {
+	tx.EachLogins(func(l *registry.Logins) {
+		found = found || slices.ContainsFunc(l.APITokens, func(t registry.APIToken) bool { return t.IsSuspended })
+	})
+	return found
+}
+
+// All returns everything that a restore holds back.
+func All() (all []Hold) {
+	for _, row := range table {
+		all = append(all, row.Hold)
+	}
+	return all
+}
+
+// Named returns the hold with one of the names above.
+func Named(name string) Hold {
+	all := All()
+	return all[slices.IndexFunc(all, func(h Hold) bool { return h.Name == name })]
+}
+
+// InForce returns what is still held.
+func InForce(tx *store.ReadTx) []Hold {
+	held := []Hold{}
+	for _, row := range table {
+		if row.isHeld(tx) {
+			held = append(held, row.Hold)
+		}
+	}
+	return held
+}
+
+// Step says in one line how the hold is ended.
+func (h Hold) Step() string { return h.Advice + ". To resume: " + h.Command }
+
+// HeldPeriods says whether periods stand still, and what would have happened otherwise.
+type HeldPeriods struct {
+	Held  bool       `json:"held" doc:"Whether periods stand still after a restore or a recovery."`
+	From  string     `json:"from" doc:"The time of the restored data. Changes between it and the restore are lost."`
+	Until string     `json:"until" doc:"When periods go on by themselves. An outage moves it."`
+	Names []HeldName `json:"names" doc:"The names that time would have acted on by then, the earliest first."`
+	Total int        `json:"total" doc:"The number of such names, which is more than are listed if the list is cut."`
+}
+
+// Summary describes the state in two sentences at most.
+func (p *HeldPeriods) Summary() string {
+	if !p.Held {
+		return "No restore holds the periods."
+	}
+	text := fmt.Sprintf("Periods stand still from %s until %s. Names that time would have acted on by then: %d", p.From, p.Until, p.Total)
+	if len(p.Names) < p.Total {
+		text += fmt.Sprintf(", of which %d are listed", len(p.Names))
+	}
+	return text + "."
+}
+
+func timeText(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -1,0 +1,72 @@
+package store
+
+import (
+	"time"
+
+	"cadastre/registry"
+)
+
+// metaPeriodHold is the row of the PeriodHold. It exists only while periods are held.
+const metaPeriodHold = "period-hold"
+
+// PeriodHold stops all periods after a restore or a recovery, as a freeze of everything does, except
+// that registrars can still make changes. It has an entry among the Freezes, which gives the periods
+// their time back.
+type PeriodHold struct {
+	// From is the time of the restored state, and Until is when the hold ends by itself.
+	From, Until time.Time
+	// RunningAt is the last time at which the registry is known to have run.
+	RunningAt time.Time
+}
+
+func periodHoldFields(f *fields, h *PeriodHold) {
+	f.time(1, &h.From)
+	f.time(2, &h.Until)
+	f.time(3, &h.RunningAt)
+}
+
+// PeriodHold returns the hold, and reports whether there is one.
+func (tx *ReadTx) PeriodHold() (PeriodHold, bool) {
+	value, found := tx.get(tableMeta.key().tail(metaPeriodHold))
+	if !found {
+		return PeriodHold{}, false
+	}
+	return readValue("hold of periods", value, periodHoldFields), true
+}
+
+// PutPeriodHold begins or changes the hold.
+func (tx *Tx) PutPeriodHold(h PeriodHold) {
+	tx.set(tableMeta.key().tail(metaPeriodHold), writeRow(&h, periodHoldFields))
+}
+
+// DeletePeriodHold removes the hold.
+func (tx *Tx) DeletePeriodHold() { tx.del(tableMeta.key().tail(metaPeriodHold)) }
+
+// HoldsPeriods reports whether there is a PeriodHold.
+func (tx *ReadTx) HoldsPeriods() bool {
+	_, isHeld := tx.PeriodHold()
+	return isHeld
+}
+
+// IsTimeStopped reports whether the periods under a TLD stand still, because of a freeze or a restore.
+func (tx *ReadTx) IsTimeStopped(tld registry.DomainName) bool {
+	return tx.IsFrozen(tld) || tx.HoldsPeriods()
+}
+
+// ValidityTime returns the time with which the end of a transfer code or an allocation token is
+// compared. None ends while periods are held, so that a lost command that used one can be repeated.
+func (tx *ReadTx) ValidityTime() time.Time {
+	if hold, isHeld := tx.PeriodHold(); isHeld {
+		return hold.From
+	}
+	return tx.Now()
+}
+
+// EachParkedDomain calls fn for the names that Park took out of what is due. Some may have changed
+// or ended since.
+func (tx *ReadTx) EachParkedDomain(fn func(registry.DomainName)) {
+	tx.scan(parkedKey(Due{}), nil, func(name, _ []byte) bool {
+		fn(registry.DomainName(name))
+		return true
+	})
+}

@@ -1,0 +1,72 @@
+package e2e
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"cadastre/query/holds"
+	"cadastre/test/await"
+	"cadastre/test/clitest"
+	"cadastre/test/devtest"
+)
+
+// TestStoryRestoreHolds loses the last twelve hours of a transfer and the end of a month.
+func TestStoryRestoreHolds(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"restore", "recover"} {
+		t.Run(way, func(t *testing.T) { testRestoreHolds(t, way) })
+	}
+}
+
+func testRestoreHolds(t *testing.T, way string) {
+	const code = "Zq7!mK2p#Lw9xR4t$Vb8nC3e"
+	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", "2027-01-04T10:00:00Z")
+	n, backup := c.Info().Nodes[0], filepath.Join(t.TempDir(), "backup")
+	shows := func(text string, args ...string) {
+		t.Helper()
+		await.True(t, time.Minute, text, func() bool { return strings.Contains(c.CLI(args...).Stdout, text) })
+	}
+	c.MustCLI("epp", "create", "domain", "shop.example")
+	c.MustCLI("clock", "set", "2027-03-27T00:00:00Z")
+	c.MustCLI("billing", "settings", "-f", clitest.TempFile(t, "billing.toml", "no_invoices = true\nclose_on_day = 1\n"))
+	c.MustCLI("epp", "update", "domain", "shop.example", "--auth", code)
+	c.MustCLI("epp", "-r", "registrar-b", "transfer", "request", "domain", "shop.example", "--auth", code)
+	c.MustCLI("clock", "set", "2027-03-31T12:00:00Z")
+	c.MustCLI("backup", "--out", backup)
+
+	noError(t, c.Running().KillNode(t.Context(), n.ID))
+	args := []string{"cluster", "recover", "--yes"}
+	if way == "restore" {
+		noError(t, errors.Join(os.Rename(n.Data, n.Data+".lost"), os.Mkdir(n.Data, 0o700), os.Rename(n.Data+".lost/keys", n.Data+"/keys")))
+		args = []string{"restore", "--new-cluster", "--from", backup}
+	}
+	result := devtest.Run(t, program(t), append(args, "--config", n.Config)...)
+	requireLines(t, way, result.Stdout+result.Stderr,
+		"outbox resume", "billing resume", "api token resume", "periods resume", "shop.example", "until 2027-04-03T12:00:00")
+	noError(t, c.Running().StartNode(t.Context(), n.ID))
+	for _, command := range []string{"outbox resume", "billing resume", "periods resume"} {
+		shows(command, "status")
+	}
+	c.MustCLI("clock", "set", "2027-04-03T00:00:00Z")
+	shows("shop.example", "periods", "status", "--registrar", "registrar-a")
+	var periods holds.HeldPeriods
+	_, err := newFeedClient(t, c.Info(), c.Info().Operator).call(n, "GET", "/v1/periods", "", &periods)
+	if noError(t, err); !periods.Held || periods.Total != 1 {
+		t.Errorf("the API shows %+v", periods)
+	}
+	c.MustCLI("check")
+	requireLines(t, "billing", c.MustCLI("billing", "status"), "If 2027-03 or a later month was exported")
+	c.MustCLI("billing", "resume", "--last", "none")
+	shows("2027-04 closes automatically", "billing", "status")
+
+	requireLines(t, "extension", c.MustCLI("periods", "resume", "--in-hours", "24", "--reason", "weekend"), "until 2027-04-04T00:00:00")
+	c.MustCLI("clock", "set", "2027-04-04T11:00:00Z")
+	shows("No restore holds", "periods", "status")
+	shows("2027-04-04T12:00:00", "epp", "transfer", "query", "domain", "shop.example")
+	c.MustCLI("epp", "transfer", "reject", "domain", "shop.example")
+	c.MustCLI("check")
+}
