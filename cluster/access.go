@@ -150,6 +150,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_PortalRequests_FullMethodName,
 	clusterpb.Admin_AbuseReports_FullMethodName,
 	clusterpb.Admin_OutboxStatus_FullMethodName,
+	clusterpb.Admin_HeldPeriods_FullMethodName,
 	clusterpb.Admin_MailNotices_FullMethodName,
 	clusterpb.Admin_MailSettings_FullMethodName,
 	clusterpb.Admin_ErasurePlan_FullMethodName,

@@ -44,6 +44,7 @@ var listMethods = []string{
 	clusterpb.Admin_Events_FullMethodName,
 	clusterpb.Admin_ExportContact_FullMethodName,
 	clusterpb.Admin_GetTLD_FullMethodName,
+	clusterpb.Admin_HeldPeriods_FullMethodName,
 	clusterpb.Admin_History_FullMethodName, // one version of a TLD can exceed a message
 	clusterpb.Admin_HostUsers_FullMethodName,
 	clusterpb.Admin_KeyList_FullMethodName,

@@ -1,17 +1,21 @@
 package node
 
 import (
+	"slices"
+
 	"github.com/prometheus/client_golang/prometheus"
 
+	"cadastre/query/holds"
 	"cadastre/store"
 )
 
-type billingDescs struct{ waits, held *prometheus.Desc }
+type billingDescs struct{ waits, held, restoreHolds *prometheus.Desc }
 
 func newBillingDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *billingDescs {
 	return &billingDescs{
-		waits: desc("billing_closing_waits", "1 while the closing of a month waits for the billing details of a registrar, else 0."),
-		held:  desc("billing_invoices_held", "1 from a restore until staff have confirmed the last invoice number, if the registry issues invoices; else 0."),
+		waits:        desc("billing_closing_waits", "1 while the closing of a month waits for the billing details of a registrar, else 0."),
+		held:         desc("billing_invoices_held", "1 from a restore until staff have resumed billing, if it is set up; else 0."),
+		restoreHolds: desc("restore_held", "1 while a restore or a recovery holds back tokens, outbox, periods or billing, else 0.", "what"),
 	}
 }
 
@@ -19,6 +23,10 @@ func (d *billingDescs) collect(out chan<- prometheus.Metric, n *node) {
 	var books store.Books
 	_ = n.store.View(func(tx *store.ReadTx) error { // a failing store ends the node
 		books = tx.Books()
+		inForce := holds.InForce(tx)
+		for _, h := range holds.All() {
+			gauges(out)(d.restoreHolds, boolValue(slices.Contains(inForce, h)), h.Name)
+		}
 		return nil
 	})
 	gauges(out)(d.waits, boolValue(books.Closing != nil && books.Closing.WaitsFor != ""))

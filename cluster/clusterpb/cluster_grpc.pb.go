@@ -1342,6 +1342,7 @@ const (
 	Admin_Webhooks_FullMethodName           = "/cadastre.cluster.v1.Admin/Webhooks"
 	Admin_SetWebhook_FullMethodName         = "/cadastre.cluster.v1.Admin/SetWebhook"
 	Admin_OutboxStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/OutboxStatus"
+	Admin_HeldPeriods_FullMethodName        = "/cadastre.cluster.v1.Admin/HeldPeriods"
 	Admin_DataRequests_FullMethodName       = "/cadastre.cluster.v1.Admin/DataRequests"
 	Admin_PortalRequests_FullMethodName     = "/cadastre.cluster.v1.Admin/PortalRequests"
 	Admin_PortalRequestShow_FullMethodName  = "/cadastre.cluster.v1.Admin/PortalRequestShow"
@@ -1471,6 +1472,8 @@ type AdminClient interface {
 	SetWebhook(ctx context.Context, in *SetWebhookRequest, opts ...grpc.CallOption) (*SetWebhookResponse, error)
 	// OutboxStatus reports whether webhooks and mail are sent, and by which nodes.
 	OutboxStatus(ctx context.Context, in *OutboxStatusRequest, opts ...grpc.CallOption) (*OutboxStatusResponse, error)
+	// HeldPeriods reports whether a restore holds the periods, and lists the names that this protects.
+	HeldPeriods(ctx context.Context, in *HeldPeriodsRequest, opts ...grpc.CallOption) (*HeldPeriodsResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error)
 	// PortalRequests lists what was asked for on the site for registrants, without personal data.
@@ -2000,6 +2003,16 @@ func (c *adminClient) OutboxStatus(ctx context.Context, in *OutboxStatusRequest,
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(OutboxStatusResponse)
 	err := c.cc.Invoke(ctx, Admin_OutboxStatus_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) HeldPeriods(ctx context.Context, in *HeldPeriodsRequest, opts ...grpc.CallOption) (*HeldPeriodsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(HeldPeriodsResponse)
+	err := c.cc.Invoke(ctx, Admin_HeldPeriods_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2637,6 +2650,8 @@ type AdminServer interface {
 	SetWebhook(context.Context, *SetWebhookRequest) (*SetWebhookResponse, error)
 	// OutboxStatus reports whether webhooks and mail are sent, and by which nodes.
 	OutboxStatus(context.Context, *OutboxStatusRequest) (*OutboxStatusResponse, error)
+	// HeldPeriods reports whether a restore holds the periods, and lists the names that this protects.
+	HeldPeriods(context.Context, *HeldPeriodsRequest) (*HeldPeriodsResponse, error)
 	// DataRequests lists requests for withheld data.
 	DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error)
 	// PortalRequests lists what was asked for on the site for registrants, without personal data.
@@ -2856,6 +2871,9 @@ func (UnimplementedAdminServer) SetWebhook(context.Context, *SetWebhookRequest) 
 }
 func (UnimplementedAdminServer) OutboxStatus(context.Context, *OutboxStatusRequest) (*OutboxStatusResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method OutboxStatus not implemented")
+}
+func (UnimplementedAdminServer) HeldPeriods(context.Context, *HeldPeriodsRequest) (*HeldPeriodsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method HeldPeriods not implemented")
 }
 func (UnimplementedAdminServer) DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method DataRequests not implemented")
@@ -3626,6 +3644,24 @@ func _Admin_OutboxStatus_Handler(srv interface{}, ctx context.Context, dec func(
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).OutboxStatus(ctx, req.(*OutboxStatusRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_HeldPeriods_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(HeldPeriodsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).HeldPeriods(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_HeldPeriods_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).HeldPeriods(ctx, req.(*HeldPeriodsRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -4635,6 +4671,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "OutboxStatus",
 			Handler:    _Admin_OutboxStatus_Handler,
+		},
+		{
+			MethodName: "HeldPeriods",
+			Handler:    _Admin_HeldPeriods_Handler,
 		},
 		{
 			MethodName: "DataRequests",

@@ -1,6 +1,10 @@
 package health
 
-import "time"
+import (
+	"time"
+
+	"cadastre/query/holds"
+)
 
 // metricRule is an alert that a node can evaluate from its own metrics. Its fields repeat the rule
 // of that name in deploy/prometheus/cadastre.rules.yml, and a test compares the two.
@@ -90,7 +94,7 @@ var metricRules = []metricRule{
 	{alert: "CadastreClosingWaits", urgency: Soon, series: []string{"cadastre_billing_closing_waits"}, op: "==", limit: 1,
 		about: "cluster", text: "the closing of a month waits for the billing details of a registrar", command: "cadastre billing status"},
 	{alert: "CadastreInvoicesHeld", urgency: Soon, series: []string{"cadastre_billing_invoices_held"}, op: "==", limit: 1,
-		about: "cluster", text: "no invoices are issued since a restore", command: `see docs/staff/invoices.md, "After a restore"`},
+		about: "cluster", text: holds.Named(holds.Billing).Effect + " since a restore", command: holds.Named(holds.Billing).Step()},
 
 	// The program and its secrets.
 	{alert: "CadastreProgramFaults", urgency: Soon, series: []string{"cadastre_panics_total"}, by: []string{"service"}, measure: increase, window: 10 * time.Minute, op: ">", limit: 0,
@@ -144,7 +148,13 @@ var metricRules = []metricRule{
 	{alert: AlertUnconfirmed, urgency: Soon, series: []string{"cadastre_proposals_unconfirmed"}, op: ">", limit: 0,
 		about: "cluster", text: "urgent commands that are unconfirmed after a day, or refused and not undone: {value}", command: "cadastre approval list"},
 	{alert: "CadastreOutboxHeld", urgency: Soon, series: []string{"cadastre_outbox_held"}, op: "==", limit: 1,
-		about: "cluster", text: "no webhooks and no mail are sent, since a restore or an operator stopped them", command: "unless this registry is a drill: cadastre outbox resume"},
+		about: "cluster", text: holds.Named(holds.Outbox).Effect + ", since a restore or an operator stopped them",
+		command: holds.Named(holds.Outbox).Step()},
+	{alert: "CadastreTokensHeld", urgency: Soon, series: []string{`cadastre_restore_held{what="tokens"}`}, op: "==", limit: 1,
+		about: "cluster", text: holds.Named(holds.Tokens).Effect, command: holds.Named(holds.Tokens).Step()},
+	{alert: "CadastrePeriodsHeld", urgency: Note, series: []string{`cadastre_restore_held{what="periods"}`}, op: "==", limit: 1,
+		about: "cluster", text: "since a restore, " + holds.Named(holds.Periods).Effect + "; see cadastre periods status",
+		command: holds.Named(holds.Periods).Step()},
 	{alert: "CadastreWebhooksNotSent", urgency: Soon, series: []string{"cadastre_webhooks_without_sender"}, op: "==", limit: 1, hold: 5 * time.Minute,
 		about: "cluster", text: "no node sends webhooks", command: "remove webhooks.off from the configuration of a node"},
 	{alert: "CadastreWebhookFails", urgency: Soon, series: []string{`cadastre_webhooks{owner="staff",state=~"failing|abandoned"}`}, op: ">", limit: 0, hold: 15 * time.Minute,

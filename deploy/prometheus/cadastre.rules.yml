@@ -417,6 +417,20 @@ groups:
           summary: "no webhooks and no mail are sent"
           description: "A restore, a recovery or an operator has stopped them. Unless this registry is a drill, run `cadastre outbox resume`. See docs/webhooks.md, \"After a restore\"."
 
+      - alert: CadastreTokensHeld
+        expr: max by (job) (cadastre_restore_held{what="tokens"}) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "API tokens from before a restore are refused"
+          description: "Revoked ones may be back. Revoke those again, and run `cadastre api token resume`. See docs/operators/restore.md, \"After a restore\"."
+
+      - alert: CadastrePeriodsHeld
+        expr: max by (job) (cadastre_restore_held{what="periods"}) == 1
+        labels: {severity: info}
+        annotations:
+          summary: "periods stand still since a restore"
+          description: "Registrars must repeat their lost changes before the time that `cadastre periods status` shows. See docs/operators/restore.md, \"Periods stand still\"."
+
       - alert: CadastreWebhooksNotSent
         expr: max by (job) (cadastre_webhooks_without_sender) == 1
         for: 5m

@@ -45,7 +45,7 @@ func rules() []rule {
 	machine := append(slices.Clip(state), "fsm")
 	services := slices.Concat(machine, []string{
 		"registry/policy/document", "zone", "zone/dnssec",
-		"query/check", "query/contactcopy", "query/disclose", "query/events", "query/history", "query/invoice", "query/ledger", "query/listing", "query/meter", "query/onboarding", "query/report", "query/search",
+		"query/check", "query/contactcopy", "query/disclose", "query/events", "query/history", "query/holds", "query/invoice", "query/ledger", "query/listing", "query/meter", "query/onboarding", "query/report", "query/search",
 	})
 	with := func(base []string, more ...string) []string { return slices.Concat(base, more) }
 	operators := with(services, "cluster/clusterpb", "cluster/health", "admin/bankfile", "admin/diagnose", "admin/labellist", "escrow")
@@ -76,6 +76,7 @@ func rules() []rule {
 		{"query/report", with(types, "store", "query/listing"), "a report is made from the state alone, so that every node makes the same"},
 		{"query/invoice", with(machine, "query/listing", "query/invoice"), "an invoice is the same in the command line, the console, the API and a mail"},
 		{"query/onboarding", state, "the checklist is the same on the command line, in the console and in the API"},
+		{"query/holds", machine, "what a restore holds back reads the same in its output, in findings, in the console and in the API"},
 		{"query/ledger", with(types, "store", "query/report"), "sums are made from the state alone"},
 		{"query/meter", []string{"registry", "store", "fsm/fsmpb", "query/disclose", "query/report"}, "every service counts here, in the form in which ticks carry it"},
 		{"escrow", with(state, "query/disclose", "zone"), "a deposit is made from the state alone, so that every node makes the same"},

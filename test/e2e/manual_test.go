@@ -43,7 +43,7 @@ const (
 // operatorPages, staffPages and migrationPages list pages in the order in which their commands run.
 func operatorPages() []string {
 	return pagesIn("operators", "configure", "nodes", "certificates", "dnssec", "paused-zone", "secondaries", "maintenance",
-		"upgrade", "check", "monitor", "automate", "escrow", "backup", "recovery")
+		"upgrade", "check", "monitor", "automate", "escrow", "backup", "restore", "recovery")
 }
 
 func staffPages() []string {
