@@ -151,7 +151,7 @@ func (x Event_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Event_Kind.Descriptor instead.
 func (Event_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243, 0}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{246, 0}
 }
 
 // ErrorDetail is a registry.Error; the status message repeats its reason for people.
@@ -1870,11 +1870,14 @@ type StatusResponse struct {
 	// The machine's clock; 0 from programs that do not tell it.
 	ClockMs int64 `protobuf:"varint,160,opt,name=clock_ms,json=clockMs,proto3" json:"clock_ms,omitempty"`
 	// Why the node should get no work, as its /readyz says.
-	Unready       []string              `protobuf:"bytes,161,rep,name=unready,proto3" json:"unready,omitempty"`
-	DiskFreeBytes uint64                `protobuf:"varint,162,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
-	DiskBytes     uint64                `protobuf:"varint,360,opt,name=disk_bytes,json=diskBytes,proto3" json:"disk_bytes,omitempty"`
-	EppSessions   uint64                `protobuf:"varint,361,opt,name=epp_sessions,json=eppSessions,proto3" json:"epp_sessions,omitempty"`
-	Certificates  []*ServiceCertificate `protobuf:"bytes,163,rep,name=certificates,proto3" json:"certificates,omitempty"`
+	Unready       []string `protobuf:"bytes,161,rep,name=unready,proto3" json:"unready,omitempty"`
+	DiskFreeBytes uint64   `protobuf:"varint,162,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
+	// The free space below which it refuses commands, and by how much its log may still grow.
+	DiskLowWaterBytes uint64                `protobuf:"varint,820,opt,name=disk_low_water_bytes,json=diskLowWaterBytes,proto3" json:"disk_low_water_bytes,omitempty"`
+	LogRoomBytes      uint64                `protobuf:"varint,821,opt,name=log_room_bytes,json=logRoomBytes,proto3" json:"log_room_bytes,omitempty"`
+	DiskBytes         uint64                `protobuf:"varint,360,opt,name=disk_bytes,json=diskBytes,proto3" json:"disk_bytes,omitempty"`
+	EppSessions       uint64                `protobuf:"varint,361,opt,name=epp_sessions,json=eppSessions,proto3" json:"epp_sessions,omitempty"`
+	Certificates      []*ServiceCertificate `protobuf:"bytes,163,rep,name=certificates,proto3" json:"certificates,omitempty"`
 	// Unset where the node saves no backups by itself.
 	Backup *BackupState `protobuf:"bytes,164,opt,name=backup,proto3" json:"backup,omitempty"`
 	// The node has the key that signs deposits.
@@ -2066,6 +2069,20 @@ func (x *StatusResponse) GetUnready() []string {
 func (x *StatusResponse) GetDiskFreeBytes() uint64 {
 	if x != nil {
 		return x.DiskFreeBytes
+	}
+	return 0
+}
+
+func (x *StatusResponse) GetDiskLowWaterBytes() uint64 {
+	if x != nil {
+		return x.DiskLowWaterBytes
+	}
+	return 0
+}
+
+func (x *StatusResponse) GetLogRoomBytes() uint64 {
+	if x != nil {
+		return x.LogRoomBytes
 	}
 	return 0
 }
@@ -3644,9 +3661,12 @@ type BackupState struct {
 	// Why there is none since; "" if all is well.
 	Problem string `protobuf:"bytes,2,opt,name=problem,proto3" json:"problem,omitempty"`
 	// Where the last one lies on the node and its size, and when the next is due.
-	File          string `protobuf:"bytes,360,opt,name=file,proto3" json:"file,omitempty"`
-	Bytes         uint64 `protobuf:"varint,361,opt,name=bytes,proto3" json:"bytes,omitempty"`
-	NextAtMs      int64  `protobuf:"varint,362,opt,name=next_at_ms,json=nextAtMs,proto3" json:"next_at_ms,omitempty"`
+	File     string `protobuf:"bytes,360,opt,name=file,proto3" json:"file,omitempty"`
+	Bytes    uint64 `protobuf:"varint,361,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	NextAtMs int64  `protobuf:"varint,362,opt,name=next_at_ms,json=nextAtMs,proto3" json:"next_at_ms,omitempty"`
+	// The time of the last entry in the last backup; 0 if an earlier release saved it.
+	StateAtMs     int64              `protobuf:"varint,800,opt,name=state_at_ms,json=stateAtMs,proto3" json:"state_at_ms,omitempty"`
+	Unusable      []*UnusableBackups `protobuf:"bytes,801,rep,name=unusable,proto3" json:"unusable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3716,6 +3736,83 @@ func (x *BackupState) GetNextAtMs() int64 {
 	return 0
 }
 
+func (x *BackupState) GetStateAtMs() int64 {
+	if x != nil {
+		return x.StateAtMs
+	}
+	return 0
+}
+
+func (x *BackupState) GetUnusable() []*UnusableBackups {
+	if x != nil {
+		return x.Unusable
+	}
+	return nil
+}
+
+// UnusableBackups counts the files in a node's directory of backups that are a finding for one reason.
+type UnusableBackups struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// "damaged", "future" or "foreign".
+	Reason string `protobuf:"bytes,1,opt,name=reason,proto3" json:"reason,omitempty"`
+	Count  uint32 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	// Names one of the files and says what is wrong with it.
+	Example       string `protobuf:"bytes,3,opt,name=example,proto3" json:"example,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UnusableBackups) Reset() {
+	*x = UnusableBackups{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[57]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UnusableBackups) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UnusableBackups) ProtoMessage() {}
+
+func (x *UnusableBackups) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[57]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UnusableBackups.ProtoReflect.Descriptor instead.
+func (*UnusableBackups) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{57}
+}
+
+func (x *UnusableBackups) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *UnusableBackups) GetCount() uint32 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *UnusableBackups) GetExample() string {
+	if x != nil {
+		return x.Example
+	}
+	return ""
+}
+
 type SeedSourcesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -3724,7 +3821,7 @@ type SeedSourcesRequest struct {
 
 func (x *SeedSourcesRequest) Reset() {
 	*x = SeedSourcesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[57]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3736,7 +3833,7 @@ func (x *SeedSourcesRequest) String() string {
 func (*SeedSourcesRequest) ProtoMessage() {}
 
 func (x *SeedSourcesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[57]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3749,7 +3846,7 @@ func (x *SeedSourcesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedSourcesRequest.ProtoReflect.Descriptor instead.
 func (*SeedSourcesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{57}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{58}
 }
 
 type SeedSourcesResponse struct {
@@ -3761,7 +3858,7 @@ type SeedSourcesResponse struct {
 
 func (x *SeedSourcesResponse) Reset() {
 	*x = SeedSourcesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[58]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3773,7 +3870,7 @@ func (x *SeedSourcesResponse) String() string {
 func (*SeedSourcesResponse) ProtoMessage() {}
 
 func (x *SeedSourcesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[58]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3786,7 +3883,7 @@ func (x *SeedSourcesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedSourcesResponse.ProtoReflect.Descriptor instead.
 func (*SeedSourcesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{58}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *SeedSourcesResponse) GetSources() []*SeedSource {
@@ -3806,7 +3903,7 @@ type SeedSource struct {
 
 func (x *SeedSource) Reset() {
 	*x = SeedSource{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[59]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3818,7 +3915,7 @@ func (x *SeedSource) String() string {
 func (*SeedSource) ProtoMessage() {}
 
 func (x *SeedSource) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[59]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3831,7 +3928,7 @@ func (x *SeedSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedSource.ProtoReflect.Descriptor instead.
 func (*SeedSource) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{59}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *SeedSource) GetNodeId() string {
@@ -3858,7 +3955,7 @@ type SeedManifestRequest struct {
 
 func (x *SeedManifestRequest) Reset() {
 	*x = SeedManifestRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[60]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3870,7 +3967,7 @@ func (x *SeedManifestRequest) String() string {
 func (*SeedManifestRequest) ProtoMessage() {}
 
 func (x *SeedManifestRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[60]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3883,7 +3980,7 @@ func (x *SeedManifestRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedManifestRequest.ProtoReflect.Descriptor instead.
 func (*SeedManifestRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{60}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *SeedManifestRequest) GetMinIndex() uint64 {
@@ -3910,7 +4007,7 @@ type SeedManifestPart struct {
 
 func (x *SeedManifestPart) Reset() {
 	*x = SeedManifestPart{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[61]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3922,7 +4019,7 @@ func (x *SeedManifestPart) String() string {
 func (*SeedManifestPart) ProtoMessage() {}
 
 func (x *SeedManifestPart) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[61]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3935,7 +4032,7 @@ func (x *SeedManifestPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedManifestPart.ProtoReflect.Descriptor instead.
 func (*SeedManifestPart) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{61}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *SeedManifestPart) GetFiles() []*SeedFile {
@@ -3992,7 +4089,7 @@ type SeedFile struct {
 
 func (x *SeedFile) Reset() {
 	*x = SeedFile{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[62]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4004,7 +4101,7 @@ func (x *SeedFile) String() string {
 func (*SeedFile) ProtoMessage() {}
 
 func (x *SeedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[62]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4017,7 +4114,7 @@ func (x *SeedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedFile.ProtoReflect.Descriptor instead.
 func (*SeedFile) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{62}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *SeedFile) GetName() string {
@@ -4054,7 +4151,7 @@ type SeedReadRequest struct {
 
 func (x *SeedReadRequest) Reset() {
 	*x = SeedReadRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[63]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4066,7 +4163,7 @@ func (x *SeedReadRequest) String() string {
 func (*SeedReadRequest) ProtoMessage() {}
 
 func (x *SeedReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[63]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4079,7 +4176,7 @@ func (x *SeedReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedReadRequest.ProtoReflect.Descriptor instead.
 func (*SeedReadRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{63}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *SeedReadRequest) GetCheckpointId() string {
@@ -4121,7 +4218,7 @@ type SeedChunk struct {
 
 func (x *SeedChunk) Reset() {
 	*x = SeedChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[64]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4133,7 +4230,7 @@ func (x *SeedChunk) String() string {
 func (*SeedChunk) ProtoMessage() {}
 
 func (x *SeedChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[64]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4146,7 +4243,7 @@ func (x *SeedChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedChunk.ProtoReflect.Descriptor instead.
 func (*SeedChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{64}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *SeedChunk) GetData() []byte {
@@ -4172,7 +4269,7 @@ type SeedReleaseRequest struct {
 
 func (x *SeedReleaseRequest) Reset() {
 	*x = SeedReleaseRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[65]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4184,7 +4281,7 @@ func (x *SeedReleaseRequest) String() string {
 func (*SeedReleaseRequest) ProtoMessage() {}
 
 func (x *SeedReleaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[65]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4197,7 +4294,7 @@ func (x *SeedReleaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedReleaseRequest.ProtoReflect.Descriptor instead.
 func (*SeedReleaseRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{65}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *SeedReleaseRequest) GetCheckpointId() string {
@@ -4215,7 +4312,7 @@ type SeedReleaseResponse struct {
 
 func (x *SeedReleaseResponse) Reset() {
 	*x = SeedReleaseResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[66]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4227,7 +4324,7 @@ func (x *SeedReleaseResponse) String() string {
 func (*SeedReleaseResponse) ProtoMessage() {}
 
 func (x *SeedReleaseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[66]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4240,7 +4337,7 @@ func (x *SeedReleaseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedReleaseResponse.ProtoReflect.Descriptor instead.
 func (*SeedReleaseResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{66}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{67}
 }
 
 type SeedHoldRequest struct {
@@ -4254,7 +4351,7 @@ type SeedHoldRequest struct {
 
 func (x *SeedHoldRequest) Reset() {
 	*x = SeedHoldRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[67]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4266,7 +4363,7 @@ func (x *SeedHoldRequest) String() string {
 func (*SeedHoldRequest) ProtoMessage() {}
 
 func (x *SeedHoldRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[67]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4279,7 +4376,7 @@ func (x *SeedHoldRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedHoldRequest.ProtoReflect.Descriptor instead.
 func (*SeedHoldRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{67}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *SeedHoldRequest) GetNodeId() string {
@@ -4306,7 +4403,7 @@ type SeedHoldResponse struct {
 
 func (x *SeedHoldResponse) Reset() {
 	*x = SeedHoldResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[68]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4318,7 +4415,7 @@ func (x *SeedHoldResponse) String() string {
 func (*SeedHoldResponse) ProtoMessage() {}
 
 func (x *SeedHoldResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[68]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4331,7 +4428,7 @@ func (x *SeedHoldResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedHoldResponse.ProtoReflect.Descriptor instead.
 func (*SeedHoldResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{68}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *SeedHoldResponse) GetFirstIndex() uint64 {
@@ -4350,7 +4447,7 @@ type SeedHashRequest struct {
 
 func (x *SeedHashRequest) Reset() {
 	*x = SeedHashRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[69]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4362,7 +4459,7 @@ func (x *SeedHashRequest) String() string {
 func (*SeedHashRequest) ProtoMessage() {}
 
 func (x *SeedHashRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[69]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4375,7 +4472,7 @@ func (x *SeedHashRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedHashRequest.ProtoReflect.Descriptor instead.
 func (*SeedHashRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{69}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *SeedHashRequest) GetIndex() uint64 {
@@ -4395,7 +4492,7 @@ type SeedHashResponse struct {
 
 func (x *SeedHashResponse) Reset() {
 	*x = SeedHashResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[70]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4407,7 +4504,7 @@ func (x *SeedHashResponse) String() string {
 func (*SeedHashResponse) ProtoMessage() {}
 
 func (x *SeedHashResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[70]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4420,7 +4517,7 @@ func (x *SeedHashResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedHashResponse.ProtoReflect.Descriptor instead.
 func (*SeedHashResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{70}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *SeedHashResponse) GetHash() []byte {
@@ -4447,7 +4544,7 @@ type ReadConsistency struct {
 
 func (x *ReadConsistency) Reset() {
 	*x = ReadConsistency{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[71]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4459,7 +4556,7 @@ func (x *ReadConsistency) String() string {
 func (*ReadConsistency) ProtoMessage() {}
 
 func (x *ReadConsistency) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[71]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4472,7 +4569,7 @@ func (x *ReadConsistency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadConsistency.ProtoReflect.Descriptor instead.
 func (*ReadConsistency) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{71}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ReadConsistency) GetSessionIndex() uint64 {
@@ -4508,7 +4605,7 @@ type ReadObjectRequest struct {
 
 func (x *ReadObjectRequest) Reset() {
 	*x = ReadObjectRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[72]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4520,7 +4617,7 @@ func (x *ReadObjectRequest) String() string {
 func (*ReadObjectRequest) ProtoMessage() {}
 
 func (x *ReadObjectRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[72]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4533,7 +4630,7 @@ func (x *ReadObjectRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadObjectRequest.ProtoReflect.Descriptor instead.
 func (*ReadObjectRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{72}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ReadObjectRequest) GetKind() uint32 {
@@ -4573,7 +4670,7 @@ type ReadObjectResponse struct {
 
 func (x *ReadObjectResponse) Reset() {
 	*x = ReadObjectResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[73]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4585,7 +4682,7 @@ func (x *ReadObjectResponse) String() string {
 func (*ReadObjectResponse) ProtoMessage() {}
 
 func (x *ReadObjectResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[73]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4598,7 +4695,7 @@ func (x *ReadObjectResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadObjectResponse.ProtoReflect.Descriptor instead.
 func (*ReadObjectResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{73}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ReadObjectResponse) GetKind() uint32 {
@@ -4673,7 +4770,7 @@ type ZoneKey struct {
 
 func (x *ZoneKey) Reset() {
 	*x = ZoneKey{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[74]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4685,7 +4782,7 @@ func (x *ZoneKey) String() string {
 func (*ZoneKey) ProtoMessage() {}
 
 func (x *ZoneKey) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[74]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4698,7 +4795,7 @@ func (x *ZoneKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKey.ProtoReflect.Descriptor instead.
 func (*ZoneKey) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{74}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ZoneKey) GetId() string {
@@ -4834,7 +4931,7 @@ type KeyGenerateRequest struct {
 
 func (x *KeyGenerateRequest) Reset() {
 	*x = KeyGenerateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[75]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4846,7 +4943,7 @@ func (x *KeyGenerateRequest) String() string {
 func (*KeyGenerateRequest) ProtoMessage() {}
 
 func (x *KeyGenerateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[75]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4859,7 +4956,7 @@ func (x *KeyGenerateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyGenerateRequest.ProtoReflect.Descriptor instead.
 func (*KeyGenerateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{75}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *KeyGenerateRequest) GetTld() string {
@@ -4899,7 +4996,7 @@ type KeyGenerateResponse struct {
 
 func (x *KeyGenerateResponse) Reset() {
 	*x = KeyGenerateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[76]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4911,7 +5008,7 @@ func (x *KeyGenerateResponse) String() string {
 func (*KeyGenerateResponse) ProtoMessage() {}
 
 func (x *KeyGenerateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[76]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4924,7 +5021,7 @@ func (x *KeyGenerateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyGenerateResponse.ProtoReflect.Descriptor instead.
 func (*KeyGenerateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{76}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *KeyGenerateResponse) GetKey() *ZoneKey {
@@ -4943,7 +5040,7 @@ type KeyListRequest struct {
 
 func (x *KeyListRequest) Reset() {
 	*x = KeyListRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[77]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4955,7 +5052,7 @@ func (x *KeyListRequest) String() string {
 func (*KeyListRequest) ProtoMessage() {}
 
 func (x *KeyListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[77]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4968,7 +5065,7 @@ func (x *KeyListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyListRequest.ProtoReflect.Descriptor instead.
 func (*KeyListRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{77}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *KeyListRequest) GetTld() string {
@@ -4989,7 +5086,7 @@ type KeyListResponse struct {
 
 func (x *KeyListResponse) Reset() {
 	*x = KeyListResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[78]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5001,7 +5098,7 @@ func (x *KeyListResponse) String() string {
 func (*KeyListResponse) ProtoMessage() {}
 
 func (x *KeyListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[78]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5014,7 +5111,7 @@ func (x *KeyListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyListResponse.ProtoReflect.Descriptor instead.
 func (*KeyListResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{78}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *KeyListResponse) GetKeys() []*ZoneKey {
@@ -5043,7 +5140,7 @@ type KeyImportRequest struct {
 
 func (x *KeyImportRequest) Reset() {
 	*x = KeyImportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[79]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5055,7 +5152,7 @@ func (x *KeyImportRequest) String() string {
 func (*KeyImportRequest) ProtoMessage() {}
 
 func (x *KeyImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[79]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5068,7 +5165,7 @@ func (x *KeyImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyImportRequest.ProtoReflect.Descriptor instead.
 func (*KeyImportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{79}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *KeyImportRequest) GetTld() string {
@@ -5113,7 +5210,7 @@ type KeyPair struct {
 
 func (x *KeyPair) Reset() {
 	*x = KeyPair{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[80]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5125,7 +5222,7 @@ func (x *KeyPair) String() string {
 func (*KeyPair) ProtoMessage() {}
 
 func (x *KeyPair) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[80]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5138,7 +5235,7 @@ func (x *KeyPair) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyPair.ProtoReflect.Descriptor instead.
 func (*KeyPair) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{80}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *KeyPair) GetIsEntryPoint() bool {
@@ -5180,7 +5277,7 @@ type KeyImportResponse struct {
 
 func (x *KeyImportResponse) Reset() {
 	*x = KeyImportResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[81]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5192,7 +5289,7 @@ func (x *KeyImportResponse) String() string {
 func (*KeyImportResponse) ProtoMessage() {}
 
 func (x *KeyImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[81]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5205,7 +5302,7 @@ func (x *KeyImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyImportResponse.ProtoReflect.Descriptor instead.
 func (*KeyImportResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{81}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *KeyImportResponse) GetKeys() []*ZoneKey {
@@ -5237,7 +5334,7 @@ type KeyRollRequest struct {
 
 func (x *KeyRollRequest) Reset() {
 	*x = KeyRollRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[82]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5249,7 +5346,7 @@ func (x *KeyRollRequest) String() string {
 func (*KeyRollRequest) ProtoMessage() {}
 
 func (x *KeyRollRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[82]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5262,7 +5359,7 @@ func (x *KeyRollRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyRollRequest.ProtoReflect.Descriptor instead.
 func (*KeyRollRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{82}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *KeyRollRequest) GetTld() string {
@@ -5317,7 +5414,7 @@ type KeyRollResponse struct {
 
 func (x *KeyRollResponse) Reset() {
 	*x = KeyRollResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[83]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5329,7 +5426,7 @@ func (x *KeyRollResponse) String() string {
 func (*KeyRollResponse) ProtoMessage() {}
 
 func (x *KeyRollResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[83]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5342,7 +5439,7 @@ func (x *KeyRollResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyRollResponse.ProtoReflect.Descriptor instead.
 func (*KeyRollResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{83}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *KeyRollResponse) GetKeys() []*ZoneKey {
@@ -5370,7 +5467,7 @@ type KeyEvent struct {
 
 func (x *KeyEvent) Reset() {
 	*x = KeyEvent{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[84]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5382,7 +5479,7 @@ func (x *KeyEvent) String() string {
 func (*KeyEvent) ProtoMessage() {}
 
 func (x *KeyEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[84]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5395,7 +5492,7 @@ func (x *KeyEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyEvent.ProtoReflect.Descriptor instead.
 func (*KeyEvent) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{84}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *KeyEvent) GetAtMs() int64 {
@@ -5423,7 +5520,7 @@ type ExecuteRequest struct {
 
 func (x *ExecuteRequest) Reset() {
 	*x = ExecuteRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[85]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5435,7 +5532,7 @@ func (x *ExecuteRequest) String() string {
 func (*ExecuteRequest) ProtoMessage() {}
 
 func (x *ExecuteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[85]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5448,7 +5545,7 @@ func (x *ExecuteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExecuteRequest.ProtoReflect.Descriptor instead.
 func (*ExecuteRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{85}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ExecuteRequest) GetCommand() *fsmpb.Command {
@@ -5477,7 +5574,7 @@ type KeptOfPerson struct {
 
 func (x *KeptOfPerson) Reset() {
 	*x = KeptOfPerson{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[86]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5489,7 +5586,7 @@ func (x *KeptOfPerson) String() string {
 func (*KeptOfPerson) ProtoMessage() {}
 
 func (x *KeptOfPerson) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[86]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5502,7 +5599,7 @@ func (x *KeptOfPerson) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeptOfPerson.ProtoReflect.Descriptor instead.
 func (*KeptOfPerson) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{86}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *KeptOfPerson) GetRoles() bool {
@@ -5544,7 +5641,7 @@ type ExecuteResponse struct {
 
 func (x *ExecuteResponse) Reset() {
 	*x = ExecuteResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[87]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5556,7 +5653,7 @@ func (x *ExecuteResponse) String() string {
 func (*ExecuteResponse) ProtoMessage() {}
 
 func (x *ExecuteResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[87]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5569,7 +5666,7 @@ func (x *ExecuteResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExecuteResponse.ProtoReflect.Descriptor instead.
 func (*ExecuteResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{87}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ExecuteResponse) GetResult() *fsmpb.Result {
@@ -5594,7 +5691,7 @@ type ConsoleTicketRequest struct {
 
 func (x *ConsoleTicketRequest) Reset() {
 	*x = ConsoleTicketRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[88]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5606,7 +5703,7 @@ func (x *ConsoleTicketRequest) String() string {
 func (*ConsoleTicketRequest) ProtoMessage() {}
 
 func (x *ConsoleTicketRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[88]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5619,7 +5716,7 @@ func (x *ConsoleTicketRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConsoleTicketRequest.ProtoReflect.Descriptor instead.
 func (*ConsoleTicketRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{88}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{89}
 }
 
 type ConsoleTicketResponse struct {
@@ -5635,7 +5732,7 @@ type ConsoleTicketResponse struct {
 
 func (x *ConsoleTicketResponse) Reset() {
 	*x = ConsoleTicketResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[89]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5647,7 +5744,7 @@ func (x *ConsoleTicketResponse) String() string {
 func (*ConsoleTicketResponse) ProtoMessage() {}
 
 func (x *ConsoleTicketResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[89]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5660,7 +5757,7 @@ func (x *ConsoleTicketResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConsoleTicketResponse.ProtoReflect.Descriptor instead.
 func (*ConsoleTicketResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{89}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ConsoleTicketResponse) GetTicket() []byte {
@@ -5694,7 +5791,7 @@ type MembersRequest struct {
 
 func (x *MembersRequest) Reset() {
 	*x = MembersRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[90]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5706,7 +5803,7 @@ func (x *MembersRequest) String() string {
 func (*MembersRequest) ProtoMessage() {}
 
 func (x *MembersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[90]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5719,7 +5816,7 @@ func (x *MembersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersRequest.ProtoReflect.Descriptor instead.
 func (*MembersRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{90}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *MembersRequest) GetLocal() bool {
@@ -5754,9 +5851,12 @@ type Member struct {
 	// The leader does not hear the node by Raft; false also if the leader does not tell.
 	RaftSilent bool `protobuf:"varint,16,opt,name=raft_silent,json=raftSilent,proto3" json:"raft_silent,omitempty"`
 	// What the node says of itself, see StatusResponse.
-	Version            string                `protobuf:"bytes,200,opt,name=version,proto3" json:"version,omitempty"`
-	DiskLow            bool                  `protobuf:"varint,201,opt,name=disk_low,json=diskLow,proto3" json:"disk_low,omitempty"`
-	DiskFreeBytes      uint64                `protobuf:"varint,202,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
+	Version       string `protobuf:"bytes,200,opt,name=version,proto3" json:"version,omitempty"`
+	DiskLow       bool   `protobuf:"varint,201,opt,name=disk_low,json=diskLow,proto3" json:"disk_low,omitempty"`
+	DiskFreeBytes uint64 `protobuf:"varint,202,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
+	// The free space below which it refuses commands, and by how much its log may still grow.
+	DiskLowWaterBytes  uint64                `protobuf:"varint,820,opt,name=disk_low_water_bytes,json=diskLowWaterBytes,proto3" json:"disk_low_water_bytes,omitempty"`
+	LogRoomBytes       uint64                `protobuf:"varint,821,opt,name=log_room_bytes,json=logRoomBytes,proto3" json:"log_room_bytes,omitempty"`
 	DiskBytes          uint64                `protobuf:"varint,360,opt,name=disk_bytes,json=diskBytes,proto3" json:"disk_bytes,omitempty"`
 	EppSessions        uint64                `protobuf:"varint,361,opt,name=epp_sessions,json=eppSessions,proto3" json:"epp_sessions,omitempty"`
 	Certificates       []*ServiceCertificate `protobuf:"bytes,203,rep,name=certificates,proto3" json:"certificates,omitempty"`
@@ -5775,7 +5875,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[91]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5787,7 +5887,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[91]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5800,7 +5900,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{91}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Member) GetId() string {
@@ -5936,6 +6036,20 @@ func (x *Member) GetDiskFreeBytes() uint64 {
 	return 0
 }
 
+func (x *Member) GetDiskLowWaterBytes() uint64 {
+	if x != nil {
+		return x.DiskLowWaterBytes
+	}
+	return 0
+}
+
+func (x *Member) GetLogRoomBytes() uint64 {
+	if x != nil {
+		return x.LogRoomBytes
+	}
+	return 0
+}
+
 func (x *Member) GetDiskBytes() uint64 {
 	if x != nil {
 		return x.DiskBytes
@@ -6026,7 +6140,7 @@ type MembersResponse struct {
 
 func (x *MembersResponse) Reset() {
 	*x = MembersResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[92]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6038,7 +6152,7 @@ func (x *MembersResponse) String() string {
 func (*MembersResponse) ProtoMessage() {}
 
 func (x *MembersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[92]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6051,7 +6165,7 @@ func (x *MembersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersResponse.ProtoReflect.Descriptor instead.
 func (*MembersResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{92}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *MembersResponse) GetClusterId() string {
@@ -6097,7 +6211,7 @@ type TLD struct {
 
 func (x *TLD) Reset() {
 	*x = TLD{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[93]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6109,7 +6223,7 @@ func (x *TLD) String() string {
 func (*TLD) ProtoMessage() {}
 
 func (x *TLD) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[93]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6122,7 +6236,7 @@ func (x *TLD) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLD.ProtoReflect.Descriptor instead.
 func (*TLD) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{93}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *TLD) GetName() string {
@@ -6176,7 +6290,7 @@ type GetTLDRequest struct {
 
 func (x *GetTLDRequest) Reset() {
 	*x = GetTLDRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[94]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6188,7 +6302,7 @@ func (x *GetTLDRequest) String() string {
 func (*GetTLDRequest) ProtoMessage() {}
 
 func (x *GetTLDRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[94]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6201,7 +6315,7 @@ func (x *GetTLDRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTLDRequest.ProtoReflect.Descriptor instead.
 func (*GetTLDRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{94}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *GetTLDRequest) GetName() string {
@@ -6219,7 +6333,7 @@ type ListTLDsRequest struct {
 
 func (x *ListTLDsRequest) Reset() {
 	*x = ListTLDsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[95]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6231,7 +6345,7 @@ func (x *ListTLDsRequest) String() string {
 func (*ListTLDsRequest) ProtoMessage() {}
 
 func (x *ListTLDsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[95]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6244,7 +6358,7 @@ func (x *ListTLDsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTLDsRequest.ProtoReflect.Descriptor instead.
 func (*ListTLDsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{95}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{96}
 }
 
 type ListLabelsRequest struct {
@@ -6260,7 +6374,7 @@ type ListLabelsRequest struct {
 
 func (x *ListLabelsRequest) Reset() {
 	*x = ListLabelsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[96]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6272,7 +6386,7 @@ func (x *ListLabelsRequest) String() string {
 func (*ListLabelsRequest) ProtoMessage() {}
 
 func (x *ListLabelsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[96]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6285,7 +6399,7 @@ func (x *ListLabelsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLabelsRequest.ProtoReflect.Descriptor instead.
 func (*ListLabelsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{96}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ListLabelsRequest) GetTld() string {
@@ -6320,7 +6434,7 @@ type ListLabelsResponse struct {
 
 func (x *ListLabelsResponse) Reset() {
 	*x = ListLabelsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6332,7 +6446,7 @@ func (x *ListLabelsResponse) String() string {
 func (*ListLabelsResponse) ProtoMessage() {}
 
 func (x *ListLabelsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6345,7 +6459,7 @@ func (x *ListLabelsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLabelsResponse.ProtoReflect.Descriptor instead.
 func (*ListLabelsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{97}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ListLabelsResponse) GetNames() []*fsmpb.PremiumName {
@@ -6372,7 +6486,7 @@ type CountMisfitsRequest struct {
 
 func (x *CountMisfitsRequest) Reset() {
 	*x = CountMisfitsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6384,7 +6498,7 @@ func (x *CountMisfitsRequest) String() string {
 func (*CountMisfitsRequest) ProtoMessage() {}
 
 func (x *CountMisfitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6397,7 +6511,7 @@ func (x *CountMisfitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountMisfitsRequest.ProtoReflect.Descriptor instead.
 func (*CountMisfitsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{98}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *CountMisfitsRequest) GetTld() string {
@@ -6423,7 +6537,7 @@ type CountMisfitsResponse struct {
 
 func (x *CountMisfitsResponse) Reset() {
 	*x = CountMisfitsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6435,7 +6549,7 @@ func (x *CountMisfitsResponse) String() string {
 func (*CountMisfitsResponse) ProtoMessage() {}
 
 func (x *CountMisfitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6448,7 +6562,7 @@ func (x *CountMisfitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountMisfitsResponse.ProtoReflect.Descriptor instead.
 func (*CountMisfitsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{99}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *CountMisfitsResponse) GetMisfits() []*Misfit {
@@ -6470,7 +6584,7 @@ type Misfit struct {
 
 func (x *Misfit) Reset() {
 	*x = Misfit{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6482,7 +6596,7 @@ func (x *Misfit) String() string {
 func (*Misfit) ProtoMessage() {}
 
 func (x *Misfit) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6495,7 +6609,7 @@ func (x *Misfit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Misfit.ProtoReflect.Descriptor instead.
 func (*Misfit) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{100}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Misfit) GetSetting() string {
@@ -6530,7 +6644,7 @@ type HostUsersRequest struct {
 
 func (x *HostUsersRequest) Reset() {
 	*x = HostUsersRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6542,7 +6656,7 @@ func (x *HostUsersRequest) String() string {
 func (*HostUsersRequest) ProtoMessage() {}
 
 func (x *HostUsersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6555,7 +6669,7 @@ func (x *HostUsersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUsersRequest.ProtoReflect.Descriptor instead.
 func (*HostUsersRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{101}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *HostUsersRequest) GetName() string {
@@ -6585,7 +6699,7 @@ type HostUsersResponse struct {
 
 func (x *HostUsersResponse) Reset() {
 	*x = HostUsersResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6597,7 +6711,7 @@ func (x *HostUsersResponse) String() string {
 func (*HostUsersResponse) ProtoMessage() {}
 
 func (x *HostUsersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6610,7 +6724,7 @@ func (x *HostUsersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUsersResponse.ProtoReflect.Descriptor instead.
 func (*HostUsersResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{102}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *HostUsersResponse) GetSponsor() string {
@@ -6651,7 +6765,7 @@ type HostUser struct {
 
 func (x *HostUser) Reset() {
 	*x = HostUser{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6663,7 +6777,7 @@ func (x *HostUser) String() string {
 func (*HostUser) ProtoMessage() {}
 
 func (x *HostUser) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6676,7 +6790,7 @@ func (x *HostUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUser.ProtoReflect.Descriptor instead.
 func (*HostUser) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{103}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *HostUser) GetDomain() string {
@@ -6704,7 +6818,7 @@ type ListTLDsResponse struct {
 
 func (x *ListTLDsResponse) Reset() {
 	*x = ListTLDsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6716,7 +6830,7 @@ func (x *ListTLDsResponse) String() string {
 func (*ListTLDsResponse) ProtoMessage() {}
 
 func (x *ListTLDsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6729,7 +6843,7 @@ func (x *ListTLDsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTLDsResponse.ProtoReflect.Descriptor instead.
 func (*ListTLDsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{104}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ListTLDsResponse) GetTlds() []*TLD {
@@ -6789,7 +6903,7 @@ type Registrar struct {
 
 func (x *Registrar) Reset() {
 	*x = Registrar{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6801,7 +6915,7 @@ func (x *Registrar) String() string {
 func (*Registrar) ProtoMessage() {}
 
 func (x *Registrar) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6814,7 +6928,7 @@ func (x *Registrar) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Registrar.ProtoReflect.Descriptor instead.
 func (*Registrar) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{105}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Registrar) GetId() string {
@@ -7026,7 +7140,7 @@ type ChecklistItem struct {
 
 func (x *ChecklistItem) Reset() {
 	*x = ChecklistItem{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7038,7 +7152,7 @@ func (x *ChecklistItem) String() string {
 func (*ChecklistItem) ProtoMessage() {}
 
 func (x *ChecklistItem) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7051,7 +7165,7 @@ func (x *ChecklistItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChecklistItem.ProtoReflect.Descriptor instead.
 func (*ChecklistItem) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{106}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ChecklistItem) GetName() string {
@@ -7093,7 +7207,7 @@ type HouseOrderRequest struct {
 
 func (x *HouseOrderRequest) Reset() {
 	*x = HouseOrderRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7105,7 +7219,7 @@ func (x *HouseOrderRequest) String() string {
 func (*HouseOrderRequest) ProtoMessage() {}
 
 func (x *HouseOrderRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7118,7 +7232,7 @@ func (x *HouseOrderRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HouseOrderRequest.ProtoReflect.Descriptor instead.
 func (*HouseOrderRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{107}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *HouseOrderRequest) GetFrame() []byte {
@@ -7145,7 +7259,7 @@ type HouseOrderResponse struct {
 
 func (x *HouseOrderResponse) Reset() {
 	*x = HouseOrderResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7157,7 +7271,7 @@ func (x *HouseOrderResponse) String() string {
 func (*HouseOrderResponse) ProtoMessage() {}
 
 func (x *HouseOrderResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7170,7 +7284,7 @@ func (x *HouseOrderResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HouseOrderResponse.ProtoReflect.Descriptor instead.
 func (*HouseOrderResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{108}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *HouseOrderResponse) GetFrame() []byte {
@@ -7195,7 +7309,7 @@ type DisclosureGrantsRequest struct {
 
 func (x *DisclosureGrantsRequest) Reset() {
 	*x = DisclosureGrantsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7207,7 +7321,7 @@ func (x *DisclosureGrantsRequest) String() string {
 func (*DisclosureGrantsRequest) ProtoMessage() {}
 
 func (x *DisclosureGrantsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7220,7 +7334,7 @@ func (x *DisclosureGrantsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrantsRequest.ProtoReflect.Descriptor instead.
 func (*DisclosureGrantsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{109}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{110}
 }
 
 type DisclosureGrantsResponse struct {
@@ -7232,7 +7346,7 @@ type DisclosureGrantsResponse struct {
 
 func (x *DisclosureGrantsResponse) Reset() {
 	*x = DisclosureGrantsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7244,7 +7358,7 @@ func (x *DisclosureGrantsResponse) String() string {
 func (*DisclosureGrantsResponse) ProtoMessage() {}
 
 func (x *DisclosureGrantsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7257,7 +7371,7 @@ func (x *DisclosureGrantsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrantsResponse.ProtoReflect.Descriptor instead.
 func (*DisclosureGrantsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{110}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *DisclosureGrantsResponse) GetGrants() []*DisclosureGrantRecord {
@@ -7284,7 +7398,7 @@ type DisclosureGrantRecord struct {
 
 func (x *DisclosureGrantRecord) Reset() {
 	*x = DisclosureGrantRecord{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7296,7 +7410,7 @@ func (x *DisclosureGrantRecord) String() string {
 func (*DisclosureGrantRecord) ProtoMessage() {}
 
 func (x *DisclosureGrantRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7309,7 +7423,7 @@ func (x *DisclosureGrantRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrantRecord.ProtoReflect.Descriptor instead.
 func (*DisclosureGrantRecord) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{111}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *DisclosureGrantRecord) GetGrant() *fsmpb.DisclosureGrant {
@@ -7380,7 +7494,7 @@ type DisclosuresRequest struct {
 
 func (x *DisclosuresRequest) Reset() {
 	*x = DisclosuresRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7392,7 +7506,7 @@ func (x *DisclosuresRequest) String() string {
 func (*DisclosuresRequest) ProtoMessage() {}
 
 func (x *DisclosuresRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7405,7 +7519,7 @@ func (x *DisclosuresRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosuresRequest.ProtoReflect.Descriptor instead.
 func (*DisclosuresRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{112}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *DisclosuresRequest) GetGrantId() string {
@@ -7432,7 +7546,7 @@ type DisclosuresResponse struct {
 
 func (x *DisclosuresResponse) Reset() {
 	*x = DisclosuresResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7444,7 +7558,7 @@ func (x *DisclosuresResponse) String() string {
 func (*DisclosuresResponse) ProtoMessage() {}
 
 func (x *DisclosuresResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7457,7 +7571,7 @@ func (x *DisclosuresResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosuresResponse.ProtoReflect.Descriptor instead.
 func (*DisclosuresResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{113}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *DisclosuresResponse) GetEntries() []*DisclosureEntry {
@@ -7488,7 +7602,7 @@ type DisclosureEntry struct {
 
 func (x *DisclosureEntry) Reset() {
 	*x = DisclosureEntry{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7500,7 +7614,7 @@ func (x *DisclosureEntry) String() string {
 func (*DisclosureEntry) ProtoMessage() {}
 
 func (x *DisclosureEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7513,7 +7627,7 @@ func (x *DisclosureEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureEntry.ProtoReflect.Descriptor instead.
 func (*DisclosureEntry) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{114}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *DisclosureEntry) GetNumber() uint64 {
@@ -7614,7 +7728,7 @@ type EventsRequest struct {
 
 func (x *EventsRequest) Reset() {
 	*x = EventsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7626,7 +7740,7 @@ func (x *EventsRequest) String() string {
 func (*EventsRequest) ProtoMessage() {}
 
 func (x *EventsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7639,7 +7753,7 @@ func (x *EventsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsRequest.ProtoReflect.Descriptor instead.
 func (*EventsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{115}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *EventsRequest) GetAfter() string {
@@ -7705,7 +7819,7 @@ type EventsResponse struct {
 
 func (x *EventsResponse) Reset() {
 	*x = EventsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7717,7 +7831,7 @@ func (x *EventsResponse) String() string {
 func (*EventsResponse) ProtoMessage() {}
 
 func (x *EventsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7730,7 +7844,7 @@ func (x *EventsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsResponse.ProtoReflect.Descriptor instead.
 func (*EventsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{116}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *EventsResponse) GetEvents() [][]byte {
@@ -7770,7 +7884,7 @@ type WebhooksRequest struct {
 
 func (x *WebhooksRequest) Reset() {
 	*x = WebhooksRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7782,7 +7896,7 @@ func (x *WebhooksRequest) String() string {
 func (*WebhooksRequest) ProtoMessage() {}
 
 func (x *WebhooksRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7795,7 +7909,7 @@ func (x *WebhooksRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhooksRequest.ProtoReflect.Descriptor instead.
 func (*WebhooksRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{117}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *WebhooksRequest) GetRegistrarId() string {
@@ -7837,7 +7951,7 @@ type WebhooksResponse struct {
 
 func (x *WebhooksResponse) Reset() {
 	*x = WebhooksResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7849,7 +7963,7 @@ func (x *WebhooksResponse) String() string {
 func (*WebhooksResponse) ProtoMessage() {}
 
 func (x *WebhooksResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7862,7 +7976,7 @@ func (x *WebhooksResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhooksResponse.ProtoReflect.Descriptor instead.
 func (*WebhooksResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{118}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *WebhooksResponse) GetWebhooks() []*Webhook {
@@ -7903,7 +8017,7 @@ type Webhook struct {
 
 func (x *Webhook) Reset() {
 	*x = Webhook{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7915,7 +8029,7 @@ func (x *Webhook) String() string {
 func (*Webhook) ProtoMessage() {}
 
 func (x *Webhook) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7928,7 +8042,7 @@ func (x *Webhook) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Webhook.ProtoReflect.Descriptor instead.
 func (*Webhook) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{119}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Webhook) GetName() string {
@@ -8048,7 +8162,7 @@ type SetWebhookRequest struct {
 
 func (x *SetWebhookRequest) Reset() {
 	*x = SetWebhookRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8060,7 +8174,7 @@ func (x *SetWebhookRequest) String() string {
 func (*SetWebhookRequest) ProtoMessage() {}
 
 func (x *SetWebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8073,7 +8187,7 @@ func (x *SetWebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetWebhookRequest.ProtoReflect.Descriptor instead.
 func (*SetWebhookRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{120}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *SetWebhookRequest) GetName() string {
@@ -8150,7 +8264,7 @@ type SetWebhookResponse struct {
 
 func (x *SetWebhookResponse) Reset() {
 	*x = SetWebhookResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8162,7 +8276,7 @@ func (x *SetWebhookResponse) String() string {
 func (*SetWebhookResponse) ProtoMessage() {}
 
 func (x *SetWebhookResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8175,7 +8289,7 @@ func (x *SetWebhookResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetWebhookResponse.ProtoReflect.Descriptor instead.
 func (*SetWebhookResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{121}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *SetWebhookResponse) GetWebhook() *Webhook {
@@ -8192,6 +8306,96 @@ func (x *SetWebhookResponse) GetSecret() string {
 	return ""
 }
 
+type HeldPeriodsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty for the names of all registrars.
+	Registrar     string `protobuf:"bytes,1,opt,name=registrar,proto3" json:"registrar,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HeldPeriodsRequest) Reset() {
+	*x = HeldPeriodsRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HeldPeriodsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HeldPeriodsRequest) ProtoMessage() {}
+
+func (x *HeldPeriodsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HeldPeriodsRequest.ProtoReflect.Descriptor instead.
+func (*HeldPeriodsRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{123}
+}
+
+func (x *HeldPeriodsRequest) GetRegistrar() string {
+	if x != nil {
+		return x.Registrar
+	}
+	return ""
+}
+
+type HeldPeriodsResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A holds.HeldPeriods.
+	Json          []byte `protobuf:"bytes,1,opt,name=json,proto3" json:"json,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HeldPeriodsResponse) Reset() {
+	*x = HeldPeriodsResponse{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HeldPeriodsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HeldPeriodsResponse) ProtoMessage() {}
+
+func (x *HeldPeriodsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HeldPeriodsResponse.ProtoReflect.Descriptor instead.
+func (*HeldPeriodsResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{124}
+}
+
+func (x *HeldPeriodsResponse) GetJson() []byte {
+	if x != nil {
+		return x.Json
+	}
+	return nil
+}
+
 type OutboxStatusRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -8200,7 +8404,7 @@ type OutboxStatusRequest struct {
 
 func (x *OutboxStatusRequest) Reset() {
 	*x = OutboxStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8212,7 +8416,7 @@ func (x *OutboxStatusRequest) String() string {
 func (*OutboxStatusRequest) ProtoMessage() {}
 
 func (x *OutboxStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8225,7 +8429,7 @@ func (x *OutboxStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxStatusRequest.ProtoReflect.Descriptor instead.
 func (*OutboxStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{122}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{125}
 }
 
 type OutboxStatusResponse struct {
@@ -8240,7 +8444,7 @@ type OutboxStatusResponse struct {
 
 func (x *OutboxStatusResponse) Reset() {
 	*x = OutboxStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8252,7 +8456,7 @@ func (x *OutboxStatusResponse) String() string {
 func (*OutboxStatusResponse) ProtoMessage() {}
 
 func (x *OutboxStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8265,7 +8469,7 @@ func (x *OutboxStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxStatusResponse.ProtoReflect.Descriptor instead.
 func (*OutboxStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{123}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *OutboxStatusResponse) GetHeldAtMs() int64 {
@@ -8299,7 +8503,7 @@ type PortalRequestsRequest struct {
 
 func (x *PortalRequestsRequest) Reset() {
 	*x = PortalRequestsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8311,7 +8515,7 @@ func (x *PortalRequestsRequest) String() string {
 func (*PortalRequestsRequest) ProtoMessage() {}
 
 func (x *PortalRequestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8324,7 +8528,7 @@ func (x *PortalRequestsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalRequestsRequest.ProtoReflect.Descriptor instead.
 func (*PortalRequestsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{124}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *PortalRequestsRequest) GetAll() bool {
@@ -8343,7 +8547,7 @@ type PortalRequestsResponse struct {
 
 func (x *PortalRequestsResponse) Reset() {
 	*x = PortalRequestsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8355,7 +8559,7 @@ func (x *PortalRequestsResponse) String() string {
 func (*PortalRequestsResponse) ProtoMessage() {}
 
 func (x *PortalRequestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8368,7 +8572,7 @@ func (x *PortalRequestsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalRequestsResponse.ProtoReflect.Descriptor instead.
 func (*PortalRequestsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{125}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *PortalRequestsResponse) GetRequests() []*PortalRequest {
@@ -8387,7 +8591,7 @@ type PortalRequestShowRequest struct {
 
 func (x *PortalRequestShowRequest) Reset() {
 	*x = PortalRequestShowRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8399,7 +8603,7 @@ func (x *PortalRequestShowRequest) String() string {
 func (*PortalRequestShowRequest) ProtoMessage() {}
 
 func (x *PortalRequestShowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8412,7 +8616,7 @@ func (x *PortalRequestShowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalRequestShowRequest.ProtoReflect.Descriptor instead.
 func (*PortalRequestShowRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{126}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *PortalRequestShowRequest) GetId() string {
@@ -8448,7 +8652,7 @@ type PortalRequest struct {
 
 func (x *PortalRequest) Reset() {
 	*x = PortalRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8460,7 +8664,7 @@ func (x *PortalRequest) String() string {
 func (*PortalRequest) ProtoMessage() {}
 
 func (x *PortalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8473,7 +8677,7 @@ func (x *PortalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalRequest.ProtoReflect.Descriptor instead.
 func (*PortalRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{127}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *PortalRequest) GetId() string {
@@ -8595,7 +8799,7 @@ type AbuseReportsRequest struct {
 
 func (x *AbuseReportsRequest) Reset() {
 	*x = AbuseReportsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8607,7 +8811,7 @@ func (x *AbuseReportsRequest) String() string {
 func (*AbuseReportsRequest) ProtoMessage() {}
 
 func (x *AbuseReportsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8620,7 +8824,7 @@ func (x *AbuseReportsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportsRequest.ProtoReflect.Descriptor instead.
 func (*AbuseReportsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{128}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *AbuseReportsRequest) GetId() string {
@@ -8654,7 +8858,7 @@ type AbuseReportsResponse struct {
 
 func (x *AbuseReportsResponse) Reset() {
 	*x = AbuseReportsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8666,7 +8870,7 @@ func (x *AbuseReportsResponse) String() string {
 func (*AbuseReportsResponse) ProtoMessage() {}
 
 func (x *AbuseReportsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8679,7 +8883,7 @@ func (x *AbuseReportsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportsResponse.ProtoReflect.Descriptor instead.
 func (*AbuseReportsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{129}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *AbuseReportsResponse) GetReports() []*AbuseReport {
@@ -8719,7 +8923,7 @@ type AbuseReport struct {
 
 func (x *AbuseReport) Reset() {
 	*x = AbuseReport{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8731,7 +8935,7 @@ func (x *AbuseReport) String() string {
 func (*AbuseReport) ProtoMessage() {}
 
 func (x *AbuseReport) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8744,7 +8948,7 @@ func (x *AbuseReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReport.ProtoReflect.Descriptor instead.
 func (*AbuseReport) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{130}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *AbuseReport) GetId() string {
@@ -8855,7 +9059,7 @@ type DataRequestsRequest struct {
 
 func (x *DataRequestsRequest) Reset() {
 	*x = DataRequestsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8867,7 +9071,7 @@ func (x *DataRequestsRequest) String() string {
 func (*DataRequestsRequest) ProtoMessage() {}
 
 func (x *DataRequestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8880,7 +9084,7 @@ func (x *DataRequestsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestsRequest.ProtoReflect.Descriptor instead.
 func (*DataRequestsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{131}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *DataRequestsRequest) GetAll() bool {
@@ -8899,7 +9103,7 @@ type DataRequestsResponse struct {
 
 func (x *DataRequestsResponse) Reset() {
 	*x = DataRequestsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8911,7 +9115,7 @@ func (x *DataRequestsResponse) String() string {
 func (*DataRequestsResponse) ProtoMessage() {}
 
 func (x *DataRequestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8924,7 +9128,7 @@ func (x *DataRequestsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestsResponse.ProtoReflect.Descriptor instead.
 func (*DataRequestsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{132}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *DataRequestsResponse) GetRequests() []*DataRequest {
@@ -8953,7 +9157,7 @@ type DataRequest struct {
 
 func (x *DataRequest) Reset() {
 	*x = DataRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8965,7 +9169,7 @@ func (x *DataRequest) String() string {
 func (*DataRequest) ProtoMessage() {}
 
 func (x *DataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8978,7 +9182,7 @@ func (x *DataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequest.ProtoReflect.Descriptor instead.
 func (*DataRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{133}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *DataRequest) GetId() string {
@@ -9062,7 +9266,7 @@ type ExportContactRequest struct {
 
 func (x *ExportContactRequest) Reset() {
 	*x = ExportContactRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9074,7 +9278,7 @@ func (x *ExportContactRequest) String() string {
 func (*ExportContactRequest) ProtoMessage() {}
 
 func (x *ExportContactRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9087,7 +9291,7 @@ func (x *ExportContactRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportContactRequest.ProtoReflect.Descriptor instead.
 func (*ExportContactRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{134}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *ExportContactRequest) GetId() string {
@@ -9116,7 +9320,7 @@ type ExportContactResponse struct {
 
 func (x *ExportContactResponse) Reset() {
 	*x = ExportContactResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9128,7 +9332,7 @@ func (x *ExportContactResponse) String() string {
 func (*ExportContactResponse) ProtoMessage() {}
 
 func (x *ExportContactResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9141,7 +9345,7 @@ func (x *ExportContactResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportContactResponse.ProtoReflect.Descriptor instead.
 func (*ExportContactResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{135}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *ExportContactResponse) GetDocument() []byte {
@@ -9167,7 +9371,7 @@ type GetRegistrarRequest struct {
 
 func (x *GetRegistrarRequest) Reset() {
 	*x = GetRegistrarRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9179,7 +9383,7 @@ func (x *GetRegistrarRequest) String() string {
 func (*GetRegistrarRequest) ProtoMessage() {}
 
 func (x *GetRegistrarRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9192,7 +9396,7 @@ func (x *GetRegistrarRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRegistrarRequest.ProtoReflect.Descriptor instead.
 func (*GetRegistrarRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{136}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *GetRegistrarRequest) GetId() string {
@@ -9210,7 +9414,7 @@ type ListRegistrarsRequest struct {
 
 func (x *ListRegistrarsRequest) Reset() {
 	*x = ListRegistrarsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9222,7 +9426,7 @@ func (x *ListRegistrarsRequest) String() string {
 func (*ListRegistrarsRequest) ProtoMessage() {}
 
 func (x *ListRegistrarsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9235,7 +9439,7 @@ func (x *ListRegistrarsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRegistrarsRequest.ProtoReflect.Descriptor instead.
 func (*ListRegistrarsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{137}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{140}
 }
 
 type ListRegistrarsResponse struct {
@@ -9247,7 +9451,7 @@ type ListRegistrarsResponse struct {
 
 func (x *ListRegistrarsResponse) Reset() {
 	*x = ListRegistrarsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9259,7 +9463,7 @@ func (x *ListRegistrarsResponse) String() string {
 func (*ListRegistrarsResponse) ProtoMessage() {}
 
 func (x *ListRegistrarsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9272,7 +9476,7 @@ func (x *ListRegistrarsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRegistrarsResponse.ProtoReflect.Descriptor instead.
 func (*ListRegistrarsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{138}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *ListRegistrarsResponse) GetRegistrars() []*Registrar {
@@ -9295,7 +9499,7 @@ type CreateTokenRequest struct {
 
 func (x *CreateTokenRequest) Reset() {
 	*x = CreateTokenRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9307,7 +9511,7 @@ func (x *CreateTokenRequest) String() string {
 func (*CreateTokenRequest) ProtoMessage() {}
 
 func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9320,7 +9524,7 @@ func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenRequest.ProtoReflect.Descriptor instead.
 func (*CreateTokenRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{139}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *CreateTokenRequest) GetRole() uint32 {
@@ -9355,7 +9559,7 @@ type CreateTokenResponse struct {
 
 func (x *CreateTokenResponse) Reset() {
 	*x = CreateTokenResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9367,7 +9571,7 @@ func (x *CreateTokenResponse) String() string {
 func (*CreateTokenResponse) ProtoMessage() {}
 
 func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9380,7 +9584,7 @@ func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenResponse.ProtoReflect.Descriptor instead.
 func (*CreateTokenResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{140}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *CreateTokenResponse) GetToken() string {
@@ -9409,7 +9613,7 @@ type TransferLeaderRequest struct {
 
 func (x *TransferLeaderRequest) Reset() {
 	*x = TransferLeaderRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9421,7 +9625,7 @@ func (x *TransferLeaderRequest) String() string {
 func (*TransferLeaderRequest) ProtoMessage() {}
 
 func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9434,7 +9638,7 @@ func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeaderRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{141}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *TransferLeaderRequest) GetToNodeId() string {
@@ -9459,7 +9663,7 @@ type TransferLeaderResponse struct {
 
 func (x *TransferLeaderResponse) Reset() {
 	*x = TransferLeaderResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9471,7 +9675,7 @@ func (x *TransferLeaderResponse) String() string {
 func (*TransferLeaderResponse) ProtoMessage() {}
 
 func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9484,7 +9688,7 @@ func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeaderResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{142}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{145}
 }
 
 type RemoveRequest struct {
@@ -9497,7 +9701,7 @@ type RemoveRequest struct {
 
 func (x *RemoveRequest) Reset() {
 	*x = RemoveRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9509,7 +9713,7 @@ func (x *RemoveRequest) String() string {
 func (*RemoveRequest) ProtoMessage() {}
 
 func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9522,7 +9726,7 @@ func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRequest.ProtoReflect.Descriptor instead.
 func (*RemoveRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{143}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *RemoveRequest) GetNodeId() string {
@@ -9549,7 +9753,7 @@ type RemoveResponse struct {
 
 func (x *RemoveResponse) Reset() {
 	*x = RemoveResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9561,7 +9765,7 @@ func (x *RemoveResponse) String() string {
 func (*RemoveResponse) ProtoMessage() {}
 
 func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9574,7 +9778,7 @@ func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveResponse.ProtoReflect.Descriptor instead.
 func (*RemoveResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{144}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *RemoveResponse) GetUnnotified() bool {
@@ -9592,7 +9796,7 @@ type ClockGetRequest struct {
 
 func (x *ClockGetRequest) Reset() {
 	*x = ClockGetRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9604,7 +9808,7 @@ func (x *ClockGetRequest) String() string {
 func (*ClockGetRequest) ProtoMessage() {}
 
 func (x *ClockGetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9617,7 +9821,7 @@ func (x *ClockGetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockGetRequest.ProtoReflect.Descriptor instead.
 func (*ClockGetRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{145}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{148}
 }
 
 type ClockGetResponse struct {
@@ -9632,7 +9836,7 @@ type ClockGetResponse struct {
 
 func (x *ClockGetResponse) Reset() {
 	*x = ClockGetResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9644,7 +9848,7 @@ func (x *ClockGetResponse) String() string {
 func (*ClockGetResponse) ProtoMessage() {}
 
 func (x *ClockGetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9657,7 +9861,7 @@ func (x *ClockGetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockGetResponse.ProtoReflect.Descriptor instead.
 func (*ClockGetResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{146}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *ClockGetResponse) GetMode() uint32 {
@@ -9684,7 +9888,7 @@ type WaitSettledRequest struct {
 
 func (x *WaitSettledRequest) Reset() {
 	*x = WaitSettledRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9696,7 +9900,7 @@ func (x *WaitSettledRequest) String() string {
 func (*WaitSettledRequest) ProtoMessage() {}
 
 func (x *WaitSettledRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9709,7 +9913,7 @@ func (x *WaitSettledRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitSettledRequest.ProtoReflect.Descriptor instead.
 func (*WaitSettledRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{147}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *WaitSettledRequest) GetIndex() uint64 {
@@ -9729,7 +9933,7 @@ type WaitSettledResponse struct {
 
 func (x *WaitSettledResponse) Reset() {
 	*x = WaitSettledResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9741,7 +9945,7 @@ func (x *WaitSettledResponse) String() string {
 func (*WaitSettledResponse) ProtoMessage() {}
 
 func (x *WaitSettledResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9754,7 +9958,7 @@ func (x *WaitSettledResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitSettledResponse.ProtoReflect.Descriptor instead.
 func (*WaitSettledResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{148}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *WaitSettledResponse) GetAppliedIndex() uint64 {
@@ -9781,7 +9985,7 @@ type StateHashRequest struct {
 
 func (x *StateHashRequest) Reset() {
 	*x = StateHashRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9793,7 +9997,7 @@ func (x *StateHashRequest) String() string {
 func (*StateHashRequest) ProtoMessage() {}
 
 func (x *StateHashRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9806,7 +10010,7 @@ func (x *StateHashRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateHashRequest.ProtoReflect.Descriptor instead.
 func (*StateHashRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{149}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *StateHashRequest) GetIndex() uint64 {
@@ -9827,7 +10031,7 @@ type StateHashResponse struct {
 
 func (x *StateHashResponse) Reset() {
 	*x = StateHashResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9839,7 +10043,7 @@ func (x *StateHashResponse) String() string {
 func (*StateHashResponse) ProtoMessage() {}
 
 func (x *StateHashResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9852,7 +10056,7 @@ func (x *StateHashResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateHashResponse.ProtoReflect.Descriptor instead.
 func (*StateHashResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{150}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *StateHashResponse) GetIndex() uint64 {
@@ -9877,7 +10081,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9889,7 +10093,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9902,7 +10106,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{151}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{154}
 }
 
 type ReportRequest struct {
@@ -9921,7 +10125,7 @@ type ReportRequest struct {
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9933,7 +10137,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9946,7 +10150,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{152}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *ReportRequest) GetKind() string {
@@ -9995,7 +10199,7 @@ type ReportChunk struct {
 
 func (x *ReportChunk) Reset() {
 	*x = ReportChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10007,7 +10211,7 @@ func (x *ReportChunk) String() string {
 func (*ReportChunk) ProtoMessage() {}
 
 func (x *ReportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10020,7 +10224,7 @@ func (x *ReportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportChunk.ProtoReflect.Descriptor instead.
 func (*ReportChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{153}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *ReportChunk) GetData() []byte {
@@ -10052,7 +10256,7 @@ type ReportSummary struct {
 
 func (x *ReportSummary) Reset() {
 	*x = ReportSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10064,7 +10268,7 @@ func (x *ReportSummary) String() string {
 func (*ReportSummary) ProtoMessage() {}
 
 func (x *ReportSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10077,7 +10281,7 @@ func (x *ReportSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSummary.ProtoReflect.Descriptor instead.
 func (*ReportSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{154}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *ReportSummary) GetFileName() string {
@@ -10118,7 +10322,7 @@ type ReportSendResponse struct {
 
 func (x *ReportSendResponse) Reset() {
 	*x = ReportSendResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10130,7 +10334,7 @@ func (x *ReportSendResponse) String() string {
 func (*ReportSendResponse) ProtoMessage() {}
 
 func (x *ReportSendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10143,7 +10347,7 @@ func (x *ReportSendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSendResponse.ProtoReflect.Descriptor instead.
 func (*ReportSendResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{155}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *ReportSendResponse) GetSummary() *ReportSummary {
@@ -10168,7 +10372,7 @@ type ActivityRequest struct {
 
 func (x *ActivityRequest) Reset() {
 	*x = ActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10180,7 +10384,7 @@ func (x *ActivityRequest) String() string {
 func (*ActivityRequest) ProtoMessage() {}
 
 func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10193,7 +10397,7 @@ func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityRequest.ProtoReflect.Descriptor instead.
 func (*ActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{156}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{159}
 }
 
 type ActivityResponse struct {
@@ -10208,7 +10412,7 @@ type ActivityResponse struct {
 
 func (x *ActivityResponse) Reset() {
 	*x = ActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10220,7 +10424,7 @@ func (x *ActivityResponse) String() string {
 func (*ActivityResponse) ProtoMessage() {}
 
 func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10233,7 +10437,7 @@ func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityResponse.ProtoReflect.Descriptor instead.
 func (*ActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{157}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *ActivityResponse) GetBatch() *fsmpb.ActivityBatch {
@@ -10258,7 +10462,7 @@ type GatherActivityRequest struct {
 
 func (x *GatherActivityRequest) Reset() {
 	*x = GatherActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10270,7 +10474,7 @@ func (x *GatherActivityRequest) String() string {
 func (*GatherActivityRequest) ProtoMessage() {}
 
 func (x *GatherActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10283,7 +10487,7 @@ func (x *GatherActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatherActivityRequest.ProtoReflect.Descriptor instead.
 func (*GatherActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{158}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{161}
 }
 
 type GatherActivityResponse struct {
@@ -10295,7 +10499,7 @@ type GatherActivityResponse struct {
 
 func (x *GatherActivityResponse) Reset() {
 	*x = GatherActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10307,7 +10511,7 @@ func (x *GatherActivityResponse) String() string {
 func (*GatherActivityResponse) ProtoMessage() {}
 
 func (x *GatherActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10320,7 +10524,7 @@ func (x *GatherActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatherActivityResponse.ProtoReflect.Descriptor instead.
 func (*GatherActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{159}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *GatherActivityResponse) GetSilentNodes() []string {
@@ -10345,7 +10549,7 @@ type BillingRequest struct {
 
 func (x *BillingRequest) Reset() {
 	*x = BillingRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10357,7 +10561,7 @@ func (x *BillingRequest) String() string {
 func (*BillingRequest) ProtoMessage() {}
 
 func (x *BillingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10370,7 +10574,7 @@ func (x *BillingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BillingRequest.ProtoReflect.Descriptor instead.
 func (*BillingRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{160}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *BillingRequest) GetWhat() string {
@@ -10425,7 +10629,7 @@ type LedgerRequest struct {
 
 func (x *LedgerRequest) Reset() {
 	*x = LedgerRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10437,7 +10641,7 @@ func (x *LedgerRequest) String() string {
 func (*LedgerRequest) ProtoMessage() {}
 
 func (x *LedgerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10450,7 +10654,7 @@ func (x *LedgerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerRequest.ProtoReflect.Descriptor instead.
 func (*LedgerRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{161}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *LedgerRequest) GetRegistrarId() string {
@@ -10512,7 +10716,7 @@ type LedgerChunk struct {
 
 func (x *LedgerChunk) Reset() {
 	*x = LedgerChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10524,7 +10728,7 @@ func (x *LedgerChunk) String() string {
 func (*LedgerChunk) ProtoMessage() {}
 
 func (x *LedgerChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10537,7 +10741,7 @@ func (x *LedgerChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerChunk.ProtoReflect.Descriptor instead.
 func (*LedgerChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{162}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *LedgerChunk) GetEntries() []*LedgerEntry {
@@ -10609,7 +10813,7 @@ type LedgerEntry struct {
 
 func (x *LedgerEntry) Reset() {
 	*x = LedgerEntry{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10621,7 +10825,7 @@ func (x *LedgerEntry) String() string {
 func (*LedgerEntry) ProtoMessage() {}
 
 func (x *LedgerEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10634,7 +10838,7 @@ func (x *LedgerEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerEntry.ProtoReflect.Descriptor instead.
 func (*LedgerEntry) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{163}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *LedgerEntry) GetNumber() uint64 {
@@ -10740,7 +10944,7 @@ type HistoryRequest struct {
 
 func (x *HistoryRequest) Reset() {
 	*x = HistoryRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10752,7 +10956,7 @@ func (x *HistoryRequest) String() string {
 func (*HistoryRequest) ProtoMessage() {}
 
 func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10765,7 +10969,7 @@ func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryRequest.ProtoReflect.Descriptor instead.
 func (*HistoryRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{164}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *HistoryRequest) GetName() string {
@@ -10793,7 +10997,7 @@ type HistoryChunk struct {
 
 func (x *HistoryChunk) Reset() {
 	*x = HistoryChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10805,7 +11009,7 @@ func (x *HistoryChunk) String() string {
 func (*HistoryChunk) ProtoMessage() {}
 
 func (x *HistoryChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10818,7 +11022,7 @@ func (x *HistoryChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryChunk.ProtoReflect.Descriptor instead.
 func (*HistoryChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{165}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *HistoryChunk) GetVersions() []*ObjectVersion {
@@ -10866,7 +11070,7 @@ type ObjectVersion struct {
 
 func (x *ObjectVersion) Reset() {
 	*x = ObjectVersion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10878,7 +11082,7 @@ func (x *ObjectVersion) String() string {
 func (*ObjectVersion) ProtoMessage() {}
 
 func (x *ObjectVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10891,7 +11095,7 @@ func (x *ObjectVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectVersion.ProtoReflect.Descriptor instead.
 func (*ObjectVersion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{166}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *ObjectVersion) GetKind() uint32 {
@@ -11015,7 +11219,7 @@ type RegistrarActivityRequest struct {
 
 func (x *RegistrarActivityRequest) Reset() {
 	*x = RegistrarActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11027,7 +11231,7 @@ func (x *RegistrarActivityRequest) String() string {
 func (*RegistrarActivityRequest) ProtoMessage() {}
 
 func (x *RegistrarActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11040,7 +11244,7 @@ func (x *RegistrarActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarActivityRequest.ProtoReflect.Descriptor instead.
 func (*RegistrarActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{167}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *RegistrarActivityRequest) GetRegistrarId() string {
@@ -11072,7 +11276,7 @@ type RegistrarActivityResponse struct {
 
 func (x *RegistrarActivityResponse) Reset() {
 	*x = RegistrarActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11084,7 +11288,7 @@ func (x *RegistrarActivityResponse) String() string {
 func (*RegistrarActivityResponse) ProtoMessage() {}
 
 func (x *RegistrarActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11097,7 +11301,7 @@ func (x *RegistrarActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarActivityResponse.ProtoReflect.Descriptor instead.
 func (*RegistrarActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{168}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *RegistrarActivityResponse) GetNodeId() string {
@@ -11181,7 +11385,7 @@ type RefusedCommand struct {
 
 func (x *RefusedCommand) Reset() {
 	*x = RefusedCommand{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11193,7 +11397,7 @@ func (x *RefusedCommand) String() string {
 func (*RefusedCommand) ProtoMessage() {}
 
 func (x *RefusedCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11206,7 +11410,7 @@ func (x *RefusedCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedCommand.ProtoReflect.Descriptor instead.
 func (*RefusedCommand) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{169}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *RefusedCommand) GetAtMs() int64 {
@@ -11275,7 +11479,7 @@ type RefusedCount struct {
 
 func (x *RefusedCount) Reset() {
 	*x = RefusedCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11287,7 +11491,7 @@ func (x *RefusedCount) String() string {
 func (*RefusedCount) ProtoMessage() {}
 
 func (x *RefusedCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11300,7 +11504,7 @@ func (x *RefusedCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedCount.ProtoReflect.Descriptor instead.
 func (*RefusedCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{170}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *RefusedCount) GetCode() uint32 {
@@ -11329,7 +11533,7 @@ type UsedCertificate struct {
 
 func (x *UsedCertificate) Reset() {
 	*x = UsedCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11341,7 +11545,7 @@ func (x *UsedCertificate) String() string {
 func (*UsedCertificate) ProtoMessage() {}
 
 func (x *UsedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11354,7 +11558,7 @@ func (x *UsedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsedCertificate.ProtoReflect.Descriptor instead.
 func (*UsedCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{171}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *UsedCertificate) GetSha256() []byte {
@@ -11388,7 +11592,7 @@ type ObjectFact struct {
 
 func (x *ObjectFact) Reset() {
 	*x = ObjectFact{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11400,7 +11604,7 @@ func (x *ObjectFact) String() string {
 func (*ObjectFact) ProtoMessage() {}
 
 func (x *ObjectFact) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11413,7 +11617,7 @@ func (x *ObjectFact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectFact.ProtoReflect.Descriptor instead.
 func (*ObjectFact) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{172}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *ObjectFact) GetName() string {
@@ -11444,7 +11648,7 @@ type AuctionsRequest struct {
 
 func (x *AuctionsRequest) Reset() {
 	*x = AuctionsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11456,7 +11660,7 @@ func (x *AuctionsRequest) String() string {
 func (*AuctionsRequest) ProtoMessage() {}
 
 func (x *AuctionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11469,7 +11673,7 @@ func (x *AuctionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuctionsRequest.ProtoReflect.Descriptor instead.
 func (*AuctionsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *AuctionsRequest) GetTld() string {
@@ -11504,7 +11708,7 @@ type AuctionsResponse struct {
 
 func (x *AuctionsResponse) Reset() {
 	*x = AuctionsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11516,7 +11720,7 @@ func (x *AuctionsResponse) String() string {
 func (*AuctionsResponse) ProtoMessage() {}
 
 func (x *AuctionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11529,7 +11733,7 @@ func (x *AuctionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuctionsResponse.ProtoReflect.Descriptor instead.
 func (*AuctionsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *AuctionsResponse) GetAuctions() []*Auction {
@@ -11560,7 +11764,7 @@ type Auction struct {
 
 func (x *Auction) Reset() {
 	*x = Auction{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11572,7 +11776,7 @@ func (x *Auction) String() string {
 func (*Auction) ProtoMessage() {}
 
 func (x *Auction) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11585,7 +11789,7 @@ func (x *Auction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Auction.ProtoReflect.Descriptor instead.
 func (*Auction) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *Auction) GetName() string {
@@ -11633,7 +11837,7 @@ type AllocationTokensRequest struct {
 
 func (x *AllocationTokensRequest) Reset() {
 	*x = AllocationTokensRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11645,7 +11849,7 @@ func (x *AllocationTokensRequest) String() string {
 func (*AllocationTokensRequest) ProtoMessage() {}
 
 func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11658,7 +11862,7 @@ func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokensRequest.ProtoReflect.Descriptor instead.
 func (*AllocationTokensRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *AllocationTokensRequest) GetAfter() []byte {
@@ -11679,7 +11883,7 @@ type AllocationTokensChunk struct {
 
 func (x *AllocationTokensChunk) Reset() {
 	*x = AllocationTokensChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11691,7 +11895,7 @@ func (x *AllocationTokensChunk) String() string {
 func (*AllocationTokensChunk) ProtoMessage() {}
 
 func (x *AllocationTokensChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11704,7 +11908,7 @@ func (x *AllocationTokensChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokensChunk.ProtoReflect.Descriptor instead.
 func (*AllocationTokensChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *AllocationTokensChunk) GetTokens() []*AllocationToken {
@@ -11749,7 +11953,7 @@ type AllocationToken struct {
 
 func (x *AllocationToken) Reset() {
 	*x = AllocationToken{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11761,7 +11965,7 @@ func (x *AllocationToken) String() string {
 func (*AllocationToken) ProtoMessage() {}
 
 func (x *AllocationToken) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11774,7 +11978,7 @@ func (x *AllocationToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationToken.ProtoReflect.Descriptor instead.
 func (*AllocationToken) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *AllocationToken) GetTokenSha256() []byte {
@@ -11916,7 +12120,7 @@ type ApplicationsRequest struct {
 
 func (x *ApplicationsRequest) Reset() {
 	*x = ApplicationsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11928,7 +12132,7 @@ func (x *ApplicationsRequest) String() string {
 func (*ApplicationsRequest) ProtoMessage() {}
 
 func (x *ApplicationsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11941,7 +12145,7 @@ func (x *ApplicationsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsRequest.ProtoReflect.Descriptor instead.
 func (*ApplicationsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *ApplicationsRequest) GetTld() string {
@@ -11976,7 +12180,7 @@ type ApplicationsChunk struct {
 
 func (x *ApplicationsChunk) Reset() {
 	*x = ApplicationsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11988,7 +12192,7 @@ func (x *ApplicationsChunk) String() string {
 func (*ApplicationsChunk) ProtoMessage() {}
 
 func (x *ApplicationsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12001,7 +12205,7 @@ func (x *ApplicationsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsChunk.ProtoReflect.Descriptor instead.
 func (*ApplicationsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *ApplicationsChunk) GetApplications() []*Application {
@@ -12043,7 +12247,7 @@ type Application struct {
 
 func (x *Application) Reset() {
 	*x = Application{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12055,7 +12259,7 @@ func (x *Application) String() string {
 func (*Application) ProtoMessage() {}
 
 func (x *Application) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12068,7 +12272,7 @@ func (x *Application) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Application.ProtoReflect.Descriptor instead.
 func (*Application) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Application) GetId() string {
@@ -12184,7 +12388,7 @@ type TmchStatusRequest struct {
 
 func (x *TmchStatusRequest) Reset() {
 	*x = TmchStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12196,7 +12400,7 @@ func (x *TmchStatusRequest) String() string {
 func (*TmchStatusRequest) ProtoMessage() {}
 
 func (x *TmchStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12209,7 +12413,7 @@ func (x *TmchStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchStatusRequest.ProtoReflect.Descriptor instead.
 func (*TmchStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
 }
 
 type TmchStatusResponse struct {
@@ -12225,7 +12429,7 @@ type TmchStatusResponse struct {
 
 func (x *TmchStatusResponse) Reset() {
 	*x = TmchStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12237,7 +12441,7 @@ func (x *TmchStatusResponse) String() string {
 func (*TmchStatusResponse) ProtoMessage() {}
 
 func (x *TmchStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12250,7 +12454,7 @@ func (x *TmchStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchStatusResponse.ProtoReflect.Descriptor instead.
 func (*TmchStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *TmchStatusResponse) GetNowMs() int64 {
@@ -12301,7 +12505,7 @@ type TmchList struct {
 
 func (x *TmchList) Reset() {
 	*x = TmchList{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12313,7 +12517,7 @@ func (x *TmchList) String() string {
 func (*TmchList) ProtoMessage() {}
 
 func (x *TmchList) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12326,7 +12530,7 @@ func (x *TmchList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchList.ProtoReflect.Descriptor instead.
 func (*TmchList) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *TmchList) GetList() string {
@@ -12405,7 +12609,7 @@ type LordnSeries struct {
 
 func (x *LordnSeries) Reset() {
 	*x = LordnSeries{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12417,7 +12621,7 @@ func (x *LordnSeries) String() string {
 func (*LordnSeries) ProtoMessage() {}
 
 func (x *LordnSeries) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12430,7 +12634,7 @@ func (x *LordnSeries) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnSeries.ProtoReflect.Descriptor instead.
 func (*LordnSeries) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *LordnSeries) GetTld() string {
@@ -12518,7 +12722,7 @@ type LordnResult struct {
 
 func (x *LordnResult) Reset() {
 	*x = LordnResult{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12530,7 +12734,7 @@ func (x *LordnResult) String() string {
 func (*LordnResult) ProtoMessage() {}
 
 func (x *LordnResult) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12543,7 +12747,7 @@ func (x *LordnResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnResult.ProtoReflect.Descriptor instead.
 func (*LordnResult) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *LordnResult) GetName() string {
@@ -12605,7 +12809,7 @@ type TmchEntriesRequest struct {
 
 func (x *TmchEntriesRequest) Reset() {
 	*x = TmchEntriesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12617,7 +12821,7 @@ func (x *TmchEntriesRequest) String() string {
 func (*TmchEntriesRequest) ProtoMessage() {}
 
 func (x *TmchEntriesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12630,7 +12834,7 @@ func (x *TmchEntriesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchEntriesRequest.ProtoReflect.Descriptor instead.
 func (*TmchEntriesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *TmchEntriesRequest) GetList() string {
@@ -12657,7 +12861,7 @@ type TmchEntriesResponse struct {
 
 func (x *TmchEntriesResponse) Reset() {
 	*x = TmchEntriesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12669,7 +12873,7 @@ func (x *TmchEntriesResponse) String() string {
 func (*TmchEntriesResponse) ProtoMessage() {}
 
 func (x *TmchEntriesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12682,7 +12886,7 @@ func (x *TmchEntriesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchEntriesResponse.ProtoReflect.Descriptor instead.
 func (*TmchEntriesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *TmchEntriesResponse) GetEntries() []*fsmpb.TmchEntry {
@@ -12700,7 +12904,7 @@ type FeaturesRequest struct {
 
 func (x *FeaturesRequest) Reset() {
 	*x = FeaturesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12712,7 +12916,7 @@ func (x *FeaturesRequest) String() string {
 func (*FeaturesRequest) ProtoMessage() {}
 
 func (x *FeaturesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12725,7 +12929,7 @@ func (x *FeaturesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeaturesRequest.ProtoReflect.Descriptor instead.
 func (*FeaturesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
 }
 
 // MemberFeatures is what a member's program supports, by its own word.
@@ -12745,7 +12949,7 @@ type MemberFeatures struct {
 
 func (x *MemberFeatures) Reset() {
 	*x = MemberFeatures{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12757,7 +12961,7 @@ func (x *MemberFeatures) String() string {
 func (*MemberFeatures) ProtoMessage() {}
 
 func (x *MemberFeatures) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12770,7 +12974,7 @@ func (x *MemberFeatures) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberFeatures.ProtoReflect.Descriptor instead.
 func (*MemberFeatures) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *MemberFeatures) GetNodeId() string {
@@ -12831,7 +13035,7 @@ type FeaturesResponse struct {
 
 func (x *FeaturesResponse) Reset() {
 	*x = FeaturesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12843,7 +13047,7 @@ func (x *FeaturesResponse) String() string {
 func (*FeaturesResponse) ProtoMessage() {}
 
 func (x *FeaturesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12856,7 +13060,7 @@ func (x *FeaturesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeaturesResponse.ProtoReflect.Descriptor instead.
 func (*FeaturesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *FeaturesResponse) GetLevel() uint32 {
@@ -12905,7 +13109,7 @@ type RaiseLevelRequest struct {
 
 func (x *RaiseLevelRequest) Reset() {
 	*x = RaiseLevelRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12917,7 +13121,7 @@ func (x *RaiseLevelRequest) String() string {
 func (*RaiseLevelRequest) ProtoMessage() {}
 
 func (x *RaiseLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12930,7 +13134,7 @@ func (x *RaiseLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseLevelRequest.ProtoReflect.Descriptor instead.
 func (*RaiseLevelRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *RaiseLevelRequest) GetLevel() uint32 {
@@ -12957,7 +13161,7 @@ type RaiseLevelResponse struct {
 
 func (x *RaiseLevelResponse) Reset() {
 	*x = RaiseLevelResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12969,7 +13173,7 @@ func (x *RaiseLevelResponse) String() string {
 func (*RaiseLevelResponse) ProtoMessage() {}
 
 func (x *RaiseLevelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12982,7 +13186,7 @@ func (x *RaiseLevelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseLevelResponse.ProtoReflect.Descriptor instead.
 func (*RaiseLevelResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *RaiseLevelResponse) GetFromLevel() uint32 {
@@ -13007,7 +13211,7 @@ type MaintenanceListRequest struct {
 
 func (x *MaintenanceListRequest) Reset() {
 	*x = MaintenanceListRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13019,7 +13223,7 @@ func (x *MaintenanceListRequest) String() string {
 func (*MaintenanceListRequest) ProtoMessage() {}
 
 func (x *MaintenanceListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13032,7 +13236,7 @@ func (x *MaintenanceListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceListRequest.ProtoReflect.Descriptor instead.
 func (*MaintenanceListRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
 }
 
 type MaintenanceListResponse struct {
@@ -13044,7 +13248,7 @@ type MaintenanceListResponse struct {
 
 func (x *MaintenanceListResponse) Reset() {
 	*x = MaintenanceListResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13056,7 +13260,7 @@ func (x *MaintenanceListResponse) String() string {
 func (*MaintenanceListResponse) ProtoMessage() {}
 
 func (x *MaintenanceListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13069,7 +13273,7 @@ func (x *MaintenanceListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceListResponse.ProtoReflect.Descriptor instead.
 func (*MaintenanceListResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *MaintenanceListResponse) GetMaintenances() []*MaintenanceRecord {
@@ -13088,7 +13292,7 @@ type MaintenanceShowRequest struct {
 
 func (x *MaintenanceShowRequest) Reset() {
 	*x = MaintenanceShowRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13100,7 +13304,7 @@ func (x *MaintenanceShowRequest) String() string {
 func (*MaintenanceShowRequest) ProtoMessage() {}
 
 func (x *MaintenanceShowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13113,7 +13317,7 @@ func (x *MaintenanceShowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceShowRequest.ProtoReflect.Descriptor instead.
 func (*MaintenanceShowRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *MaintenanceShowRequest) GetId() string {
@@ -13134,7 +13338,7 @@ type MaintenanceShowResponse struct {
 
 func (x *MaintenanceShowResponse) Reset() {
 	*x = MaintenanceShowResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13146,7 +13350,7 @@ func (x *MaintenanceShowResponse) String() string {
 func (*MaintenanceShowResponse) ProtoMessage() {}
 
 func (x *MaintenanceShowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13159,7 +13363,7 @@ func (x *MaintenanceShowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceShowResponse.ProtoReflect.Descriptor instead.
 func (*MaintenanceShowResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *MaintenanceShowResponse) GetMaintenance() *MaintenanceRecord {
@@ -13193,7 +13397,7 @@ type MaintenanceRecord struct {
 
 func (x *MaintenanceRecord) Reset() {
 	*x = MaintenanceRecord{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13205,7 +13409,7 @@ func (x *MaintenanceRecord) String() string {
 func (*MaintenanceRecord) ProtoMessage() {}
 
 func (x *MaintenanceRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13218,7 +13422,7 @@ func (x *MaintenanceRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceRecord.ProtoReflect.Descriptor instead.
 func (*MaintenanceRecord) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *MaintenanceRecord) GetId() string {
@@ -13285,7 +13489,7 @@ type MaintenanceVersion struct {
 
 func (x *MaintenanceVersion) Reset() {
 	*x = MaintenanceVersion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13297,7 +13501,7 @@ func (x *MaintenanceVersion) String() string {
 func (*MaintenanceVersion) ProtoMessage() {}
 
 func (x *MaintenanceVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13310,7 +13514,7 @@ func (x *MaintenanceVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceVersion.ProtoReflect.Descriptor instead.
 func (*MaintenanceVersion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *MaintenanceVersion) GetAtMs() int64 {
@@ -13362,7 +13566,7 @@ type ChangeRoleRequest struct {
 
 func (x *ChangeRoleRequest) Reset() {
 	*x = ChangeRoleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13374,7 +13578,7 @@ func (x *ChangeRoleRequest) String() string {
 func (*ChangeRoleRequest) ProtoMessage() {}
 
 func (x *ChangeRoleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13387,7 +13591,7 @@ func (x *ChangeRoleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoleRequest.ProtoReflect.Descriptor instead.
 func (*ChangeRoleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *ChangeRoleRequest) GetNodeId() string {
@@ -13432,7 +13636,7 @@ type ChangeRoleResponse struct {
 
 func (x *ChangeRoleResponse) Reset() {
 	*x = ChangeRoleResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13444,7 +13648,7 @@ func (x *ChangeRoleResponse) String() string {
 func (*ChangeRoleResponse) ProtoMessage() {}
 
 func (x *ChangeRoleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13457,7 +13661,7 @@ func (x *ChangeRoleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoleResponse.ProtoReflect.Descriptor instead.
 func (*ChangeRoleResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *ChangeRoleResponse) GetVotes() bool {
@@ -13493,7 +13697,7 @@ type SetRoleRequest struct {
 
 func (x *SetRoleRequest) Reset() {
 	*x = SetRoleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13505,7 +13709,7 @@ func (x *SetRoleRequest) String() string {
 func (*SetRoleRequest) ProtoMessage() {}
 
 func (x *SetRoleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13518,7 +13722,7 @@ func (x *SetRoleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRoleRequest.ProtoReflect.Descriptor instead.
 func (*SetRoleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *SetRoleRequest) GetNodeId() string {
@@ -13552,7 +13756,7 @@ type AnnounceRequest struct {
 
 func (x *AnnounceRequest) Reset() {
 	*x = AnnounceRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13564,7 +13768,7 @@ func (x *AnnounceRequest) String() string {
 func (*AnnounceRequest) ProtoMessage() {}
 
 func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13577,7 +13781,7 @@ func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceRequest.ProtoReflect.Descriptor instead.
 func (*AnnounceRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *AnnounceRequest) GetRaftAddress() string {
@@ -13602,7 +13806,7 @@ type AnnounceResponse struct {
 
 func (x *AnnounceResponse) Reset() {
 	*x = AnnounceResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13614,7 +13818,7 @@ func (x *AnnounceResponse) String() string {
 func (*AnnounceResponse) ProtoMessage() {}
 
 func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13627,7 +13831,7 @@ func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceResponse.ProtoReflect.Descriptor instead.
 func (*AnnounceResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
 }
 
 type RevokeOperatorRequest struct {
@@ -13642,7 +13846,7 @@ type RevokeOperatorRequest struct {
 
 func (x *RevokeOperatorRequest) Reset() {
 	*x = RevokeOperatorRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13654,7 +13858,7 @@ func (x *RevokeOperatorRequest) String() string {
 func (*RevokeOperatorRequest) ProtoMessage() {}
 
 func (x *RevokeOperatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13667,7 +13871,7 @@ func (x *RevokeOperatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeOperatorRequest.ProtoReflect.Descriptor instead.
 func (*RevokeOperatorRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *RevokeOperatorRequest) GetName() string {
@@ -13699,7 +13903,7 @@ type RevokeOperatorResponse struct {
 
 func (x *RevokeOperatorResponse) Reset() {
 	*x = RevokeOperatorResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13711,7 +13915,7 @@ func (x *RevokeOperatorResponse) String() string {
 func (*RevokeOperatorResponse) ProtoMessage() {}
 
 func (x *RevokeOperatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13724,7 +13928,7 @@ func (x *RevokeOperatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeOperatorResponse.ProtoReflect.Descriptor instead.
 func (*RevokeOperatorResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
 }
 
 type ListRevokedRequest struct {
@@ -13735,7 +13939,7 @@ type ListRevokedRequest struct {
 
 func (x *ListRevokedRequest) Reset() {
 	*x = ListRevokedRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13747,7 +13951,7 @@ func (x *ListRevokedRequest) String() string {
 func (*ListRevokedRequest) ProtoMessage() {}
 
 func (x *ListRevokedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13760,7 +13964,7 @@ func (x *ListRevokedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRevokedRequest.ProtoReflect.Descriptor instead.
 func (*ListRevokedRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
 }
 
 type APITokensRequest struct {
@@ -13771,7 +13975,7 @@ type APITokensRequest struct {
 
 func (x *APITokensRequest) Reset() {
 	*x = APITokensRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13783,7 +13987,7 @@ func (x *APITokensRequest) String() string {
 func (*APITokensRequest) ProtoMessage() {}
 
 func (x *APITokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13796,7 +14000,7 @@ func (x *APITokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokensRequest.ProtoReflect.Descriptor instead.
 func (*APITokensRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
 }
 
 type APITokensResponse struct {
@@ -13811,7 +14015,7 @@ type APITokensResponse struct {
 
 func (x *APITokensResponse) Reset() {
 	*x = APITokensResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13823,7 +14027,7 @@ func (x *APITokensResponse) String() string {
 func (*APITokensResponse) ProtoMessage() {}
 
 func (x *APITokensResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13836,7 +14040,7 @@ func (x *APITokensResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokensResponse.ProtoReflect.Descriptor instead.
 func (*APITokensResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *APITokensResponse) GetTokens() []*APIToken {
@@ -13879,7 +14083,7 @@ type APIToken struct {
 
 func (x *APIToken) Reset() {
 	*x = APIToken{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13891,7 +14095,7 @@ func (x *APIToken) String() string {
 func (*APIToken) ProtoMessage() {}
 
 func (x *APIToken) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13904,7 +14108,7 @@ func (x *APIToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APIToken.ProtoReflect.Descriptor instead.
 func (*APIToken) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *APIToken) GetId() string {
@@ -13985,7 +14189,7 @@ type ListPeopleRequest struct {
 
 func (x *ListPeopleRequest) Reset() {
 	*x = ListPeopleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13997,7 +14201,7 @@ func (x *ListPeopleRequest) String() string {
 func (*ListPeopleRequest) ProtoMessage() {}
 
 func (x *ListPeopleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14010,7 +14214,7 @@ func (x *ListPeopleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeopleRequest.ProtoReflect.Descriptor instead.
 func (*ListPeopleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
 }
 
 type ListCasesRequest struct {
@@ -14027,7 +14231,7 @@ type ListCasesRequest struct {
 
 func (x *ListCasesRequest) Reset() {
 	*x = ListCasesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14039,7 +14243,7 @@ func (x *ListCasesRequest) String() string {
 func (*ListCasesRequest) ProtoMessage() {}
 
 func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14052,7 +14256,7 @@ func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCasesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *ListCasesRequest) GetId() string {
@@ -14092,7 +14296,7 @@ type ListCasesResponse struct {
 
 func (x *ListCasesResponse) Reset() {
 	*x = ListCasesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14104,7 +14308,7 @@ func (x *ListCasesResponse) String() string {
 func (*ListCasesResponse) ProtoMessage() {}
 
 func (x *ListCasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14117,7 +14321,7 @@ func (x *ListCasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCasesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *ListCasesResponse) GetCases() []*CaseFile {
@@ -14148,7 +14352,7 @@ type CaseFile struct {
 
 func (x *CaseFile) Reset() {
 	*x = CaseFile{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14160,7 +14364,7 @@ func (x *CaseFile) String() string {
 func (*CaseFile) ProtoMessage() {}
 
 func (x *CaseFile) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14173,7 +14377,7 @@ func (x *CaseFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseFile.ProtoReflect.Descriptor instead.
 func (*CaseFile) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *CaseFile) GetId() string {
@@ -14278,7 +14482,7 @@ type CaseNamesRequest struct {
 
 func (x *CaseNamesRequest) Reset() {
 	*x = CaseNamesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14290,7 +14494,7 @@ func (x *CaseNamesRequest) String() string {
 func (*CaseNamesRequest) ProtoMessage() {}
 
 func (x *CaseNamesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14303,7 +14507,7 @@ func (x *CaseNamesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseNamesRequest.ProtoReflect.Descriptor instead.
 func (*CaseNamesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *CaseNamesRequest) GetId() string {
@@ -14330,7 +14534,7 @@ type CaseNamesResponse struct {
 
 func (x *CaseNamesResponse) Reset() {
 	*x = CaseNamesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14342,7 +14546,7 @@ func (x *CaseNamesResponse) String() string {
 func (*CaseNamesResponse) ProtoMessage() {}
 
 func (x *CaseNamesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14355,7 +14559,7 @@ func (x *CaseNamesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseNamesResponse.ProtoReflect.Descriptor instead.
 func (*CaseNamesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *CaseNamesResponse) GetNames() []*CaseName {
@@ -14385,7 +14589,7 @@ type CaseName struct {
 
 func (x *CaseName) Reset() {
 	*x = CaseName{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14397,7 +14601,7 @@ func (x *CaseName) String() string {
 func (*CaseName) ProtoMessage() {}
 
 func (x *CaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14410,7 +14614,7 @@ func (x *CaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseName.ProtoReflect.Descriptor instead.
 func (*CaseName) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *CaseName) GetName() string {
@@ -14459,7 +14663,7 @@ type ListProposalsRequest struct {
 
 func (x *ListProposalsRequest) Reset() {
 	*x = ListProposalsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14471,7 +14675,7 @@ func (x *ListProposalsRequest) String() string {
 func (*ListProposalsRequest) ProtoMessage() {}
 
 func (x *ListProposalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14484,7 +14688,7 @@ func (x *ListProposalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListProposalsRequest.ProtoReflect.Descriptor instead.
 func (*ListProposalsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *ListProposalsRequest) GetPaged() bool {
@@ -14534,7 +14738,7 @@ type ListProposalsResponse struct {
 
 func (x *ListProposalsResponse) Reset() {
 	*x = ListProposalsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14546,7 +14750,7 @@ func (x *ListProposalsResponse) String() string {
 func (*ListProposalsResponse) ProtoMessage() {}
 
 func (x *ListProposalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14559,7 +14763,7 @@ func (x *ListProposalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListProposalsResponse.ProtoReflect.Descriptor instead.
 func (*ListProposalsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *ListProposalsResponse) GetProposals() []*Proposal {
@@ -14607,7 +14811,7 @@ type Proposal struct {
 
 func (x *Proposal) Reset() {
 	*x = Proposal{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14619,7 +14823,7 @@ func (x *Proposal) String() string {
 func (*Proposal) ProtoMessage() {}
 
 func (x *Proposal) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14632,7 +14836,7 @@ func (x *Proposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proposal.ProtoReflect.Descriptor instead.
 func (*Proposal) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *Proposal) GetNumber() uint64 {
@@ -14725,7 +14929,7 @@ type DecideProposalRequest struct {
 
 func (x *DecideProposalRequest) Reset() {
 	*x = DecideProposalRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14737,7 +14941,7 @@ func (x *DecideProposalRequest) String() string {
 func (*DecideProposalRequest) ProtoMessage() {}
 
 func (x *DecideProposalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14750,7 +14954,7 @@ func (x *DecideProposalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecideProposalRequest.ProtoReflect.Descriptor instead.
 func (*DecideProposalRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{221}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *DecideProposalRequest) GetNumber() uint64 {
@@ -14792,7 +14996,7 @@ type DecideProposalResponse struct {
 
 func (x *DecideProposalResponse) Reset() {
 	*x = DecideProposalResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14804,7 +15008,7 @@ func (x *DecideProposalResponse) String() string {
 func (*DecideProposalResponse) ProtoMessage() {}
 
 func (x *DecideProposalResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14817,7 +15021,7 @@ func (x *DecideProposalResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecideProposalResponse.ProtoReflect.Descriptor instead.
 func (*DecideProposalResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{222}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *DecideProposalResponse) GetIndex() uint64 {
@@ -14853,7 +15057,7 @@ type Person struct {
 
 func (x *Person) Reset() {
 	*x = Person{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14865,7 +15069,7 @@ func (x *Person) String() string {
 func (*Person) ProtoMessage() {}
 
 func (x *Person) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14878,7 +15082,7 @@ func (x *Person) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Person.ProtoReflect.Descriptor instead.
 func (*Person) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{223}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *Person) GetName() string {
@@ -14946,7 +15150,7 @@ type ListPeopleResponse struct {
 
 func (x *ListPeopleResponse) Reset() {
 	*x = ListPeopleResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14958,7 +15162,7 @@ func (x *ListPeopleResponse) String() string {
 func (*ListPeopleResponse) ProtoMessage() {}
 
 func (x *ListPeopleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14971,7 +15175,7 @@ func (x *ListPeopleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeopleResponse.ProtoReflect.Descriptor instead.
 func (*ListPeopleResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{224}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *ListPeopleResponse) GetPeople() []*Person {
@@ -14992,7 +15196,7 @@ type RevokedCertificate struct {
 
 func (x *RevokedCertificate) Reset() {
 	*x = RevokedCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15004,7 +15208,7 @@ func (x *RevokedCertificate) String() string {
 func (*RevokedCertificate) ProtoMessage() {}
 
 func (x *RevokedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15017,7 +15221,7 @@ func (x *RevokedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokedCertificate.ProtoReflect.Descriptor instead.
 func (*RevokedCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *RevokedCertificate) GetName() string {
@@ -15050,7 +15254,7 @@ type ListRevokedResponse struct {
 
 func (x *ListRevokedResponse) Reset() {
 	*x = ListRevokedResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15062,7 +15266,7 @@ func (x *ListRevokedResponse) String() string {
 func (*ListRevokedResponse) ProtoMessage() {}
 
 func (x *ListRevokedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15075,7 +15279,7 @@ func (x *ListRevokedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRevokedResponse.ProtoReflect.Descriptor instead.
 func (*ListRevokedResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{226}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *ListRevokedResponse) GetRevoked() []*RevokedCertificate {
@@ -15093,7 +15297,7 @@ type TrustRequest struct {
 
 func (x *TrustRequest) Reset() {
 	*x = TrustRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15105,7 +15309,7 @@ func (x *TrustRequest) String() string {
 func (*TrustRequest) ProtoMessage() {}
 
 func (x *TrustRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15118,7 +15322,7 @@ func (x *TrustRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustRequest.ProtoReflect.Descriptor instead.
 func (*TrustRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{227}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{230}
 }
 
 // MemberTrust is what a member does, by its own word.
@@ -15136,7 +15340,7 @@ type MemberTrust struct {
 
 func (x *MemberTrust) Reset() {
 	*x = MemberTrust{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15148,7 +15352,7 @@ func (x *MemberTrust) String() string {
 func (*MemberTrust) ProtoMessage() {}
 
 func (x *MemberTrust) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15161,7 +15365,7 @@ func (x *MemberTrust) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberTrust.ProtoReflect.Descriptor instead.
 func (*MemberTrust) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{228}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *MemberTrust) GetNodeId() string {
@@ -15211,7 +15415,7 @@ type TrustResponse struct {
 
 func (x *TrustResponse) Reset() {
 	*x = TrustResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15223,7 +15427,7 @@ func (x *TrustResponse) String() string {
 func (*TrustResponse) ProtoMessage() {}
 
 func (x *TrustResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15236,7 +15440,7 @@ func (x *TrustResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustResponse.ProtoReflect.Descriptor instead.
 func (*TrustResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *TrustResponse) GetVersion() uint64 {
@@ -15272,7 +15476,7 @@ type PutTrustRequest struct {
 
 func (x *PutTrustRequest) Reset() {
 	*x = PutTrustRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15284,7 +15488,7 @@ func (x *PutTrustRequest) String() string {
 func (*PutTrustRequest) ProtoMessage() {}
 
 func (x *PutTrustRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15297,7 +15501,7 @@ func (x *PutTrustRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTrustRequest.ProtoReflect.Descriptor instead.
 func (*PutTrustRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{230}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *PutTrustRequest) GetExpectedVersion() uint64 {
@@ -15329,7 +15533,7 @@ type PutTrustResponse struct {
 
 func (x *PutTrustResponse) Reset() {
 	*x = PutTrustResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15341,7 +15545,7 @@ func (x *PutTrustResponse) String() string {
 func (*PutTrustResponse) ProtoMessage() {}
 
 func (x *PutTrustResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15354,7 +15558,7 @@ func (x *PutTrustResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTrustResponse.ProtoReflect.Descriptor instead.
 func (*PutTrustResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{231}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{234}
 }
 
 type RequestCertificateRequest struct {
@@ -15365,7 +15569,7 @@ type RequestCertificateRequest struct {
 
 func (x *RequestCertificateRequest) Reset() {
 	*x = RequestCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15377,7 +15581,7 @@ func (x *RequestCertificateRequest) String() string {
 func (*RequestCertificateRequest) ProtoMessage() {}
 
 func (x *RequestCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15390,7 +15594,7 @@ func (x *RequestCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCertificateRequest.ProtoReflect.Descriptor instead.
 func (*RequestCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{232}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{235}
 }
 
 type RequestCertificateResponse struct {
@@ -15403,7 +15607,7 @@ type RequestCertificateResponse struct {
 
 func (x *RequestCertificateResponse) Reset() {
 	*x = RequestCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15415,7 +15619,7 @@ func (x *RequestCertificateResponse) String() string {
 func (*RequestCertificateResponse) ProtoMessage() {}
 
 func (x *RequestCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15428,7 +15632,7 @@ func (x *RequestCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCertificateResponse.ProtoReflect.Descriptor instead.
 func (*RequestCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{233}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *RequestCertificateResponse) GetRequest() []byte {
@@ -15449,7 +15653,7 @@ type InstallCertificateRequest struct {
 
 func (x *InstallCertificateRequest) Reset() {
 	*x = InstallCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15461,7 +15665,7 @@ func (x *InstallCertificateRequest) String() string {
 func (*InstallCertificateRequest) ProtoMessage() {}
 
 func (x *InstallCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15474,7 +15678,7 @@ func (x *InstallCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstallCertificateRequest.ProtoReflect.Descriptor instead.
 func (*InstallCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{234}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *InstallCertificateRequest) GetCertificate() []byte {
@@ -15499,7 +15703,7 @@ type InstallCertificateResponse struct {
 
 func (x *InstallCertificateResponse) Reset() {
 	*x = InstallCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15511,7 +15715,7 @@ func (x *InstallCertificateResponse) String() string {
 func (*InstallCertificateResponse) ProtoMessage() {}
 
 func (x *InstallCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15524,7 +15728,7 @@ func (x *InstallCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstallCertificateResponse.ProtoReflect.Descriptor instead.
 func (*InstallCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{235}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{238}
 }
 
 type RenewCertificateRequest struct {
@@ -15539,7 +15743,7 @@ type RenewCertificateRequest struct {
 
 func (x *RenewCertificateRequest) Reset() {
 	*x = RenewCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15551,7 +15755,7 @@ func (x *RenewCertificateRequest) String() string {
 func (*RenewCertificateRequest) ProtoMessage() {}
 
 func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15564,7 +15768,7 @@ func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewCertificateRequest.ProtoReflect.Descriptor instead.
 func (*RenewCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{236}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239}
 }
 
 func (x *RenewCertificateRequest) GetNodeId() string {
@@ -15598,7 +15802,7 @@ type RenewCertificateResponse struct {
 
 func (x *RenewCertificateResponse) Reset() {
 	*x = RenewCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15610,7 +15814,7 @@ func (x *RenewCertificateResponse) String() string {
 func (*RenewCertificateResponse) ProtoMessage() {}
 
 func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15623,7 +15827,7 @@ func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewCertificateResponse.ProtoReflect.Descriptor instead.
 func (*RenewCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{237}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *RenewCertificateResponse) GetRequest() []byte {
@@ -15643,7 +15847,7 @@ type OverviewRequest struct {
 
 func (x *OverviewRequest) Reset() {
 	*x = OverviewRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15655,7 +15859,7 @@ func (x *OverviewRequest) String() string {
 func (*OverviewRequest) ProtoMessage() {}
 
 func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15668,7 +15872,7 @@ func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverviewRequest.ProtoReflect.Descriptor instead.
 func (*OverviewRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{238}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *OverviewRequest) GetTld() string {
@@ -15693,7 +15897,7 @@ type OverviewResponse struct {
 
 func (x *OverviewResponse) Reset() {
 	*x = OverviewResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15705,7 +15909,7 @@ func (x *OverviewResponse) String() string {
 func (*OverviewResponse) ProtoMessage() {}
 
 func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15718,7 +15922,7 @@ func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverviewResponse.ProtoReflect.Descriptor instead.
 func (*OverviewResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *OverviewResponse) GetMembers() *MembersResponse {
@@ -15764,7 +15968,7 @@ type LastHourRequest struct {
 
 func (x *LastHourRequest) Reset() {
 	*x = LastHourRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15776,7 +15980,7 @@ func (x *LastHourRequest) String() string {
 func (*LastHourRequest) ProtoMessage() {}
 
 func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15789,7 +15993,7 @@ func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LastHourRequest.ProtoReflect.Descriptor instead.
 func (*LastHourRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{240}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243}
 }
 
 // NodeHour is what a node keeps in memory, the earliest first.
@@ -15809,7 +16013,7 @@ type NodeHour struct {
 
 func (x *NodeHour) Reset() {
 	*x = NodeHour{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15821,7 +16025,7 @@ func (x *NodeHour) String() string {
 func (*NodeHour) ProtoMessage() {}
 
 func (x *NodeHour) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15834,7 +16038,7 @@ func (x *NodeHour) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeHour.ProtoReflect.Descriptor instead.
 func (*NodeHour) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{241}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{244}
 }
 
 func (x *NodeHour) GetFigures() []*Figures {
@@ -15902,7 +16106,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15914,7 +16118,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15927,7 +16131,7 @@ func (x *Figures) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Figures.ProtoReflect.Descriptor instead.
 func (*Figures) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{245}
 }
 
 func (x *Figures) GetBeginMs() int64 {
@@ -16021,7 +16225,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16033,7 +16237,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16046,7 +16250,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{246}
 }
 
 func (x *Event) GetAtMs() int64 {
@@ -16103,7 +16307,7 @@ type ChangeGossipKeyRequest struct {
 
 func (x *ChangeGossipKeyRequest) Reset() {
 	*x = ChangeGossipKeyRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16115,7 +16319,7 @@ func (x *ChangeGossipKeyRequest) String() string {
 func (*ChangeGossipKeyRequest) ProtoMessage() {}
 
 func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16128,7 +16332,7 @@ func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{244}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{247}
 }
 
 func (x *ChangeGossipKeyRequest) GetChange() GossipKeyChange {
@@ -16162,7 +16366,7 @@ type ChangeGossipKeyResponse struct {
 
 func (x *ChangeGossipKeyResponse) Reset() {
 	*x = ChangeGossipKeyResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16174,7 +16378,7 @@ func (x *ChangeGossipKeyResponse) String() string {
 func (*ChangeGossipKeyResponse) ProtoMessage() {}
 
 func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16187,7 +16391,7 @@ func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{245}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{248}
 }
 
 func (x *ChangeGossipKeyResponse) GetKeySha256() [][]byte {
@@ -16205,7 +16409,7 @@ type GossipKeysRequest struct {
 
 func (x *GossipKeysRequest) Reset() {
 	*x = GossipKeysRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16217,7 +16421,7 @@ func (x *GossipKeysRequest) String() string {
 func (*GossipKeysRequest) ProtoMessage() {}
 
 func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16230,7 +16434,7 @@ func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysRequest.ProtoReflect.Descriptor instead.
 func (*GossipKeysRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{246}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{249}
 }
 
 type GossipKeysResponse struct {
@@ -16243,7 +16447,7 @@ type GossipKeysResponse struct {
 
 func (x *GossipKeysResponse) Reset() {
 	*x = GossipKeysResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16255,7 +16459,7 @@ func (x *GossipKeysResponse) String() string {
 func (*GossipKeysResponse) ProtoMessage() {}
 
 func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16268,7 +16472,7 @@ func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysResponse.ProtoReflect.Descriptor instead.
 func (*GossipKeysResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{247}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{250}
 }
 
 func (x *GossipKeysResponse) GetKeys() [][]byte {
@@ -16287,7 +16491,7 @@ type RotateGossipRequest struct {
 
 func (x *RotateGossipRequest) Reset() {
 	*x = RotateGossipRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16299,7 +16503,7 @@ func (x *RotateGossipRequest) String() string {
 func (*RotateGossipRequest) ProtoMessage() {}
 
 func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16312,7 +16516,7 @@ func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{248}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{251}
 }
 
 func (x *RotateGossipRequest) GetReason() string {
@@ -16334,7 +16538,7 @@ type RotateGossipResponse struct {
 
 func (x *RotateGossipResponse) Reset() {
 	*x = RotateGossipResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16346,7 +16550,7 @@ func (x *RotateGossipResponse) String() string {
 func (*RotateGossipResponse) ProtoMessage() {}
 
 func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16359,7 +16563,7 @@ func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{249}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{252}
 }
 
 func (x *RotateGossipResponse) GetSteps() []string {
@@ -16384,7 +16588,7 @@ type ZoneSecondariesRequest struct {
 
 func (x *ZoneSecondariesRequest) Reset() {
 	*x = ZoneSecondariesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16396,7 +16600,7 @@ func (x *ZoneSecondariesRequest) String() string {
 func (*ZoneSecondariesRequest) ProtoMessage() {}
 
 func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16409,7 +16613,7 @@ func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesRequest.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{250}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{253}
 }
 
 type ZoneSecondariesResponse struct {
@@ -16422,7 +16626,7 @@ type ZoneSecondariesResponse struct {
 
 func (x *ZoneSecondariesResponse) Reset() {
 	*x = ZoneSecondariesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16434,7 +16638,7 @@ func (x *ZoneSecondariesResponse) String() string {
 func (*ZoneSecondariesResponse) ProtoMessage() {}
 
 func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16447,7 +16651,7 @@ func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesResponse.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{251}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{254}
 }
 
 func (x *ZoneSecondariesResponse) GetNodeId() string {
@@ -16485,7 +16689,7 @@ type ZoneSecondary struct {
 
 func (x *ZoneSecondary) Reset() {
 	*x = ZoneSecondary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16497,7 +16701,7 @@ func (x *ZoneSecondary) String() string {
 func (*ZoneSecondary) ProtoMessage() {}
 
 func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16510,7 +16714,7 @@ func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondary.ProtoReflect.Descriptor instead.
 func (*ZoneSecondary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{252}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{255}
 }
 
 func (x *ZoneSecondary) GetName() string {
@@ -16593,7 +16797,7 @@ type ZoneStatusRequest struct {
 
 func (x *ZoneStatusRequest) Reset() {
 	*x = ZoneStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16605,7 +16809,7 @@ func (x *ZoneStatusRequest) String() string {
 func (*ZoneStatusRequest) ProtoMessage() {}
 
 func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16618,7 +16822,7 @@ func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusRequest.ProtoReflect.Descriptor instead.
 func (*ZoneStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{253}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{256}
 }
 
 func (x *ZoneStatusRequest) GetTld() string {
@@ -16637,7 +16841,7 @@ type ZoneStatusResponse struct {
 
 func (x *ZoneStatusResponse) Reset() {
 	*x = ZoneStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16649,7 +16853,7 @@ func (x *ZoneStatusResponse) String() string {
 func (*ZoneStatusResponse) ProtoMessage() {}
 
 func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16662,7 +16866,7 @@ func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusResponse.ProtoReflect.Descriptor instead.
 func (*ZoneStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{254}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{257}
 }
 
 func (x *ZoneStatusResponse) GetZones() []*ZoneStatus {
@@ -16698,14 +16902,16 @@ type ZoneStatus struct {
 	// Records that are left out of the zone because other name servers cannot read them, and what to do.
 	LeftOut []string `protobuf:"bytes,203,rep,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
 	// How many names have changes that are not published yet.
-	Waiting       uint64 `protobuf:"varint,520,opt,name=waiting,proto3" json:"waiting,omitempty"`
+	Waiting uint64 `protobuf:"varint,520,opt,name=waiting,proto3" json:"waiting,omitempty"`
+	// Set if a large part of the delegations has left within the last days.
+	Loss          *ZoneLoss `protobuf:"bytes,820,opt,name=loss,proto3" json:"loss,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ZoneStatus) Reset() {
 	*x = ZoneStatus{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16717,7 +16923,7 @@ func (x *ZoneStatus) String() string {
 func (*ZoneStatus) ProtoMessage() {}
 
 func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16730,7 +16936,7 @@ func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatus.ProtoReflect.Descriptor instead.
 func (*ZoneStatus) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{255}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{258}
 }
 
 func (x *ZoneStatus) GetTld() string {
@@ -16852,6 +17058,75 @@ func (x *ZoneStatus) GetWaiting() uint64 {
 	return 0
 }
 
+func (x *ZoneStatus) GetLoss() *ZoneLoss {
+	if x != nil {
+		return x.Loss
+	}
+	return nil
+}
+
+// ZoneLoss is policy.ZoneLoss.
+type ZoneLoss struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Lost   uint64                 `protobuf:"varint,1,opt,name=lost,proto3" json:"lost,omitempty"`
+	Before uint64                 `protobuf:"varint,2,opt,name=before,proto3" json:"before,omitempty"`
+	// The largest comes first.
+	Causes        []*ZoneLoss_Cause `protobuf:"bytes,3,rep,name=causes,proto3" json:"causes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ZoneLoss) Reset() {
+	*x = ZoneLoss{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ZoneLoss) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ZoneLoss) ProtoMessage() {}
+
+func (x *ZoneLoss) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ZoneLoss.ProtoReflect.Descriptor instead.
+func (*ZoneLoss) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{259}
+}
+
+func (x *ZoneLoss) GetLost() uint64 {
+	if x != nil {
+		return x.Lost
+	}
+	return 0
+}
+
+func (x *ZoneLoss) GetBefore() uint64 {
+	if x != nil {
+		return x.Before
+	}
+	return 0
+}
+
+func (x *ZoneLoss) GetCauses() []*ZoneLoss_Cause {
+	if x != nil {
+		return x.Causes
+	}
+	return nil
+}
+
 type ZoneExportRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Tld           string                 `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
@@ -16861,7 +17136,7 @@ type ZoneExportRequest struct {
 
 func (x *ZoneExportRequest) Reset() {
 	*x = ZoneExportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16873,7 +17148,7 @@ func (x *ZoneExportRequest) String() string {
 func (*ZoneExportRequest) ProtoMessage() {}
 
 func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16886,7 +17161,7 @@ func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneExportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{256}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{260}
 }
 
 func (x *ZoneExportRequest) GetTld() string {
@@ -16911,7 +17186,7 @@ type ZoneExportChunk struct {
 
 func (x *ZoneExportChunk) Reset() {
 	*x = ZoneExportChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16923,7 +17198,7 @@ func (x *ZoneExportChunk) String() string {
 func (*ZoneExportChunk) ProtoMessage() {}
 
 func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16936,7 +17211,7 @@ func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportChunk.ProtoReflect.Descriptor instead.
 func (*ZoneExportChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{257}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{261}
 }
 
 func (x *ZoneExportChunk) GetSerial() uint32 {
@@ -16979,7 +17254,7 @@ type ZoneImportRequest struct {
 
 func (x *ZoneImportRequest) Reset() {
 	*x = ZoneImportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16991,7 +17266,7 @@ func (x *ZoneImportRequest) String() string {
 func (*ZoneImportRequest) ProtoMessage() {}
 
 func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[258]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17004,7 +17279,7 @@ func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneImportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{258}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{262}
 }
 
 func (x *ZoneImportRequest) GetCommands() []*fsmpb.Command {
@@ -17038,7 +17313,7 @@ type ZoneImportResponse struct {
 
 func (x *ZoneImportResponse) Reset() {
 	*x = ZoneImportResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17050,7 +17325,7 @@ func (x *ZoneImportResponse) String() string {
 func (*ZoneImportResponse) ProtoMessage() {}
 
 func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[259]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17063,7 +17338,7 @@ func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportResponse.ProtoReflect.Descriptor instead.
 func (*ZoneImportResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{259}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{263}
 }
 
 func (x *ZoneImportResponse) GetResults() []*fsmpb.Result {
@@ -17081,7 +17356,7 @@ type ClockConfirmRequest struct {
 
 func (x *ClockConfirmRequest) Reset() {
 	*x = ClockConfirmRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17093,7 +17368,7 @@ func (x *ClockConfirmRequest) String() string {
 func (*ClockConfirmRequest) ProtoMessage() {}
 
 func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[260]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17106,7 +17381,7 @@ func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmRequest.ProtoReflect.Descriptor instead.
 func (*ClockConfirmRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{260}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{264}
 }
 
 type ClockConfirmResponse struct {
@@ -17119,7 +17394,7 @@ type ClockConfirmResponse struct {
 
 func (x *ClockConfirmResponse) Reset() {
 	*x = ClockConfirmResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17131,7 +17406,7 @@ func (x *ClockConfirmResponse) String() string {
 func (*ClockConfirmResponse) ProtoMessage() {}
 
 func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[261]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17144,7 +17419,7 @@ func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmResponse.ProtoReflect.Descriptor instead.
 func (*ClockConfirmResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{261}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{265}
 }
 
 func (x *ClockConfirmResponse) GetMovedMs() int64 {
@@ -17163,7 +17438,7 @@ type ExplainNameRequest struct {
 
 func (x *ExplainNameRequest) Reset() {
 	*x = ExplainNameRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17175,7 +17450,7 @@ func (x *ExplainNameRequest) String() string {
 func (*ExplainNameRequest) ProtoMessage() {}
 
 func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[262]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17188,7 +17463,7 @@ func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameRequest.ProtoReflect.Descriptor instead.
 func (*ExplainNameRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{262}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{266}
 }
 
 func (x *ExplainNameRequest) GetName() string {
@@ -17232,7 +17507,7 @@ type ExplainNameResponse struct {
 
 func (x *ExplainNameResponse) Reset() {
 	*x = ExplainNameResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17244,7 +17519,7 @@ func (x *ExplainNameResponse) String() string {
 func (*ExplainNameResponse) ProtoMessage() {}
 
 func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[263]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17257,7 +17532,7 @@ func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameResponse.ProtoReflect.Descriptor instead.
 func (*ExplainNameResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{263}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{267}
 }
 
 func (x *ExplainNameResponse) GetTld() string {
@@ -17393,7 +17668,7 @@ type DomainDeletion struct {
 
 func (x *DomainDeletion) Reset() {
 	*x = DomainDeletion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17405,7 +17680,7 @@ func (x *DomainDeletion) String() string {
 func (*DomainDeletion) ProtoMessage() {}
 
 func (x *DomainDeletion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[264]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17418,7 +17693,7 @@ func (x *DomainDeletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDeletion.ProtoReflect.Descriptor instead.
 func (*DomainDeletion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{264}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{268}
 }
 
 func (x *DomainDeletion) GetDeletedAtMs() int64 {
@@ -17474,7 +17749,7 @@ type DelegatedServer struct {
 
 func (x *DelegatedServer) Reset() {
 	*x = DelegatedServer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17486,7 +17761,7 @@ func (x *DelegatedServer) String() string {
 func (*DelegatedServer) ProtoMessage() {}
 
 func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[265]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17499,7 +17774,7 @@ func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegatedServer.ProtoReflect.Descriptor instead.
 func (*DelegatedServer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{265}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{269}
 }
 
 func (x *DelegatedServer) GetName() string {
@@ -17528,7 +17803,7 @@ type Delegation struct {
 
 func (x *Delegation) Reset() {
 	*x = Delegation{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17540,7 +17815,7 @@ func (x *Delegation) String() string {
 func (*Delegation) ProtoMessage() {}
 
 func (x *Delegation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[266]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17553,7 +17828,7 @@ func (x *Delegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delegation.ProtoReflect.Descriptor instead.
 func (*Delegation) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{266}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{270}
 }
 
 func (x *Delegation) GetName() string {
@@ -17589,7 +17864,7 @@ type DelegationTest struct {
 
 func (x *DelegationTest) Reset() {
 	*x = DelegationTest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17601,7 +17876,7 @@ func (x *DelegationTest) String() string {
 func (*DelegationTest) ProtoMessage() {}
 
 func (x *DelegationTest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[267]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17614,7 +17889,7 @@ func (x *DelegationTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationTest.ProtoReflect.Descriptor instead.
 func (*DelegationTest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{267}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{271}
 }
 
 func (x *DelegationTest) GetNode() string {
@@ -17650,7 +17925,7 @@ type ServerAnswer struct {
 
 func (x *ServerAnswer) Reset() {
 	*x = ServerAnswer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17662,7 +17937,7 @@ func (x *ServerAnswer) String() string {
 func (*ServerAnswer) ProtoMessage() {}
 
 func (x *ServerAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[268]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17675,7 +17950,7 @@ func (x *ServerAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerAnswer.ProtoReflect.Descriptor instead.
 func (*ServerAnswer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{268}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{272}
 }
 
 func (x *ServerAnswer) GetServer() string {
@@ -17721,7 +17996,7 @@ type ProbeRequest struct {
 
 func (x *ProbeRequest) Reset() {
 	*x = ProbeRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17733,7 +18008,7 @@ func (x *ProbeRequest) String() string {
 func (*ProbeRequest) ProtoMessage() {}
 
 func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[269]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17746,7 +18021,7 @@ func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeRequest.ProtoReflect.Descriptor instead.
 func (*ProbeRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{269}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{273}
 }
 
 func (x *ProbeRequest) GetDelegation() *Delegation {
@@ -17787,7 +18062,7 @@ type ProbeResponse struct {
 
 func (x *ProbeResponse) Reset() {
 	*x = ProbeResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17799,7 +18074,7 @@ func (x *ProbeResponse) String() string {
 func (*ProbeResponse) ProtoMessage() {}
 
 func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[270]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17812,7 +18087,7 @@ func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeResponse.ProtoReflect.Descriptor instead.
 func (*ProbeResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{270}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{274}
 }
 
 func (x *ProbeResponse) GetHasProber() bool {
@@ -17843,7 +18118,7 @@ type TestDelegationRequest struct {
 
 func (x *TestDelegationRequest) Reset() {
 	*x = TestDelegationRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17855,7 +18130,7 @@ func (x *TestDelegationRequest) String() string {
 func (*TestDelegationRequest) ProtoMessage() {}
 
 func (x *TestDelegationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[271]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17868,7 +18143,7 @@ func (x *TestDelegationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestDelegationRequest.ProtoReflect.Descriptor instead.
 func (*TestDelegationRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{271}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{275}
 }
 
 func (x *TestDelegationRequest) GetName() string {
@@ -17910,7 +18185,7 @@ type TestDelegationResponse struct {
 
 func (x *TestDelegationResponse) Reset() {
 	*x = TestDelegationResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17922,7 +18197,7 @@ func (x *TestDelegationResponse) String() string {
 func (*TestDelegationResponse) ProtoMessage() {}
 
 func (x *TestDelegationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[272]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17935,7 +18210,7 @@ func (x *TestDelegationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestDelegationResponse.ProtoReflect.Descriptor instead.
 func (*TestDelegationResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{272}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{276}
 }
 
 func (x *TestDelegationResponse) GetDelegation() *Delegation {
@@ -17966,7 +18241,7 @@ type ZoneHealthRequest struct {
 
 func (x *ZoneHealthRequest) Reset() {
 	*x = ZoneHealthRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17978,7 +18253,7 @@ func (x *ZoneHealthRequest) String() string {
 func (*ZoneHealthRequest) ProtoMessage() {}
 
 func (x *ZoneHealthRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[273]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17991,7 +18266,7 @@ func (x *ZoneHealthRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHealthRequest.ProtoReflect.Descriptor instead.
 func (*ZoneHealthRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{273}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{277}
 }
 
 func (x *ZoneHealthRequest) GetTld() string {
@@ -18037,7 +18312,7 @@ type ZoneHealthResponse struct {
 
 func (x *ZoneHealthResponse) Reset() {
 	*x = ZoneHealthResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18049,7 +18324,7 @@ func (x *ZoneHealthResponse) String() string {
 func (*ZoneHealthResponse) ProtoMessage() {}
 
 func (x *ZoneHealthResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[274]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18062,7 +18337,7 @@ func (x *ZoneHealthResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHealthResponse.ProtoReflect.Descriptor instead.
 func (*ZoneHealthResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{274}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{278}
 }
 
 func (x *ZoneHealthResponse) GetChecks() bool {
@@ -18108,7 +18383,7 @@ type FailingDelegation struct {
 
 func (x *FailingDelegation) Reset() {
 	*x = FailingDelegation{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18120,7 +18395,7 @@ func (x *FailingDelegation) String() string {
 func (*FailingDelegation) ProtoMessage() {}
 
 func (x *FailingDelegation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[275]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18133,7 +18408,7 @@ func (x *FailingDelegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailingDelegation.ProtoReflect.Descriptor instead.
 func (*FailingDelegation) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{275}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{279}
 }
 
 func (x *FailingDelegation) GetName() string {
@@ -18199,7 +18474,7 @@ type AuditRequest struct {
 
 func (x *AuditRequest) Reset() {
 	*x = AuditRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18211,7 +18486,7 @@ func (x *AuditRequest) String() string {
 func (*AuditRequest) ProtoMessage() {}
 
 func (x *AuditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[276]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18224,7 +18499,7 @@ func (x *AuditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRequest.ProtoReflect.Descriptor instead.
 func (*AuditRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{276}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{280}
 }
 
 func (x *AuditRequest) GetSinceMs() int64 {
@@ -18290,7 +18565,7 @@ type AuditResponse struct {
 
 func (x *AuditResponse) Reset() {
 	*x = AuditResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[281]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18302,7 +18577,7 @@ func (x *AuditResponse) String() string {
 func (*AuditResponse) ProtoMessage() {}
 
 func (x *AuditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[277]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[281]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18315,7 +18590,7 @@ func (x *AuditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditResponse.ProtoReflect.Descriptor instead.
 func (*AuditResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{277}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{281}
 }
 
 func (x *AuditResponse) GetChanges() []*AuditedChange {
@@ -18365,7 +18640,7 @@ type AuditedChange struct {
 
 func (x *AuditedChange) Reset() {
 	*x = AuditedChange{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[282]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18377,7 +18652,7 @@ func (x *AuditedChange) String() string {
 func (*AuditedChange) ProtoMessage() {}
 
 func (x *AuditedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[278]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[282]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18390,7 +18665,7 @@ func (x *AuditedChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditedChange.ProtoReflect.Descriptor instead.
 func (*AuditedChange) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{278}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{282}
 }
 
 func (x *AuditedChange) GetIndex() uint64 {
@@ -18509,7 +18784,7 @@ type ListParameter struct {
 
 func (x *ListParameter) Reset() {
 	*x = ListParameter{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[283]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18521,7 +18796,7 @@ func (x *ListParameter) String() string {
 func (*ListParameter) ProtoMessage() {}
 
 func (x *ListParameter) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[279]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[283]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18534,7 +18809,7 @@ func (x *ListParameter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParameter.ProtoReflect.Descriptor instead.
 func (*ListParameter) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{279}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{283}
 }
 
 func (x *ListParameter) GetName() string {
@@ -18562,7 +18837,7 @@ type ListObjectsRequest struct {
 
 func (x *ListObjectsRequest) Reset() {
 	*x = ListObjectsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[284]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18574,7 +18849,7 @@ func (x *ListObjectsRequest) String() string {
 func (*ListObjectsRequest) ProtoMessage() {}
 
 func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[280]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[284]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18587,7 +18862,7 @@ func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsRequest.ProtoReflect.Descriptor instead.
 func (*ListObjectsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{280}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{284}
 }
 
 func (x *ListObjectsRequest) GetKind() uint32 {
@@ -18617,7 +18892,7 @@ type ListObjectsChunk struct {
 
 func (x *ListObjectsChunk) Reset() {
 	*x = ListObjectsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[281]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[285]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18629,7 +18904,7 @@ func (x *ListObjectsChunk) String() string {
 func (*ListObjectsChunk) ProtoMessage() {}
 
 func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[281]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[285]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18642,7 +18917,7 @@ func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsChunk.ProtoReflect.Descriptor instead.
 func (*ListObjectsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{281}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{285}
 }
 
 func (x *ListObjectsChunk) GetColumns() []string {
@@ -18675,7 +18950,7 @@ type ListedObject struct {
 
 func (x *ListedObject) Reset() {
 	*x = ListedObject{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[282]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[286]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18687,7 +18962,7 @@ func (x *ListedObject) String() string {
 func (*ListedObject) ProtoMessage() {}
 
 func (x *ListedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[282]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[286]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18700,7 +18975,7 @@ func (x *ListedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedObject.ProtoReflect.Descriptor instead.
 func (*ListedObject) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{282}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{286}
 }
 
 func (x *ListedObject) GetCells() []string {
@@ -18721,7 +18996,7 @@ type SearchRequest struct {
 
 func (x *SearchRequest) Reset() {
 	*x = SearchRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[283]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[287]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18733,7 +19008,7 @@ func (x *SearchRequest) String() string {
 func (*SearchRequest) ProtoMessage() {}
 
 func (x *SearchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[283]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[287]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18746,7 +19021,7 @@ func (x *SearchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchRequest.ProtoReflect.Descriptor instead.
 func (*SearchRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{283}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{287}
 }
 
 func (x *SearchRequest) GetText() string {
@@ -18773,7 +19048,7 @@ type SearchResponse struct {
 
 func (x *SearchResponse) Reset() {
 	*x = SearchResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[284]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[288]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18785,7 +19060,7 @@ func (x *SearchResponse) String() string {
 func (*SearchResponse) ProtoMessage() {}
 
 func (x *SearchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[284]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[288]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18798,7 +19073,7 @@ func (x *SearchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchResponse.ProtoReflect.Descriptor instead.
 func (*SearchResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{284}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{288}
 }
 
 func (x *SearchResponse) GetDocument() []byte {
@@ -18817,7 +19092,7 @@ type CountDomainsRequest struct {
 
 func (x *CountDomainsRequest) Reset() {
 	*x = CountDomainsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[285]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[289]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18829,7 +19104,7 @@ func (x *CountDomainsRequest) String() string {
 func (*CountDomainsRequest) ProtoMessage() {}
 
 func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[285]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[289]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18842,7 +19117,7 @@ func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsRequest.ProtoReflect.Descriptor instead.
 func (*CountDomainsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{285}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{289}
 }
 
 func (x *CountDomainsRequest) GetParameters() []*ListParameter {
@@ -18861,7 +19136,7 @@ type CountDomainsResponse struct {
 
 func (x *CountDomainsResponse) Reset() {
 	*x = CountDomainsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[286]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[290]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18873,7 +19148,7 @@ func (x *CountDomainsResponse) String() string {
 func (*CountDomainsResponse) ProtoMessage() {}
 
 func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[286]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[290]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18886,7 +19161,7 @@ func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsResponse.ProtoReflect.Descriptor instead.
 func (*CountDomainsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{286}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{290}
 }
 
 func (x *CountDomainsResponse) GetCounts() []*DomainCount {
@@ -18909,7 +19184,7 @@ type DomainCount struct {
 
 func (x *DomainCount) Reset() {
 	*x = DomainCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[287]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[291]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18921,7 +19196,7 @@ func (x *DomainCount) String() string {
 func (*DomainCount) ProtoMessage() {}
 
 func (x *DomainCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[287]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[291]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18934,7 +19209,7 @@ func (x *DomainCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCount.ProtoReflect.Descriptor instead.
 func (*DomainCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{287}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{291}
 }
 
 func (x *DomainCount) GetTld() string {
@@ -18987,7 +19262,7 @@ type EscrowWriteRequest struct {
 
 func (x *EscrowWriteRequest) Reset() {
 	*x = EscrowWriteRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[288]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[292]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18999,7 +19274,7 @@ func (x *EscrowWriteRequest) String() string {
 func (*EscrowWriteRequest) ProtoMessage() {}
 
 func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[288]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[292]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19012,7 +19287,7 @@ func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteRequest.ProtoReflect.Descriptor instead.
 func (*EscrowWriteRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{288}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{292}
 }
 
 func (x *EscrowWriteRequest) GetTld() string {
@@ -19083,7 +19358,7 @@ type EscrowStatusRequest struct {
 
 func (x *EscrowStatusRequest) Reset() {
 	*x = EscrowStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[289]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[293]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19095,7 +19370,7 @@ func (x *EscrowStatusRequest) String() string {
 func (*EscrowStatusRequest) ProtoMessage() {}
 
 func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[289]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[293]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19108,7 +19383,7 @@ func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusRequest.ProtoReflect.Descriptor instead.
 func (*EscrowStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{289}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{293}
 }
 
 func (x *EscrowStatusRequest) GetTld() string {
@@ -19136,7 +19411,7 @@ type EscrowStatusResponse struct {
 
 func (x *EscrowStatusResponse) Reset() {
 	*x = EscrowStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[290]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[294]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19148,7 +19423,7 @@ func (x *EscrowStatusResponse) String() string {
 func (*EscrowStatusResponse) ProtoMessage() {}
 
 func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[290]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[294]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19161,7 +19436,7 @@ func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusResponse.ProtoReflect.Descriptor instead.
 func (*EscrowStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{290}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{294}
 }
 
 func (x *EscrowStatusResponse) GetRecipients() []*EscrowStanding {
@@ -19192,7 +19467,7 @@ type EscrowStanding struct {
 
 func (x *EscrowStanding) Reset() {
 	*x = EscrowStanding{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[291]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[295]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19204,7 +19479,7 @@ func (x *EscrowStanding) String() string {
 func (*EscrowStanding) ProtoMessage() {}
 
 func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[291]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[295]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19217,7 +19492,7 @@ func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStanding.ProtoReflect.Descriptor instead.
 func (*EscrowStanding) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{291}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{295}
 }
 
 func (x *EscrowStanding) GetTld() string {
@@ -19280,7 +19555,7 @@ type EscrowDeposit struct {
 
 func (x *EscrowDeposit) Reset() {
 	*x = EscrowDeposit{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[292]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[296]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19292,7 +19567,7 @@ func (x *EscrowDeposit) String() string {
 func (*EscrowDeposit) ProtoMessage() {}
 
 func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[292]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[296]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19305,7 +19580,7 @@ func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowDeposit.ProtoReflect.Descriptor instead.
 func (*EscrowDeposit) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{292}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{296}
 }
 
 func (x *EscrowDeposit) GetDayMs() int64 {
@@ -19433,7 +19708,7 @@ type EscrowWriteChunk struct {
 
 func (x *EscrowWriteChunk) Reset() {
 	*x = EscrowWriteChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[293]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[297]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19445,7 +19720,7 @@ func (x *EscrowWriteChunk) String() string {
 func (*EscrowWriteChunk) ProtoMessage() {}
 
 func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[293]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[297]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19458,7 +19733,7 @@ func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteChunk.ProtoReflect.Descriptor instead.
 func (*EscrowWriteChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{293}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{297}
 }
 
 func (x *EscrowWriteChunk) GetData() []byte {
@@ -19497,7 +19772,7 @@ type EscrowSummary struct {
 
 func (x *EscrowSummary) Reset() {
 	*x = EscrowSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[294]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[298]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19509,7 +19784,7 @@ func (x *EscrowSummary) String() string {
 func (*EscrowSummary) ProtoMessage() {}
 
 func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[294]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[298]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19522,7 +19797,7 @@ func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSummary.ProtoReflect.Descriptor instead.
 func (*EscrowSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{294}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{298}
 }
 
 func (x *EscrowSummary) GetId() string {
@@ -19570,7 +19845,7 @@ type EscrowCount struct {
 
 func (x *EscrowCount) Reset() {
 	*x = EscrowCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[295]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[299]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19582,7 +19857,7 @@ func (x *EscrowCount) String() string {
 func (*EscrowCount) ProtoMessage() {}
 
 func (x *EscrowCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[295]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[299]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19595,7 +19870,7 @@ func (x *EscrowCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowCount.ProtoReflect.Descriptor instead.
 func (*EscrowCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{295}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{299}
 }
 
 func (x *EscrowCount) GetUri() string {
@@ -19620,7 +19895,7 @@ type CheckRequest struct {
 
 func (x *CheckRequest) Reset() {
 	*x = CheckRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[296]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[300]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19632,7 +19907,7 @@ func (x *CheckRequest) String() string {
 func (*CheckRequest) ProtoMessage() {}
 
 func (x *CheckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[296]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[300]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19645,7 +19920,7 @@ func (x *CheckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckRequest.ProtoReflect.Descriptor instead.
 func (*CheckRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{296}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{300}
 }
 
 type CheckChunk struct {
@@ -19666,7 +19941,7 @@ type CheckChunk struct {
 
 func (x *CheckChunk) Reset() {
 	*x = CheckChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[297]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[301]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19678,7 +19953,7 @@ func (x *CheckChunk) String() string {
 func (*CheckChunk) ProtoMessage() {}
 
 func (x *CheckChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[297]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[301]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19691,7 +19966,7 @@ func (x *CheckChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckChunk.ProtoReflect.Descriptor instead.
 func (*CheckChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{297}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{301}
 }
 
 func (x *CheckChunk) GetNodeId() string {
@@ -19757,7 +20032,7 @@ type CheckProblem struct {
 
 func (x *CheckProblem) Reset() {
 	*x = CheckProblem{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[298]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[302]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19769,7 +20044,7 @@ func (x *CheckProblem) String() string {
 func (*CheckProblem) ProtoMessage() {}
 
 func (x *CheckProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[298]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[302]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19782,7 +20057,7 @@ func (x *CheckProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckProblem.ProtoReflect.Descriptor instead.
 func (*CheckProblem) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{298}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{302}
 }
 
 func (x *CheckProblem) GetKind() string {
@@ -19831,7 +20106,7 @@ type InPartsRequest struct {
 
 func (x *InPartsRequest) Reset() {
 	*x = InPartsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[299]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[303]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19843,7 +20118,7 @@ func (x *InPartsRequest) String() string {
 func (*InPartsRequest) ProtoMessage() {}
 
 func (x *InPartsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[299]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[303]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19856,7 +20131,7 @@ func (x *InPartsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InPartsRequest.ProtoReflect.Descriptor instead.
 func (*InPartsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{299}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{303}
 }
 
 func (x *InPartsRequest) GetMethod() string {
@@ -19885,7 +20160,7 @@ type AnswerPart struct {
 
 func (x *AnswerPart) Reset() {
 	*x = AnswerPart{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[300]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[304]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19897,7 +20172,7 @@ func (x *AnswerPart) String() string {
 func (*AnswerPart) ProtoMessage() {}
 
 func (x *AnswerPart) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[300]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[304]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19910,7 +20185,7 @@ func (x *AnswerPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerPart.ProtoReflect.Descriptor instead.
 func (*AnswerPart) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{300}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{304}
 }
 
 func (x *AnswerPart) GetData() []byte {
@@ -19925,6 +20200,67 @@ func (x *AnswerPart) GetLast() bool {
 		return x.Last
 	}
 	return false
+}
+
+type ZoneLoss_Cause struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A registry.DepartureCause.
+	Cause         uint32 `protobuf:"varint,1,opt,name=cause,proto3" json:"cause,omitempty"`
+	Names         uint64 `protobuf:"varint,2,opt,name=names,proto3" json:"names,omitempty"`
+	Example       string `protobuf:"bytes,3,opt,name=example,proto3" json:"example,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ZoneLoss_Cause) Reset() {
+	*x = ZoneLoss_Cause{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[308]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ZoneLoss_Cause) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ZoneLoss_Cause) ProtoMessage() {}
+
+func (x *ZoneLoss_Cause) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[308]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ZoneLoss_Cause.ProtoReflect.Descriptor instead.
+func (*ZoneLoss_Cause) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{259, 0}
+}
+
+func (x *ZoneLoss_Cause) GetCause() uint32 {
+	if x != nil {
+		return x.Cause
+	}
+	return 0
+}
+
+func (x *ZoneLoss_Cause) GetNames() uint64 {
+	if x != nil {
+		return x.Names
+	}
+	return 0
+}
+
+func (x *ZoneLoss_Cause) GetExample() string {
+	if x != nil {
+		return x.Example
+	}
+	return ""
 }
 
 var File_cluster_clusterpb_cluster_proto protoreflect.FileDescriptor
@@ -20028,7 +20364,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\tTurnClaim\x12\x12\n" +
 	"\x04work\x18\x01 \x01(\tR\x04work\x12\x16\n" +
 	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\x12\x1b\n" +
-	"\thas_begun\x18\x03 \x01(\bR\bhasBegun\"\xc5\f\n" +
+	"\thas_begun\x18\x03 \x01(\bR\bhasBegun\"\x9e\r\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12#\n" +
 	"\rapplied_index\x18\x02 \x01(\x04R\fappliedIndex\x12!\n" +
@@ -20049,7 +20385,9 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x14about_node_is_member\x18\x9e\x01 \x01(\bR\x11aboutNodeIsMember\x12\x1a\n" +
 	"\bclock_ms\x18\xa0\x01 \x01(\x03R\aclockMs\x12\x19\n" +
 	"\aunready\x18\xa1\x01 \x03(\tR\aunready\x12'\n" +
-	"\x0fdisk_free_bytes\x18\xa2\x01 \x01(\x04R\rdiskFreeBytes\x12\x1e\n" +
+	"\x0fdisk_free_bytes\x18\xa2\x01 \x01(\x04R\rdiskFreeBytes\x120\n" +
+	"\x14disk_low_water_bytes\x18\xb4\x06 \x01(\x04R\x11diskLowWaterBytes\x12%\n" +
+	"\x0elog_room_bytes\x18\xb5\x06 \x01(\x04R\flogRoomBytes\x12\x1e\n" +
 	"\n" +
 	"disk_bytes\x18\xe8\x02 \x01(\x04R\tdiskBytes\x12\"\n" +
 	"\fepp_sessions\x18\xe9\x02 \x01(\x04R\veppSessions\x12L\n" +
@@ -20190,7 +20528,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0funused_contacts\x18\x02 \x01(\x04R\x0eunusedContacts\x12;\n" +
 	"\x1acontacts_with_old_versions\x18\x03 \x01(\x04R\x17contactsWithOldVersions\x12 \n" +
 	"\vdisclosures\x18\x04 \x01(\x04R\vdisclosures\x12\x1a\n" +
-	"\bmessages\x18\x05 \x01(\x04R\bmessages\"\x90\x01\n" +
+	"\bmessages\x18\x05 \x01(\x04R\bmessages\"\xf4\x01\n" +
 	"\vBackupState\x12\x1c\n" +
 	"\n" +
 	"last_at_ms\x18\x01 \x01(\x03R\blastAtMs\x12\x18\n" +
@@ -20198,7 +20536,13 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04file\x18\xe8\x02 \x01(\tR\x04file\x12\x15\n" +
 	"\x05bytes\x18\xe9\x02 \x01(\x04R\x05bytes\x12\x1d\n" +
 	"\n" +
-	"next_at_ms\x18\xea\x02 \x01(\x03R\bnextAtMs\"\x14\n" +
+	"next_at_ms\x18\xea\x02 \x01(\x03R\bnextAtMs\x12\x1f\n" +
+	"\vstate_at_ms\x18\xa0\x06 \x01(\x03R\tstateAtMs\x12A\n" +
+	"\bunusable\x18\xa1\x06 \x03(\v2$.cadastre.cluster.v1.UnusableBackupsR\bunusable\"Y\n" +
+	"\x0fUnusableBackups\x12\x16\n" +
+	"\x06reason\x18\x01 \x01(\tR\x06reason\x12\x14\n" +
+	"\x05count\x18\x02 \x01(\rR\x05count\x12\x18\n" +
+	"\aexample\x18\x03 \x01(\tR\aexample\"\x14\n" +
 	"\x12SeedSourcesRequest\"P\n" +
 	"\x13SeedSourcesResponse\x129\n" +
 	"\asources\x18\x01 \x03(\v2\x1f.cadastre.cluster.v1.SeedSourceR\asources\"H\n" +
@@ -20334,7 +20678,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bbase_url\x18\x02 \x01(\tR\abaseUrl\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\"&\n" +
 	"\x0eMembersRequest\x12\x14\n" +
-	"\x05local\x18\x01 \x01(\bR\x05local\"\xce\b\n" +
+	"\x05local\x18\x01 \x01(\bR\x05local\"\xa7\t\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12!\n" +
@@ -20360,7 +20704,9 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"raftSilent\x12\x19\n" +
 	"\aversion\x18\xc8\x01 \x01(\tR\aversion\x12\x1a\n" +
 	"\bdisk_low\x18\xc9\x01 \x01(\bR\adiskLow\x12'\n" +
-	"\x0fdisk_free_bytes\x18\xca\x01 \x01(\x04R\rdiskFreeBytes\x12\x1e\n" +
+	"\x0fdisk_free_bytes\x18\xca\x01 \x01(\x04R\rdiskFreeBytes\x120\n" +
+	"\x14disk_low_water_bytes\x18\xb4\x06 \x01(\x04R\x11diskLowWaterBytes\x12%\n" +
+	"\x0elog_room_bytes\x18\xb5\x06 \x01(\x04R\flogRoomBytes\x12\x1e\n" +
 	"\n" +
 	"disk_bytes\x18\xe8\x02 \x01(\x04R\tdiskBytes\x12\"\n" +
 	"\fepp_sessions\x18\xe9\x02 \x01(\x04R\veppSessions\x12L\n" +
@@ -20554,7 +20900,11 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04_off\"d\n" +
 	"\x12SetWebhookResponse\x126\n" +
 	"\awebhook\x18\x01 \x01(\v2\x1c.cadastre.cluster.v1.WebhookR\awebhook\x12\x16\n" +
-	"\x06secret\x18\x02 \x01(\tR\x06secret\"\x15\n" +
+	"\x06secret\x18\x02 \x01(\tR\x06secret\"2\n" +
+	"\x12HeldPeriodsRequest\x12\x1c\n" +
+	"\tregistrar\x18\x01 \x01(\tR\tregistrar\")\n" +
+	"\x13HeldPeriodsResponse\x12\x12\n" +
+	"\x04json\x18\x01 \x01(\fR\x04json\"\x15\n" +
 	"\x13OutboxStatusRequest\"\x85\x01\n" +
 	"\x14OutboxStatusResponse\x12\x1c\n" +
 	"\n" +
@@ -21206,7 +21556,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x11ZoneStatusRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\"K\n" +
 	"\x12ZoneStatusResponse\x125\n" +
-	"\x05zones\x18\x01 \x03(\v2\x1f.cadastre.cluster.v1.ZoneStatusR\x05zones\"\x97\x04\n" +
+	"\x05zones\x18\x01 \x03(\v2\x1f.cadastre.cluster.v1.ZoneStatusR\x05zones\"\xcb\x04\n" +
 	"\n" +
 	"ZoneStatus\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x16\n" +
@@ -21230,7 +21580,16 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\vhas_waiting\x18\xca\x01 \x01(\bR\n" +
 	"hasWaiting\x12\x1a\n" +
 	"\bleft_out\x18\xcb\x01 \x03(\tR\aleftOut\x12\x19\n" +
-	"\awaiting\x18\x88\x04 \x01(\x04R\awaiting\"%\n" +
+	"\awaiting\x18\x88\x04 \x01(\x04R\awaiting\x122\n" +
+	"\x04loss\x18\xb4\x06 \x01(\v2\x1d.cadastre.cluster.v1.ZoneLossR\x04loss\"\xc2\x01\n" +
+	"\bZoneLoss\x12\x12\n" +
+	"\x04lost\x18\x01 \x01(\x04R\x04lost\x12\x16\n" +
+	"\x06before\x18\x02 \x01(\x04R\x06before\x12;\n" +
+	"\x06causes\x18\x03 \x03(\v2#.cadastre.cluster.v1.ZoneLoss.CauseR\x06causes\x1aM\n" +
+	"\x05Cause\x12\x14\n" +
+	"\x05cause\x18\x01 \x01(\rR\x05cause\x12\x14\n" +
+	"\x05names\x18\x02 \x01(\x04R\x05names\x12\x18\n" +
+	"\aexample\x18\x03 \x01(\tR\aexample\"%\n" +
 	"\x11ZoneExportRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\"g\n" +
 	"\x0fZoneExportChunk\x12\x16\n" +
@@ -21517,7 +21876,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04Meet\x12 .cadastre.cluster.v1.MeetRequest\x1a!.cadastre.cluster.v1.MeetResponse\x12T\n" +
 	"\aHasCopy\x12#.cadastre.cluster.v1.HasCopyRequest\x1a$.cadastre.cluster.v1.HasCopyResponse\x12N\n" +
 	"\x05Reach\x12!.cadastre.cluster.v1.ReachRequest\x1a\".cadastre.cluster.v1.ReachResponse\x12N\n" +
-	"\x05Probe\x12!.cadastre.cluster.v1.ProbeRequest\x1a\".cadastre.cluster.v1.ProbeResponse2\xfd@\n" +
+	"\x05Probe\x12!.cadastre.cluster.v1.ProbeRequest\x1a\".cadastre.cluster.v1.ProbeResponse2\xdfA\n" +
 	"\x05Admin\x12T\n" +
 	"\aExecute\x12#.cadastre.cluster.v1.ExecuteRequest\x1a$.cadastre.cluster.v1.ExecuteResponse\x12T\n" +
 	"\aMembers\x12#.cadastre.cluster.v1.MembersRequest\x1a$.cadastre.cluster.v1.MembersResponse\x12W\n" +
@@ -21560,7 +21919,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bWebhooks\x12$.cadastre.cluster.v1.WebhooksRequest\x1a%.cadastre.cluster.v1.WebhooksResponse\x12]\n" +
 	"\n" +
 	"SetWebhook\x12&.cadastre.cluster.v1.SetWebhookRequest\x1a'.cadastre.cluster.v1.SetWebhookResponse\x12c\n" +
-	"\fOutboxStatus\x12(.cadastre.cluster.v1.OutboxStatusRequest\x1a).cadastre.cluster.v1.OutboxStatusResponse\x12c\n" +
+	"\fOutboxStatus\x12(.cadastre.cluster.v1.OutboxStatusRequest\x1a).cadastre.cluster.v1.OutboxStatusResponse\x12`\n" +
+	"\vHeldPeriods\x12'.cadastre.cluster.v1.HeldPeriodsRequest\x1a(.cadastre.cluster.v1.HeldPeriodsResponse\x12c\n" +
 	"\fDataRequests\x12(.cadastre.cluster.v1.DataRequestsRequest\x1a).cadastre.cluster.v1.DataRequestsResponse\x12i\n" +
 	"\x0ePortalRequests\x12*.cadastre.cluster.v1.PortalRequestsRequest\x1a+.cadastre.cluster.v1.PortalRequestsResponse\x12f\n" +
 	"\x11PortalRequestShow\x12-.cadastre.cluster.v1.PortalRequestShowRequest\x1a\".cadastre.cluster.v1.PortalRequest\x12c\n" +
@@ -21633,7 +21993,7 @@ func file_cluster_clusterpb_cluster_proto_rawDescGZIP() []byte {
 }
 
 var file_cluster_clusterpb_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 304)
+var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 309)
 var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(GossipKeyChange)(0),               // 0: cadastre.cluster.v1.GossipKeyChange
 	(Event_Kind)(0),                    // 1: cadastre.cluster.v1.Event.Kind
@@ -21694,290 +22054,295 @@ var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(*RetentionRequest)(nil),           // 56: cadastre.cluster.v1.RetentionRequest
 	(*RetentionResponse)(nil),          // 57: cadastre.cluster.v1.RetentionResponse
 	(*BackupState)(nil),                // 58: cadastre.cluster.v1.BackupState
-	(*SeedSourcesRequest)(nil),         // 59: cadastre.cluster.v1.SeedSourcesRequest
-	(*SeedSourcesResponse)(nil),        // 60: cadastre.cluster.v1.SeedSourcesResponse
-	(*SeedSource)(nil),                 // 61: cadastre.cluster.v1.SeedSource
-	(*SeedManifestRequest)(nil),        // 62: cadastre.cluster.v1.SeedManifestRequest
-	(*SeedManifestPart)(nil),           // 63: cadastre.cluster.v1.SeedManifestPart
-	(*SeedFile)(nil),                   // 64: cadastre.cluster.v1.SeedFile
-	(*SeedReadRequest)(nil),            // 65: cadastre.cluster.v1.SeedReadRequest
-	(*SeedChunk)(nil),                  // 66: cadastre.cluster.v1.SeedChunk
-	(*SeedReleaseRequest)(nil),         // 67: cadastre.cluster.v1.SeedReleaseRequest
-	(*SeedReleaseResponse)(nil),        // 68: cadastre.cluster.v1.SeedReleaseResponse
-	(*SeedHoldRequest)(nil),            // 69: cadastre.cluster.v1.SeedHoldRequest
-	(*SeedHoldResponse)(nil),           // 70: cadastre.cluster.v1.SeedHoldResponse
-	(*SeedHashRequest)(nil),            // 71: cadastre.cluster.v1.SeedHashRequest
-	(*SeedHashResponse)(nil),           // 72: cadastre.cluster.v1.SeedHashResponse
-	(*ReadConsistency)(nil),            // 73: cadastre.cluster.v1.ReadConsistency
-	(*ReadObjectRequest)(nil),          // 74: cadastre.cluster.v1.ReadObjectRequest
-	(*ReadObjectResponse)(nil),         // 75: cadastre.cluster.v1.ReadObjectResponse
-	(*ZoneKey)(nil),                    // 76: cadastre.cluster.v1.ZoneKey
-	(*KeyGenerateRequest)(nil),         // 77: cadastre.cluster.v1.KeyGenerateRequest
-	(*KeyGenerateResponse)(nil),        // 78: cadastre.cluster.v1.KeyGenerateResponse
-	(*KeyListRequest)(nil),             // 79: cadastre.cluster.v1.KeyListRequest
-	(*KeyListResponse)(nil),            // 80: cadastre.cluster.v1.KeyListResponse
-	(*KeyImportRequest)(nil),           // 81: cadastre.cluster.v1.KeyImportRequest
-	(*KeyPair)(nil),                    // 82: cadastre.cluster.v1.KeyPair
-	(*KeyImportResponse)(nil),          // 83: cadastre.cluster.v1.KeyImportResponse
-	(*KeyRollRequest)(nil),             // 84: cadastre.cluster.v1.KeyRollRequest
-	(*KeyRollResponse)(nil),            // 85: cadastre.cluster.v1.KeyRollResponse
-	(*KeyEvent)(nil),                   // 86: cadastre.cluster.v1.KeyEvent
-	(*ExecuteRequest)(nil),             // 87: cadastre.cluster.v1.ExecuteRequest
-	(*KeptOfPerson)(nil),               // 88: cadastre.cluster.v1.KeptOfPerson
-	(*ExecuteResponse)(nil),            // 89: cadastre.cluster.v1.ExecuteResponse
-	(*ConsoleTicketRequest)(nil),       // 90: cadastre.cluster.v1.ConsoleTicketRequest
-	(*ConsoleTicketResponse)(nil),      // 91: cadastre.cluster.v1.ConsoleTicketResponse
-	(*MembersRequest)(nil),             // 92: cadastre.cluster.v1.MembersRequest
-	(*Member)(nil),                     // 93: cadastre.cluster.v1.Member
-	(*MembersResponse)(nil),            // 94: cadastre.cluster.v1.MembersResponse
-	(*TLD)(nil),                        // 95: cadastre.cluster.v1.TLD
-	(*GetTLDRequest)(nil),              // 96: cadastre.cluster.v1.GetTLDRequest
-	(*ListTLDsRequest)(nil),            // 97: cadastre.cluster.v1.ListTLDsRequest
-	(*ListLabelsRequest)(nil),          // 98: cadastre.cluster.v1.ListLabelsRequest
-	(*ListLabelsResponse)(nil),         // 99: cadastre.cluster.v1.ListLabelsResponse
-	(*CountMisfitsRequest)(nil),        // 100: cadastre.cluster.v1.CountMisfitsRequest
-	(*CountMisfitsResponse)(nil),       // 101: cadastre.cluster.v1.CountMisfitsResponse
-	(*Misfit)(nil),                     // 102: cadastre.cluster.v1.Misfit
-	(*HostUsersRequest)(nil),           // 103: cadastre.cluster.v1.HostUsersRequest
-	(*HostUsersResponse)(nil),          // 104: cadastre.cluster.v1.HostUsersResponse
-	(*HostUser)(nil),                   // 105: cadastre.cluster.v1.HostUser
-	(*ListTLDsResponse)(nil),           // 106: cadastre.cluster.v1.ListTLDsResponse
-	(*Registrar)(nil),                  // 107: cadastre.cluster.v1.Registrar
-	(*ChecklistItem)(nil),              // 108: cadastre.cluster.v1.ChecklistItem
-	(*HouseOrderRequest)(nil),          // 109: cadastre.cluster.v1.HouseOrderRequest
-	(*HouseOrderResponse)(nil),         // 110: cadastre.cluster.v1.HouseOrderResponse
-	(*DisclosureGrantsRequest)(nil),    // 111: cadastre.cluster.v1.DisclosureGrantsRequest
-	(*DisclosureGrantsResponse)(nil),   // 112: cadastre.cluster.v1.DisclosureGrantsResponse
-	(*DisclosureGrantRecord)(nil),      // 113: cadastre.cluster.v1.DisclosureGrantRecord
-	(*DisclosuresRequest)(nil),         // 114: cadastre.cluster.v1.DisclosuresRequest
-	(*DisclosuresResponse)(nil),        // 115: cadastre.cluster.v1.DisclosuresResponse
-	(*DisclosureEntry)(nil),            // 116: cadastre.cluster.v1.DisclosureEntry
-	(*EventsRequest)(nil),              // 117: cadastre.cluster.v1.EventsRequest
-	(*EventsResponse)(nil),             // 118: cadastre.cluster.v1.EventsResponse
-	(*WebhooksRequest)(nil),            // 119: cadastre.cluster.v1.WebhooksRequest
-	(*WebhooksResponse)(nil),           // 120: cadastre.cluster.v1.WebhooksResponse
-	(*Webhook)(nil),                    // 121: cadastre.cluster.v1.Webhook
-	(*SetWebhookRequest)(nil),          // 122: cadastre.cluster.v1.SetWebhookRequest
-	(*SetWebhookResponse)(nil),         // 123: cadastre.cluster.v1.SetWebhookResponse
-	(*OutboxStatusRequest)(nil),        // 124: cadastre.cluster.v1.OutboxStatusRequest
-	(*OutboxStatusResponse)(nil),       // 125: cadastre.cluster.v1.OutboxStatusResponse
-	(*PortalRequestsRequest)(nil),      // 126: cadastre.cluster.v1.PortalRequestsRequest
-	(*PortalRequestsResponse)(nil),     // 127: cadastre.cluster.v1.PortalRequestsResponse
-	(*PortalRequestShowRequest)(nil),   // 128: cadastre.cluster.v1.PortalRequestShowRequest
-	(*PortalRequest)(nil),              // 129: cadastre.cluster.v1.PortalRequest
-	(*AbuseReportsRequest)(nil),        // 130: cadastre.cluster.v1.AbuseReportsRequest
-	(*AbuseReportsResponse)(nil),       // 131: cadastre.cluster.v1.AbuseReportsResponse
-	(*AbuseReport)(nil),                // 132: cadastre.cluster.v1.AbuseReport
-	(*DataRequestsRequest)(nil),        // 133: cadastre.cluster.v1.DataRequestsRequest
-	(*DataRequestsResponse)(nil),       // 134: cadastre.cluster.v1.DataRequestsResponse
-	(*DataRequest)(nil),                // 135: cadastre.cluster.v1.DataRequest
-	(*ExportContactRequest)(nil),       // 136: cadastre.cluster.v1.ExportContactRequest
-	(*ExportContactResponse)(nil),      // 137: cadastre.cluster.v1.ExportContactResponse
-	(*GetRegistrarRequest)(nil),        // 138: cadastre.cluster.v1.GetRegistrarRequest
-	(*ListRegistrarsRequest)(nil),      // 139: cadastre.cluster.v1.ListRegistrarsRequest
-	(*ListRegistrarsResponse)(nil),     // 140: cadastre.cluster.v1.ListRegistrarsResponse
-	(*CreateTokenRequest)(nil),         // 141: cadastre.cluster.v1.CreateTokenRequest
-	(*CreateTokenResponse)(nil),        // 142: cadastre.cluster.v1.CreateTokenResponse
-	(*TransferLeaderRequest)(nil),      // 143: cadastre.cluster.v1.TransferLeaderRequest
-	(*TransferLeaderResponse)(nil),     // 144: cadastre.cluster.v1.TransferLeaderResponse
-	(*RemoveRequest)(nil),              // 145: cadastre.cluster.v1.RemoveRequest
-	(*RemoveResponse)(nil),             // 146: cadastre.cluster.v1.RemoveResponse
-	(*ClockGetRequest)(nil),            // 147: cadastre.cluster.v1.ClockGetRequest
-	(*ClockGetResponse)(nil),           // 148: cadastre.cluster.v1.ClockGetResponse
-	(*WaitSettledRequest)(nil),         // 149: cadastre.cluster.v1.WaitSettledRequest
-	(*WaitSettledResponse)(nil),        // 150: cadastre.cluster.v1.WaitSettledResponse
-	(*StateHashRequest)(nil),           // 151: cadastre.cluster.v1.StateHashRequest
-	(*StateHashResponse)(nil),          // 152: cadastre.cluster.v1.StateHashResponse
-	(*BackupRequest)(nil),              // 153: cadastre.cluster.v1.BackupRequest
-	(*ReportRequest)(nil),              // 154: cadastre.cluster.v1.ReportRequest
-	(*ReportChunk)(nil),                // 155: cadastre.cluster.v1.ReportChunk
-	(*ReportSummary)(nil),              // 156: cadastre.cluster.v1.ReportSummary
-	(*ReportSendResponse)(nil),         // 157: cadastre.cluster.v1.ReportSendResponse
-	(*ActivityRequest)(nil),            // 158: cadastre.cluster.v1.ActivityRequest
-	(*ActivityResponse)(nil),           // 159: cadastre.cluster.v1.ActivityResponse
-	(*GatherActivityRequest)(nil),      // 160: cadastre.cluster.v1.GatherActivityRequest
-	(*GatherActivityResponse)(nil),     // 161: cadastre.cluster.v1.GatherActivityResponse
-	(*BillingRequest)(nil),             // 162: cadastre.cluster.v1.BillingRequest
-	(*LedgerRequest)(nil),              // 163: cadastre.cluster.v1.LedgerRequest
-	(*LedgerChunk)(nil),                // 164: cadastre.cluster.v1.LedgerChunk
-	(*LedgerEntry)(nil),                // 165: cadastre.cluster.v1.LedgerEntry
-	(*HistoryRequest)(nil),             // 166: cadastre.cluster.v1.HistoryRequest
-	(*HistoryChunk)(nil),               // 167: cadastre.cluster.v1.HistoryChunk
-	(*ObjectVersion)(nil),              // 168: cadastre.cluster.v1.ObjectVersion
-	(*RegistrarActivityRequest)(nil),   // 169: cadastre.cluster.v1.RegistrarActivityRequest
-	(*RegistrarActivityResponse)(nil),  // 170: cadastre.cluster.v1.RegistrarActivityResponse
-	(*RefusedCommand)(nil),             // 171: cadastre.cluster.v1.RefusedCommand
-	(*RefusedCount)(nil),               // 172: cadastre.cluster.v1.RefusedCount
-	(*UsedCertificate)(nil),            // 173: cadastre.cluster.v1.UsedCertificate
-	(*ObjectFact)(nil),                 // 174: cadastre.cluster.v1.ObjectFact
-	(*AuctionsRequest)(nil),            // 175: cadastre.cluster.v1.AuctionsRequest
-	(*AuctionsResponse)(nil),           // 176: cadastre.cluster.v1.AuctionsResponse
-	(*Auction)(nil),                    // 177: cadastre.cluster.v1.Auction
-	(*AllocationTokensRequest)(nil),    // 178: cadastre.cluster.v1.AllocationTokensRequest
-	(*AllocationTokensChunk)(nil),      // 179: cadastre.cluster.v1.AllocationTokensChunk
-	(*AllocationToken)(nil),            // 180: cadastre.cluster.v1.AllocationToken
-	(*ApplicationsRequest)(nil),        // 181: cadastre.cluster.v1.ApplicationsRequest
-	(*ApplicationsChunk)(nil),          // 182: cadastre.cluster.v1.ApplicationsChunk
-	(*Application)(nil),                // 183: cadastre.cluster.v1.Application
-	(*TmchStatusRequest)(nil),          // 184: cadastre.cluster.v1.TmchStatusRequest
-	(*TmchStatusResponse)(nil),         // 185: cadastre.cluster.v1.TmchStatusResponse
-	(*TmchList)(nil),                   // 186: cadastre.cluster.v1.TmchList
-	(*LordnSeries)(nil),                // 187: cadastre.cluster.v1.LordnSeries
-	(*LordnResult)(nil),                // 188: cadastre.cluster.v1.LordnResult
-	(*TmchEntriesRequest)(nil),         // 189: cadastre.cluster.v1.TmchEntriesRequest
-	(*TmchEntriesResponse)(nil),        // 190: cadastre.cluster.v1.TmchEntriesResponse
-	(*FeaturesRequest)(nil),            // 191: cadastre.cluster.v1.FeaturesRequest
-	(*MemberFeatures)(nil),             // 192: cadastre.cluster.v1.MemberFeatures
-	(*FeaturesResponse)(nil),           // 193: cadastre.cluster.v1.FeaturesResponse
-	(*RaiseLevelRequest)(nil),          // 194: cadastre.cluster.v1.RaiseLevelRequest
-	(*RaiseLevelResponse)(nil),         // 195: cadastre.cluster.v1.RaiseLevelResponse
-	(*MaintenanceListRequest)(nil),     // 196: cadastre.cluster.v1.MaintenanceListRequest
-	(*MaintenanceListResponse)(nil),    // 197: cadastre.cluster.v1.MaintenanceListResponse
-	(*MaintenanceShowRequest)(nil),     // 198: cadastre.cluster.v1.MaintenanceShowRequest
-	(*MaintenanceShowResponse)(nil),    // 199: cadastre.cluster.v1.MaintenanceShowResponse
-	(*MaintenanceRecord)(nil),          // 200: cadastre.cluster.v1.MaintenanceRecord
-	(*MaintenanceVersion)(nil),         // 201: cadastre.cluster.v1.MaintenanceVersion
-	(*ChangeRoleRequest)(nil),          // 202: cadastre.cluster.v1.ChangeRoleRequest
-	(*ChangeRoleResponse)(nil),         // 203: cadastre.cluster.v1.ChangeRoleResponse
-	(*SetRoleRequest)(nil),             // 204: cadastre.cluster.v1.SetRoleRequest
-	(*AnnounceRequest)(nil),            // 205: cadastre.cluster.v1.AnnounceRequest
-	(*AnnounceResponse)(nil),           // 206: cadastre.cluster.v1.AnnounceResponse
-	(*RevokeOperatorRequest)(nil),      // 207: cadastre.cluster.v1.RevokeOperatorRequest
-	(*RevokeOperatorResponse)(nil),     // 208: cadastre.cluster.v1.RevokeOperatorResponse
-	(*ListRevokedRequest)(nil),         // 209: cadastre.cluster.v1.ListRevokedRequest
-	(*APITokensRequest)(nil),           // 210: cadastre.cluster.v1.APITokensRequest
-	(*APITokensResponse)(nil),          // 211: cadastre.cluster.v1.APITokensResponse
-	(*APIToken)(nil),                   // 212: cadastre.cluster.v1.APIToken
-	(*ListPeopleRequest)(nil),          // 213: cadastre.cluster.v1.ListPeopleRequest
-	(*ListCasesRequest)(nil),           // 214: cadastre.cluster.v1.ListCasesRequest
-	(*ListCasesResponse)(nil),          // 215: cadastre.cluster.v1.ListCasesResponse
-	(*CaseFile)(nil),                   // 216: cadastre.cluster.v1.CaseFile
-	(*CaseNamesRequest)(nil),           // 217: cadastre.cluster.v1.CaseNamesRequest
-	(*CaseNamesResponse)(nil),          // 218: cadastre.cluster.v1.CaseNamesResponse
-	(*CaseName)(nil),                   // 219: cadastre.cluster.v1.CaseName
-	(*ListProposalsRequest)(nil),       // 220: cadastre.cluster.v1.ListProposalsRequest
-	(*ListProposalsResponse)(nil),      // 221: cadastre.cluster.v1.ListProposalsResponse
-	(*Proposal)(nil),                   // 222: cadastre.cluster.v1.Proposal
-	(*DecideProposalRequest)(nil),      // 223: cadastre.cluster.v1.DecideProposalRequest
-	(*DecideProposalResponse)(nil),     // 224: cadastre.cluster.v1.DecideProposalResponse
-	(*Person)(nil),                     // 225: cadastre.cluster.v1.Person
-	(*ListPeopleResponse)(nil),         // 226: cadastre.cluster.v1.ListPeopleResponse
-	(*RevokedCertificate)(nil),         // 227: cadastre.cluster.v1.RevokedCertificate
-	(*ListRevokedResponse)(nil),        // 228: cadastre.cluster.v1.ListRevokedResponse
-	(*TrustRequest)(nil),               // 229: cadastre.cluster.v1.TrustRequest
-	(*MemberTrust)(nil),                // 230: cadastre.cluster.v1.MemberTrust
-	(*TrustResponse)(nil),              // 231: cadastre.cluster.v1.TrustResponse
-	(*PutTrustRequest)(nil),            // 232: cadastre.cluster.v1.PutTrustRequest
-	(*PutTrustResponse)(nil),           // 233: cadastre.cluster.v1.PutTrustResponse
-	(*RequestCertificateRequest)(nil),  // 234: cadastre.cluster.v1.RequestCertificateRequest
-	(*RequestCertificateResponse)(nil), // 235: cadastre.cluster.v1.RequestCertificateResponse
-	(*InstallCertificateRequest)(nil),  // 236: cadastre.cluster.v1.InstallCertificateRequest
-	(*InstallCertificateResponse)(nil), // 237: cadastre.cluster.v1.InstallCertificateResponse
-	(*RenewCertificateRequest)(nil),    // 238: cadastre.cluster.v1.RenewCertificateRequest
-	(*RenewCertificateResponse)(nil),   // 239: cadastre.cluster.v1.RenewCertificateResponse
-	(*OverviewRequest)(nil),            // 240: cadastre.cluster.v1.OverviewRequest
-	(*OverviewResponse)(nil),           // 241: cadastre.cluster.v1.OverviewResponse
-	(*LastHourRequest)(nil),            // 242: cadastre.cluster.v1.LastHourRequest
-	(*NodeHour)(nil),                   // 243: cadastre.cluster.v1.NodeHour
-	(*Figures)(nil),                    // 244: cadastre.cluster.v1.Figures
-	(*Event)(nil),                      // 245: cadastre.cluster.v1.Event
-	(*ChangeGossipKeyRequest)(nil),     // 246: cadastre.cluster.v1.ChangeGossipKeyRequest
-	(*ChangeGossipKeyResponse)(nil),    // 247: cadastre.cluster.v1.ChangeGossipKeyResponse
-	(*GossipKeysRequest)(nil),          // 248: cadastre.cluster.v1.GossipKeysRequest
-	(*GossipKeysResponse)(nil),         // 249: cadastre.cluster.v1.GossipKeysResponse
-	(*RotateGossipRequest)(nil),        // 250: cadastre.cluster.v1.RotateGossipRequest
-	(*RotateGossipResponse)(nil),       // 251: cadastre.cluster.v1.RotateGossipResponse
-	(*ZoneSecondariesRequest)(nil),     // 252: cadastre.cluster.v1.ZoneSecondariesRequest
-	(*ZoneSecondariesResponse)(nil),    // 253: cadastre.cluster.v1.ZoneSecondariesResponse
-	(*ZoneSecondary)(nil),              // 254: cadastre.cluster.v1.ZoneSecondary
-	(*ZoneStatusRequest)(nil),          // 255: cadastre.cluster.v1.ZoneStatusRequest
-	(*ZoneStatusResponse)(nil),         // 256: cadastre.cluster.v1.ZoneStatusResponse
-	(*ZoneStatus)(nil),                 // 257: cadastre.cluster.v1.ZoneStatus
-	(*ZoneExportRequest)(nil),          // 258: cadastre.cluster.v1.ZoneExportRequest
-	(*ZoneExportChunk)(nil),            // 259: cadastre.cluster.v1.ZoneExportChunk
-	(*ZoneImportRequest)(nil),          // 260: cadastre.cluster.v1.ZoneImportRequest
-	(*ZoneImportResponse)(nil),         // 261: cadastre.cluster.v1.ZoneImportResponse
-	(*ClockConfirmRequest)(nil),        // 262: cadastre.cluster.v1.ClockConfirmRequest
-	(*ClockConfirmResponse)(nil),       // 263: cadastre.cluster.v1.ClockConfirmResponse
-	(*ExplainNameRequest)(nil),         // 264: cadastre.cluster.v1.ExplainNameRequest
-	(*ExplainNameResponse)(nil),        // 265: cadastre.cluster.v1.ExplainNameResponse
-	(*DomainDeletion)(nil),             // 266: cadastre.cluster.v1.DomainDeletion
-	(*DelegatedServer)(nil),            // 267: cadastre.cluster.v1.DelegatedServer
-	(*Delegation)(nil),                 // 268: cadastre.cluster.v1.Delegation
-	(*DelegationTest)(nil),             // 269: cadastre.cluster.v1.DelegationTest
-	(*ServerAnswer)(nil),               // 270: cadastre.cluster.v1.ServerAnswer
-	(*ProbeRequest)(nil),               // 271: cadastre.cluster.v1.ProbeRequest
-	(*ProbeResponse)(nil),              // 272: cadastre.cluster.v1.ProbeResponse
-	(*TestDelegationRequest)(nil),      // 273: cadastre.cluster.v1.TestDelegationRequest
-	(*TestDelegationResponse)(nil),     // 274: cadastre.cluster.v1.TestDelegationResponse
-	(*ZoneHealthRequest)(nil),          // 275: cadastre.cluster.v1.ZoneHealthRequest
-	(*ZoneHealthResponse)(nil),         // 276: cadastre.cluster.v1.ZoneHealthResponse
-	(*FailingDelegation)(nil),          // 277: cadastre.cluster.v1.FailingDelegation
-	(*AuditRequest)(nil),               // 278: cadastre.cluster.v1.AuditRequest
-	(*AuditResponse)(nil),              // 279: cadastre.cluster.v1.AuditResponse
-	(*AuditedChange)(nil),              // 280: cadastre.cluster.v1.AuditedChange
-	(*ListParameter)(nil),              // 281: cadastre.cluster.v1.ListParameter
-	(*ListObjectsRequest)(nil),         // 282: cadastre.cluster.v1.ListObjectsRequest
-	(*ListObjectsChunk)(nil),           // 283: cadastre.cluster.v1.ListObjectsChunk
-	(*ListedObject)(nil),               // 284: cadastre.cluster.v1.ListedObject
-	(*SearchRequest)(nil),              // 285: cadastre.cluster.v1.SearchRequest
-	(*SearchResponse)(nil),             // 286: cadastre.cluster.v1.SearchResponse
-	(*CountDomainsRequest)(nil),        // 287: cadastre.cluster.v1.CountDomainsRequest
-	(*CountDomainsResponse)(nil),       // 288: cadastre.cluster.v1.CountDomainsResponse
-	(*DomainCount)(nil),                // 289: cadastre.cluster.v1.DomainCount
-	(*EscrowWriteRequest)(nil),         // 290: cadastre.cluster.v1.EscrowWriteRequest
-	(*EscrowStatusRequest)(nil),        // 291: cadastre.cluster.v1.EscrowStatusRequest
-	(*EscrowStatusResponse)(nil),       // 292: cadastre.cluster.v1.EscrowStatusResponse
-	(*EscrowStanding)(nil),             // 293: cadastre.cluster.v1.EscrowStanding
-	(*EscrowDeposit)(nil),              // 294: cadastre.cluster.v1.EscrowDeposit
-	(*EscrowWriteChunk)(nil),           // 295: cadastre.cluster.v1.EscrowWriteChunk
-	(*EscrowSummary)(nil),              // 296: cadastre.cluster.v1.EscrowSummary
-	(*EscrowCount)(nil),                // 297: cadastre.cluster.v1.EscrowCount
-	(*CheckRequest)(nil),               // 298: cadastre.cluster.v1.CheckRequest
-	(*CheckChunk)(nil),                 // 299: cadastre.cluster.v1.CheckChunk
-	(*CheckProblem)(nil),               // 300: cadastre.cluster.v1.CheckProblem
-	(*InPartsRequest)(nil),             // 301: cadastre.cluster.v1.InPartsRequest
-	(*AnswerPart)(nil),                 // 302: cadastre.cluster.v1.AnswerPart
-	nil,                                // 303: cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
-	nil,                                // 304: cadastre.cluster.v1.OverviewResponse.KeysEntry
-	nil,                                // 305: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	(*fsmpb.Command)(nil),              // 306: cadastre.fsm.v1.Command
-	(*fsmpb.Result)(nil),               // 307: cadastre.fsm.v1.Result
-	(*fsmpb.Node)(nil),                 // 308: cadastre.fsm.v1.Node
-	(*fsmpb.Actor)(nil),                // 309: cadastre.fsm.v1.Actor
-	(*fsmpb.ContactErase)(nil),         // 310: cadastre.fsm.v1.ContactErase
-	(*fsmpb.Erasure)(nil),              // 311: cadastre.fsm.v1.Erasure
-	(*fsmpb.RetentionSet)(nil),         // 312: cadastre.fsm.v1.RetentionSet
-	(*fsmpb.TLDPolicy)(nil),            // 313: cadastre.fsm.v1.TLDPolicy
-	(*fsmpb.PremiumName)(nil),          // 314: cadastre.fsm.v1.PremiumName
-	(*fsmpb.Account)(nil),              // 315: cadastre.fsm.v1.Account
-	(*fsmpb.RegistrarPublic)(nil),      // 316: cadastre.fsm.v1.RegistrarPublic
-	(*fsmpb.PinnedCertificate)(nil),    // 317: cadastre.fsm.v1.PinnedCertificate
-	(*fsmpb.DisclosureGrant)(nil),      // 318: cadastre.fsm.v1.DisclosureGrant
-	(*fsmpb.WebhookAttempt)(nil),       // 319: cadastre.fsm.v1.WebhookAttempt
-	(*fsmpb.EventTypes)(nil),           // 320: cadastre.fsm.v1.EventTypes
-	(*fsmpb.OutboxLease)(nil),          // 321: cadastre.fsm.v1.OutboxLease
-	(*fsmpb.PortalHolder)(nil),         // 322: cadastre.fsm.v1.PortalHolder
-	(*fsmpb.ActivityBatch)(nil),        // 323: cadastre.fsm.v1.ActivityBatch
-	(*fsmpb.BillingImport)(nil),        // 324: cadastre.fsm.v1.BillingImport
-	(*fsmpb.TmchEntry)(nil),            // 325: cadastre.fsm.v1.TmchEntry
-	(*fsmpb.MaintenanceItem)(nil),      // 326: cadastre.fsm.v1.MaintenanceItem
-	(*fsmpb.ApprovalRules)(nil),        // 327: cadastre.fsm.v1.ApprovalRules
-	(*fsmpb.HostAttribute)(nil),        // 328: cadastre.fsm.v1.HostAttribute
-	(*fsmpb.DelegationSigner)(nil),     // 329: cadastre.fsm.v1.DelegationSigner
-	(*fsmpb.DelegationFinding)(nil),    // 330: cadastre.fsm.v1.DelegationFinding
+	(*UnusableBackups)(nil),            // 59: cadastre.cluster.v1.UnusableBackups
+	(*SeedSourcesRequest)(nil),         // 60: cadastre.cluster.v1.SeedSourcesRequest
+	(*SeedSourcesResponse)(nil),        // 61: cadastre.cluster.v1.SeedSourcesResponse
+	(*SeedSource)(nil),                 // 62: cadastre.cluster.v1.SeedSource
+	(*SeedManifestRequest)(nil),        // 63: cadastre.cluster.v1.SeedManifestRequest
+	(*SeedManifestPart)(nil),           // 64: cadastre.cluster.v1.SeedManifestPart
+	(*SeedFile)(nil),                   // 65: cadastre.cluster.v1.SeedFile
+	(*SeedReadRequest)(nil),            // 66: cadastre.cluster.v1.SeedReadRequest
+	(*SeedChunk)(nil),                  // 67: cadastre.cluster.v1.SeedChunk
+	(*SeedReleaseRequest)(nil),         // 68: cadastre.cluster.v1.SeedReleaseRequest
+	(*SeedReleaseResponse)(nil),        // 69: cadastre.cluster.v1.SeedReleaseResponse
+	(*SeedHoldRequest)(nil),            // 70: cadastre.cluster.v1.SeedHoldRequest
+	(*SeedHoldResponse)(nil),           // 71: cadastre.cluster.v1.SeedHoldResponse
+	(*SeedHashRequest)(nil),            // 72: cadastre.cluster.v1.SeedHashRequest
+	(*SeedHashResponse)(nil),           // 73: cadastre.cluster.v1.SeedHashResponse
+	(*ReadConsistency)(nil),            // 74: cadastre.cluster.v1.ReadConsistency
+	(*ReadObjectRequest)(nil),          // 75: cadastre.cluster.v1.ReadObjectRequest
+	(*ReadObjectResponse)(nil),         // 76: cadastre.cluster.v1.ReadObjectResponse
+	(*ZoneKey)(nil),                    // 77: cadastre.cluster.v1.ZoneKey
+	(*KeyGenerateRequest)(nil),         // 78: cadastre.cluster.v1.KeyGenerateRequest
+	(*KeyGenerateResponse)(nil),        // 79: cadastre.cluster.v1.KeyGenerateResponse
+	(*KeyListRequest)(nil),             // 80: cadastre.cluster.v1.KeyListRequest
+	(*KeyListResponse)(nil),            // 81: cadastre.cluster.v1.KeyListResponse
+	(*KeyImportRequest)(nil),           // 82: cadastre.cluster.v1.KeyImportRequest
+	(*KeyPair)(nil),                    // 83: cadastre.cluster.v1.KeyPair
+	(*KeyImportResponse)(nil),          // 84: cadastre.cluster.v1.KeyImportResponse
+	(*KeyRollRequest)(nil),             // 85: cadastre.cluster.v1.KeyRollRequest
+	(*KeyRollResponse)(nil),            // 86: cadastre.cluster.v1.KeyRollResponse
+	(*KeyEvent)(nil),                   // 87: cadastre.cluster.v1.KeyEvent
+	(*ExecuteRequest)(nil),             // 88: cadastre.cluster.v1.ExecuteRequest
+	(*KeptOfPerson)(nil),               // 89: cadastre.cluster.v1.KeptOfPerson
+	(*ExecuteResponse)(nil),            // 90: cadastre.cluster.v1.ExecuteResponse
+	(*ConsoleTicketRequest)(nil),       // 91: cadastre.cluster.v1.ConsoleTicketRequest
+	(*ConsoleTicketResponse)(nil),      // 92: cadastre.cluster.v1.ConsoleTicketResponse
+	(*MembersRequest)(nil),             // 93: cadastre.cluster.v1.MembersRequest
+	(*Member)(nil),                     // 94: cadastre.cluster.v1.Member
+	(*MembersResponse)(nil),            // 95: cadastre.cluster.v1.MembersResponse
+	(*TLD)(nil),                        // 96: cadastre.cluster.v1.TLD
+	(*GetTLDRequest)(nil),              // 97: cadastre.cluster.v1.GetTLDRequest
+	(*ListTLDsRequest)(nil),            // 98: cadastre.cluster.v1.ListTLDsRequest
+	(*ListLabelsRequest)(nil),          // 99: cadastre.cluster.v1.ListLabelsRequest
+	(*ListLabelsResponse)(nil),         // 100: cadastre.cluster.v1.ListLabelsResponse
+	(*CountMisfitsRequest)(nil),        // 101: cadastre.cluster.v1.CountMisfitsRequest
+	(*CountMisfitsResponse)(nil),       // 102: cadastre.cluster.v1.CountMisfitsResponse
+	(*Misfit)(nil),                     // 103: cadastre.cluster.v1.Misfit
+	(*HostUsersRequest)(nil),           // 104: cadastre.cluster.v1.HostUsersRequest
+	(*HostUsersResponse)(nil),          // 105: cadastre.cluster.v1.HostUsersResponse
+	(*HostUser)(nil),                   // 106: cadastre.cluster.v1.HostUser
+	(*ListTLDsResponse)(nil),           // 107: cadastre.cluster.v1.ListTLDsResponse
+	(*Registrar)(nil),                  // 108: cadastre.cluster.v1.Registrar
+	(*ChecklistItem)(nil),              // 109: cadastre.cluster.v1.ChecklistItem
+	(*HouseOrderRequest)(nil),          // 110: cadastre.cluster.v1.HouseOrderRequest
+	(*HouseOrderResponse)(nil),         // 111: cadastre.cluster.v1.HouseOrderResponse
+	(*DisclosureGrantsRequest)(nil),    // 112: cadastre.cluster.v1.DisclosureGrantsRequest
+	(*DisclosureGrantsResponse)(nil),   // 113: cadastre.cluster.v1.DisclosureGrantsResponse
+	(*DisclosureGrantRecord)(nil),      // 114: cadastre.cluster.v1.DisclosureGrantRecord
+	(*DisclosuresRequest)(nil),         // 115: cadastre.cluster.v1.DisclosuresRequest
+	(*DisclosuresResponse)(nil),        // 116: cadastre.cluster.v1.DisclosuresResponse
+	(*DisclosureEntry)(nil),            // 117: cadastre.cluster.v1.DisclosureEntry
+	(*EventsRequest)(nil),              // 118: cadastre.cluster.v1.EventsRequest
+	(*EventsResponse)(nil),             // 119: cadastre.cluster.v1.EventsResponse
+	(*WebhooksRequest)(nil),            // 120: cadastre.cluster.v1.WebhooksRequest
+	(*WebhooksResponse)(nil),           // 121: cadastre.cluster.v1.WebhooksResponse
+	(*Webhook)(nil),                    // 122: cadastre.cluster.v1.Webhook
+	(*SetWebhookRequest)(nil),          // 123: cadastre.cluster.v1.SetWebhookRequest
+	(*SetWebhookResponse)(nil),         // 124: cadastre.cluster.v1.SetWebhookResponse
+	(*HeldPeriodsRequest)(nil),         // 125: cadastre.cluster.v1.HeldPeriodsRequest
+	(*HeldPeriodsResponse)(nil),        // 126: cadastre.cluster.v1.HeldPeriodsResponse
+	(*OutboxStatusRequest)(nil),        // 127: cadastre.cluster.v1.OutboxStatusRequest
+	(*OutboxStatusResponse)(nil),       // 128: cadastre.cluster.v1.OutboxStatusResponse
+	(*PortalRequestsRequest)(nil),      // 129: cadastre.cluster.v1.PortalRequestsRequest
+	(*PortalRequestsResponse)(nil),     // 130: cadastre.cluster.v1.PortalRequestsResponse
+	(*PortalRequestShowRequest)(nil),   // 131: cadastre.cluster.v1.PortalRequestShowRequest
+	(*PortalRequest)(nil),              // 132: cadastre.cluster.v1.PortalRequest
+	(*AbuseReportsRequest)(nil),        // 133: cadastre.cluster.v1.AbuseReportsRequest
+	(*AbuseReportsResponse)(nil),       // 134: cadastre.cluster.v1.AbuseReportsResponse
+	(*AbuseReport)(nil),                // 135: cadastre.cluster.v1.AbuseReport
+	(*DataRequestsRequest)(nil),        // 136: cadastre.cluster.v1.DataRequestsRequest
+	(*DataRequestsResponse)(nil),       // 137: cadastre.cluster.v1.DataRequestsResponse
+	(*DataRequest)(nil),                // 138: cadastre.cluster.v1.DataRequest
+	(*ExportContactRequest)(nil),       // 139: cadastre.cluster.v1.ExportContactRequest
+	(*ExportContactResponse)(nil),      // 140: cadastre.cluster.v1.ExportContactResponse
+	(*GetRegistrarRequest)(nil),        // 141: cadastre.cluster.v1.GetRegistrarRequest
+	(*ListRegistrarsRequest)(nil),      // 142: cadastre.cluster.v1.ListRegistrarsRequest
+	(*ListRegistrarsResponse)(nil),     // 143: cadastre.cluster.v1.ListRegistrarsResponse
+	(*CreateTokenRequest)(nil),         // 144: cadastre.cluster.v1.CreateTokenRequest
+	(*CreateTokenResponse)(nil),        // 145: cadastre.cluster.v1.CreateTokenResponse
+	(*TransferLeaderRequest)(nil),      // 146: cadastre.cluster.v1.TransferLeaderRequest
+	(*TransferLeaderResponse)(nil),     // 147: cadastre.cluster.v1.TransferLeaderResponse
+	(*RemoveRequest)(nil),              // 148: cadastre.cluster.v1.RemoveRequest
+	(*RemoveResponse)(nil),             // 149: cadastre.cluster.v1.RemoveResponse
+	(*ClockGetRequest)(nil),            // 150: cadastre.cluster.v1.ClockGetRequest
+	(*ClockGetResponse)(nil),           // 151: cadastre.cluster.v1.ClockGetResponse
+	(*WaitSettledRequest)(nil),         // 152: cadastre.cluster.v1.WaitSettledRequest
+	(*WaitSettledResponse)(nil),        // 153: cadastre.cluster.v1.WaitSettledResponse
+	(*StateHashRequest)(nil),           // 154: cadastre.cluster.v1.StateHashRequest
+	(*StateHashResponse)(nil),          // 155: cadastre.cluster.v1.StateHashResponse
+	(*BackupRequest)(nil),              // 156: cadastre.cluster.v1.BackupRequest
+	(*ReportRequest)(nil),              // 157: cadastre.cluster.v1.ReportRequest
+	(*ReportChunk)(nil),                // 158: cadastre.cluster.v1.ReportChunk
+	(*ReportSummary)(nil),              // 159: cadastre.cluster.v1.ReportSummary
+	(*ReportSendResponse)(nil),         // 160: cadastre.cluster.v1.ReportSendResponse
+	(*ActivityRequest)(nil),            // 161: cadastre.cluster.v1.ActivityRequest
+	(*ActivityResponse)(nil),           // 162: cadastre.cluster.v1.ActivityResponse
+	(*GatherActivityRequest)(nil),      // 163: cadastre.cluster.v1.GatherActivityRequest
+	(*GatherActivityResponse)(nil),     // 164: cadastre.cluster.v1.GatherActivityResponse
+	(*BillingRequest)(nil),             // 165: cadastre.cluster.v1.BillingRequest
+	(*LedgerRequest)(nil),              // 166: cadastre.cluster.v1.LedgerRequest
+	(*LedgerChunk)(nil),                // 167: cadastre.cluster.v1.LedgerChunk
+	(*LedgerEntry)(nil),                // 168: cadastre.cluster.v1.LedgerEntry
+	(*HistoryRequest)(nil),             // 169: cadastre.cluster.v1.HistoryRequest
+	(*HistoryChunk)(nil),               // 170: cadastre.cluster.v1.HistoryChunk
+	(*ObjectVersion)(nil),              // 171: cadastre.cluster.v1.ObjectVersion
+	(*RegistrarActivityRequest)(nil),   // 172: cadastre.cluster.v1.RegistrarActivityRequest
+	(*RegistrarActivityResponse)(nil),  // 173: cadastre.cluster.v1.RegistrarActivityResponse
+	(*RefusedCommand)(nil),             // 174: cadastre.cluster.v1.RefusedCommand
+	(*RefusedCount)(nil),               // 175: cadastre.cluster.v1.RefusedCount
+	(*UsedCertificate)(nil),            // 176: cadastre.cluster.v1.UsedCertificate
+	(*ObjectFact)(nil),                 // 177: cadastre.cluster.v1.ObjectFact
+	(*AuctionsRequest)(nil),            // 178: cadastre.cluster.v1.AuctionsRequest
+	(*AuctionsResponse)(nil),           // 179: cadastre.cluster.v1.AuctionsResponse
+	(*Auction)(nil),                    // 180: cadastre.cluster.v1.Auction
+	(*AllocationTokensRequest)(nil),    // 181: cadastre.cluster.v1.AllocationTokensRequest
+	(*AllocationTokensChunk)(nil),      // 182: cadastre.cluster.v1.AllocationTokensChunk
+	(*AllocationToken)(nil),            // 183: cadastre.cluster.v1.AllocationToken
+	(*ApplicationsRequest)(nil),        // 184: cadastre.cluster.v1.ApplicationsRequest
+	(*ApplicationsChunk)(nil),          // 185: cadastre.cluster.v1.ApplicationsChunk
+	(*Application)(nil),                // 186: cadastre.cluster.v1.Application
+	(*TmchStatusRequest)(nil),          // 187: cadastre.cluster.v1.TmchStatusRequest
+	(*TmchStatusResponse)(nil),         // 188: cadastre.cluster.v1.TmchStatusResponse
+	(*TmchList)(nil),                   // 189: cadastre.cluster.v1.TmchList
+	(*LordnSeries)(nil),                // 190: cadastre.cluster.v1.LordnSeries
+	(*LordnResult)(nil),                // 191: cadastre.cluster.v1.LordnResult
+	(*TmchEntriesRequest)(nil),         // 192: cadastre.cluster.v1.TmchEntriesRequest
+	(*TmchEntriesResponse)(nil),        // 193: cadastre.cluster.v1.TmchEntriesResponse
+	(*FeaturesRequest)(nil),            // 194: cadastre.cluster.v1.FeaturesRequest
+	(*MemberFeatures)(nil),             // 195: cadastre.cluster.v1.MemberFeatures
+	(*FeaturesResponse)(nil),           // 196: cadastre.cluster.v1.FeaturesResponse
+	(*RaiseLevelRequest)(nil),          // 197: cadastre.cluster.v1.RaiseLevelRequest
+	(*RaiseLevelResponse)(nil),         // 198: cadastre.cluster.v1.RaiseLevelResponse
+	(*MaintenanceListRequest)(nil),     // 199: cadastre.cluster.v1.MaintenanceListRequest
+	(*MaintenanceListResponse)(nil),    // 200: cadastre.cluster.v1.MaintenanceListResponse
+	(*MaintenanceShowRequest)(nil),     // 201: cadastre.cluster.v1.MaintenanceShowRequest
+	(*MaintenanceShowResponse)(nil),    // 202: cadastre.cluster.v1.MaintenanceShowResponse
+	(*MaintenanceRecord)(nil),          // 203: cadastre.cluster.v1.MaintenanceRecord
+	(*MaintenanceVersion)(nil),         // 204: cadastre.cluster.v1.MaintenanceVersion
+	(*ChangeRoleRequest)(nil),          // 205: cadastre.cluster.v1.ChangeRoleRequest
+	(*ChangeRoleResponse)(nil),         // 206: cadastre.cluster.v1.ChangeRoleResponse
+	(*SetRoleRequest)(nil),             // 207: cadastre.cluster.v1.SetRoleRequest
+	(*AnnounceRequest)(nil),            // 208: cadastre.cluster.v1.AnnounceRequest
+	(*AnnounceResponse)(nil),           // 209: cadastre.cluster.v1.AnnounceResponse
+	(*RevokeOperatorRequest)(nil),      // 210: cadastre.cluster.v1.RevokeOperatorRequest
+	(*RevokeOperatorResponse)(nil),     // 211: cadastre.cluster.v1.RevokeOperatorResponse
+	(*ListRevokedRequest)(nil),         // 212: cadastre.cluster.v1.ListRevokedRequest
+	(*APITokensRequest)(nil),           // 213: cadastre.cluster.v1.APITokensRequest
+	(*APITokensResponse)(nil),          // 214: cadastre.cluster.v1.APITokensResponse
+	(*APIToken)(nil),                   // 215: cadastre.cluster.v1.APIToken
+	(*ListPeopleRequest)(nil),          // 216: cadastre.cluster.v1.ListPeopleRequest
+	(*ListCasesRequest)(nil),           // 217: cadastre.cluster.v1.ListCasesRequest
+	(*ListCasesResponse)(nil),          // 218: cadastre.cluster.v1.ListCasesResponse
+	(*CaseFile)(nil),                   // 219: cadastre.cluster.v1.CaseFile
+	(*CaseNamesRequest)(nil),           // 220: cadastre.cluster.v1.CaseNamesRequest
+	(*CaseNamesResponse)(nil),          // 221: cadastre.cluster.v1.CaseNamesResponse
+	(*CaseName)(nil),                   // 222: cadastre.cluster.v1.CaseName
+	(*ListProposalsRequest)(nil),       // 223: cadastre.cluster.v1.ListProposalsRequest
+	(*ListProposalsResponse)(nil),      // 224: cadastre.cluster.v1.ListProposalsResponse
+	(*Proposal)(nil),                   // 225: cadastre.cluster.v1.Proposal
+	(*DecideProposalRequest)(nil),      // 226: cadastre.cluster.v1.DecideProposalRequest
+	(*DecideProposalResponse)(nil),     // 227: cadastre.cluster.v1.DecideProposalResponse
+	(*Person)(nil),                     // 228: cadastre.cluster.v1.Person
+	(*ListPeopleResponse)(nil),         // 229: cadastre.cluster.v1.ListPeopleResponse
+	(*RevokedCertificate)(nil),         // 230: cadastre.cluster.v1.RevokedCertificate
+	(*ListRevokedResponse)(nil),        // 231: cadastre.cluster.v1.ListRevokedResponse
+	(*TrustRequest)(nil),               // 232: cadastre.cluster.v1.TrustRequest
+	(*MemberTrust)(nil),                // 233: cadastre.cluster.v1.MemberTrust
+	(*TrustResponse)(nil),              // 234: cadastre.cluster.v1.TrustResponse
+	(*PutTrustRequest)(nil),            // 235: cadastre.cluster.v1.PutTrustRequest
+	(*PutTrustResponse)(nil),           // 236: cadastre.cluster.v1.PutTrustResponse
+	(*RequestCertificateRequest)(nil),  // 237: cadastre.cluster.v1.RequestCertificateRequest
+	(*RequestCertificateResponse)(nil), // 238: cadastre.cluster.v1.RequestCertificateResponse
+	(*InstallCertificateRequest)(nil),  // 239: cadastre.cluster.v1.InstallCertificateRequest
+	(*InstallCertificateResponse)(nil), // 240: cadastre.cluster.v1.InstallCertificateResponse
+	(*RenewCertificateRequest)(nil),    // 241: cadastre.cluster.v1.RenewCertificateRequest
+	(*RenewCertificateResponse)(nil),   // 242: cadastre.cluster.v1.RenewCertificateResponse
+	(*OverviewRequest)(nil),            // 243: cadastre.cluster.v1.OverviewRequest
+	(*OverviewResponse)(nil),           // 244: cadastre.cluster.v1.OverviewResponse
+	(*LastHourRequest)(nil),            // 245: cadastre.cluster.v1.LastHourRequest
+	(*NodeHour)(nil),                   // 246: cadastre.cluster.v1.NodeHour
+	(*Figures)(nil),                    // 247: cadastre.cluster.v1.Figures
+	(*Event)(nil),                      // 248: cadastre.cluster.v1.Event
+	(*ChangeGossipKeyRequest)(nil),     // 249: cadastre.cluster.v1.ChangeGossipKeyRequest
+	(*ChangeGossipKeyResponse)(nil),    // 250: cadastre.cluster.v1.ChangeGossipKeyResponse
+	(*GossipKeysRequest)(nil),          // 251: cadastre.cluster.v1.GossipKeysRequest
+	(*GossipKeysResponse)(nil),         // 252: cadastre.cluster.v1.GossipKeysResponse
+	(*RotateGossipRequest)(nil),        // 253: cadastre.cluster.v1.RotateGossipRequest
+	(*RotateGossipResponse)(nil),       // 254: cadastre.cluster.v1.RotateGossipResponse
+	(*ZoneSecondariesRequest)(nil),     // 255: cadastre.cluster.v1.ZoneSecondariesRequest
+	(*ZoneSecondariesResponse)(nil),    // 256: cadastre.cluster.v1.ZoneSecondariesResponse
+	(*ZoneSecondary)(nil),              // 257: cadastre.cluster.v1.ZoneSecondary
+	(*ZoneStatusRequest)(nil),          // 258: cadastre.cluster.v1.ZoneStatusRequest
+	(*ZoneStatusResponse)(nil),         // 259: cadastre.cluster.v1.ZoneStatusResponse
+	(*ZoneStatus)(nil),                 // 260: cadastre.cluster.v1.ZoneStatus
+	(*ZoneLoss)(nil),                   // 261: cadastre.cluster.v1.ZoneLoss
+	(*ZoneExportRequest)(nil),          // 262: cadastre.cluster.v1.ZoneExportRequest
+	(*ZoneExportChunk)(nil),            // 263: cadastre.cluster.v1.ZoneExportChunk
+	(*ZoneImportRequest)(nil),          // 264: cadastre.cluster.v1.ZoneImportRequest
+	(*ZoneImportResponse)(nil),         // 265: cadastre.cluster.v1.ZoneImportResponse
+	(*ClockConfirmRequest)(nil),        // 266: cadastre.cluster.v1.ClockConfirmRequest
+	(*ClockConfirmResponse)(nil),       // 267: cadastre.cluster.v1.ClockConfirmResponse
+	(*ExplainNameRequest)(nil),         // 268: cadastre.cluster.v1.ExplainNameRequest
+	(*ExplainNameResponse)(nil),        // 269: cadastre.cluster.v1.ExplainNameResponse
+	(*DomainDeletion)(nil),             // 270: cadastre.cluster.v1.DomainDeletion
+	(*DelegatedServer)(nil),            // 271: cadastre.cluster.v1.DelegatedServer
+	(*Delegation)(nil),                 // 272: cadastre.cluster.v1.Delegation
+	(*DelegationTest)(nil),             // 273: cadastre.cluster.v1.DelegationTest
+	(*ServerAnswer)(nil),               // 274: cadastre.cluster.v1.ServerAnswer
+	(*ProbeRequest)(nil),               // 275: cadastre.cluster.v1.ProbeRequest
+	(*ProbeResponse)(nil),              // 276: cadastre.cluster.v1.ProbeResponse
+	(*TestDelegationRequest)(nil),      // 277: cadastre.cluster.v1.TestDelegationRequest
+	(*TestDelegationResponse)(nil),     // 278: cadastre.cluster.v1.TestDelegationResponse
+	(*ZoneHealthRequest)(nil),          // 279: cadastre.cluster.v1.ZoneHealthRequest
+	(*ZoneHealthResponse)(nil),         // 280: cadastre.cluster.v1.ZoneHealthResponse
+	(*FailingDelegation)(nil),          // 281: cadastre.cluster.v1.FailingDelegation
+	(*AuditRequest)(nil),               // 282: cadastre.cluster.v1.AuditRequest
+	(*AuditResponse)(nil),              // 283: cadastre.cluster.v1.AuditResponse
+	(*AuditedChange)(nil),              // 284: cadastre.cluster.v1.AuditedChange
+	(*ListParameter)(nil),              // 285: cadastre.cluster.v1.ListParameter
+	(*ListObjectsRequest)(nil),         // 286: cadastre.cluster.v1.ListObjectsRequest
+	(*ListObjectsChunk)(nil),           // 287: cadastre.cluster.v1.ListObjectsChunk
+	(*ListedObject)(nil),               // 288: cadastre.cluster.v1.ListedObject
+	(*SearchRequest)(nil),              // 289: cadastre.cluster.v1.SearchRequest
+	(*SearchResponse)(nil),             // 290: cadastre.cluster.v1.SearchResponse
+	(*CountDomainsRequest)(nil),        // 291: cadastre.cluster.v1.CountDomainsRequest
+	(*CountDomainsResponse)(nil),       // 292: cadastre.cluster.v1.CountDomainsResponse
+	(*DomainCount)(nil),                // 293: cadastre.cluster.v1.DomainCount
+	(*EscrowWriteRequest)(nil),         // 294: cadastre.cluster.v1.EscrowWriteRequest
+	(*EscrowStatusRequest)(nil),        // 295: cadastre.cluster.v1.EscrowStatusRequest
+	(*EscrowStatusResponse)(nil),       // 296: cadastre.cluster.v1.EscrowStatusResponse
+	(*EscrowStanding)(nil),             // 297: cadastre.cluster.v1.EscrowStanding
+	(*EscrowDeposit)(nil),              // 298: cadastre.cluster.v1.EscrowDeposit
+	(*EscrowWriteChunk)(nil),           // 299: cadastre.cluster.v1.EscrowWriteChunk
+	(*EscrowSummary)(nil),              // 300: cadastre.cluster.v1.EscrowSummary
+	(*EscrowCount)(nil),                // 301: cadastre.cluster.v1.EscrowCount
+	(*CheckRequest)(nil),               // 302: cadastre.cluster.v1.CheckRequest
+	(*CheckChunk)(nil),                 // 303: cadastre.cluster.v1.CheckChunk
+	(*CheckProblem)(nil),               // 304: cadastre.cluster.v1.CheckProblem
+	(*InPartsRequest)(nil),             // 305: cadastre.cluster.v1.InPartsRequest
+	(*AnswerPart)(nil),                 // 306: cadastre.cluster.v1.AnswerPart
+	nil,                                // 307: cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
+	nil,                                // 308: cadastre.cluster.v1.OverviewResponse.KeysEntry
+	nil,                                // 309: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	(*ZoneLoss_Cause)(nil),             // 310: cadastre.cluster.v1.ZoneLoss.Cause
+	(*fsmpb.Command)(nil),              // 311: cadastre.fsm.v1.Command
+	(*fsmpb.Result)(nil),               // 312: cadastre.fsm.v1.Result
+	(*fsmpb.Node)(nil),                 // 313: cadastre.fsm.v1.Node
+	(*fsmpb.Actor)(nil),                // 314: cadastre.fsm.v1.Actor
+	(*fsmpb.ContactErase)(nil),         // 315: cadastre.fsm.v1.ContactErase
+	(*fsmpb.Erasure)(nil),              // 316: cadastre.fsm.v1.Erasure
+	(*fsmpb.RetentionSet)(nil),         // 317: cadastre.fsm.v1.RetentionSet
+	(*fsmpb.TLDPolicy)(nil),            // 318: cadastre.fsm.v1.TLDPolicy
+	(*fsmpb.PremiumName)(nil),          // 319: cadastre.fsm.v1.PremiumName
+	(*fsmpb.Account)(nil),              // 320: cadastre.fsm.v1.Account
+	(*fsmpb.RegistrarPublic)(nil),      // 321: cadastre.fsm.v1.RegistrarPublic
+	(*fsmpb.PinnedCertificate)(nil),    // 322: cadastre.fsm.v1.PinnedCertificate
+	(*fsmpb.DisclosureGrant)(nil),      // 323: cadastre.fsm.v1.DisclosureGrant
+	(*fsmpb.WebhookAttempt)(nil),       // 324: cadastre.fsm.v1.WebhookAttempt
+	(*fsmpb.EventTypes)(nil),           // 325: cadastre.fsm.v1.EventTypes
+	(*fsmpb.OutboxLease)(nil),          // 326: cadastre.fsm.v1.OutboxLease
+	(*fsmpb.PortalHolder)(nil),         // 327: cadastre.fsm.v1.PortalHolder
+	(*fsmpb.ActivityBatch)(nil),        // 328: cadastre.fsm.v1.ActivityBatch
+	(*fsmpb.BillingImport)(nil),        // 329: cadastre.fsm.v1.BillingImport
+	(*fsmpb.TmchEntry)(nil),            // 330: cadastre.fsm.v1.TmchEntry
+	(*fsmpb.MaintenanceItem)(nil),      // 331: cadastre.fsm.v1.MaintenanceItem
+	(*fsmpb.ApprovalRules)(nil),        // 332: cadastre.fsm.v1.ApprovalRules
+	(*fsmpb.HostAttribute)(nil),        // 333: cadastre.fsm.v1.HostAttribute
+	(*fsmpb.DelegationSigner)(nil),     // 334: cadastre.fsm.v1.DelegationSigner
+	(*fsmpb.DelegationFinding)(nil),    // 335: cadastre.fsm.v1.DelegationFinding
 }
 var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	8,   // 0: cadastre.cluster.v1.MeetRequest.nodes:type_name -> cadastre.cluster.v1.NodeAddress
 	8,   // 1: cadastre.cluster.v1.FindPeersRequest.peers:type_name -> cadastre.cluster.v1.NodeAddress
 	8,   // 2: cadastre.cluster.v1.FindPeersResponse.found:type_name -> cadastre.cluster.v1.NodeAddress
-	306, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
+	311, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
 	19,  // 4: cadastre.cluster.v1.ProposeResponse.outcomes:type_name -> cadastre.cluster.v1.ProposeOutcome
-	307, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
+	312, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
 	2,   // 6: cadastre.cluster.v1.ProposeOutcome.error:type_name -> cadastre.cluster.v1.ErrorDetail
 	3,   // 7: cadastre.cluster.v1.ProposeOutcome.not_leader:type_name -> cadastre.cluster.v1.NotLeader
-	308, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
-	309, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	313, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
+	314, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
 	42,  // 10: cadastre.cluster.v1.StatusResponse.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
 	58,  // 11: cadastre.cluster.v1.StatusResponse.backup:type_name -> cadastre.cluster.v1.BackupState
 	41,  // 12: cadastre.cluster.v1.StatusResponse.old_clients:type_name -> cadastre.cluster.v1.SeenClient
@@ -21985,376 +22350,381 @@ var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	34,  // 14: cadastre.cluster.v1.StatusResponse.turn_claims:type_name -> cadastre.cluster.v1.TurnClaim
 	37,  // 15: cadastre.cluster.v1.StatusResponse.health:type_name -> cadastre.cluster.v1.NodeHealth
 	36,  // 16: cadastre.cluster.v1.StatusResponse.location:type_name -> cadastre.cluster.v1.Location
-	303, // 17: cadastre.cluster.v1.Location.round_trip_microseconds:type_name -> cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
+	307, // 17: cadastre.cluster.v1.Location.round_trip_microseconds:type_name -> cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
 	38,  // 18: cadastre.cluster.v1.NodeHealth.findings:type_name -> cadastre.cluster.v1.NodeFinding
 	39,  // 19: cadastre.cluster.v1.NodeHealth.clients:type_name -> cadastre.cluster.v1.ClientCertificate
 	38,  // 20: cadastre.cluster.v1.NodeHealth.coming_findings:type_name -> cadastre.cluster.v1.NodeFinding
 	45,  // 21: cadastre.cluster.v1.MailNoticesResponse.notices:type_name -> cadastre.cluster.v1.MailNotice
-	310, // 22: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
+	315, // 22: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
 	52,  // 23: cadastre.cluster.v1.ErasurePlanResponse.contacts:type_name -> cadastre.cluster.v1.PlannedErasure
 	55,  // 24: cadastre.cluster.v1.ErasuresResponse.erasures:type_name -> cadastre.cluster.v1.ErasureRecord
-	311, // 25: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
-	312, // 26: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
-	312, // 27: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
-	61,  // 28: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
-	64,  // 29: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
-	73,  // 30: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
-	174, // 31: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	76,  // 32: cadastre.cluster.v1.KeyGenerateResponse.key:type_name -> cadastre.cluster.v1.ZoneKey
-	76,  // 33: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	82,  // 34: cadastre.cluster.v1.KeyImportRequest.keys:type_name -> cadastre.cluster.v1.KeyPair
-	76,  // 35: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	76,  // 36: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	86,  // 37: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
-	306, // 38: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
-	88,  // 39: cadastre.cluster.v1.ExecuteRequest.keep:type_name -> cadastre.cluster.v1.KeptOfPerson
-	307, // 40: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
-	225, // 41: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
-	42,  // 42: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
-	58,  // 43: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
-	41,  // 44: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
-	37,  // 45: cadastre.cluster.v1.Member.health:type_name -> cadastre.cluster.v1.NodeHealth
-	36,  // 46: cadastre.cluster.v1.Member.location:type_name -> cadastre.cluster.v1.Location
-	93,  // 47: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
-	313, // 48: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	314, // 49: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
-	313, // 50: cadastre.cluster.v1.CountMisfitsRequest.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	102, // 51: cadastre.cluster.v1.CountMisfitsResponse.misfits:type_name -> cadastre.cluster.v1.Misfit
-	105, // 52: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
-	95,  // 53: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
-	315, // 54: cadastre.cluster.v1.Registrar.other_accounts:type_name -> cadastre.fsm.v1.Account
-	316, // 55: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	317, // 56: cadastre.cluster.v1.Registrar.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	108, // 57: cadastre.cluster.v1.Registrar.checklist:type_name -> cadastre.cluster.v1.ChecklistItem
-	108, // 58: cadastre.cluster.v1.Registrar.tests:type_name -> cadastre.cluster.v1.ChecklistItem
-	113, // 59: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
-	318, // 60: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	116, // 61: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
-	121, // 62: cadastre.cluster.v1.WebhooksResponse.webhooks:type_name -> cadastre.cluster.v1.Webhook
-	319, // 63: cadastre.cluster.v1.Webhook.log:type_name -> cadastre.fsm.v1.WebhookAttempt
-	320, // 64: cadastre.cluster.v1.SetWebhookRequest.types:type_name -> cadastre.fsm.v1.EventTypes
-	121, // 65: cadastre.cluster.v1.SetWebhookResponse.webhook:type_name -> cadastre.cluster.v1.Webhook
-	321, // 66: cadastre.cluster.v1.OutboxStatusResponse.senders:type_name -> cadastre.fsm.v1.OutboxLease
-	129, // 67: cadastre.cluster.v1.PortalRequestsResponse.requests:type_name -> cadastre.cluster.v1.PortalRequest
-	322, // 68: cadastre.cluster.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	132, // 69: cadastre.cluster.v1.AbuseReportsResponse.reports:type_name -> cadastre.cluster.v1.AbuseReport
-	135, // 70: cadastre.cluster.v1.DataRequestsResponse.requests:type_name -> cadastre.cluster.v1.DataRequest
-	107, // 71: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
-	307, // 72: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
-	156, // 73: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	156, // 74: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	323, // 75: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
-	324, // 76: cadastre.cluster.v1.BillingRequest.statement:type_name -> cadastre.fsm.v1.BillingImport
-	165, // 77: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
-	168, // 78: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
-	174, // 79: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	171, // 80: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
-	172, // 81: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
-	173, // 82: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
-	177, // 83: cadastre.cluster.v1.AuctionsResponse.auctions:type_name -> cadastre.cluster.v1.Auction
-	180, // 84: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
-	183, // 85: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
-	186, // 86: cadastre.cluster.v1.TmchStatusResponse.lists:type_name -> cadastre.cluster.v1.TmchList
-	187, // 87: cadastre.cluster.v1.TmchStatusResponse.reports:type_name -> cadastre.cluster.v1.LordnSeries
-	188, // 88: cadastre.cluster.v1.LordnSeries.results:type_name -> cadastre.cluster.v1.LordnResult
-	325, // 89: cadastre.cluster.v1.TmchEntriesResponse.entries:type_name -> cadastre.fsm.v1.TmchEntry
-	192, // 90: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
-	200, // 91: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	200, // 92: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	201, // 93: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
-	326, // 94: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	200, // 95: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	309, // 96: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	212, // 97: cadastre.cluster.v1.APITokensResponse.tokens:type_name -> cadastre.cluster.v1.APIToken
-	216, // 98: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
-	219, // 99: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
-	222, // 100: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
-	327, // 101: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	225, // 102: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
-	227, // 103: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
-	230, // 104: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
-	94,  // 105: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
-	243, // 106: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
-	257, // 107: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	304, // 108: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
-	254, // 109: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	244, // 110: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
-	245, // 111: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
-	305, // 112: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	93,  // 113: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
-	1,   // 114: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
-	0,   // 115: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
-	309, // 116: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	254, // 117: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	257, // 118: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	306, // 119: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
-	307, // 120: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
-	267, // 121: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
-	266, // 122: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
-	277, // 123: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	328, // 124: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	329, // 125: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	270, // 126: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
-	330, // 127: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	268, // 128: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
-	269, // 129: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	328, // 130: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	329, // 131: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	268, // 132: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
-	269, // 133: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	277, // 134: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	330, // 135: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	280, // 136: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
-	281, // 137: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	284, // 138: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
-	281, // 139: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	289, // 140: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
-	293, // 141: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
-	294, // 142: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
-	296, // 143: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
-	297, // 144: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
-	297, // 145: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
-	300, // 146: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
-	80,  // 147: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
-	17,  // 148: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
-	20,  // 149: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
-	22,  // 150: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
-	24,  // 151: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
-	27,  // 152: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
-	29,  // 153: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
-	143, // 154: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	31,  // 155: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
-	33,  // 156: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
-	169, // 157: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
-	242, // 158: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
-	238, // 159: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	202, // 160: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
-	205, // 161: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
-	246, // 162: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
-	248, // 163: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
-	59,  // 164: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
-	62,  // 165: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
-	65,  // 166: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
-	67,  // 167: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
-	69,  // 168: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
-	71,  // 169: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
-	13,  // 170: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
-	15,  // 171: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
-	158, // 172: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
-	160, // 173: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
-	9,   // 174: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
-	6,   // 175: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
-	4,   // 176: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
-	271, // 177: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
-	87,  // 178: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
-	92,  // 179: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
-	240, // 180: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
-	238, // 181: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	96,  // 182: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
-	97,  // 183: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
-	98,  // 184: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
-	100, // 185: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
-	103, // 186: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
-	138, // 187: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
-	109, // 188: cadastre.cluster.v1.Admin.HouseOrder:input_type -> cadastre.cluster.v1.HouseOrderRequest
-	139, // 189: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
-	141, // 190: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
-	143, // 191: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	145, // 192: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
-	147, // 193: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
-	149, // 194: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
-	151, // 195: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
-	153, // 196: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
-	163, // 197: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
-	154, // 198: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
-	154, // 199: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
-	81,  // 200: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
-	166, // 201: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
-	178, // 202: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
-	175, // 203: cadastre.cluster.v1.Admin.Auctions:input_type -> cadastre.cluster.v1.AuctionsRequest
-	181, // 204: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
-	191, // 205: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
-	194, // 206: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
-	111, // 207: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
-	114, // 208: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
-	162, // 209: cadastre.cluster.v1.Admin.Billing:input_type -> cadastre.cluster.v1.BillingRequest
-	117, // 210: cadastre.cluster.v1.Admin.Events:input_type -> cadastre.cluster.v1.EventsRequest
-	119, // 211: cadastre.cluster.v1.Admin.Webhooks:input_type -> cadastre.cluster.v1.WebhooksRequest
-	122, // 212: cadastre.cluster.v1.Admin.SetWebhook:input_type -> cadastre.cluster.v1.SetWebhookRequest
-	124, // 213: cadastre.cluster.v1.Admin.OutboxStatus:input_type -> cadastre.cluster.v1.OutboxStatusRequest
-	133, // 214: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
-	126, // 215: cadastre.cluster.v1.Admin.PortalRequests:input_type -> cadastre.cluster.v1.PortalRequestsRequest
-	128, // 216: cadastre.cluster.v1.Admin.PortalRequestShow:input_type -> cadastre.cluster.v1.PortalRequestShowRequest
-	130, // 217: cadastre.cluster.v1.Admin.AbuseReports:input_type -> cadastre.cluster.v1.AbuseReportsRequest
-	43,  // 218: cadastre.cluster.v1.Admin.MailNotices:input_type -> cadastre.cluster.v1.MailNoticesRequest
-	46,  // 219: cadastre.cluster.v1.Admin.MailSettings:input_type -> cadastre.cluster.v1.MailSettingsRequest
-	48,  // 220: cadastre.cluster.v1.Admin.MailTest:input_type -> cadastre.cluster.v1.MailTestRequest
-	136, // 221: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
-	196, // 222: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
-	198, // 223: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
-	204, // 224: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
-	207, // 225: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
-	209, // 226: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
-	213, // 227: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
-	210, // 228: cadastre.cluster.v1.Admin.APITokens:input_type -> cadastre.cluster.v1.APITokensRequest
-	90,  // 229: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
-	214, // 230: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
-	217, // 231: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
-	220, // 232: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
-	223, // 233: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
-	229, // 234: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
-	232, // 235: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
-	250, // 236: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
-	234, // 237: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
-	236, // 238: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
-	74,  // 239: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
-	77,  // 240: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
-	79,  // 241: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
-	84,  // 242: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
-	252, // 243: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
-	255, // 244: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
-	258, // 245: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
-	260, // 246: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
-	262, // 247: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
-	264, // 248: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
-	278, // 249: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
-	11,  // 250: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
-	282, // 251: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
-	287, // 252: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
-	285, // 253: cadastre.cluster.v1.Admin.Search:input_type -> cadastre.cluster.v1.SearchRequest
-	273, // 254: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
-	275, // 255: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
-	291, // 256: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
-	184, // 257: cadastre.cluster.v1.Admin.TmchStatus:input_type -> cadastre.cluster.v1.TmchStatusRequest
-	189, // 258: cadastre.cluster.v1.Admin.TmchEntries:input_type -> cadastre.cluster.v1.TmchEntriesRequest
-	290, // 259: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
-	298, // 260: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
-	50,  // 261: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
-	53,  // 262: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
-	56,  // 263: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
-	301, // 264: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
-	18,  // 265: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
-	21,  // 266: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
-	23,  // 267: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
-	25,  // 268: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
-	28,  // 269: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
-	30,  // 270: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
-	144, // 271: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	32,  // 272: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
-	35,  // 273: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
-	170, // 274: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
-	243, // 275: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
-	239, // 276: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	203, // 277: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	206, // 278: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
-	247, // 279: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
-	249, // 280: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
-	60,  // 281: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
-	63,  // 282: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
-	66,  // 283: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
-	68,  // 284: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
-	70,  // 285: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
-	72,  // 286: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
-	14,  // 287: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
-	16,  // 288: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
-	159, // 289: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
-	161, // 290: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
-	10,  // 291: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
-	7,   // 292: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
-	5,   // 293: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
-	272, // 294: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
-	89,  // 295: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
-	94,  // 296: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
-	241, // 297: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
-	239, // 298: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	95,  // 299: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
-	106, // 300: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
-	99,  // 301: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
-	101, // 302: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
-	104, // 303: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
-	107, // 304: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
-	110, // 305: cadastre.cluster.v1.Admin.HouseOrder:output_type -> cadastre.cluster.v1.HouseOrderResponse
-	140, // 306: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
-	142, // 307: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
-	144, // 308: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	146, // 309: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
-	148, // 310: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
-	150, // 311: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
-	152, // 312: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
-	26,  // 313: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
-	164, // 314: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
-	155, // 315: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
-	157, // 316: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
-	83,  // 317: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
-	167, // 318: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
-	179, // 319: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
-	176, // 320: cadastre.cluster.v1.Admin.Auctions:output_type -> cadastre.cluster.v1.AuctionsResponse
-	182, // 321: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
-	193, // 322: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
-	195, // 323: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
-	112, // 324: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
-	115, // 325: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
-	155, // 326: cadastre.cluster.v1.Admin.Billing:output_type -> cadastre.cluster.v1.ReportChunk
-	118, // 327: cadastre.cluster.v1.Admin.Events:output_type -> cadastre.cluster.v1.EventsResponse
-	120, // 328: cadastre.cluster.v1.Admin.Webhooks:output_type -> cadastre.cluster.v1.WebhooksResponse
-	123, // 329: cadastre.cluster.v1.Admin.SetWebhook:output_type -> cadastre.cluster.v1.SetWebhookResponse
-	125, // 330: cadastre.cluster.v1.Admin.OutboxStatus:output_type -> cadastre.cluster.v1.OutboxStatusResponse
-	134, // 331: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
-	127, // 332: cadastre.cluster.v1.Admin.PortalRequests:output_type -> cadastre.cluster.v1.PortalRequestsResponse
-	129, // 333: cadastre.cluster.v1.Admin.PortalRequestShow:output_type -> cadastre.cluster.v1.PortalRequest
-	131, // 334: cadastre.cluster.v1.Admin.AbuseReports:output_type -> cadastre.cluster.v1.AbuseReportsResponse
-	44,  // 335: cadastre.cluster.v1.Admin.MailNotices:output_type -> cadastre.cluster.v1.MailNoticesResponse
-	47,  // 336: cadastre.cluster.v1.Admin.MailSettings:output_type -> cadastre.cluster.v1.MailSettingsResponse
-	49,  // 337: cadastre.cluster.v1.Admin.MailTest:output_type -> cadastre.cluster.v1.MailTestResponse
-	137, // 338: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
-	197, // 339: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
-	199, // 340: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
-	203, // 341: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	208, // 342: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
-	228, // 343: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
-	226, // 344: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
-	211, // 345: cadastre.cluster.v1.Admin.APITokens:output_type -> cadastre.cluster.v1.APITokensResponse
-	91,  // 346: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
-	215, // 347: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
-	218, // 348: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
-	221, // 349: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
-	224, // 350: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
-	231, // 351: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
-	233, // 352: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
-	251, // 353: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
-	235, // 354: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
-	237, // 355: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
-	75,  // 356: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
-	78,  // 357: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
-	80,  // 358: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
-	85,  // 359: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
-	253, // 360: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
-	256, // 361: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
-	259, // 362: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
-	261, // 363: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
-	263, // 364: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
-	265, // 365: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
-	279, // 366: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
-	12,  // 367: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
-	283, // 368: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
-	288, // 369: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
-	286, // 370: cadastre.cluster.v1.Admin.Search:output_type -> cadastre.cluster.v1.SearchResponse
-	274, // 371: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
-	276, // 372: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
-	292, // 373: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
-	185, // 374: cadastre.cluster.v1.Admin.TmchStatus:output_type -> cadastre.cluster.v1.TmchStatusResponse
-	190, // 375: cadastre.cluster.v1.Admin.TmchEntries:output_type -> cadastre.cluster.v1.TmchEntriesResponse
-	295, // 376: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
-	299, // 377: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
-	51,  // 378: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
-	54,  // 379: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
-	57,  // 380: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
-	302, // 381: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
-	265, // [265:382] is the sub-list for method output_type
-	148, // [148:265] is the sub-list for method input_type
-	148, // [148:148] is the sub-list for extension type_name
-	148, // [148:148] is the sub-list for extension extendee
-	0,   // [0:148] is the sub-list for field type_name
+	316, // 25: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
+	317, // 26: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
+	317, // 27: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
+	59,  // 28: cadastre.cluster.v1.BackupState.unusable:type_name -> cadastre.cluster.v1.UnusableBackups
+	62,  // 29: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
+	65,  // 30: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
+	74,  // 31: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
+	177, // 32: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	77,  // 33: cadastre.cluster.v1.KeyGenerateResponse.key:type_name -> cadastre.cluster.v1.ZoneKey
+	77,  // 34: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	83,  // 35: cadastre.cluster.v1.KeyImportRequest.keys:type_name -> cadastre.cluster.v1.KeyPair
+	77,  // 36: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	77,  // 37: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	87,  // 38: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
+	311, // 39: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
+	89,  // 40: cadastre.cluster.v1.ExecuteRequest.keep:type_name -> cadastre.cluster.v1.KeptOfPerson
+	312, // 41: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
+	228, // 42: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
+	42,  // 43: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
+	58,  // 44: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
+	41,  // 45: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
+	37,  // 46: cadastre.cluster.v1.Member.health:type_name -> cadastre.cluster.v1.NodeHealth
+	36,  // 47: cadastre.cluster.v1.Member.location:type_name -> cadastre.cluster.v1.Location
+	94,  // 48: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
+	318, // 49: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	319, // 50: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
+	318, // 51: cadastre.cluster.v1.CountMisfitsRequest.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	103, // 52: cadastre.cluster.v1.CountMisfitsResponse.misfits:type_name -> cadastre.cluster.v1.Misfit
+	106, // 53: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
+	96,  // 54: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
+	320, // 55: cadastre.cluster.v1.Registrar.other_accounts:type_name -> cadastre.fsm.v1.Account
+	321, // 56: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	322, // 57: cadastre.cluster.v1.Registrar.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	109, // 58: cadastre.cluster.v1.Registrar.checklist:type_name -> cadastre.cluster.v1.ChecklistItem
+	109, // 59: cadastre.cluster.v1.Registrar.tests:type_name -> cadastre.cluster.v1.ChecklistItem
+	114, // 60: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
+	323, // 61: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	117, // 62: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
+	122, // 63: cadastre.cluster.v1.WebhooksResponse.webhooks:type_name -> cadastre.cluster.v1.Webhook
+	324, // 64: cadastre.cluster.v1.Webhook.log:type_name -> cadastre.fsm.v1.WebhookAttempt
+	325, // 65: cadastre.cluster.v1.SetWebhookRequest.types:type_name -> cadastre.fsm.v1.EventTypes
+	122, // 66: cadastre.cluster.v1.SetWebhookResponse.webhook:type_name -> cadastre.cluster.v1.Webhook
+	326, // 67: cadastre.cluster.v1.OutboxStatusResponse.senders:type_name -> cadastre.fsm.v1.OutboxLease
+	132, // 68: cadastre.cluster.v1.PortalRequestsResponse.requests:type_name -> cadastre.cluster.v1.PortalRequest
+	327, // 69: cadastre.cluster.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	135, // 70: cadastre.cluster.v1.AbuseReportsResponse.reports:type_name -> cadastre.cluster.v1.AbuseReport
+	138, // 71: cadastre.cluster.v1.DataRequestsResponse.requests:type_name -> cadastre.cluster.v1.DataRequest
+	108, // 72: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
+	312, // 73: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
+	159, // 74: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	159, // 75: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	328, // 76: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
+	329, // 77: cadastre.cluster.v1.BillingRequest.statement:type_name -> cadastre.fsm.v1.BillingImport
+	168, // 78: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
+	171, // 79: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
+	177, // 80: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	174, // 81: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
+	175, // 82: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
+	176, // 83: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
+	180, // 84: cadastre.cluster.v1.AuctionsResponse.auctions:type_name -> cadastre.cluster.v1.Auction
+	183, // 85: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
+	186, // 86: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
+	189, // 87: cadastre.cluster.v1.TmchStatusResponse.lists:type_name -> cadastre.cluster.v1.TmchList
+	190, // 88: cadastre.cluster.v1.TmchStatusResponse.reports:type_name -> cadastre.cluster.v1.LordnSeries
+	191, // 89: cadastre.cluster.v1.LordnSeries.results:type_name -> cadastre.cluster.v1.LordnResult
+	330, // 90: cadastre.cluster.v1.TmchEntriesResponse.entries:type_name -> cadastre.fsm.v1.TmchEntry
+	195, // 91: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
+	203, // 92: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	203, // 93: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	204, // 94: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
+	331, // 95: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	203, // 96: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	314, // 97: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	215, // 98: cadastre.cluster.v1.APITokensResponse.tokens:type_name -> cadastre.cluster.v1.APIToken
+	219, // 99: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
+	222, // 100: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
+	225, // 101: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
+	332, // 102: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	228, // 103: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
+	230, // 104: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
+	233, // 105: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
+	95,  // 106: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
+	246, // 107: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
+	260, // 108: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	308, // 109: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
+	257, // 110: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	247, // 111: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
+	248, // 112: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
+	309, // 113: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	94,  // 114: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
+	1,   // 115: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
+	0,   // 116: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
+	314, // 117: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	257, // 118: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	260, // 119: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	261, // 120: cadastre.cluster.v1.ZoneStatus.loss:type_name -> cadastre.cluster.v1.ZoneLoss
+	310, // 121: cadastre.cluster.v1.ZoneLoss.causes:type_name -> cadastre.cluster.v1.ZoneLoss.Cause
+	311, // 122: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
+	312, // 123: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
+	271, // 124: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
+	270, // 125: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
+	281, // 126: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	333, // 127: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	334, // 128: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	274, // 129: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
+	335, // 130: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	272, // 131: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
+	273, // 132: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	333, // 133: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	334, // 134: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	272, // 135: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
+	273, // 136: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	281, // 137: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	335, // 138: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	284, // 139: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
+	285, // 140: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	288, // 141: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
+	285, // 142: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	293, // 143: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
+	297, // 144: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
+	298, // 145: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
+	300, // 146: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
+	301, // 147: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
+	301, // 148: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
+	304, // 149: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
+	81,  // 150: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
+	17,  // 151: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
+	20,  // 152: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
+	22,  // 153: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
+	24,  // 154: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
+	27,  // 155: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
+	29,  // 156: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
+	146, // 157: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	31,  // 158: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
+	33,  // 159: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
+	172, // 160: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
+	245, // 161: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
+	241, // 162: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	205, // 163: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
+	208, // 164: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
+	249, // 165: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
+	251, // 166: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
+	60,  // 167: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
+	63,  // 168: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
+	66,  // 169: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
+	68,  // 170: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
+	70,  // 171: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
+	72,  // 172: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
+	13,  // 173: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
+	15,  // 174: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
+	161, // 175: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
+	163, // 176: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
+	9,   // 177: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
+	6,   // 178: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
+	4,   // 179: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
+	275, // 180: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
+	88,  // 181: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
+	93,  // 182: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
+	243, // 183: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
+	241, // 184: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	97,  // 185: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
+	98,  // 186: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
+	99,  // 187: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
+	101, // 188: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
+	104, // 189: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
+	141, // 190: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
+	110, // 191: cadastre.cluster.v1.Admin.HouseOrder:input_type -> cadastre.cluster.v1.HouseOrderRequest
+	142, // 192: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
+	144, // 193: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
+	146, // 194: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	148, // 195: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
+	150, // 196: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
+	152, // 197: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
+	154, // 198: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
+	156, // 199: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
+	166, // 200: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
+	157, // 201: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
+	157, // 202: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
+	82,  // 203: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
+	169, // 204: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
+	181, // 205: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
+	178, // 206: cadastre.cluster.v1.Admin.Auctions:input_type -> cadastre.cluster.v1.AuctionsRequest
+	184, // 207: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
+	194, // 208: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
+	197, // 209: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
+	112, // 210: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
+	115, // 211: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
+	165, // 212: cadastre.cluster.v1.Admin.Billing:input_type -> cadastre.cluster.v1.BillingRequest
+	118, // 213: cadastre.cluster.v1.Admin.Events:input_type -> cadastre.cluster.v1.EventsRequest
+	120, // 214: cadastre.cluster.v1.Admin.Webhooks:input_type -> cadastre.cluster.v1.WebhooksRequest
+	123, // 215: cadastre.cluster.v1.Admin.SetWebhook:input_type -> cadastre.cluster.v1.SetWebhookRequest
+	127, // 216: cadastre.cluster.v1.Admin.OutboxStatus:input_type -> cadastre.cluster.v1.OutboxStatusRequest
+	125, // 217: cadastre.cluster.v1.Admin.HeldPeriods:input_type -> cadastre.cluster.v1.HeldPeriodsRequest
+	136, // 218: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
+	129, // 219: cadastre.cluster.v1.Admin.PortalRequests:input_type -> cadastre.cluster.v1.PortalRequestsRequest
+	131, // 220: cadastre.cluster.v1.Admin.PortalRequestShow:input_type -> cadastre.cluster.v1.PortalRequestShowRequest
+	133, // 221: cadastre.cluster.v1.Admin.AbuseReports:input_type -> cadastre.cluster.v1.AbuseReportsRequest
+	43,  // 222: cadastre.cluster.v1.Admin.MailNotices:input_type -> cadastre.cluster.v1.MailNoticesRequest
+	46,  // 223: cadastre.cluster.v1.Admin.MailSettings:input_type -> cadastre.cluster.v1.MailSettingsRequest
+	48,  // 224: cadastre.cluster.v1.Admin.MailTest:input_type -> cadastre.cluster.v1.MailTestRequest
+	139, // 225: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
+	199, // 226: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
+	201, // 227: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
+	207, // 228: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
+	210, // 229: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
+	212, // 230: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
+	216, // 231: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
+	213, // 232: cadastre.cluster.v1.Admin.APITokens:input_type -> cadastre.cluster.v1.APITokensRequest
+	91,  // 233: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
+	217, // 234: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
+	220, // 235: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
+	223, // 236: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
+	226, // 237: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
+	232, // 238: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
+	235, // 239: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
+	253, // 240: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
+	237, // 241: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
+	239, // 242: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
+	75,  // 243: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
+	78,  // 244: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
+	80,  // 245: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
+	85,  // 246: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
+	255, // 247: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
+	258, // 248: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
+	262, // 249: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
+	264, // 250: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
+	266, // 251: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
+	268, // 252: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
+	282, // 253: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
+	11,  // 254: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
+	286, // 255: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
+	291, // 256: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
+	289, // 257: cadastre.cluster.v1.Admin.Search:input_type -> cadastre.cluster.v1.SearchRequest
+	277, // 258: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
+	279, // 259: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
+	295, // 260: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
+	187, // 261: cadastre.cluster.v1.Admin.TmchStatus:input_type -> cadastre.cluster.v1.TmchStatusRequest
+	192, // 262: cadastre.cluster.v1.Admin.TmchEntries:input_type -> cadastre.cluster.v1.TmchEntriesRequest
+	294, // 263: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
+	302, // 264: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
+	50,  // 265: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
+	53,  // 266: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
+	56,  // 267: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
+	305, // 268: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
+	18,  // 269: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
+	21,  // 270: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
+	23,  // 271: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
+	25,  // 272: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
+	28,  // 273: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
+	30,  // 274: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
+	147, // 275: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	32,  // 276: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
+	35,  // 277: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
+	173, // 278: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
+	246, // 279: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
+	242, // 280: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	206, // 281: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	209, // 282: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
+	250, // 283: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
+	252, // 284: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
+	61,  // 285: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
+	64,  // 286: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
+	67,  // 287: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
+	69,  // 288: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
+	71,  // 289: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
+	73,  // 290: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
+	14,  // 291: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
+	16,  // 292: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
+	162, // 293: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
+	164, // 294: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
+	10,  // 295: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
+	7,   // 296: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
+	5,   // 297: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
+	276, // 298: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
+	90,  // 299: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
+	95,  // 300: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
+	244, // 301: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
+	242, // 302: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	96,  // 303: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
+	107, // 304: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
+	100, // 305: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
+	102, // 306: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
+	105, // 307: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
+	108, // 308: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
+	111, // 309: cadastre.cluster.v1.Admin.HouseOrder:output_type -> cadastre.cluster.v1.HouseOrderResponse
+	143, // 310: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
+	145, // 311: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
+	147, // 312: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	149, // 313: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
+	151, // 314: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
+	153, // 315: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
+	155, // 316: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
+	26,  // 317: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
+	167, // 318: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
+	158, // 319: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
+	160, // 320: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
+	84,  // 321: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
+	170, // 322: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
+	182, // 323: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
+	179, // 324: cadastre.cluster.v1.Admin.Auctions:output_type -> cadastre.cluster.v1.AuctionsResponse
+	185, // 325: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
+	196, // 326: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
+	198, // 327: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
+	113, // 328: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
+	116, // 329: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
+	158, // 330: cadastre.cluster.v1.Admin.Billing:output_type -> cadastre.cluster.v1.ReportChunk
+	119, // 331: cadastre.cluster.v1.Admin.Events:output_type -> cadastre.cluster.v1.EventsResponse
+	121, // 332: cadastre.cluster.v1.Admin.Webhooks:output_type -> cadastre.cluster.v1.WebhooksResponse
+	124, // 333: cadastre.cluster.v1.Admin.SetWebhook:output_type -> cadastre.cluster.v1.SetWebhookResponse
+	128, // 334: cadastre.cluster.v1.Admin.OutboxStatus:output_type -> cadastre.cluster.v1.OutboxStatusResponse
+	126, // 335: cadastre.cluster.v1.Admin.HeldPeriods:output_type -> cadastre.cluster.v1.HeldPeriodsResponse
+	137, // 336: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
+	130, // 337: cadastre.cluster.v1.Admin.PortalRequests:output_type -> cadastre.cluster.v1.PortalRequestsResponse
+	132, // 338: cadastre.cluster.v1.Admin.PortalRequestShow:output_type -> cadastre.cluster.v1.PortalRequest
+	134, // 339: cadastre.cluster.v1.Admin.AbuseReports:output_type -> cadastre.cluster.v1.AbuseReportsResponse
+	44,  // 340: cadastre.cluster.v1.Admin.MailNotices:output_type -> cadastre.cluster.v1.MailNoticesResponse
+	47,  // 341: cadastre.cluster.v1.Admin.MailSettings:output_type -> cadastre.cluster.v1.MailSettingsResponse
+	49,  // 342: cadastre.cluster.v1.Admin.MailTest:output_type -> cadastre.cluster.v1.MailTestResponse
+	140, // 343: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
+	200, // 344: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
+	202, // 345: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
+	206, // 346: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	211, // 347: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
+	231, // 348: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
+	229, // 349: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
+	214, // 350: cadastre.cluster.v1.Admin.APITokens:output_type -> cadastre.cluster.v1.APITokensResponse
+	92,  // 351: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
+	218, // 352: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
+	221, // 353: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
+	224, // 354: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
+	227, // 355: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
+	234, // 356: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
+	236, // 357: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
+	254, // 358: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
+	238, // 359: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
+	240, // 360: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
+	76,  // 361: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
+	79,  // 362: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
+	81,  // 363: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
+	86,  // 364: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
+	256, // 365: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
+	259, // 366: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
+	263, // 367: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
+	265, // 368: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
+	267, // 369: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
+	269, // 370: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
+	283, // 371: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
+	12,  // 372: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
+	287, // 373: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
+	292, // 374: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
+	290, // 375: cadastre.cluster.v1.Admin.Search:output_type -> cadastre.cluster.v1.SearchResponse
+	278, // 376: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
+	280, // 377: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
+	296, // 378: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
+	188, // 379: cadastre.cluster.v1.Admin.TmchStatus:output_type -> cadastre.cluster.v1.TmchStatusResponse
+	193, // 380: cadastre.cluster.v1.Admin.TmchEntries:output_type -> cadastre.cluster.v1.TmchEntriesResponse
+	299, // 381: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
+	303, // 382: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
+	51,  // 383: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
+	54,  // 384: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
+	57,  // 385: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
+	306, // 386: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
+	269, // [269:387] is the sub-list for method output_type
+	151, // [151:269] is the sub-list for method input_type
+	151, // [151:151] is the sub-list for extension type_name
+	151, // [151:151] is the sub-list for extension extendee
+	0,   // [0:151] is the sub-list for field type_name
 }
 
 func init() { file_cluster_clusterpb_cluster_proto_init() }
@@ -22369,17 +22739,17 @@ func file_cluster_clusterpb_cluster_proto_init() {
 		(*ProposeOutcome_TurnInUs)(nil),
 	}
 	file_cluster_clusterpb_cluster_proto_msgTypes[33].OneofWrappers = []any{}
-	file_cluster_clusterpb_cluster_proto_msgTypes[93].OneofWrappers = []any{}
-	file_cluster_clusterpb_cluster_proto_msgTypes[115].OneofWrappers = []any{}
-	file_cluster_clusterpb_cluster_proto_msgTypes[120].OneofWrappers = []any{}
-	file_cluster_clusterpb_cluster_proto_msgTypes[178].OneofWrappers = []any{}
+	file_cluster_clusterpb_cluster_proto_msgTypes[94].OneofWrappers = []any{}
+	file_cluster_clusterpb_cluster_proto_msgTypes[116].OneofWrappers = []any{}
+	file_cluster_clusterpb_cluster_proto_msgTypes[121].OneofWrappers = []any{}
+	file_cluster_clusterpb_cluster_proto_msgTypes[181].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_clusterpb_cluster_proto_rawDesc), len(file_cluster_clusterpb_cluster_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   304,
+			NumMessages:   309,
 			NumExtensions: 0,
 			NumServices:   2,
 		},
