@@ -92,7 +92,7 @@ func (f *rebuildFindings) refuse(id string) error {
 	needed := f.voters/2 + 1
 	switch {
 	case f.votes && f.voters == 0:
-		return fmt.Errorf("node %s is the only voter: no other node may hold what it has acknowledged. Recover its data, or restore a backup (docs/operators/backup.md, \"Restore\")", id)
+		return fmt.Errorf("node %s is the only voter: no other node may hold what it has acknowledged. Recover its data, or restore a backup (docs/operators/restore.md, \"Restore\")", id)
 	case f.votes && f.answer < needed:
 		return fmt.Errorf("node %s must not be rebuilt now: of the %d other voters only %d answer, and %d are needed to go on without it. Bring the others back first, or recover a lost quorum (docs/operators/recovery.md, \"Lost quorum\")",
 			id, f.voters, f.answer, needed)
