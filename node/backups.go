@@ -66,6 +66,7 @@ type backups struct {
 	now           func() time.Time
 	log           *slog.Logger
 	lowWater      func() uint64
+	inTurn        func(ctx context.Context, what string, fn func(context.Context) error) error
 
 	// damage says why backups did not match their checksums, by file name. Only Run uses it.
 	damage map[string]string
@@ -91,6 +92,7 @@ func (n *node) newBackups() *backups {
 		},
 		inspect:  func(fn func(*store.ReadTx) error) error { return n.raft.InspectCheckpoint(fn) },
 		lowWater: func() uint64 { return n.raft.Disk().LowWaterBytes },
+		inTurn:   n.inTurn,
 	}
 }
 
@@ -118,7 +120,7 @@ func (b *backups) runOnce(ctx context.Context) (wait time.Duration, err error) {
 	if wait, err = b.untilNext(newestBackup(found.own)); wait > 0 {
 		return wait, errors.Join(err, tidyErr)
 	}
-	err = b.save(ctx, found)
+	err = b.inTurn(ctx, "backup", func(ctx context.Context) error { return b.save(ctx, found) })
 	_, tidyErr = b.tidy()
 	if err = errors.Join(err, tidyErr); err != nil {
 		return backupRetry, err

@@ -23,7 +23,7 @@ func TestDailyBackups(t *testing.T) {
 	var fault error
 	b := &backups{
 		cfg: BackupConfig{Folder: t.TempDir(), Hour: 3, Keep: 2}, nodeID: "n1", stateDir: t.TempDir(), log: slog.New(slog.DiscardHandler),
-		now: func() time.Time { return now }, lowWater: func() uint64 { return 0 },
+		now: func() time.Time { return now }, lowWater: func() uint64 { return 0 }, inTurn: withoutWaiting,
 		writeTo: func(_ context.Context, w io.Writer) error {
 			_, err := w.Write(archive)
 			return errors.Join(err, fault)
@@ -91,7 +91,7 @@ func TestIncrementalDailyBackups(t *testing.T) {
 	now := time.Date(2025, 12, 20, 3, 0, 0, 0, time.UTC)
 	b := &backups{
 		cfg: BackupConfig{Folder: t.TempDir(), Hour: 3, Keep: 2}, nodeID: "n1", stateDir: stateDir, log: slog.New(slog.DiscardHandler),
-		now: func() time.Time { return now }, lowWater: func() uint64 { return 0 },
+		now: func() time.Time { return now }, lowWater: func() uint64 { return 0 }, inTurn: withoutWaiting,
 		writeTo: func(_ context.Context, w io.Writer) error {
 			archive, _ := testArchive(t)
 			_, err := w.Write(archive)
@@ -130,4 +130,8 @@ func testArchive(t *testing.T) ([]byte, *seed.BackupInfo) {
 		t.Fatal(err)
 	}
 	return content[:info.ArchiveBytes], info
+}
+
+func withoutWaiting(ctx context.Context, _ string, fn func(context.Context) error) error {
+	return fn(ctx)
 }

@@ -33,10 +33,7 @@ func (n *node) run(ctx context.Context) error {
 	n.backups = n.newBackups()
 	raft.start(n.raft.Run)
 	base.start(n.forwarder.Run)
-	base.start(n.fillFilter)
-	base.start(n.watchMemory)
-	base.start(n.scrubStore)
-	base.start(n.scrubLog)
+	n.startUpkeep(base)
 	base.start(n.meter.Run)
 	base.start(n.timeUpdates)
 	if n.gossip != nil {
@@ -92,6 +89,14 @@ func (n *node) run(ctx context.Context) error {
 	// nodes and operators do; then this node gives up what it does as a leader, hands
 	// leadership over and leaves raft; then what that needed stops; last the state closes.
 	return errors.Join(end.err, n.stop(edges, dns, inbound, lead, raft, base, monitor))
+}
+
+// startUpkeep starts what looks after the node's memory and files.
+func (n *node) startUpkeep(base *stage) {
+	base.start(n.fillFilter)
+	base.start(n.watchMemory)
+	base.start(n.scrubStore)
+	base.start(n.scrubLog)
 }
 
 // startMonitoring starts what tells others how the node is.
