@@ -57,13 +57,13 @@ func (n *notedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File,
 	n.faults.pauseAfterFailure()
 	file, err := n.FS.Create(name, category)
 	if err != nil || !n.isManifest(name) {
-		return n.asWAL(name, file, err)
+		return n.asVital(name, file, err)
 	}
 	note, err := os.OpenFile(name+noteSuffix, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		return nil, errors.Join(err, file.Close())
+		return n.asVital(name, nil, errors.Join(err, file.Close()))
 	}
-	return &notedFile{File: file, note: note}, nil
+	return n.asVital(name, &notedFile{File: file, note: note}, nil)
 }
 
 // Remove removes a file, a manifest with its note.
