@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"cadastre/internal/durable"
+	"cadastre/internal/pause"
 	"cadastre/registry"
 )
 
@@ -21,6 +23,17 @@ func (c *Config) drainedFile() string { return filepath.Join(c.DataDir, "DRAINED
 func (c *Config) isDrained() bool {
 	_, err := os.Stat(c.drainedFile())
 	return err == nil
+}
+
+// drainInterval is how often a node looks for the mark on behalf of its status.
+const drainInterval = time.Second
+
+// followDrain keeps n.isDrained up to date, so that the node's status does not wait for a disk that hangs.
+func (n *node) followDrain(ctx context.Context) error {
+	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = drainInterval {
+		n.isDrained.Store(n.cfg.isDrained())
+	}
+	return nil
 }
 
 // SetDrained makes the node's /dnsz fail, or ends that, whether or not the node runs. It reports

@@ -121,7 +121,7 @@ func (n *node) newDNS() (*dnsedge.Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	source := &zoneSource{store: n.store}
+	source := &zoneSource{store: n.store, watchDisk: n.raft.WatchDisk}
 	cfg := dnsedge.Config{
 		Identity: dnsedge.Identity{NSID: c.NSID, Version: c.Version}, CookieSecrets: secrets, RateLimit: c.limit(), Proxies: c.Proxies,
 		Tap:    dnsedge.TapConfig{Socket: c.TapSocket},

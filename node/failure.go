@@ -63,12 +63,15 @@ func (n *node) keepDNS(ctx context.Context, cause error, dnsEnded <-chan error, 
 
 // awaitRelief returns when the TLD's DNS can do without this node.
 func (n *node) awaitRelief(ctx context.Context, cause error) {
+	_, isEntry := errors.AsType[*fsm.Halt](cause)
+	if !isEntry && n.dns.IsLoading() {
+		return // the zones may never come from a storage that has failed
+	}
 	select {
 	case <-ctx.Done():
 		return
 	case <-n.dns.Loaded():
 	}
-	_, isEntry := errors.AsType[*fsm.Halt](cause)
 	for looks := 0; looks < reliefLooks && n.answersDNS() && pause.For(ctx, reliefInterval) == nil; {
 		others := n.askMembers(ctx)
 		if clusterGoesOn(n.cfg.NodeID, others) || !isEntry && mayRestartFirst(n.cfg.NodeID, others) && n.diskWorks() {

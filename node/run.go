@@ -109,6 +109,7 @@ func (n *node) startMonitoring(monitor *stage) {
 	}
 	if n.metrics != nil && n.dns != nil {
 		monitor.start(n.followLeaderProgress)
+		monitor.start(n.followDrain)
 	}
 }
 

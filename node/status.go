@@ -10,7 +10,7 @@ func (n *node) fillStatus(status *clusterpb.StatusResponse) {
 	disk := n.raft.Disk()
 	status.DiskLow, status.DiskShort, status.DiskFreeBytes, status.Unready = disk.IsLow, disk.IsShort, disk.FreeBytes, n.unreadiness()
 	status.DiskBytes = disk.SizeBytes
-	status.Failed, status.NoDns = n.failure() != nil, !n.answersDNS()
+	status.Failed, status.NoDns = n.failure() != nil, !n.answersDNS() || n.isDrained.Load()
 	if n.epp != nil {
 		status.EppSessions = uint64(n.epp.Stats().Sessions)
 	}

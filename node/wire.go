@@ -109,10 +109,10 @@ type node struct {
 	// fatal carries the first error after which the node needs a restart, and failedWith keeps it.
 	fatal      chan error
 	failedWith atomic.Pointer[error]
-	// isExiting tells failed nodes not to count on this one's name server.
-	isExiting      atomic.Bool
-	exits          exitLog
-	leaderProgress leaderProgress
+	// isExiting and isDrained tell failed nodes not to count on this one's name server.
+	isExiting, isDrained atomic.Bool
+	exits                exitLog
+	leaderProgress       leaderProgress
 	// removed carries the reason if this node was removed from its cluster.
 	removed chan string
 	// removal is set when the node stops for that reason.

@@ -67,7 +67,7 @@ func (s *zoneSource) mark(build, tld string, serial uint32) (mark string, err er
 		return err
 	})
 	if err == nil && mark != "" {
-		err = s.store.SettleZones() // a zone may be served on the strength of its mark
+		err = s.settle() // a zone may be served on the strength of its mark
 	}
 	return mark, err
 }

@@ -19,7 +19,19 @@ const maxLoadParts = 16
 
 // zoneSource shows the published zones of the state to the DNS edge. What it returns is on disk, so that a node
 // that crashed begins with a zone no older than the one that it served.
-type zoneSource struct{ store *store.Store }
+type zoneSource struct {
+	store *store.Store
+	// watchDisk, if it is set, reports a sync that hangs. The zone would stand still on a node that seems well.
+	watchDisk func(what string) (done func())
+}
+
+// settle returns when the zones that were read are on disk.
+func (s *zoneSource) settle() error {
+	if s.watchDisk != nil {
+		defer s.watchDisk("make a zone durable")()
+	}
+	return s.store.SettleZones()
+}
 
 // Zones lists the zones that are published now.
 func (s *zoneSource) Zones(context.Context) ([]dnsedge.ZoneState, error) {
@@ -68,7 +80,7 @@ func (s *zoneSource) Load(ctx context.Context, tld string, newPart func() func(d
 		return group.Wait()
 	})
 	if err == nil {
-		err = s.store.SettleZones()
+		err = s.settle()
 	}
 	return serial, err
 }
@@ -112,7 +124,7 @@ func (s *zoneSource) Changes(_ context.Context, tld string, from uint32) (change
 	if err != nil || !ok {
 		return nil, false, err
 	}
-	if err := s.store.SettleZones(); err != nil {
+	if err := s.settle(); err != nil {
 		return nil, false, err
 	}
 	return changes, true, nil

@@ -40,6 +40,8 @@ type logStore struct {
 	// leads, and is nil where no raft runs.
 	queue logQueue
 	leads func() bool
+	// appended is told how long each append took. It too is nil where no raft runs.
+	appended func(time.Duration)
 }
 
 func boltOptions(path string, readOnly bool) raftboltdb.Options {
@@ -239,6 +241,9 @@ func (l *logStore) write(entries []*raft.Log) error {
 	err := l.dog.guardLog("append to the log", func() error { return l.entries.Append(entries) })
 	if err == nil {
 		l.stats.AppendSeconds.Observe(time.Since(began).Seconds())
+	}
+	if l.appended != nil {
+		l.appended(time.Since(began))
 	}
 	return err
 }

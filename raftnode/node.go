@@ -117,7 +117,7 @@ func (n *Node) openParts(background context.Context) (err error) {
 	if n.log, err = openLogStore(n.cfg.logPath(), n.dog); err != nil {
 		return err
 	}
-	n.log.stats = n.stats
+	n.log.stats, n.log.appended = n.stats, n.noteAppend
 	n.log.cache.limitTo(n.cfg.CacheBytes)
 	n.log.leads = func() bool { r := n.raft.Load(); return r != nil && r.State() == raft.Leader }
 	if n.levels, err = newLevelGate(n.cfg.Store); err != nil {

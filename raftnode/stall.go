@@ -1,8 +1,10 @@
 package raftnode
 
 import (
+	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -15,10 +17,17 @@ import (
 // back sooner could keep its place, and block the cluster again with each slow write.
 const minStallElections = 3
 
+// maxSlowAppends is how many appends in a row may each take a leader longer than a heartbeat timeout.
+const maxSlowAppends = 3
+
+// diskHangs begins the reason of every stall.
+const diskHangs = "the disk hangs or is too slow"
+
 // stalls are the storage calls that have exceeded their bounds and not ended.
 type stalls struct {
 	// changed wakes logStalls.
-	changed chan struct{}
+	changed     chan struct{}
+	slowAppends atomic.Int32
 
 	// mu guards what follows.
 	mu      sync.Mutex
@@ -36,6 +45,22 @@ func (n *Node) Stall() (reason string, total uint64) {
 		reason = s.reasons[0]
 	}
 	return reason, s.total
+}
+
+// WatchDisk counts a storage call of another package as a stall unless done is called in time.
+func (n *Node) WatchDisk(what string) (done func()) {
+	return n.dog.watch(what, stateWriteBound, noProgress)
+}
+
+// noteAppend makes a leader give way whose appends stay within their bound, but are all slow. Every
+// command of the cluster waits for them.
+func (n *Node) noteAppend(took time.Duration) {
+	slow := max(n.cfg.Timeouts.Heartbeat, defaultHeartbeat)
+	if took <= slow || !n.IsLeader() || len(votersOf(n.raft.Load())) == 1 {
+		n.stalls.slowAppends.Store(0)
+	} else if n.stalls.slowAppends.Add(1) >= maxSlowAppends {
+		n.beginStall(fmt.Sprintf("%s: %d appends to the log in a row took more than %s each", diskHangs, maxSlowAppends, slow))()
+	}
 }
 
 // beginStall takes the node out of Raft until the function that it returns is called.

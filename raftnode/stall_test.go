@@ -131,3 +131,19 @@ func TestBacklogIsAppliedInBoundedTransactions(t *testing.T) {
 		})
 	}
 }
+
+func TestLeaderWithASlowDiskGivesWay(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	c := newCluster(t, nil)
+	c.voters(3)
+	c.propose(clusterInit())
+	old := c.leader().node
+	for i, seconds := range []time.Duration{2, 2, 0, 2, 2, 2} {
+		old.log.appended(seconds * time.Second)
+		if reason, _ := old.Stall(); (reason != "") != (i == 5) {
+			t.Fatalf("after append %d the stall is %q", i, reason)
+		}
+	}
+	c.register(0, 2)
+	c.agree("n1", "n2", "n3")
+}

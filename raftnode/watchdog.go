@@ -41,8 +41,10 @@ func (w *watchdog) guardLog(what string, fn func() error) error {
 
 // guard runs fn. If fn fails, the node fails, and every later call is refused.
 func (w *watchdog) guard(what string, bound time.Duration, fn func() error) error {
-	return w.guardProgress(what, bound, func() uint64 { return 0 }, fn)
+	return w.guardProgress(what, bound, noProgress, fn)
 }
+
+func noProgress() uint64 { return 0 }
 
 // guardProgress is guard for work of any length: the bound begins again whenever progress returns
 // another number.
@@ -50,15 +52,21 @@ func (w *watchdog) guardProgress(what string, bound time.Duration, progress func
 	if err := w.err(); err != nil {
 		return err
 	}
-	if w.stalled != nil {
-		defer startCountdown(bound, progress, func() func() {
-			return w.stalled(fmt.Sprintf("the disk hangs or is too slow: an attempt to %s made no progress for %s", what, bound))
-		}).stop()
-	}
+	defer w.watch(what, bound, progress)()
 	if err := fn(); err != nil {
 		w.fail(fmt.Errorf("%s: %w", what, err))
 	}
 	return w.err()
+}
+
+// watch reports a stall if neither progress comes nor done is called within the bound.
+func (w *watchdog) watch(what string, bound time.Duration, progress func() uint64) (done func()) {
+	if w.stalled == nil {
+		return func() {}
+	}
+	return startCountdown(bound, progress, func() func() {
+		return w.stalled(fmt.Sprintf("%s: an attempt to %s made no progress for %s", diskHangs, what, bound))
+	}).stop
 }
 
 // fail returns when the first failure has been reported, also to those who bring a later one.

@@ -1907,7 +1907,7 @@ type StatusResponse struct {
 	Health *NodeHealth `protobuf:"bytes,540,opt,name=health,proto3" json:"health,omitempty"`
 	// The node has left Raft after a failure, and needs a restart.
 	Failed bool `protobuf:"varint,840,opt,name=failed,proto3" json:"failed,omitempty"`
-	// The node answers for no zone, or is about to exit. Older programs never set it.
+	// The node answers for no zone, is drained, or is about to exit. Older programs never set it.
 	NoDns bool `protobuf:"varint,841,opt,name=no_dns,json=noDns,proto3" json:"no_dns,omitempty"`
 	// Unset by programs that do not tell it.
 	Location *Location `protobuf:"bytes,720,opt,name=location,proto3" json:"location,omitempty"`
