@@ -119,7 +119,7 @@ func (l *exitLog) record(cause error) {
 	done := make(chan error, 1)
 	go func() { done <- errors.Join(l.write(exit{time.Now(), reason}), l.file.Sync()) }()
 	select {
-	case <-done: // if the disk takes nothing, the reason is in the node's log only
+	case _ = <-done: // if the disk takes nothing, the reason is in the node's log only
 	case <-time.After(exitSaveTimeout):
 	}
 }

@@ -57,7 +57,7 @@ func (n *node) keepDNS(ctx context.Context, cause error, dnsEnded <-chan error, 
 	}()
 	select {
 	case <-ctx.Done():
-	case <-dnsEnded:
+	case _ = <-dnsEnded: // the first failure is the reason for the exit
 	}
 }
 

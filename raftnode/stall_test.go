@@ -77,7 +77,7 @@ func TestTermThatCannotBeStoredFailsTheNodeOnly(t *testing.T) {
 	}
 	_ = leader.node.TransferLeadership(testContext(t), victim.node.cfg.NodeID) // the victim begins a term
 	eventually(t, "the failure", func() error { return errUnless(victim.node.failureOf() != nil, "none yet") })
-	<-victim.fatal
+	_ = <-victim.fatal
 	victim.node.beginStall("a late call")()
 	c.register(0, 2)
 	if victim.hasRegistrar(t, registrarID(0)) || !victim.node.isAbsent.Load() {
