@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/miekg/dns"
@@ -15,6 +16,7 @@ import (
 	"cadastre/registry"
 	"cadastre/zone/dnssec"
 	"cadastre/zone/keystore"
+	"cadastre/zone/probe"
 	"cadastre/zone/publisher"
 )
 
@@ -100,13 +102,35 @@ func (n *node) newKeeper() *publisher.Keeper {
 func parentKeys(ctx context.Context, server string, tld *registry.TLD, keys []registry.ZoneKey) ([]string, error) {
 	query := new(dns.Msg).SetQuestion(string(tld.Name)+".", dns.TypeDS)
 	query.RecursionDesired = true
-	client := &dns.Client{Net: "tcp", Timeout: parentTimeout}
-	reply, _, err := client.ExchangeContext(ctx, query, server)
+	reply, err := probe.Exchange(ctx, "tcp", server, query, parentTimeout)
 	if err != nil {
 		return nil, err
 	}
-	if reply.Rcode != dns.RcodeSuccess {
-		return nil, fmt.Errorf("the answer is %s", dns.RcodeToString[reply.Rcode])
+	records, err := parentRecords(reply, query.Question[0].Name)
+	if err != nil {
+		return nil, err
 	}
-	return dnssec.PointedTo(tld, keys, reply.Answer), nil
+	return dnssec.PointedTo(tld, keys, records), nil
+}
+
+// parentRecords returns the DS records of a zone in a reply. Keys are deleted once the parent has none, so an empty
+// reply counts only with the SOA record of a zone above (RFC 2308 section 2.2).
+func parentRecords(reply *dns.Msg, apex string) ([]dns.RR, error) {
+	const advice = "set signing.parent_server to a name server of the parent or to a resolver"
+	records, _ := probe.Records(reply, apex, dns.TypeDS)
+	isFromAbove := slices.ContainsFunc(reply.Ns, func(rr dns.RR) bool {
+		head := rr.Header()
+		return head.Rrtype == dns.TypeSOA && dns.IsSubDomain(head.Name, apex) && dns.CountLabel(head.Name) < dns.CountLabel(apex)
+	})
+	switch {
+	case reply.Rcode != dns.RcodeSuccess:
+		return nil, fmt.Errorf("the answer is %s", dns.RcodeToString[reply.Rcode])
+	case reply.Truncated:
+		return nil, errors.New("the answer is truncated")
+	case !reply.Authoritative && !reply.RecursionAvailable:
+		return nil, errors.New("the answer is neither authoritative nor from a resolver: " + advice)
+	case len(records) == 0 && (!isFromAbove || len(reply.Answer) > 0):
+		return nil, errors.New("the answer has no DS record, but does not show that the parent has none: " + advice)
+	}
+	return records, nil
 }
