@@ -49,6 +49,8 @@ func Check(cfg *Config) *Checked {
 	if cfg.Gossip.Listen != "" {
 		_, err := gossip.LoadKeys(cfg.Gossip.KeyFile)
 		c.fail(err)
+		_, _, err = gossip.Resolve(cfg.Gossip.Listen, cfg.Gossip.Advertise, cfg.advertisedRaft())
+		c.fail(err)
 	}
 	c.checkServices(n)
 	c.checkAddresses(cfg)

@@ -131,7 +131,7 @@ type GRPCConfig struct {
 // GossipConfig is about hints between nodes, over UDP and TCP.
 type GossipConfig struct {
 	Listen    string   `toml:"listen" is:"address" doc:"The node gossips at this address, over UDP and TCP. An empty value turns gossip off."`
-	Advertise string   `toml:"advertise" is:"address" omitted:"same as listen" doc:"Other nodes connect to this address. It is required if listen has no specific IP address."`
+	Advertise string   `toml:"advertise" is:"address" omitted:"same as listen" doc:"Other nodes connect to this address. A host name is looked up once, at the start. If it is omitted and listen has no specific IP address, the node uses its advertised Raft host; with 0.0.0.0 it prefers a private address of the machine."`
 	KeyFile   string   `toml:"key_file" is:"file" doc:"This file has the cluster's gossip key, which \"cadastre ca node\" writes. It is required unless gossip is off."`
 	Seeds     []string `toml:"seeds" is:"address" doc:"The node contacts these gossip addresses of other nodes when it starts. Those nodes need not be running."`
 }

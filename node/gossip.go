@@ -24,7 +24,11 @@ func (n *node) openGossip() error {
 	if n.cfg.Gossip.Listen == "" {
 		return nil
 	}
-	probe, err := net.Listen("tcp", n.cfg.Gossip.Listen)
+	bind, advertised, err := gossip.Resolve(n.cfg.Gossip.Listen, n.cfg.Gossip.Advertise, n.cfg.advertisedRaft())
+	if err != nil {
+		return err
+	}
+	probe, err := net.Listen("tcp", bind)
 	if err != nil {
 		return portError("gossip", "gossip.listen", n.cfg.Gossip.Listen, err)
 	}
@@ -41,7 +45,7 @@ func (n *node) openGossip() error {
 	}
 	n.gossip, err = gossip.New(gossip.Config{
 		NodeID: n.cfg.NodeID, ClusterID: n.creds.ClusterID(), Keys: keys, KeyFile: n.cfg.Gossip.KeyFile,
-		Bind: n.cfg.Gossip.Listen, Advertise: n.cfg.Gossip.Advertise, Seeds: n.cfg.Gossip.Seeds,
+		Bind: bind, Advertise: advertised, Seeds: n.cfg.Gossip.Seeds,
 		Members: n.memberIDs, AskAddress: n.askGossipAddress, PeersFile: filepath.Join(n.cfg.DataDir, gossipPeersFile),
 		Self: gossip.Hint{
 			Role: n.wishedRole(), RaftAddress: n.cfg.advertisedRaft(), GRPCAddress: n.cfg.advertisedGRPC(),

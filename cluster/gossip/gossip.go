@@ -70,7 +70,7 @@ type Config struct {
 	Keys [][]byte
 	// KeyFile is where the keys are kept when they change; empty: nowhere.
 	KeyFile string
-	// Bind is the host:port of UDP and TCP; Advertise, if not empty, is what others are told.
+	// Bind is the IP address and port of UDP and TCP; Advertise, if not empty, is what others are told. See Resolve.
 	Bind      string
 	Advertise string
 	// Seeds are gossip addresses of other nodes; they need not be up.
