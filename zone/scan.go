@@ -64,12 +64,17 @@ type Scanner struct {
 	parser *dns.ZoneParser
 }
 
+// finalNewlines are added to every file. At the very end of its input the parser drops an unfinished record, or returns
+// it without data; before an empty line it reports the error.
+const finalNewlines = 2
+
 // lineReader says at which line the parser is, which asks it for one octet after the other.
 type lineReader struct {
 	from  *bufio.Reader
 	ended int // lines
 	isMid bool
 	err   error
+	added int // of finalNewlines
 	transfer
 }
 
@@ -80,6 +85,9 @@ func (l *lineReader) ReadByte() (byte, error) {
 	}
 	c, err := l.from.ReadByte()
 	switch {
+	case errors.Is(err, io.EOF) && l.added < finalNewlines:
+		l.added++
+		return '\n', nil
 	case err != nil:
 		l.err = err
 	case c == '\n':
@@ -144,6 +152,9 @@ func (s *Scanner) record(rr dns.RR) (*Record, error) {
 	if head.Class != dns.ClassINET {
 		return nil, s.wrong("the class %s is not IN", dns.Class(head.Class))
 	}
+	if lacksData(rr) {
+		return nil, s.wrong("the %s record has no data; is the file cut off?", dns.Type(head.Rrtype))
+	}
 	r := &Record{Line: s.lines.line(), Owner: nameOf(head.Name), TTL: head.Ttl, Type: head.Rrtype}
 	switch rr := rr.(type) {
 	case *dns.SOA:
@@ -173,6 +184,16 @@ func (s *Scanner) record(rr dns.RR) (*Record, error) {
 		r.DS = registry.DelegationSigner{KeyTag: rr.KeyTag, Algorithm: rr.Algorithm, DigestType: rr.DigestType, Digest: digest}
 	}
 	return r, nil
+}
+
+// lacksData reports whether a record is empty, which the parser allows for dynamic updates.
+func lacksData(rr dns.RR) bool {
+	switch rr.(type) {
+	case *dns.NS, *dns.A, *dns.AAAA, *dns.TXT:
+		return dns.Len(rr) == dns.Len(rr.Header())
+	default:
+		return false
+	}
 }
 
 func nameOf(absolute string) registry.DomainName {

@@ -222,3 +222,21 @@ func FuzzScanner(f *testing.F) {
 		}
 	})
 }
+
+func TestScannerRefusesAnUnfinishedRecord(t *testing.T) {
+	for _, end := range []string{"", " ", "\n", " \n"} {
+		for _, text := range []string{"two", "two 3600", "two 3600 IN", "two IN NS", "two A", "two TXT", "two MX 1", `two NS \# 0`} {
+			_, err := zone.NewScanner(strings.NewReader(text+end), "example").Next()
+			if bad, is := errors.AsType[*zone.SyntaxError](err); !is || bad.Line != 1 {
+				t.Errorf("%q: got %v, want an error in line 1", text+end, err)
+			}
+		}
+		for _, text := range []string{"two NS a.net.", "two NS .", `two TXT ""`, "two NS a.net.\n", "two NS a.net.\n; end"} {
+			scanner := zone.NewScanner(strings.NewReader(text+end), "example")
+			_, first := scanner.Next()
+			if _, second := scanner.Next(); first != nil || !errors.Is(second, io.EOF) {
+				t.Errorf("%q: got %v and %v, want a record and the end", text+end, first, second)
+			}
+		}
+	}
+}

@@ -155,7 +155,7 @@ func readFile(path string) (string, error) {
 
 func parsePublic(zone registry.DomainName, text string) (keys []Key, err error) {
 	apex := string(zone) + "."
-	parser := dns.NewZoneParser(strings.NewReader(text), apex, "")
+	parser := dns.NewZoneParser(strings.NewReader(text+"\n\n"), apex, "") // the parser drops a record that is cut off by the end
 	parser.SetDefaultTTL(0)
 	records := 0
 	for rr, more := parser.Next(); more; rr, more = parser.Next() {
