@@ -101,6 +101,10 @@ func (s *Service) sealImported(keys []registry.ZoneKey, pairs []*clusterpb.KeyPa
 		if len(private) > cluster.MaxPrivateKeyBytes {
 			return sealed, cluster.Refuse(registry.CodeParameterRange, "private_key", "", "it is longer than any key")
 		}
+		if k := &keys[i]; registry.KeyTag(k.Flags(), k.Algorithm, k.PublicKey) == 0 {
+			return sealed, cluster.Refuse(registry.CodeParameterRange, "key_tag", "0",
+				dnssec.ErrZeroTag.Error()+": have the old signer roll to another key first")
+		}
 		if err := s.requireKeyHolder(); err != nil {
 			return sealed, err
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/miekg/pkcs11"
 
 	"cadastre/registry"
+	"cadastre/zone/dnssec"
 )
 
 const (
@@ -224,6 +225,19 @@ func isLost(code pkcs11.Error) bool {
 
 // Generate makes a key in the token.
 func (t *Token) Generate(tld registry.DomainName, role registry.KeyRole, algorithm uint8) (*registry.ZoneKey, error) {
+	for range dnssec.TagAttempts {
+		k, err := t.generate(tld, role, algorithm)
+		if err != nil || k.Tag != 0 {
+			return k, err
+		}
+		if err := t.Delete(k); err != nil {
+			return nil, err
+		}
+	}
+	return nil, fmt.Errorf("make a key of algorithm %d for %s: %w", algorithm, tld, dnssec.ErrZeroTag)
+}
+
+func (t *Token) generate(tld registry.DomainName, role registry.KeyRole, algorithm uint8) (*registry.ZoneKey, error) {
 	id := make([]byte, 16)
 	_, _ = rand.Read(id) // never fails: crypto/rand ends the process instead
 	kind, err := kindOfKey(algorithm)
