@@ -367,7 +367,7 @@ func (f *follower) ask(ctx context.Context, zone string) (uint32, error) {
 		return 0, err
 	}
 	for _, rr := range r.Answer {
-		if soa, ok := rr.(*dns.SOA); ok && zoneName(soa.Hdr.Name) == zone {
+		if soa, ok := rr.(*dns.SOA); ok && r.Rcode == dns.RcodeSuccess && zoneName(soa.Hdr.Name) == zone {
 			return soa.Serial, nil
 		}
 	}
@@ -393,6 +393,10 @@ func (f *follower) exchange(ctx context.Context, m *dns.Msg) (r *dns.Msg, err er
 	}
 	if !r.Response { // nobody listens there, and the kernel chose that very port to ask from
 		return nil, fmt.Errorf("ask %s: the question came back", f.Address)
+	}
+	// The library verifies a signature only if there is one. NSD and Knot leave some errors unsigned, which callers only report.
+	if f.key != nil && r.Rcode == dns.RcodeSuccess && r.IsTsig() == nil {
+		return nil, fmt.Errorf("%s answered without a TSIG signature: check that it has the key %s", f.Address, f.key.name)
 	}
 	return r, nil
 }

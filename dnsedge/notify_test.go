@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -18,6 +19,7 @@ func discard() *slog.Logger { return slog.New(slog.DiscardHandler) }
 type listener struct {
 	mu       sync.Mutex
 	silent   bool
+	omitTSIG bool
 	serial   uint32
 	notified int
 	unsigned int
@@ -34,7 +36,7 @@ func (l *listener) ServeDNS(w dns.ResponseWriter, m *dns.Msg) {
 	}
 	if m.IsTsig() == nil || w.TsigStatus() != nil {
 		l.unsigned++
-	} else {
+	} else if !l.omitTSIG {
 		r.SetTsig(transferKeyName, dns.HmacSHA256, 300, time.Now().Unix())
 	}
 	if !l.silent {
@@ -252,5 +254,20 @@ func TestSecondariesChange(t *testing.T) {
 	cfg.Secondaries[0].Key = "unknown.example"
 	if _, err := s.Prepare(RateLimit{}, cfg); err == nil {
 		t.Error("a secondary with an unknown key is accepted")
+	}
+}
+
+func TestNotifyRefusesUnsignedReplies(t *testing.T) {
+	keys, err := newTSIGKeys([]TSIGKey{transferKey()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := &follower{key: keys[transferKeyName]}
+	f.Address = listenAsSecondary(t, &listener{omitTSIG: true})
+	_, asked := f.ask(t.Context(), "example")
+	for _, err := range []error{asked, f.notify(t.Context(), due{zone: "example"})} {
+		if err == nil || !strings.Contains(err.Error(), "without a TSIG signature") {
+			t.Errorf("an unsigned reply: %v", err)
+		}
 	}
 }
