@@ -18,8 +18,11 @@ const (
 )
 
 // verifySignature is sig.Verify with Ed448 (RFC 8080), which the DNS library lacks. For an algorithm
-// that neither has, it returns dns.ErrAlg.
+// that neither has, or an RSA key that they cannot use, it returns dns.ErrAlg.
 func verifySignature(sig *dns.RRSIG, key *dns.DNSKEY, records []dns.RR) error {
+	if isUnsupportedRSA(key) {
+		return dns.ErrAlg
+	}
 	if sig.Algorithm != dns.ED448 {
 		return sig.Verify(key, records)
 	}
