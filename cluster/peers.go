@@ -37,9 +37,11 @@ const (
 	// maxHeaderListBytes bounds the metadata of a call; there is next to none.
 	maxHeaderListBytes = 16 << 10
 	// A silent connection is probed after keepaliveTime and given up keepaliveTimeout later;
-	// gRPC does not allow a client to probe more often than every 10 s.
+	// gRPC does not allow a client to probe more often than every 10 s. It also makes keepaliveTimeout the
+	// socket's TCP_USER_TIMEOUT, so packet loss for that long ends a busy connection too. Failover does not
+	// wait for it: Raft has its own connections, and forwarded calls have their own timeouts.
 	keepaliveTime    = 10 * time.Second
-	keepaliveTimeout = 3 * time.Second
+	keepaliveTimeout = 10 * time.Second
 	// redialPause is the time after a failed connection in which no other is tried: hundreds of
 	// calls a second would each make one. It is short beside an election.
 	redialPause = 50 * time.Millisecond
