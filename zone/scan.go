@@ -188,8 +188,14 @@ func (s *Scanner) record(rr dns.RR) (*Record, error) {
 
 // lacksData reports whether a record is empty, which the parser allows for dynamic updates.
 func lacksData(rr dns.RR) bool {
-	switch rr.(type) {
-	case *dns.NS, *dns.A, *dns.AAAA, *dns.TXT:
+	switch rr := rr.(type) {
+	case *dns.NS:
+		return rr.Ns == ""
+	case *dns.MX:
+		return rr.Mx == ""
+	case *dns.SRV:
+		return rr.Target == ""
+	case *dns.A, *dns.AAAA, *dns.TXT:
 		return dns.Len(rr) == dns.Len(rr.Header())
 	default:
 		return false
