@@ -92,6 +92,10 @@ func (r *applier) followPeriodHold() (hasEnded bool) {
 		hold.RunningAt = r.now
 		r.tx.PutPeriodHold(hold)
 	}
+	if r.tx.IsFrozen("") { // nobody can repeat a change, so the time begins again at the thaw
+		hold.Until = later(hold.Until, r.now.Add(RestoreHoldHours*time.Hour))
+		r.tx.PutPeriodHold(hold)
+	}
 	if hold.Until.After(r.now) {
 		return false
 	}

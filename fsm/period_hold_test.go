@@ -157,3 +157,15 @@ func TestRestoreProtectsStatesOfEarlierLevels(t *testing.T) {
 		s.expect(answerDone, `reg-a domain_restore_request {"name": "deleted.example"}`)
 	}
 }
+
+func TestFreezeDoesNotUseUpTheRestoreHold(t *testing.T) {
+	s := newScenario(t, "")
+	s.restoreAfter(0)
+	s.do(`operator! freeze {"on": true}`)
+	s.runFor(2 * time.Hour)
+	s.do(`operator! freeze {}`)
+	s.view(func(tx *store.ReadTx) {
+		hold, _ := tx.PeriodHold()
+		want(s, "time left at the thaw", hold.Until.Sub(s.now), 72*time.Hour)
+	})
+}
