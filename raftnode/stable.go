@@ -122,16 +122,17 @@ func (l *logStore) writeVariable(key, value []byte) error {
 	if err != nil && !errors.Is(err, raftboltdb.ErrKeyNotFound) {
 		return err
 	}
-	return l.dog.guardLog("save raft's "+string(key), func() error {
-		if err := l.bolt.Set(stableCopyKey(key), encodeStableCopy(key, value, previous)); err != nil {
-			return err
-		}
-		if err := l.bolt.Set(key, value); err != nil || len(previous) > 0 {
-			return err
-		}
-		// The first value replaces nothing: without this its loss would look like such a crash.
-		return l.bolt.Set(stableCopyKey(key), encodeStableCopy(key, value, value))
-	})
+	set := func(at, content []byte) error { // each has its own syncs, and so its own bound
+		return l.dog.guardLog("save raft's "+string(key), func() error { return l.bolt.Set(at, content) })
+	}
+	if err := set(stableCopyKey(key), encodeStableCopy(key, value, previous)); err != nil {
+		return err
+	}
+	if err := set(key, value); err != nil || len(previous) > 0 {
+		return err
+	}
+	// The first value replaces nothing: without this its loss would look like such a crash.
+	return set(stableCopyKey(key), encodeStableCopy(key, value, value))
 }
 
 // stableCheckedKey marks a log in which every variable has its copy.
