@@ -356,6 +356,7 @@ func TestWrongScripts(t *testing.T) {
 		"+1d epp hello --dev nowhere":            "cannot be rehearsed",
 		"+1d domain why a.example --dev nowhere": "sends nothing",
 		"+1d contact erasures --save nowhere":    "writes no files",
+		"+1d import zone z --report kept":        "writes no files",
 		"+1d events --follow":                    "waits for nothing",
 	} {
 		_, err := rehearsal.ParseScript(t.Context(), "script", script, rootcmd.ScriptCommands(""))

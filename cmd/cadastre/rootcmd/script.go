@@ -68,7 +68,7 @@ func (s scriptCommands) run(ctx context.Context, args []string, connect func() (
 		return "", err
 	}
 	if err := cmd.ParseFlags(rest); err != nil {
-		return "", err
+		return "", errors.New(err.Error()) // as it is, the error for --help would show the help of rehearse, with status 0
 	}
 	if err := admitToScript(cmd); err != nil {
 		return "", err
@@ -112,8 +112,8 @@ func admitToScript(cmd *cobra.Command) error {
 func setScriptFlags(cmd *cobra.Command, temp string) (err error) {
 	values := map[string]string{"yes": "true", "reason": "a rehearsal"}
 	if cmd.Parent().Name() == "import" {
-		if cmd.Flags().Changed("state") {
-			return errors.New("a rehearsed import keeps no progress: leave out --state")
+		if cmd.Flags().Changed("state") || cmd.Flags().Changed("report") {
+			return errors.New("a rehearsed import writes no files: leave out --state and --report")
 		}
 		values["state"], values["report"] = filepath.Join(temp, "state"), filepath.Join(temp, "report")
 	}
