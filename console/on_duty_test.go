@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/ProtonMail/go-crypto/openpgp"
@@ -113,7 +114,9 @@ func (s *site) takeOnJobs(t *testing.T) {
 	cfg.Backup.Folder, cfg.Escrow.Dir, cfg.Escrow.PGPKeyFile = t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "key")
 	text, err = toml.Marshal(cfg)
 	must(t, errors.Join(err, os.WriteFile(s.info.Nodes[2].Config, text, 0o600), os.WriteFile(cfg.Escrow.PGPKeyFile, private.Bytes(), 0o600)))
-	must(t, s.KillNode(t.Context(), "n3"))
+	pid := s.info.Nodes[2].PID
+	must(t, syscall.Kill(pid, syscall.SIGTERM)) // a kill would be a finding
+	eventually(t, "n3 stops", func() bool { return errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) })
 	must(t, s.StartNode(t.Context(), "n3"))
 	s.setPolicyTables(t, "example", "escrow", fmt.Sprintf("type = 'full'\nto = 'file://%s/'\nall_registrars = true\npgp_key = '''%s'''", t.TempDir(), &public))
 	s.run(t, "clock", "advance", "1d")
