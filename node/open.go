@@ -192,7 +192,7 @@ func (n *node) openRaft(confirmTerm func(ctx context.Context, nodeID string, ter
 		Logger:      n.logger,
 		RetainBytes: uint64(n.cfg.Raft.RetainMB) << 20, LowWaterBytes: n.cfg.Disk.lowWaterBytes(),
 		RetainAge: cmp.Or(time.Duration(n.cfg.Raft.Retain), defaultLogAge), CacheBytes: n.cfg.memoryBytes() / logCacheShare,
-		Fatal: n.fatalError,
+		Fatal: n.fatalError, KeepsStateTime: n.isTakingOver,
 	})
 	return portError("raft", "raft.listen", n.cfg.Raft.Listen, err)
 }

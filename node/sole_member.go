@@ -33,6 +33,7 @@ func (n *node) becomeSoleMember(ctx context.Context, reason string, keysOf *Conf
 	if err := raftnode.MakeSoleVoter(n.cfg.raftDir(), n.store, n.cfg.NodeID, n.cfg.advertisedRaft()); err != nil {
 		return nil, err
 	}
+	n.isTakingOver = true
 	alone := func(context.Context, string, uint64) error { return errors.New("there is no other voter") }
 	if err := n.openRaft(alone); err != nil {
 		return nil, err

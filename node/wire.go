@@ -135,6 +135,8 @@ type node struct {
 	watch health.Watch
 	// beforeCommand is fsm.Machine.Before.
 	beforeCommand func(*fsmpb.Command)
+	// isTakingOver is set during a restore or a recovery.
+	isTakingOver bool
 	// erasures are those that a restore or a recovery repeats.
 	erasures erasureLists
 	// fenced is set once the state is known to be wrong.

@@ -124,6 +124,9 @@ type Config struct {
 
 	// Now stamps entries that this node proposes; default time.Now.
 	Now func() time.Time
+	// KeepsStateTime leaves the time out of the entry that opens a term, so that the state keeps its
+	// own until the first command. A restore learns from it how much time was lost.
+	KeepsStateTime bool
 
 	Logger *slog.Logger
 	// Fatal is called once if the node can no longer be trusted: a storage error, or a state that

@@ -98,7 +98,11 @@ func (n *Node) runLeadership(r *raft.Raft) {
 // It returns false if it should be tried again.
 func (n *Node) openTerm(r *raft.Raft) bool {
 	number := r.CurrentTerm()
-	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: n.clock.stamp().UnixMilli()})
+	envelope := &fsmpb.Envelope{FormatVersion: fsm.FormatVersion}
+	if !n.cfg.KeepsStateTime {
+		envelope.LeaderTimeMs = n.clock.stamp().UnixMilli()
+	}
+	data, err := proto.Marshal(envelope)
 	if err != nil {
 		n.cfg.Logger.Error("encode the first entry of a term", "error", err)
 		return false

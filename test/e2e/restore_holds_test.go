@@ -4,10 +4,12 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"cadastre/internal/devcluster"
 	"cadastre/query/holds"
 	"cadastre/test/await"
 	"cadastre/test/clitest"
@@ -39,13 +41,7 @@ func testRestoreHolds(t *testing.T, way string) {
 	c.MustCLI("backup", "--out", backup)
 
 	noError(t, c.Running().KillNode(t.Context(), n.ID))
-	args := []string{"cluster", "recover", "--yes"}
-	if way == "restore" {
-		noError(t, errors.Join(os.Rename(n.Data, n.Data+".lost"), os.Mkdir(n.Data, 0o700), os.Rename(n.Data+".lost/keys", n.Data+"/keys")))
-		args = []string{"restore", "--new-cluster", "--from", backup}
-	}
-	result := devtest.Run(t, program(t), append(args, "--config", n.Config)...)
-	requireLines(t, way, result.Stdout+result.Stderr,
+	requireLines(t, way, takeOver(t, n, way, backup),
 		"outbox resume", "billing resume", "api token resume", "periods resume", "shop.example", "until 2027-04-03T12:00:00")
 	noError(t, c.Running().StartNode(t.Context(), n.ID))
 	for _, command := range []string{"outbox resume", "billing resume", "periods resume"} {
@@ -69,4 +65,37 @@ func testRestoreHolds(t *testing.T, way string) {
 	shows("2027-04-04T12:00:00", "epp", "transfer", "query", "domain", "shop.example")
 	c.MustCLI("epp", "transfer", "reject", "domain", "shop.example")
 	c.MustCLI("check")
+}
+
+// takeOver restores or recovers a stopped node, and returns what the command prints.
+func takeOver(t *testing.T, n devcluster.Node, way, backup string) string {
+	args := []string{"cluster", "recover", "--yes"}
+	if way == "restore" {
+		noError(t, errors.Join(os.Rename(n.Data, n.Data+".lost"), os.Mkdir(n.Data, 0o700), os.Rename(n.Data+".lost/keys", n.Data+"/keys")))
+		args = []string{"restore", "--new-cluster", "--from", backup}
+	}
+	result := devtest.Run(t, program(t), append(args, "--config", n.Config)...)
+	return result.Stdout + result.Stderr
+}
+
+// On a system clock, the election that a restore needs must not move the time from which periods are held.
+func TestHoldBeginsAtTheTimeOfTheState(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"restore", "recover"} {
+		c := devtest.Start(t, program(t), "--nodes", "1")
+		n, backup, began := c.Info().Nodes[0], filepath.Join(t.TempDir(), "backup"), time.Now().Truncate(time.Second)
+		c.MustCLI("epp", "create", "domain", "shop.example")
+		c.MustCLI("backup", "--out", backup)
+		c.KillAll()
+		lost := time.Now()
+		await.True(t, time.Minute, "the next second", func() bool { return time.Now().Unix() > lost.Unix() })
+		out := takeOver(t, n, way, backup)
+		found := regexp.MustCompile(`still from (\S+Z)`).FindStringSubmatch(out)
+		if found == nil {
+			t.Fatalf("%s names no hold: %s", way, out)
+		}
+		if from, err := time.Parse(time.RFC3339, found[1]); err != nil || from.Before(began) || from.After(lost) {
+			t.Errorf("%s holds periods from %s, but the state is from between %s and %s: %v", way, from, began, lost, err)
+		}
+	}
 }
