@@ -16,6 +16,7 @@ import (
 	"cadastre/cluster/seed"
 	"cadastre/internal/pause"
 	"cadastre/raftnode"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -151,10 +152,13 @@ func (b *backups) tidy() (*backupListing, error) {
 // untilNext returns 0 if a backup is to be saved now, or else when to look again. last may be nil.
 func (b *backups) untilNext(last *backupFile) (time.Duration, error) {
 	var index uint64
-	var stateAt time.Time
+	var stateAt, restoredAt time.Time
 	if err := b.view(func(tx *store.ReadTx) error {
 		index, _ = tx.Applied()
 		stateAt = tx.LeaderNow()
+		if tx.ClockMode() == registry.ClockSystem {
+			restoredAt = tx.NumberFloor().At
+		}
 		return nil
 	}); err != nil {
 		return backupRetry, fmt.Errorf("read the state: %w", err)
@@ -162,6 +166,8 @@ func (b *backups) untilNext(last *backupFile) (time.Duration, error) {
 	now := b.now()
 	isBehind := now.Sub(stateAt) > health.StaleBackup/2 // with a margin, so that no stale backup is repeated by another
 	isDue := last == nil || last.TakenAt.Before(b.dueAt(now)) || last.isStale() && !isBehind
+	// A backup from before a restore holds the history that was given up.
+	isDue = isDue || last.TakenAt.Before(restoredAt.Truncate(time.Second)) && restoredAt.Before(now)
 	if !isDue || !isBehind {
 		b.behindSince = time.Time{}
 	} else if b.behindSince.IsZero() {

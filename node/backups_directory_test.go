@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"cadastre/cluster/seed"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -242,4 +243,22 @@ func TestBackupsOfEarlierReleases(t *testing.T) {
 	s.days(6, 7)
 	s.expect("5 6 7")
 	s.expectFiles(s.pathOf(1), s.pathOf(2))
+}
+
+func TestOneBackupFollowsARestore(t *testing.T) {
+	s := newBackupSite(t, "ours", "n1", t.TempDir())
+	s.days(2)
+	restored := januaryAtThree(2).Add(time.Hour)
+	s.must(s.store.Update(func(tx *store.Tx) error {
+		index, _ := tx.Applied()
+		tx.BeginEntry(index+1, 1)
+		tx.SetClockMode(registry.ClockSystem)
+		tx.RaiseNumbers(1000, restored)
+		tx.EndEntry()
+		return nil
+	}))
+	s.hearLeader(restored)
+	s.look(restored.Add(time.Minute))
+	s.look(restored.Add(2 * time.Minute))
+	s.expect("2 2")
 }
