@@ -140,7 +140,7 @@ func splitWords(line string) (words, written []string, err error) {
 	var quote rune
 	for _, c := range line + " " {
 		switch {
-		case quote == 0 && (unicode.IsSpace(c) || c == '#'):
+		case quote == 0 && (unicode.IsSpace(c) || c == '#' && len(raw) == 0):
 			if len(raw) > 0 {
 				words, written, word, raw = append(words, string(word)), append(written, string(raw)), nil, nil
 			}
@@ -260,7 +260,8 @@ func (r *run) reportChange(c *Change, refusal error) {
 		return
 	}
 	reason := r.withRealTags(c.TLD, strings.ReplaceAll(refusal.Error(), "\n", "; "))
-	r.find(date+c.Text, date, calendar.KindChange, object, fmt.Sprintf("%q is refused: %s", c.Text, reason), "correct the change, or give it another date; the rehearsal went on without it")
+	r.find(date+c.Text, date, calendar.KindChange, object, fmt.Sprintf("%q is refused: %s", c.Text, reason),
+		"correct the change, or give it another date; the rehearsal went on without it, but keeps what an import or a list had already changed")
 }
 
 func (r *run) applyPolicy(c *Change) error {

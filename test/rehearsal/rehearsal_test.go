@@ -357,6 +357,8 @@ func TestWrongScripts(t *testing.T) {
 		"+1d domain why a.example --dev nowhere": "sends nothing",
 		"+1d contact erasures --save nowhere":    "writes no files",
 		"+1d import zone z --report kept":        "writes no files",
+		"+1d freeze on --reason case#12 --bogus": "unknown flag",
+		"+1d periods resume --in-hours 0":        "at least 1",
 		"+1d events --follow":                    "waits for nothing",
 	} {
 		_, err := rehearsal.ParseScript(t.Context(), "script", script, rootcmd.ScriptCommands(""))

@@ -78,6 +78,9 @@ func newPeriodsResumeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if command.GetReason() == "" {
 				return &cli.UsageError{Reason: "--reason is missing; the history keeps it"}
 			}
+			if cmd.Flags().Changed("in-hours") && resume.GetInHours() == 0 {
+				return &cli.UsageError{Reason: "--in-hours must be at least 1; leave it out to end the hold at once, which cannot be undone"}
+			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 				result, err := client.Commit(ctx, command)
 				if err != nil {
