@@ -38,6 +38,9 @@ func (r *applier) freeze(c *fsmpb.Freeze) (*fsmpb.Result, error) {
 		r.recordFreeze(store.Freeze{TLD: tld, From: r.now})
 	default:
 		r.endFreeze(func(f store.Freeze) bool { return f.TLD == tld && !f.IsRestore })
+		if tld == "" {
+			r.restartPeriodHold()
+		}
 	}
 	return ok(), nil
 }

@@ -92,13 +92,22 @@ func (r *applier) followPeriodHold() (hasEnded bool) {
 		hold.RunningAt = r.now
 		r.tx.PutPeriodHold(hold)
 	}
-	if r.tx.IsFrozen("") { // nobody can repeat a change, so the time begins again at the thaw
-		hold.Until = later(hold.Until, r.now.Add(RestoreHoldHours*time.Hour))
-		r.tx.PutPeriodHold(hold)
+	if r.tx.IsFrozen("") {
+		r.restartPeriodHold()
+		return false
 	}
 	if hold.Until.After(r.now) {
 		return false
 	}
 	r.endPeriodHold()
 	return true
+}
+
+// restartPeriodHold gives a hold its whole time again. While the registry is frozen, nobody can
+// repeat a change.
+func (r *applier) restartPeriodHold() {
+	if hold, isHeld := r.tx.PeriodHold(); isHeld {
+		hold.Until = later(hold.Until, r.now.Add(RestoreHoldHours*time.Hour))
+		r.tx.PutPeriodHold(hold)
+	}
 }

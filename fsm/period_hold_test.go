@@ -163,6 +163,7 @@ func TestFreezeDoesNotUseUpTheRestoreHold(t *testing.T) {
 	s.restoreAfter(0)
 	s.do(`operator! freeze {"on": true}`)
 	s.runFor(2 * time.Hour)
+	s.now = s.now.Add(time.Minute) // without a tick
 	s.do(`operator! freeze {}`)
 	s.view(func(tx *store.ReadTx) {
 		hold, _ := tx.PeriodHold()
