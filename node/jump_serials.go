@@ -15,9 +15,9 @@ const (
 	maxPublicationsPerSecond = 20
 	// clockMargin is how far the clocks of this machine and of the last leader may lie apart.
 	clockMargin = 24 * time.Hour
-	// maxSerialJump is the longest step after which a serial is still a later one (RFC 1982 section
-	// 3.2).
-	maxSerialJump = math.MaxInt32
+	// maxSerialJump leaves room for further publications below 2^31, from where on a serial is no
+	// longer a later one (RFC 1982 section 3.2).
+	maxSerialJump = math.MaxInt32 - 1<<24
 )
 
 // serialJump is by how much serials must grow to lie beyond all that may have been published since
