@@ -145,8 +145,29 @@ func (k keptAnswers) compare(t *testing.T, n *keptNode, m *upgradeManifest, r ro
 		if strings.HasPrefix(kept.Question, "TOKEN ") && strings.Contains(fmt.Sprint(got), "the token expired at") {
 			continue // a token lasts five years at most, and this says that it is still known
 		}
+		if n.backup != "" && strings.HasPrefix(kept.Question, "zone export ") {
+			acceptLaterSerial(want[0].([]any), got.([]any))
+		}
 		if lost := firstLoss("", withoutMarked(t, kept.Question, want[0]), withoutMarked(t, kept.Question, got)); lost != "" {
 			t.Errorf("%s, %s: %s", kept.Question, r, lost)
+		}
+	}
+}
+
+// acceptLaterSerial gives both SOA records of a restored zone the kept serial if theirs is a later one.
+// A restore makes serials jump by the age of the backup, which grows.
+func acceptLaterSerial(kept, got []any) {
+	serial := func(zone []any) uint32 {
+		record, _ := dns.NewRR(fmt.Sprint(zone[0]))
+		if soa, isSOA := record.(*dns.SOA); isSOA {
+			return soa.Serial
+		}
+		return 0
+	}
+	if len(got) > 0 && int32(serial(got)-serial(kept)) > 0 {
+		later := fmt.Sprint(serial(got))
+		for _, i := range []int{0, len(got) - 1} {
+			got[i] = strings.Replace(fmt.Sprint(got[i]), later, fmt.Sprint(serial(kept)), 1)
 		}
 	}
 }
