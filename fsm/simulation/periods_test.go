@@ -78,6 +78,11 @@ func (b *books) periods(e *event, t *touch) {
 	if t.effects.has(sponsor) && t.effects.has(term) { // the new registrar of a name that is still expired gets its own time
 		r.periods[toRenew].runs = false
 	}
+	// "It can be renewed for seven days after the lock ends" (docs/staff/cases.md), however long its
+	// expiry had waited for a transfer that the lock ends.
+	if t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && e.is.isCaseLocked(d.Name) {
+		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
+	}
 	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends) && !isDeletedUnverified(e, t.old), func() (time.Time, uint32) {
 		return d.ExpiryGraceEndsAt, 0
 	})
