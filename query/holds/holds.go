@@ -93,7 +93,7 @@ func InForce(tx *store.ReadTx) []Hold {
 // Step says in one line how the hold is ended.
 func (h Hold) Step() string { return h.Advice + ". To resume: " + h.Command }
 
-// HeldPeriods says whether periods stand still, and what would have happened otherwise.
+// HeldPeriods describes the hold of the periods, and what would have happened without it.
 type HeldPeriods struct {
 	Held  bool       `json:"held" doc:"Whether periods stand still after a restore or a recovery."`
 	From  string     `json:"from" doc:"The time of the restored data. Changes between it and the restore are lost."`

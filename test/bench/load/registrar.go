@@ -187,8 +187,8 @@ func (r *Registrar) create(ctx context.Context, s *roaming, name string) {
 		if ctx.Err() != nil && !unknown {
 			return // nothing was promised about this one
 		}
-		if patience := createPatience + r.LongestOutage; time.Since(started) > patience {
-			r.violation("create %s: no definite answer within %s: %v", name, patience, err)
+		if timeout := createPatience + r.LongestOutage; time.Since(started) > timeout {
+			r.violation("create %s: no definite answer within %s: %v", name, timeout, err)
 			return
 		}
 		_ = pause.For(patient, retryPause) // it is not cut short
