@@ -57,7 +57,7 @@ func (r *applier) refundAddGrace(d *registry.Domain) int64 {
 func (r *applier) settleAddGrace(due store.Due) error {
 	month := due.At.Add(-time.Millisecond)
 	allowed := policy.AddGraceRefunds(r.tx.AddGraceMonth(due.AddGrace.Registrar, due.AddGrace.TLD, month))
-	deletions := r.tx.AddGraceDeletions(due.AddGrace, month, settleStep)
+	deletions := r.tx.AddGraceDeletions(due.AddGrace, month, r.bound(settleStep))
 	for i := range deletions {
 		d := &deletions[i]
 		kind := store.LedgerRefund
@@ -72,7 +72,7 @@ func (r *applier) settleAddGrace(due store.Due) error {
 		r.tx.ForgetAddGraceDeletion(due.AddGrace, month, d.Number)
 	}
 	r.extraWork += len(deletions)
-	if len(deletions) < settleStep {
+	if len(deletions) < r.bound(settleStep) {
 		r.tx.EndAddGraceMonth(due.AddGrace, due.At)
 	}
 	return nil

@@ -84,7 +84,7 @@ func (r *applier) findEqualContact(c *registry.Contact, sponsor registry.Registr
 		if other, found := r.tx.Contact(id); found && hasSameData(c, other) {
 			equal = other.ID
 		}
-		return equal == "" && examined < maxEqualContacts
+		return equal == "" && examined < r.bound(maxEqualContacts)
 	})
 	return equal
 }
@@ -213,7 +213,7 @@ func (r *applier) replaceInUsers(left registry.ContactID, sponsor registry.Regis
 	var users []registry.DomainName
 	r.tx.EachContactUser(left, after, func(name registry.DomainName) bool {
 		users = append(users, name)
-		return len(users) < copyStep
+		return len(users) < r.bound(copyStep)
 	})
 	for _, name := range users {
 		d, found := r.tx.Domain(name)
@@ -232,7 +232,7 @@ func (r *applier) replaceInUsers(left registry.ContactID, sponsor registry.Regis
 		})
 		r.putDomain(d, &next)
 	}
-	if len(users) < copyStep {
+	if len(users) < r.bound(copyStep) {
 		r.tx.EndTask(store.TaskContactLeft, left.Key())
 		r.forgetUnusedCopy(replacement)
 		return
@@ -252,12 +252,12 @@ func (r *applier) carryOnContactCopies() {
 	if found && tld.Policy.ContactsAtTransfer == registry.ContactsCopied {
 		r.tx.EachDomainAfter(task.Cursor, func(d *registry.Domain) bool {
 			domains = append(domains, d)
-			return len(domains) < copyWindow
+			return len(domains) < r.bound(copyWindow)
 		})
 	}
 	changed := 0
 	for _, d := range domains {
-		if changed == copyStep || r.hasVersion(d.ROID) { // the next tick goes on with this one
+		if changed == r.bound(copyStep) || r.hasVersion(d.ROID) { // the next tick goes on with this one
 			return
 		}
 		if d.TLD == tld.Name && r.repairContacts(tld, d) {
@@ -265,7 +265,7 @@ func (r *applier) carryOnContactCopies() {
 		}
 		r.tx.PutTask(store.TaskContactsCopy, task.Subject, string(d.Name))
 	}
-	if len(domains) < copyWindow {
+	if len(domains) < r.bound(copyWindow) {
 		r.tx.EndTask(store.TaskContactsCopy, task.Subject)
 	}
 }

@@ -244,14 +244,14 @@ func (r *applier) effectsOfCheck(command *fsmpb.Command) effect {
 // ContactReach reports whether any, and whether all, of the names that use a contact lie in the
 // TLDs. Both are false if no name uses it.
 func ContactReach(tx *store.ReadTx, id registry.ContactID, tlds []registry.DomainName) (isAny, isAll bool) {
-	inside, seen := 0, 0
+	inside, seen, most := 0, 0, tx.Bound(maxAffected)
 	tx.EachContactUser(id, "", func(name registry.DomainName) bool {
 		if seen++; slices.Contains(tlds, name.Parent()) {
 			inside++
 		}
-		return seen <= maxAffected && (inside == 0 || inside == seen)
+		return seen <= most && (inside == 0 || inside == seen)
 	})
-	return inside > 0, inside > 0 && inside == seen && seen <= maxAffected
+	return inside > 0, inside > 0 && inside == seen && seen <= most
 }
 
 // checkStaysWithin reports whether staff whose roles are limited to the TLDs may send a command

@@ -45,14 +45,14 @@ func (r *applier) giveNotices(look *store.NoticeScan) int {
 		look.Days, look.After = days[0], store.Due{}
 	}
 	from := look.Day.Add(time.Duration(look.Days) * day)
-	due := r.tx.DomainsDueBetween(from, from.Add(day), look.After, noticeStep)
+	due := r.tx.DomainsDueBetween(from, from.Add(day), look.After, r.bound(noticeStep))
 	for _, next := range due {
 		if d, found := r.tx.Domain(next.Domain); found && d.ExpiresAt.Equal(next.At) { // not the end of a transfer
 			r.giveNotice(d, look.Days)
 		}
 	}
 	switch {
-	case len(due) == noticeStep:
+	case len(due) == r.bound(noticeStep):
 		look.After = due[len(due)-1]
 	case at+1 < len(days):
 		look.Days, look.After = days[at+1], store.Due{}

@@ -89,7 +89,7 @@ func (r *applier) carryOnThaw() {
 	if !found {
 		return
 	}
-	if cursor = r.tx.Unpark(cursor, thawStep); cursor == "" {
+	if cursor = r.tx.Unpark(cursor, r.bound(thawStep)); cursor == "" {
 		r.tx.EndTask(store.TaskThaw, "")
 		return
 	}

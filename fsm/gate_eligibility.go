@@ -112,7 +112,7 @@ func (r *applier) requireEligibleUsers(old, next *registry.Contact) error {
 		if at < 0 {
 			continue
 		}
-		if read++; read > maxAffectedRead {
+		if read++; read > r.bound(maxAffectedRead) {
 			isComplete = false
 			break
 		}
@@ -188,7 +188,7 @@ func (r *applier) takeEligibility(old, next *registry.TLD) error {
 func (r *applier) beginRegistrantCounts(old, next *registry.TLD) {
 	if old != nil && !old.CountsRegistrants && next.CountsRegistrants {
 		r.tx.PutTask(store.TaskRegistrantCounts, string(next.Name), "")
-		r.tx.CountRegistrants(store.Task{Subject: string(next.Name)}, registrantCountStep)
+		r.tx.CountRegistrants(store.Task{Subject: string(next.Name)}, r.bound(registrantCountStep))
 	}
 }
 
@@ -197,7 +197,7 @@ func (r *applier) continueRegistrantCounts() {
 		return
 	}
 	if task, found := r.tx.FirstTask(store.TaskRegistrantCounts); found {
-		r.tx.CountRegistrants(task, registrantCountStep)
+		r.tx.CountRegistrants(task, r.bound(registrantCountStep))
 	}
 }
 

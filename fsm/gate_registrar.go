@@ -102,12 +102,12 @@ func (r *applier) usersOf(links []registry.ObjectLink) (users []registry.DomainN
 		if link.Kind != registry.KindDomain {
 			r.tx.EachUser(link, func(name registry.DomainName) bool {
 				users = append(users, name)
-				return len(users) <= maxAffected
+				return len(users) <= r.bound(maxAffected)
 			})
 		} else if d, found := r.tx.Domain(registry.DomainName(link.ID)); found {
-			users = append(users, r.usersBelow(d, maxAffected+1)...)
+			users = append(users, r.usersBelow(d, r.bound(maxAffected)+1)...)
 		}
-		if len(users) > maxAffected {
+		if len(users) > r.bound(maxAffected) {
 			return users, false
 		}
 	}
@@ -153,7 +153,7 @@ func (r *applier) reviewOf(reached *reach) review {
 		})
 		for i, name := range users {
 			e, registrant := reached.userEffects, registry.ContactID("")
-			if i < maxAffectedRead {
+			if i < r.bound(maxAffectedRead) {
 				e, registrant = r.effectsOnUser(reached, name)
 			}
 			add(name, e, registrant)

@@ -32,13 +32,13 @@ func (r *applier) carryOnAdoption() {
 	if !found {
 		return
 	}
-	hosts := r.tx.HostsAfter(registry.DomainName(cursor), adoptStep)
+	hosts := r.tx.HostsAfter(registry.DomainName(cursor), r.bound(adoptStep))
 	for _, host := range hosts {
 		if _, isTLD := r.tx.TLD(host.Superordinate); isTLD || host.Superordinate == "" {
 			r.place(host)
 		}
 	}
-	if len(hosts) < adoptStep {
+	if len(hosts) < r.bound(adoptStep) {
 		r.tx.EndTask(store.TaskHostsAdopt, "")
 		return
 	}

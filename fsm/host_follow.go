@@ -15,7 +15,7 @@ const followStep = 100
 // haveHostsFollow gives the hosts below the domain, from the one after the given on, to its
 // sponsor. What is too much for one command the next ticks do.
 func (r *applier) haveHostsFollow(d *registry.Domain, after registry.DomainName) {
-	hosts := r.tx.SubordinateHostsAfter(d.Name, after, followStep)
+	hosts := r.tx.SubordinateHostsAfter(d.Name, after, r.bound(followStep))
 	for _, name := range hosts {
 		if host, found := r.tx.Host(name); found {
 			r.follow(d, host)
@@ -25,7 +25,7 @@ func (r *applier) haveHostsFollow(d *registry.Domain, after registry.DomainName)
 		}
 	}
 	r.extraWork += len(hosts)
-	if len(hosts) < followStep {
+	if len(hosts) < r.bound(followStep) {
 		r.tx.EndTask(store.TaskHostsFollow, string(d.Name))
 		return
 	}

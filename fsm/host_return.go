@@ -87,14 +87,14 @@ func (r *applier) carryOnReturn() {
 		r.beginReturn(host, domain)
 		r.tx.PutTask(store.TaskHostReturn, task.Subject, string(host.FormerName))
 	}
-	users := r.tx.HostUsers(host.Name, returnStep)
+	users := r.tx.HostUsers(host.Name, r.bound(returnStep))
 	for _, user := range users {
 		if domain, found := r.tx.Domain(user); found && r.hasVersion(domain.ROID) {
 			return // the next tick carries on
 		}
 		r.returnUser(host, user)
 	}
-	if len(users) < returnStep {
+	if len(users) < r.bound(returnStep) {
 		r.removeHostName(host)
 		r.tx.DropMovedHost(formerSuperordinate(host), host.Name)
 		r.markHostDirty(host.Name)
@@ -153,13 +153,13 @@ func (r *applier) examineReturn(task store.Task, host *registry.Host, domain *re
 	if !matches {
 		return false, refuse(registry.CodeAssociationForbids, "name", string(domain.Name), "the domain has been registered again since the return was ordered")
 	}
-	users := r.tx.HostUsersAfter(host.Name, registry.DomainName(after), examineStep)
+	users := r.tx.HostUsersAfter(host.Name, registry.DomainName(after), r.bound(examineStep))
 	for _, user := range users {
 		if used, found := r.tx.Domain(user); found && used.Statuses.Has(registry.StatusServerUpdateProhibited) {
 			return false, refuse(registry.CodeAssociationForbids, "name", string(host.Name), "the domain %s uses this host, and the registry has forbidden its updates", user)
 		}
 	}
-	if len(users) < examineStep {
+	if len(users) < r.bound(examineStep) {
 		return true, nil
 	}
 	r.tx.PutTask(store.TaskHostReturn, task.Subject, returnOrder(domain.ROID, users[len(users)-1]))

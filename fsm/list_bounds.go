@@ -10,3 +10,7 @@ func (r *applier) requireListBound(field string, before, after, limit int) error
 	}
 	return refuse(registry.CodeParameterPolicy, field, "", "there would be %d of them, at most %d are allowed: remove those that are no longer needed", after, limit)
 }
+
+// bound returns a bound on the objects that one command or tick looks at or changes. Tests lower it
+// with Machine.MaxBound.
+func (r *applier) bound(usual int) int { return r.tx.Bound(usual) }

@@ -71,6 +71,10 @@ type Machine struct {
 	Before func(*fsmpb.Command)
 	// After, if it is set, sees each command that took effect, with the leader's time. It has no part in the state.
 	After func(*fsmpb.Command, time.Time)
+	// MaxBound, if it is set, lowers the bounds on how many objects one command or tick looks at or
+	// changes, so that small tests get past them. It is at least 2. It changes what Apply writes, so
+	// a node never sets it.
+	MaxBound int
 }
 
 // New returns a machine over the store.
@@ -89,6 +93,7 @@ func (m *Machine) ApplyUntil(entries []Entry, isEnough func(pendingBytes int) bo
 	results := make([][]*fsmpb.Result, len(entries))
 	var effects Effects
 	err := m.store.Update(func(tx *store.Tx) error {
+		tx.SetMaxBound(m.MaxBound)
 		applied, _ := tx.Applied()
 		var current *Entry
 		defer func() {

@@ -74,7 +74,7 @@ func (r *applier) tellOfDeadlines(id registry.ContactID) (told uint32) {
 	if !r.has(registry.LevelMail) || !slices.ContainsFunc(r.tx.TLDs(), wants) {
 		return 0
 	}
-	for _, name := range r.tx.ContactUsers(id, verificationStep) {
+	for _, name := range r.tx.ContactUsers(id, r.bound(verificationStep)) {
 		if d, found := r.tx.Domain(name); found && d.Verification != nil && d.Registrant.Key() == id.Key() {
 			if tld, found := r.tx.TLD(d.TLD); found && wants(tld) {
 				r.tellRegistrant(d, registry.NoticeVerification)

@@ -52,13 +52,13 @@ func (r *applier) carryOnParking() {
 			}
 			seen++
 			last = string(d.Name)
-			return seen < parkingStep
+			return seen < r.bound(parkingStep)
 		})
 		for _, d := range parkable {
 			r.markParkedDirty(d)
 			marked = string(d.Name)
 		}
-		if seen < parkingStep {
+		if seen < r.bound(parkingStep) {
 			r.tx.EndTask(store.TaskParking, task.Subject)
 		} else {
 			r.tx.PutTask(store.TaskParking, task.Subject, last+" "+marked)

@@ -117,11 +117,11 @@ func (r *applier) carryOnStoppedTime() {
 	var domains []*registry.Domain
 	r.tx.EachDomainAfter(cursor, func(d *registry.Domain) bool {
 		domains = append(domains, d)
-		return len(domains) < stoppedTimeStep
+		return len(domains) < r.bound(stoppedTimeStep)
 	})
 	written := 0
 	for _, d := range domains {
-		if written == stoppedTimeWrites || r.hasVersion(d.ROID) { // the next tick goes on with this one
+		if written == r.bound(stoppedTimeWrites) || r.hasVersion(d.ROID) { // the next tick goes on with this one
 			r.tx.PutTask(store.TaskStoppedTime, "", cursor)
 			return
 		}
@@ -130,7 +130,7 @@ func (r *applier) carryOnStoppedTime() {
 		}
 		cursor = string(d.Name)
 	}
-	if len(domains) < stoppedTimeStep {
+	if len(domains) < r.bound(stoppedTimeStep) {
 		r.tx.EndTask(store.TaskStoppedTime, "")
 		return
 	}
@@ -208,7 +208,7 @@ func (r *applier) carryOnLockedNames() {
 	var domains []*registry.Domain
 	r.tx.EachDomainAfter(cursor, func(d *registry.Domain) bool {
 		domains = append(domains, d)
-		return len(domains) < lockedNamesStep
+		return len(domains) < r.bound(lockedNamesStep)
 	})
 	for _, d := range domains {
 		if r.shouldPause(d) && d.PausedAt.IsZero() {
@@ -223,7 +223,7 @@ func (r *applier) carryOnLockedNames() {
 		r.tx.AddGateIndexes(d)
 		cursor = string(d.Name)
 	}
-	if len(domains) < lockedNamesStep {
+	if len(domains) < r.bound(lockedNamesStep) {
 		r.tx.EndTask(store.TaskLockedNames, "")
 		return
 	}

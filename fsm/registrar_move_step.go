@@ -160,7 +160,7 @@ func (r *applier) contactServesOthers(move *store.RegistrarMove, c *registry.Con
 	examined, others := 0, false
 	r.tx.EachContactUser(c.ID, "", func(name registry.DomainName) bool {
 		examined++
-		others = !r.isUnder(name, move.TLD) || examined == maxMoveUsers
+		others = !r.isUnder(name, move.TLD) || examined == r.bound(maxMoveUsers)
 		return !others
 	})
 	return others || r.tx.ContactIsOfOrg(c.ID)
@@ -225,7 +225,7 @@ func (r *applier) hostServesOnly(move *store.RegistrarMove, h *registry.Host) bo
 	examined, others := 0, false
 	r.tx.EachHostUser(h.Name, func(name registry.DomainName) bool {
 		examined++
-		others = !r.isUnder(name, move.TLD) || examined == maxMoveUsers
+		others = !r.isUnder(name, move.TLD) || examined == r.bound(maxMoveUsers)
 		return !others
 	})
 	return examined > 0 && !others
@@ -256,7 +256,7 @@ func (r *applier) orgServesOnly(move *store.RegistrarMove, o *registry.Org) bool
 	examined, others := 0, false
 	r.tx.EachOrgUser(o.ID, func(kind registry.ObjectKind, key string) bool {
 		examined++
-		others = kind != registry.KindDomain || !r.isUnder(registry.DomainName(key), move.TLD) || examined == maxMoveUsers
+		others = kind != registry.KindDomain || !r.isUnder(registry.DomainName(key), move.TLD) || examined == r.bound(maxMoveUsers)
 		return !others
 	})
 	return examined > 0 && !others

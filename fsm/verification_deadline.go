@@ -26,13 +26,13 @@ func (r *applier) followChecks(c *registry.Contact, after string) {
 	var names []registry.DomainName
 	r.tx.EachContactUser(c.ID, after, func(name registry.DomainName) bool {
 		names = append(names, name)
-		return len(names) < verificationWindow
+		return len(names) < r.bound(verificationWindow)
 	})
-	changed, isDone := 0, len(names) < verificationWindow
+	changed, isDone := 0, len(names) < r.bound(verificationWindow)
 	for _, name := range names {
 		d, found := r.tx.Domain(name)
 		if found && d.Registrant.Key() == c.ID.Key() {
-			if changed == verificationStep || r.hasVersion(d.ROID) {
+			if changed == r.bound(verificationStep) || r.hasVersion(d.ROID) {
 				isDone = false
 				break
 			}
@@ -70,7 +70,7 @@ func DueFields(tx *store.ReadTx, c *registry.Contact) []registry.CheckedField {
 	if tx.FeatureLevel() < registry.LevelVerification {
 		return due
 	}
-	for _, name := range tx.ContactUsers(c.ID, verificationWindow) {
+	for _, name := range tx.ContactUsers(c.ID, tx.Bound(verificationWindow)) {
 		if d, found := tx.Domain(name); found && d.Verification != nil && d.Registrant.Key() == c.ID.Key() {
 			due = slices.DeleteFunc(registry.CheckedFields(), func(field registry.CheckedField) bool {
 				isAwaited := slices.Contains(d.Verification.Fields, field) && !c.Checks.Of(field).Answers(d.Verification.RequestedAt)
@@ -205,8 +205,8 @@ func (r *applier) requestByPolicy(tld *registry.TLD, c *registry.Contact) regist
 
 // mayHoldNames reports whether a contact is the registrant of a name, or is used by too many to tell.
 func (r *applier) mayHoldNames(id registry.ContactID) bool {
-	users := r.tx.ContactUsers(id, verificationStep)
-	return len(users) == verificationStep || slices.ContainsFunc(users, func(name registry.DomainName) bool {
+	users := r.tx.ContactUsers(id, r.bound(verificationStep))
+	return len(users) == r.bound(verificationStep) || slices.ContainsFunc(users, func(name registry.DomainName) bool {
 		d, found := r.tx.Domain(name)
 		return found && d.Registrant.Key() == id.Key()
 	})
@@ -275,8 +275,8 @@ func (r *applier) mayReachFreeze(id registry.ContactID) bool {
 	if len(frozen) == 0 {
 		return false
 	}
-	users := r.tx.ContactUsers(id, verificationWindow)
-	return len(users) == verificationWindow || slices.ContainsFunc(users, func(name registry.DomainName) bool { return slices.Contains(frozen, name.Parent()) })
+	users := r.tx.ContactUsers(id, r.bound(verificationWindow))
+	return len(users) == r.bound(verificationWindow) || slices.ContainsFunc(users, func(name registry.DomainName) bool { return slices.Contains(frozen, name.Parent()) })
 }
 
 // postponeDeadline gives a deadline the time back during which its TLD was frozen, and reports

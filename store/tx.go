@@ -52,6 +52,8 @@ type ReadTx struct {
 	blocks atomic.Pointer[recentBlocks]
 	// passed is told of every scan between two keys; nil: nobody is.
 	passed func(iter iterator, lower, upper []byte)
+	// maxBound is what SetMaxBound has set.
+	maxBound int
 }
 
 func newReadTx(src source) *ReadTx { return &ReadTx{source: src} }
