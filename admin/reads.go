@@ -112,7 +112,7 @@ func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledReq
 			if err != nil {
 				return err
 			}
-			settled = !tx.IsChangeDue() && !tx.HasDirty() && isSigned
+			settled = fsm.IsSettled(tx) && !tx.HasDirty() && isSigned
 			out.AppliedIndex, _ = tx.Applied()
 			out.TimeMs = tx.Now().UnixMilli()
 			return nil

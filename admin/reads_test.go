@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -112,7 +113,7 @@ func TestWaitSettledLeavesTheArchive(t *testing.T) {
 		})
 	}
 	clustertest.Update(t, n.store, func(tx *store.Tx) {
-		if tx.CarryOnArchive(); !tx.IsArchiving() || !tx.DueNow() {
+		if tx.CarryOnArchive(); !tx.IsArchiving() || !fsm.HasWork(&tx.ReadTx) {
 			t.Error("no pass is left to the next ticks")
 		}
 	})

@@ -149,7 +149,7 @@ func (r *localRegistry) advance(t *testing.T, by time.Duration) {
 			t.Fatal(err)
 		}
 		more = result.GetMoreDue()
-		if err := r.store.View(func(tx *store.ReadTx) error { more = more || tx.DueNow(); return nil }); err != nil {
+		if err := r.store.View(func(tx *store.ReadTx) error { more = more || fsm.HasWork(tx); return nil }); err != nil {
 			t.Fatal(err)
 		}
 	}

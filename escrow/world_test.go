@@ -125,7 +125,7 @@ func (w *world) pass(until time.Time) {
 		}
 		for busy := true; busy; {
 			w.must("", &fsmpb.Command{Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})
-			if err := w.store.View(func(tx *store.ReadTx) error { busy = tx.DueNow(); return nil }); err != nil {
+			if err := w.store.View(func(tx *store.ReadTx) error { busy = fsm.HasWork(tx); return nil }); err != nil {
 				w.t.Fatal(err)
 			}
 		}

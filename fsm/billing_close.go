@@ -62,9 +62,6 @@ func (r *applier) beginClosing(books *store.Books, month registry.Month, by stri
 
 // carryOnClosing takes one step of closing a month, and reports whether another can follow at once.
 func (r *applier) carryOnClosing() (more bool) {
-	if !r.has(registry.LevelBilling) {
-		return false
-	}
 	books := r.tx.Books()
 	switch month := r.tx.MonthToClose(&books); {
 	case month != 0:

@@ -182,6 +182,7 @@ func (r *applier) deleteContactFor(c *registry.Contact, cause registry.ChangeCau
 // is asked for the data. Cases are no obstacle, since they were none when it was ordered.
 func (r *applier) erasureRepeat(c *fsmpb.ErasureRepeat) (*fsmpb.Result, error) {
 	if c.GetErasure() == nil {
+		r.tx.CarryOnFormerUses()
 		r.carryOnErasures()
 		result := ok()
 		result.MoreDue = r.tx.IsErasing()
@@ -222,12 +223,7 @@ func (k *checker) erasureRepeat(c *fsmpb.ErasureRepeat) {
 }
 
 // carryOnErasures does a step of the erasures that are under way.
-func (r *applier) carryOnErasures() {
-	if r.has(registry.LevelErasure) {
-		r.tx.CarryOnFormerUses()
-		r.tx.CarryOnErasures(tickErasureBudget, redactProposal)
-	}
-}
+func (r *applier) carryOnErasures() { r.tx.CarryOnErasures(tickErasureBudget, redactProposal) }
 
 // EachQuote calls fn for the records that quote a contact, until it returns false.
 func EachQuote(tx *store.ReadTx, roid registry.ROID, fn func(*store.Quote) bool) {

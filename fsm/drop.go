@@ -140,7 +140,7 @@ func (r *applier) chargeDropFee(tld *registry.TLD, d *registry.Domain, amountMin
 
 // forgetReleases goes on with the daily walk over released names, and reports whether there are more.
 func (r *applier) forgetReleases() (more bool) {
-	return r.has(registry.LevelDrops) && r.tx.WalkReleasedNames(r.now, tickRetentionLimit, func(n *registry.ReleasedName) {
+	return r.tx.WalkReleasedNames(r.now, tickRetentionLimit, func(n *registry.ReleasedName) {
 		if tld, found := r.tx.TLD(n.Name.Parent()); !found || policy.ForgetsRelease(r.tx, tld, n) {
 			r.tx.DeleteReleasedName(n)
 		}

@@ -164,10 +164,6 @@ func (r *applier) portalVerify(c *fsmpb.PortalVerify) (*fsmpb.Result, error) {
 
 // carryOnPortal ends the sessions and requests whose time is over, and reports whether there are more.
 func (r *applier) carryOnPortal() bool {
-	if !r.has(registry.LevelPortal) {
-		return false
-	}
-	r.tx.CarryOnContactAddresses()
 	if r.tx.PromptMailAt().IsZero() { // the site was never used
 		return false
 	}

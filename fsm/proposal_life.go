@@ -46,13 +46,9 @@ func (r *applier) moveProposal(p *registry.Proposal, state registry.ProposalStat
 	r.tx.PutProposal(p)
 }
 
-// lapseProposals ends the proposals of staff whose time is over or that were undone, and reports
-// whether there may be more. Those of registrars end with what waits at their domains.
+// lapseProposals ends the proposals of staff whose time is over, and reports whether there may be
+// more. Those of registrars end with what waits at their domains.
 func (r *applier) lapseProposals() bool {
-	if r.tx.FeatureLevel() < registry.LevelProposalLife {
-		return false
-	}
-	r.endUndoneProposals()
 	var lapsed []*registry.Proposal
 	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
 		if !HasLapsed(&r.tx.ReadTx, p) {

@@ -9,15 +9,19 @@ import (
 // looked at once a day.
 const tickRetentionLimit = 500
 
-// forget takes decided applications and worthless tokens out of the state some time after, by
-// the policy of their TLDs. What was applied for stays in the history.
-func (r *applier) forget() (more bool) {
-	applications := r.tx.WalkApplications(r.now, tickRetentionLimit, func(a *registry.Application) {
+// forgetApplications takes decided applications out of the state some time after, by the policy of
+// their TLDs. What was applied for stays in the history.
+func (r *applier) forgetApplications() (more bool) {
+	return r.tx.WalkApplications(r.now, tickRetentionLimit, func(a *registry.Application) {
 		if tld, found := r.tx.TLD(a.Domain.TLD); !found || policy.ForgetsApplication(tld, a, r.now) {
 			r.tx.DeleteApplication(a)
 		}
 	})
-	tokens := r.tx.WalkAllocationTokens(r.now, tickRetentionLimit, func(t *registry.AllocationToken) {
+}
+
+// forgetTokens does the same for allocation tokens that can no longer be used.
+func (r *applier) forgetTokens() (more bool) {
+	return r.tx.WalkAllocationTokens(r.now, tickRetentionLimit, func(t *registry.AllocationToken) {
 		tld, found := r.tx.TLD(t.TLD)
 		if t.Name != "" {
 			tld, found = r.tx.TLDOf(t.Name)
@@ -26,5 +30,4 @@ func (r *applier) forget() (more bool) {
 			r.tx.DeleteAllocationToken(t)
 		}
 	})
-	return r.forgetReleases() || applications || tokens
 }

@@ -70,10 +70,8 @@ func (k *checker) retentionSet(c *fsmpb.RetentionSet) {
 
 // carryOnRetention does a step of the daily walk.
 func (r *applier) carryOnRetention() {
-	if r.has(registry.LevelErasure) {
-		period := r.tx.Retention().UnusedContacts
-		r.tx.CarryOnRetention(tickRetentionBudget, func(c *registry.Contact) int { return r.retireContact(c, period) })
-	}
+	period := r.tx.Retention().UnusedContacts
+	r.tx.CarryOnRetention(tickRetentionBudget, func(c *registry.Contact) int { return r.retireContact(c, period) })
 }
 
 // UnusedUntil returns when the retention period of a contact ends. It reports false if the contact

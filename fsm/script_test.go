@@ -203,7 +203,7 @@ func (w *world) tickAll() string {
 			continue
 		}
 		due := false
-		w.view(func(tx *store.ReadTx) { due = tx.DueNow() })
+		w.view(func(tx *store.ReadTx) { due = fsm.HasWork(tx) })
 		if !due {
 			return "ticked"
 		}

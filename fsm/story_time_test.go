@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -98,7 +99,7 @@ func TestJumpComesToTheSameAsSteps(t *testing.T) {
 			for ticks := 0; ; ticks++ {
 				result := jump.tick()
 				var due bool
-				jump.view(func(tx *store.ReadTx) { due = tx.DueNow() })
+				jump.view(func(tx *store.ReadTx) { due = fsm.HasWork(tx) })
 				if !due && !result.GetMoreDue() {
 					break
 				}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -86,7 +87,7 @@ func TestNewTTLReachesTheWholeZone(t *testing.T) {
 			t.Fatal("the zone is never done")
 		}
 		due := false
-		w.view(func(tx *store.ReadTx) { due = tx.DueNow() })
+		w.view(func(tx *store.ReadTx) { due = fsm.HasWork(tx) })
 		if !due {
 			break
 		}

@@ -28,7 +28,7 @@ const resultWindow = 15 * time.Minute
 // autoRenewYears is by how much an expired registration is extended.
 const autoRenewYears = 1
 
-// tick compares state hashes and does what time has made due.
+// tick compares state hashes and runs the jobs of tickJobs.
 func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	if c.GetActivity() != nil {
 		return r.addActivity(c.GetActivity()), nil
@@ -42,60 +42,12 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	if known {
 		r.effects.HashComparedIndex = c.GetHashIndex()
 	}
-	if r.followPeriodHold() { // the audit log keeps that only of a command that changes no object
-		return &fsmpb.Result{Code: uint32(registry.CodeOK), MoreDue: true}, nil
-	}
-	r.carryOnThaw()
-	done, more, err := r.doDue(tickDueLimit)
+	more, err := r.runJobs()
 	if err != nil {
 		return nil, err
 	}
-	r.republish()
-	r.carryOnParking()
-	if !more { // hosts return once all that fell due before is done, and the settlement of a month needs its counts
-		r.carryOnReturn()
-		r.tx.PurgeAddGraceMonths(r.now, tickAddGraceLimit)
-	}
-	if r.has(registry.LevelTickTasks) {
-		if done == 0 { // history keeps one version of an object for each command
-			r.carryOnMoves()
-		}
-		r.forgetLists()
-		more = r.orderDeposits() || more
-		if done == 0 {
-			r.carryOnCases()
-			r.relock()
-		}
-		r.carryOnContactCopies()
-		r.carryOnLeftContacts()
-		r.carryOnAdoption()
-		r.carryOnFollowing()
-		r.carryOnHosts()
-		r.tx.CarryOnSponsored()
-		r.tx.CarryOnContactNames()
-		r.tx.CarryOnAudit()
-	}
-	r.carryOnLockedNames()
-	r.carryOnStoppedTime()
-	r.carryOnRepair()
-	r.carryOnErasures()
-	r.carryOnRetention()
-	r.continueRegistrantCounts()
-	r.tx.CarryOnOfRegistrar()
-	r.tx.CarryOnArchive()
-	more = r.forgetDSChanges() || more
-	more = r.lapseProposals() || more
-	more = r.forget() || more
-	more = r.tx.CarryOnNameCounts(tickNameLimit, r.repairPrices) || more
-	more = r.carryOnChecks() || more
-	more = r.carryOnClosing() || more
-	more = r.sweepNotices() || more
-	more = r.carryOnPortal() || more
-	purged := r.tx.PurgeResults(r.tx.LeaderNow().Add(-resultWindow), tickPurgeLimit)
-	r.tx.PurgeJoinTokens(r.tx.LeaderNow().Add(-24*time.Hour), tickTokensLimit)
-	failures := r.tx.PurgeAuthFailures(r.tx.LeaderNow().Add(-policy.AuthFailureWindow), tickPurgeLimit)
 	result := ok()
-	result.MoreDue = more || done >= tickDueLimit || purged >= tickPurgeLimit || failures == tickPurgeLimit
+	result.MoreDue = more
 	return result, nil
 }
 

@@ -374,7 +374,7 @@ func holdAndRelease(t *testing.T, w *world, names int) {
 					}
 					return c.Index == w.index
 				})
-				if isDue = tx.DueNow(); changed > 200 || entries > names/200+5 {
+				if isDue = fsm.HasWork(tx); changed > 200 || entries > names/200+5 {
 					t.Fatalf("entry %d of %s changed %d names", entries, fsm.Verb(first), changed)
 				}
 				if isDue && command.GetTick() != nil && !result.GetMoreDue() {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -130,7 +131,7 @@ func (w *world) ticksWithin(limit uint64) {
 		more := w.tick().GetMoreDue()
 		w.checkWork("a tick", before, perTick*limit)
 		due := false
-		w.view(func(tx *store.ReadTx) { due = tx.DueNow() })
+		w.view(func(tx *store.ReadTx) { due = fsm.HasWork(tx) })
 		if !more && !due {
 			return
 		}

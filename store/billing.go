@@ -114,7 +114,8 @@ func (b *Books) CanCarryOn() bool {
 	return b.Closing != nil && b.Closing.WaitsFor == "" && !b.AwaitsResume()
 }
 
-func (tx *ReadTx) hasBillingWork() bool {
+// IsClosingDue reports whether ticks can begin to close a month, or go on with it.
+func (tx *ReadTx) IsClosingDue() bool {
 	books := tx.Books()
 	return books.CanCarryOn() || tx.MonthToClose(&books) != 0
 }

@@ -52,7 +52,7 @@ func TestNamesOfContactsAreWrittenAnew(t *testing.T) {
 	update(func(tx *store.Tx) { tx.SetFeatureLevel(registry.Level5); tx.BeginContactNames() })
 	for ticks := 0; ; ticks++ {
 		isDone := false
-		view(t, st, func(tx *store.ReadTx) { isDone = !tx.HasWork() })
+		view(t, st, func(tx *store.ReadTx) { isDone = len(tx.Tasks(store.TaskContactNames, 1)) == 0 })
 		if isDone {
 			if want := contacts/500 + 1; ticks != want {
 				t.Errorf("it took %d ticks, want %d", ticks, want)

@@ -72,24 +72,6 @@ func (tx *ReadTx) scanDue(t table, until time.Time, limit int, fn func(at time.T
 	})
 }
 
-// DueNow says whether a tick has something to do at registry time, or to bring that on its way.
-func (tx *ReadTx) DueNow() bool { return tx.IsChangeDue() || tx.IsArchiving() }
-
-// IsChangeDue is DueNow without the archive, which changes nothing that is read and can take hours.
-func (tx *ReadTx) IsChangeDue() bool {
-	goal := tx.ClockGoal()
-	if look, found := tx.NoticeScan(); found && !look.Day.After(goal) {
-		return true
-	}
-	if hold, isHeld := tx.PeriodHold(); isHeld && !hold.Until.After(goal) {
-		return true
-	}
-	if _, _, due := tx.NextRelock(goal); due {
-		return true
-	}
-	return goal.After(tx.Now()) || len(tx.NextDue(goal)) > 0 || tx.HasWork()
-}
-
 // EachDueDomain calls fn for the domains in the order in which time next changes them, after the one given, until it returns false.
 func (tx *ReadTx) EachDueDomain(at time.Time, after registry.DomainName, fn func(time.Time, registry.DomainName) bool) {
 	tx.scan(tableDue.key(), append(dueKey(at, after), 0), func(rest, _ []byte) bool {

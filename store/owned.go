@@ -6,9 +6,9 @@ import "cadastre/registry"
 // registry.LevelRegistrarIndex on.
 const tableOwned table = 0x18 // registrar, kind, id
 
-// taskOwned adds those that have no row yet. Its cursor is the key of the next one, and is empty once
+// TaskOwned adds those that have no row yet. Its cursor is the key of the next one, and is empty once
 // there is none. Only a move needs the index, so the first move does what the raise of the level left.
-const taskOwned TaskKind = 183
+const TaskOwned TaskKind = 183
 
 func ownedPrefix(id registry.RegistrarID, kind registry.ObjectKind) key {
 	return append(tableOwned.key().str(string(id)), byte(kind))
@@ -36,7 +36,7 @@ func (tx *Tx) moveOwnedApplication(id string, a *registry.Application) {
 
 // FindsOwned reports whether EachOrgOf and EachApplicationOf know all.
 func (tx *ReadTx) FindsOwned() bool {
-	cursor, isBegun := tx.Task(taskOwned, "")
+	cursor, isBegun := tx.Task(TaskOwned, "")
 	return isBegun && cursor == ""
 }
 
@@ -45,7 +45,7 @@ func (tx *Tx) CarryOnOwned() {
 	if tx.FindsOwned() {
 		return
 	}
-	cursor, _ := tx.Task(taskOwned, "")
+	cursor, _ := tx.Task(TaskOwned, "")
 	var rows []key // what is written is not to disturb the scan
 	next := ""
 	for _, t := range []table{tableApplication, tableOrg} {
@@ -65,7 +65,7 @@ func (tx *Tx) CarryOnOwned() {
 		})
 	}
 	tx.moveIndexes(nil, rows)
-	tx.PutTask(taskOwned, "", next)
+	tx.PutTask(TaskOwned, "", next)
 }
 
 // EachOrgOf calls fn for a registrar's organisations after the given one, by the keys of their ids,

@@ -62,6 +62,12 @@ func retentionWalkFields(f *fields, w *retentionWalk) {
 	message(f, 1200, &w.history, w.history.row != "", historyWalkFields)
 }
 
+// IsRetentionDue reports whether the daily walk is to begin or to go on.
+func (tx *ReadTx) IsRetentionDue() bool {
+	_, isDue := tx.dueRetentionWalk()
+	return isDue
+}
+
 // dueRetentionWalk returns the walk that is to go on or to begin. One begins each day, unless the
 // last one is still under way.
 func (tx *ReadTx) dueRetentionWalk() (walk retentionWalk, isDue bool) {

@@ -50,8 +50,9 @@ func TestNamesByRegistrar(t *testing.T) {
 	entry(30, func(tx *store.Tx) { tx.BeginSponsored(); tx.SetFeatureLevel(registry.Level5) })
 	for tick := range 4 { // some 1250 names take three
 		view(t, st, func(tx *store.ReadTx) {
-			if tx.HasNamesByRegistrar() != (tick == 3) || tick < 3 && !tx.HasWork() {
-				t.Errorf("after %d ticks: complete %v, work %v", tick, tx.HasNamesByRegistrar(), tx.HasWork())
+			_, hasWork := tx.FirstTask(store.TaskSponsored)
+			if tx.HasNamesByRegistrar() != (tick == 3) || tick < 3 && !hasWork {
+				t.Errorf("after %d ticks: complete %v, work %v", tick, tx.HasNamesByRegistrar(), hasWork)
 			}
 		})
 		entry(30, (*store.Tx).CarryOnSponsored)

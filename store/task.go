@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// TaskKind says what work ticks carry on. Stored and append-only; 4 is taken.
+// TaskKind says what work ticks carry on. Stored and append-only; 4 is taken. Each kind belongs to
+// a job in fsm/tick_jobs.go, unless it is a mere note.
 type TaskKind byte
 
 // The kinds.
@@ -75,25 +76,6 @@ func (tx *ReadTx) Tasks(kind TaskKind, limit int) []Task {
 		return len(tasks) < limit
 	})
 	return tasks
-}
-
-// HasWork reports whether there is a task that the next tick carries on, other than the archive.
-func (tx *ReadTx) HasWork() bool {
-	for _, kind := range []TaskKind{TaskRepublish, TaskParking, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase, TaskThaw, TaskStoppedTime, TaskLockedNames, TaskVerification, TaskRegistrantCounts, TaskFormerUses, TaskErase, TaskRepair} {
-		if _, found := tx.FirstTask(kind); found {
-			return true
-		}
-	}
-	if _, isDue := tx.dueRetentionWalk(); isDue || tx.hasBillingWork() {
-		return true
-	}
-	if _, found := tx.FirstRegistrarMove(); found {
-		return true
-	}
-	if _, found := tx.Task(TaskOfRegistrar, ""); found {
-		return true
-	}
-	return tx.HasWalk(TaskOldApplications, tx.Now()) || tx.HasWalk(TaskOldTokens, tx.Now()) || tx.HasWalk(TaskOldReleases, tx.Now())
 }
 
 // PutTask begins a task or notes how far it has come.

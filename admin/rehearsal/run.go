@@ -217,7 +217,7 @@ func (r *run) tick() {
 		tick := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}
 		result := r.must(tick)
 		var hash []byte
-		r.view(func(tx *store.ReadTx) { hash, waits = tx.StateHash(), result.GetMoreDue() || tx.DueNow() })
+		r.view(func(tx *store.ReadTx) { hash, waits = tx.StateHash(), result.GetMoreDue() || fsm.HasWork(tx) })
 		if !waits || bytes.Equal(hash, last) {
 			break
 		}

@@ -246,7 +246,7 @@ func (r *run) commit(c *fsmpb.Command) (*fsmpb.Result, error) {
 	}
 	for _, work := range []func(){r.tick, r.settle} { // some tasks go on only after a publication
 		isDue := false
-		if r.view(func(tx *store.ReadTx) { isDue = tx.DueNow() }); isDue {
+		if r.view(func(tx *store.ReadTx) { isDue = fsm.HasWork(tx) }); isDue {
 			work()
 		}
 	}

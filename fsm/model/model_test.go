@@ -174,7 +174,7 @@ func (p *pair) happen(at time.Time) {
 	tick := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}
 	for due := true; due; {
 		p.apply(tick)
-		if err := p.store.View(func(tx *store.ReadTx) error { due = tx.DueNow(); return nil }); err != nil {
+		if err := p.store.View(func(tx *store.ReadTx) error { due = fsm.HasWork(tx); return nil }); err != nil {
 			p.t.Fatal(err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"cadastre/escrow"
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -33,7 +34,7 @@ func (w *world) passDays(target time.Time) {
 	w.pass(target)
 	w.view(func(tx *store.ReadTx) {
 		midnight := tx.Now().Truncate(day)
-		if !midnight.After(began) || tx.DueNow() {
+		if !midnight.After(began) || fsm.HasWork(tx) {
 			return
 		}
 		if !hadCases { // one that ends after the walk has kept its contacts for today

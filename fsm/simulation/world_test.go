@@ -129,7 +129,7 @@ func (w *world) pass(target time.Time) {
 			isManual = tx.ClockMode() == registry.ClockManual
 			if due := tx.NextDue(target); len(due) > 0 && due[0].At.After(w.now) {
 				next = due[0].At
-			} else if len(due) > 0 || !isSettled && tx.DueNow() { // what the last command left to ticks
+			} else if len(due) > 0 || !isSettled && fsm.HasWork(tx) { // what the last command left to ticks
 				next = w.now
 			}
 			if hold, isHeld := tx.PeriodHold(); isHeld && isManual && hold.Until.After(w.now) && hold.Until.Before(next) {
@@ -160,7 +160,7 @@ func (w *world) settle() bool {
 			return false
 		}
 		isDue, before := false, closed
-		if w.view(func(tx *store.ReadTx) { isDue, closed = tx.DueNow(), tx.Books().Closed }); !isDue {
+		if w.view(func(tx *store.ReadTx) { isDue, closed = fsm.HasWork(tx), tx.Books().Closed }); !isDue {
 			return true
 		}
 		if before != 0 && closed > before && !closed.End().After(w.now) {

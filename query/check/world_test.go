@@ -155,7 +155,7 @@ func (w *world) tickWhile(condition func(*store.ReadTx) bool) {
 // settle does what is due and publishes the zones.
 func (w *world) settle() {
 	w.t.Helper()
-	w.tickWhile((*store.ReadTx).DueNow)
+	w.tickWhile(fsm.HasWork)
 	var tlds []*registry.TLD
 	w.view(func(tx *store.ReadTx) { tlds = tx.TLDs() })
 	for _, tld := range tlds {

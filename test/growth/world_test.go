@@ -106,7 +106,7 @@ func (w *world) send(registrar string, c *fsmpb.Command) {
 
 func (w *world) tick() (hasMore bool) {
 	result := w.apply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})
-	w.view(func(tx *store.ReadTx) { hasMore = result.GetMoreDue() || tx.DueNow() })
+	w.view(func(tx *store.ReadTx) { hasMore = result.GetMoreDue() || fsm.HasWork(tx) })
 	return hasMore
 }
 
