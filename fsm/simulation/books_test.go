@@ -248,8 +248,10 @@ func (b *books) enter(e *event) {
 		if t.old != nil && t.next != nil && t.old.Phase == registry.PhaseNone && t.next.Phase == registry.PhasePendingDelete {
 			b.names[t.old.ROID].isPurgeOrdered = true // in its add grace period, or never granted; only its hosts keep it for a tick
 		}
-		if t.old != nil && t.next != nil && t.old.Phase == registry.PhasePendingDelete && !e.was.isLocked(t.old) && e.is.isLocked(t.next) && !t.old.PhaseEndsAt.After(e.is.now) {
-			b.names[t.old.ROID].isPurgeOrdered = true // the lock comes after the time of the purge
+		isLockedNow := t.old != nil && t.next != nil && !e.was.isLocked(t.old) && e.is.isLocked(t.next)
+		if allowed(isLockedNow && t.old.Phase == registry.PhasePendingDelete && !t.old.PhaseEndsAt.After(e.is.now), "staff/cases",
+			"A lock does not stop a purge whose time has already come.") {
+			b.names[t.old.ROID].isPurgeOrdered = true
 		}
 		if t.effects.has(returns) {
 			b.names[t.old.ROID].isPurgeOrdered = false

@@ -14,9 +14,10 @@ func (b *books) locks(e *event, t *touch) {
 	if t.old == nil || e.by == "" && !e.isImport() {
 		return
 	}
-	forbidden := t.effects &^ (term | returns)
+	forbidden := t.effects &^ when(allowed(true, "staff/cases", "The registrar can renew the name, but cannot change"), term)
 	if !e.was.isLocked(t.old) {
-		forbidden &= when(t.old.Statuses.Has(registry.StatusServerUpdateProhibited) && e.by != "" && !t.effects.has(sponsor), ownChanges)
+		isMoved := allowed(t.effects.has(sponsor), "registrars/epp-transfers", "Contacts stay or are copied, as the TLD's policy says.")
+		forbidden &= when(t.old.Statuses.Has(registry.StatusServerUpdateProhibited) && e.by != "" && !isMoved, ownChanges)
 	}
 	b.require(e, forbidden == 0, locks, "%s is locked and was changed: %v", t.old.Name, forbidden)
 }
@@ -31,7 +32,7 @@ func (b *books) freezes(e *event, t *touch) {
 		isRestore := t.old != nil && t.next != nil && t.old.Phase != t.next.Phase
 		b.require(e, t.effects == 0 && !isRestore, freezes, "%s is frozen and was changed: %v", d.Name, t.effects)
 	}
-	if e.verb == "tick" && !b.names[d.ROID].isPurgeOrdered && !d.Statuses.Has(registry.StatusPendingCreate) {
+	if e.verb == "tick" && !allowed(b.names[d.ROID].isPurgeOrdered, "operators/restore", "purges that staff order | They go on.") {
 		b.require(e, !t.effects.has(ends|term) && t.old.Phase == t.next.Phase, freezes, "%s is frozen and something fell due: %v", d.Name, t.effects)
 	}
 }
@@ -39,7 +40,8 @@ func (b *books) freezes(e *event, t *touch) {
 // passesReview reports whether the registrant of the domain was checked, where that is enough.
 func (s *state) passesReview(d *registry.Domain) bool {
 	c := s.contact(d.Registrant)
-	return s.policyOf(d.Name).Approval.VerifiedPasses && c != nil && c.Verified.Until.After(s.now)
+	return allowed(s.policyOf(d.Name).Approval.VerifiedPasses && c != nil && c.Verified.Until.After(s.now),
+		"staff/approvals", "To let a registrant skip review, verify it with an end date")
 }
 
 // review sees that what a TLD's policy names happens only with the consent of enough of its staff.
@@ -51,7 +53,8 @@ func (b *books) review(e *event, t *touch) {
 	rules := &e.was.policyOf(d.Name).Approval
 	if t.effects.has(sponsor) && b.isRequested(e, t.old, d) {
 		r := b.names[d.ROID].request
-		isFree := !rules.Needs(registry.NeedTransfer) || r.wasVerified || r.isImported || e.was.passesReview(t.old)
+		isFree := !rules.Needs(registry.NeedTransfer) || r.wasVerified || e.was.passesReview(t.old) ||
+			allowed(r.isImported, "migration/data", "statuses, grace periods, pending transfers")
 		b.require(e, isFree || r.hasConsent, review, "%s went to %s without consent", d.Name, d.Sponsor)
 	}
 	if e.approver != "" && e.by != "" && t.old != nil && t.old.Pending != nil && d.Pending == nil && e.decided.State == registry.ProposalApproved {
@@ -83,7 +86,8 @@ func (b *books) changeLimit(e *event, t *touch) {
 	case t.old == nil:
 		return
 	case t.effects.has(sponsor):
-		if !b.isRequested(e, t.old, t.next) || b.names[t.old.ROID].request.hasConsent {
+		if !b.isRequested(e, t.old, t.next) ||
+			allowed(b.names[t.old.ROID].request.hasConsent, "reference/permissions", "What staff have approved does not count.") {
 			return
 		}
 		by = t.old.Sponsor

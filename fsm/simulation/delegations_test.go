@@ -137,27 +137,28 @@ func (b *books) ruledByRedirect(e *event, d *registry.Domain, name registry.Doma
 
 // wentDark sees why resolvers find a domain no more.
 func (b *books) wentDark(e *event, old, d *registry.Domain) {
-	isChangedByStaff := e.sender() != "" && old != d
-	if e.by == old.Sponsor || e.verb == "servers_follow" && old != d || d.Phase != old.Phase || isChangedByStaff || old.Redirect != nil {
-		return // its sponsor's own doing, or that of the term, or a decision about it
+	if e.by == old.Sponsor || e.sender() != "" && old != d {
+		return // its sponsor's own doing, or a decision about it
 	}
-	if d.Verification.Holds() { // which the invariant of deadlines judges
-		return
-	}
-	if e.does == "tld_put" { // its name servers are in a TLD that came just now, without its names
-		return
-	}
-	if !slices.ContainsFunc(old.NameServers, func(server registry.DomainName) bool {
+	hasNoGlue := !slices.ContainsFunc(old.NameServers, func(server registry.DomainName) bool {
 		host := e.is.host(server)
 		return host == nil || len(host.Addresses) > 0
-	}) {
-		return // only the servers of whoever has the names above them knew where they are
-	}
+	})
 	isReleased := slices.ContainsFunc(old.NameServers, func(server registry.DomainName) bool {
 		tld := e.is.tldOf(server)
 		return tld != nil && tld.Policy.SacrificialDomain == "" && !slices.Contains(d.NameServers, server)
 	})
-	b.require(e, e.verb == "tick" && isReleased, darkness, "%s of %s went dark with the name servers %v, before %v", d.Name, d.Sponsor, d.NameServers, old.NameServers)
+	isExplained := allowed(d.Phase != old.Phase, "concepts/life-of-a-name", "A deleted name leaves the DNS") ||
+		allowed(e.verb == "servers_follow" && old != d, "concepts/life-of-a-name", "name servers also follow its own zone") ||
+		allowed(old.Redirect != nil, "staff/cases", "The names point to the name servers that you give.") ||
+		allowed(d.Verification.Holds() && !old.Verification.Holds(), "staff/verification", "the registrant's names go on hold") ||
+		allowed(e.does == "tld_put" || hasNoGlue && len(old.NameServers) > 0, "reference/standards",
+			"A host that existed before its TLD or the domain above it was registered here goes to the registrar of that domain") ||
+		allowed(len(old.HostAttributes) > 0, "reference/standards", "Attributes have addresses only in or below their domain.") ||
+		allowed(e.verb == "tick" && isReleased, "reference/standards",
+			"When a domain is purged, the hosts under it leave all delegations and are deleted")
+	b.require(e, isExplained, darkness, "%s of %s went dark with the name servers %v, before %v",
+		d.Name, d.Sponsor, d.NameServers, old.NameServers)
 }
 
 // works reports whether resolvers get to a name server of the domain.

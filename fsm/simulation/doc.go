@@ -17,6 +17,9 @@
 //   - With -thorough, in TestEveryCommandStrictly, and to find the command at which a failure
 //     begins: `cadastre check` after every command.
 //
+// An exception to an invariant is a call of allowed, with the sentence of the manual that allows it.
+// A test fails when that sentence has left its page.
+//
 // A failure is shrunk to a short script, and says how to run its world again:
 //
 //	go test ./fsm/simulation -run TestSimulation -seed 7 -commands 1000000

@@ -47,12 +47,12 @@ func (e *event) retires(c *registry.Contact) bool {
 	if !isTold || e.tx.ContactIsLinked(c.ID) || c.Transfer.IsPending() || c.Statuses.Has(registry.StatusServerDeleteProhibited) {
 		return false
 	}
-	if e.does == "erasure_repeat" {
-		return true
-	}
 	period := e.tx.Retention().UnusedContacts
 	isOld := period.IsOver(c.CreatedAt, e.is.now) && period.IsOver(c.UpdatedAt, e.is.now) && !c.Statuses.Has(registry.StatusClientDeleteProhibited)
-	return e.does == "contact_erase" && !e.executed.GetContactErase().GetFormer() || e.verb == "tick" && isOld
+	isErased := e.does == "contact_erase" && !e.executed.GetContactErase().GetFormer()
+	return allowed(e.does == "erasure_repeat", "operators/backup", "A restore erases that data again") ||
+		allowed(isErased, "staff/erasure", "The contact is deleted at once") ||
+		allowed(e.verb == "tick" && isOld, "concepts/personal-data", "or it has been unused for the period --unused-contacts")
 }
 
 func contactKeysOf(d *registry.Domain) (keys []string) {

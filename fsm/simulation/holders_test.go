@@ -82,7 +82,11 @@ func (b *books) begun(e *event, d *registry.Domain) {
 	b.names[d.ROID] = r
 	b.require(e, e.was.domain(d.Name) == nil, holders, "%s was registered anew while somebody had it", d.Name)
 	b.require(e, !e.was.isInCase(d.Name, func(*openCase) bool { return true }) || e.isImport(), holders, "%s was registered, which a case reserves", d.Name)
-	b.require(e, !e.is.isKept(d.Name) || isOpened && d.Name != e.is.policyOf(d.Name).SacrificialDomain || e.does == "object_import", holders, "%s was registered, which the registry keeps", d.Name)
+	isOpened = allowed(isOpened && d.Name != e.is.policyOf(d.Name).SacrificialDomain, "staff/launches",
+		"Nobody can register a reserved name without an allocation token.")
+	isTakenOver := allowed(e.does == "object_import", "reference/import-findings",
+		"A new registration would be refused, for example for a reserved name or a SHA-1 digest. | The name is imported and noted.")
+	b.require(e, !e.is.isKept(d.Name) || isOpened || isTakenOver, holders, "%s was registered, which the registry keeps", d.Name)
 	b.require(e, e.is.mayHold(d.Sponsor, d.TLD) || e.isImport(), rights, "%s was registered for %s, which may not register there", d.Name, d.Sponsor)
 }
 
@@ -197,7 +201,9 @@ func (b *books) owners(e *event) {
 		switch old, next := c.old, c.next; {
 		case old == nil:
 		case next == nil:
-			b.require(e, e.does == "contact_delete" && e.by == old.Sponsor || old.IsCopy || e.retires(old), holders, "the contact %s is gone", old.ID)
+			isLeftCopy := allowed(old.IsCopy && !e.tx.ContactIsLinked(old.ID), "concepts/personal-data",
+				"An unchanged copy that was made at a transfer goes with its last domain.")
+			b.require(e, e.does == "contact_delete" && e.by == old.Sponsor || isLeftCopy || e.retires(old), holders, "the contact %s is gone", old.ID)
 		case e.does == "erasure_repeat":
 			b.require(e, string(old.ROID) == e.executed.GetErasureRepeat().GetErasure().GetRoid(), erasures, "the contact %s was erased in place of another", old.ID)
 		case e.does == "object_import":

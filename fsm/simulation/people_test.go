@@ -70,7 +70,8 @@ func keepsNames(p *registry.Person) bool {
 }
 
 func (b *books) rightsOfRegistrar(e *event, from sender) {
-	if e.verb == "approval_decide" && e.does == "domain_transfer_approve" {
+	if allowed(e.verb == "approval_decide" && e.does == "domain_transfer_approve", "concepts/life-of-a-name",
+		"If it does not answer, the transfer goes ahead.") {
 		return // a transfer needs no consent of the losing registrar, so it needs none of its rights
 	}
 	state := e.was.registrar(e.by).State
@@ -151,8 +152,10 @@ func subjectOf(c *fsmpb.Command, verb string) object {
 	if release := c.GetCaseRelease(); len(release.GetNames()) > 0 {
 		return measuresOf(release.GetId())
 	}
-	if u := c.GetRegistrarUpdate(); u.GetDepositMinor() != 0 && proto.Equal(u, &fsmpb.RegistrarUpdate{Id: u.GetId(), DepositMinor: u.DepositMinor}) {
-		return object{key: "a payment"} // it holds whatever else becomes of the registrar
+	u := c.GetRegistrarUpdate()
+	if allowed(u.GetDepositMinor() != 0 && proto.Equal(u, &fsmpb.RegistrarUpdate{Id: u.GetId(), DepositMinor: u.DepositMinor}),
+		"staff/approvals", "A payment is not voided by changes of the account.") {
+		return object{key: "a payment"}
 	}
 	first, _, _ := strings.Cut(verb, "_")
 	kind := map[string]registry.ObjectKind{
@@ -178,7 +181,8 @@ func (b *books) secondPerson(e *event) {
 	}
 	isUrgent := slices.ContainsFunc(e.made, func(p *registry.Proposal) bool { return p.State == registry.ProposalUrgent })
 	for _, group := range append(b.groupsOfEffects(e), groupOfCommand(e)) {
-		mayBeUrgent := group == registry.ApproveHold || group == registry.ApproveKeys || group == registry.ApproveNodes
+		mayBeUrgent := allowed(group == registry.ApproveHold || group == registry.ApproveKeys || group == registry.ApproveNodes,
+			"staff/approvals", "With --urgent, a hold, a revocation, or work on keys and nodes takes effect at once.")
 		b.require(e, !e.was.rules.Asks(group) || isUrgent && mayBeUrgent, twoPeople, "%s alone did what the rule %v is for", e.staff, group)
 	}
 }
@@ -196,11 +200,12 @@ func (b *books) groupsOfEffects(e *event) (groups []registry.ApprovalGroup) {
 		}
 	}
 	for _, t := range e.touched {
-		if t.old == nil || e.isImport() && e.is.now.Sub(b.names[t.old.ROID].importedAt) <= day {
+		if t.old == nil || allowed(e.isImport() && e.is.now.Sub(b.names[t.old.ROID].importedAt) <= day, "reference/import-findings",
+			"Under the approval rule names, it changes a name only within a day of importing it.") {
 			continue
 		}
-		// A redirect that ends gives the registrar its own delegation back, as the end of a hold does.
-		isRedirected := t.effects.has(redirect) && t.next.Redirect != nil && e.does != "case_close" && e.does != "case_release"
+		isRedirected := t.effects.has(redirect) && !allowed(t.next.Redirect == nil || e.does == "case_close" || e.does == "case_release",
+			"staff/approvals", "Taking it back waits only under unlock.")
 		add(t.effects.has(delegation|glue|registrant|sponsor|term|ends|returns) || isRedirected, registry.ApproveNames)
 		if t.next == nil {
 			continue

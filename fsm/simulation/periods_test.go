@@ -50,7 +50,9 @@ func (b *books) runPeriods(e *event) {
 				p.left -= passed
 			}
 			if !isPaused { // time stops wherever something falls due, so that it is late only if it was before
-				b.require(e, p.most > -mostOverdue || d.Pending != nil || d.ExpiryWaits, periods, "the time to %v for %s does not end", kind, d.Name)
+				waits := allowed(d.Pending != nil, "staff/approvals", "A transfer that is under way when the policy begins to require review waits") ||
+					allowed(d.ExpiryWaits, "reference/standards", "A domain does not expire until its pending transfer has ended.")
+				b.require(e, p.most > -mostOverdue || waits, periods, "the time to %v for %s does not end", kind, d.Name)
 				p.most -= passed
 			}
 		}
@@ -78,9 +80,9 @@ func (b *books) periods(e *event, t *touch) {
 	if t.effects.has(sponsor) && t.effects.has(term) { // the new registrar of a name that is still expired gets its own time
 		r.periods[toRenew].runs = false
 	}
-	// "It can be renewed for seven days after the lock ends" (docs/staff/cases.md), however long its
-	// expiry had waited for a transfer that the lock ends.
-	if t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && e.is.isCaseLocked(d.Name) {
+	// It does not matter how long its expiry had waited for a transfer that the lock ends.
+	if allowed(t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && e.is.isCaseLocked(d.Name), "staff/cases",
+		"it can be renewed for seven days after the lock ends") {
 		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
 	}
 	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends) && !isDeletedUnverified(e, t.old), func() (time.Time, uint32) {

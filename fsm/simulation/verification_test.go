@@ -49,7 +49,8 @@ func changeVerification(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 // isDeletedUnverified reports whether the deadline of a name has ended it.
 func isDeletedUnverified(e *event, old *registry.Domain) bool {
 	v := old.Verification
-	return e.verb == "tick" && v.Holds() && !v.DeletionWaits && !v.DeleteAt.IsZero() && !v.DeleteAt.After(e.is.now)
+	return allowed(e.verb == "tick" && v.Holds() && !v.DeleteAt.IsZero() && !v.DeleteAt.After(e.is.now) && !v.DeletionWaits,
+		"staff/verification", "the registrant's names go on hold and may be deleted")
 }
 
 func (b *books) deadlines(e *event, t *touch) {
@@ -74,13 +75,16 @@ func (b *books) deadlines(e *event, t *touch) {
 		b.require(e, answered(d.Registrant) || answered(t.old.Registrant), deadlines, "%s lost its deadline without a check", d.Name)
 	case was != nil:
 		b.require(e, !was.IsHeld || is.IsHeld, deadlines, "%s lost its hold and kept its deadline", d.Name)
-		needsNewerCheck := d.Registrant != t.old.Registrant && is.RequestedAt.Equal(e.is.now) // than a withdrawal for the new registrant
+		needsNewerCheck := allowed(d.Registrant != t.old.Registrant && is.RequestedAt.Equal(e.is.now), "staff/verification",
+			"takes a request back, but not for names that the contact gets later")
 		b.require(e, !is.HoldAt.Before(was.HoldAt) && (is.RequestedAt.Equal(was.RequestedAt) || needsNewerCheck), deadlines, "the deadline of %s was moved", d.Name)
 	case is != nil:
 		isTold := e.by != "" || slices.ContainsFunc(e.messages, func(m *registry.PollMessage) bool {
 			return m.ROID == d.ROID && m.Change != nil && m.Change.Deadline != nil
 		})
-		b.require(e, isTold || e.staff != "" && len(b.secret) > 0, deadlines, "the registrar of %s is not told of its deadline", d.Name)
+		isSecret := allowed(e.staff != "" && e.is.isInCase(d.Name, func(c *openCase) bool { return b.secret[c.ID] }),
+			"staff/cases", "The registrar then gets no change message")
+		b.require(e, isTold || isSecret, deadlines, "the registrar of %s is not told of its deadline", d.Name)
 	}
 	if is != nil {
 		b.require(e, d.Registrant != "", deadlines, "%s has a deadline and no registrant who could end it", d.Name)
