@@ -5,8 +5,8 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // maxAbusePage keeps an answer below the size of a message when every report has the longest texts.
@@ -15,30 +15,30 @@ const maxAbusePage = 40
 // AbuseReports returns one report, or a page of the open or of the decided ones, oldest first.
 func (s *Service) AbuseReports(ctx context.Context, req *clusterpb.AbuseReportsRequest) (*clusterpb.AbuseReportsResponse, error) {
 	out := &clusterpb.AbuseReportsResponse{}
-	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		texts := s.texts(ctx, tx)
-		add := func(r *registry.AbuseReport) bool {
-			if out.More = len(out.GetReports()) == maxAbusePage; out.GetMore() {
-				return false
+	err := s.readVisible(ctx, func(v *visible.View) error {
+		if req.GetId() != "" {
+			r, found := v.AbuseReport(req.GetId())
+			if !found {
+				return cluster.Refuse(registry.CodeObjectDoesNotExist, "id", req.GetId(), "there is no such report; see: cadastre abuse list")
 			}
-			name := string(r.Name)
-			out.Reports = append(out.Reports, &clusterpb.AbuseReport{
-				Id: r.ID, Cursor: r.Cursor(), State: r.State(), Name: name, Registrar: string(r.Registrar), Category: r.Category,
-				Details: texts.Show(tx, registry.KindDomain, name, r.Details), Reporter: r.Reporter, ReceivedAtMs: cluster.UnixMilli(r.ReceivedAt), RecordedBy: r.RecordedBy,
-				DecidedAtMs: cluster.UnixMilli(r.DecidedAt), DecidedBy: r.DecidedBy, Reason: texts.Show(tx, registry.KindDomain, name, r.Reason), CaseId: r.CaseID,
-			})
-			return true
-		}
-		if req.GetId() == "" {
-			tx.EachAbuseReport(req.GetDecided(), req.GetAfter(), add)
+			out.Reports = append(out.Reports, abuseReportMessage(v, r))
 			return nil
 		}
-		r, found := tx.AbuseReport(req.GetId())
-		if !found {
-			return cluster.Refuse(registry.CodeObjectDoesNotExist, "id", req.GetId(), "there is no such report; see: cadastre abuse list")
+		for r := range v.AbuseReports(req.GetDecided(), req.GetAfter()) {
+			if out.More = len(out.GetReports()) == maxAbusePage; out.GetMore() {
+				break
+			}
+			out.Reports = append(out.Reports, abuseReportMessage(v, r))
 		}
-		add(r)
 		return nil
 	})
 	return out, err
+}
+
+func abuseReportMessage(v *visible.View, r *visible.AbuseReport) *clusterpb.AbuseReport {
+	return &clusterpb.AbuseReport{
+		Id: r.ID, Cursor: r.Cursor(), State: r.State(), Name: string(r.Name), Registrar: string(r.Registrar), Category: r.Category,
+		Details: v.Read(r.Details), Reporter: v.Read(r.Reporter), ReceivedAtMs: cluster.UnixMilli(r.ReceivedAt), RecordedBy: r.RecordedBy,
+		DecidedAtMs: cluster.UnixMilli(r.DecidedAt), DecidedBy: r.DecidedBy, Reason: v.Read(r.Reason), CaseId: r.CaseID,
+	}
 }

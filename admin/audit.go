@@ -29,11 +29,11 @@ func (s *Service) Audit(ctx context.Context, req *clusterpb.AuditRequest) (*clus
 	}
 	out := &clusterpb.AuditResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		texts := s.texts(ctx, tx)
+		v := s.visibleTo(ctx, tx)
 		out.Incomplete = !tx.IsAuditComplete()
 		_, err := auditQuery(req).Each(ctx, tx, func(c *store.Change, _ history.Place) bool {
 			if out.More = len(out.GetChanges()) == limit; !out.GetMore() {
-				out.Changes = append(out.Changes, auditedChange(c, texts.Reason(tx, c, c.Reason)))
+				out.Changes = append(out.Changes, auditedChange(c, v.Read(v.ReasonOfChange(c))))
 			}
 			return !out.GetMore()
 		})

@@ -5,11 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"slices"
 	"strconv"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/query/invoice"
 	"cadastre/query/ledger"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -27,17 +29,11 @@ func (s *Service) writeBilling(ctx context.Context, req *clusterpb.BillingReques
 		answer = func(tx *store.ReadTx) (any, error) { return invoice.PlanImport(tx, req.GetStatement()) }
 	case invoice.WhatPayment:
 		number, _ := strconv.ParseUint(r.Number, 10, 64) // no payment has the number 0
-		answer = func(tx *store.ReadTx) (any, error) { return invoice.FindPayment(tx, number) }
+		answer = func(tx *store.ReadTx) (any, error) { return s.visibleTo(ctx, tx).Payment(number) }
 	case invoice.WhatPayments, invoice.WhatWaiting:
 		answer = func(tx *store.ReadTx) (any, error) {
-			list := []invoice.BankPayment{}
-			tx.BankPaymentsAfter(0, r.What == invoice.WhatWaiting, func(p *store.BankPayment) bool {
-				if r.Month == 0 || r.Month == registry.MonthOf(p.Day) {
-					list = append(list, invoice.PaymentOf(p))
-				}
-				return ctx.Err() == nil
-			})
-			return list, ctx.Err()
+			payments := s.visibleTo(ctx, tx).Payments(visible.PaymentFilter{OnlyWaiting: r.What == invoice.WhatWaiting, Month: r.Month})
+			return slices.AppendSeq([]invoice.BankPayment{}, payments), ctx.Err()
 		}
 	case invoice.WhatRevenue:
 		answer = func(tx *store.ReadTx) (any, error) {

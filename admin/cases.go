@@ -5,7 +5,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -16,44 +16,48 @@ const caseNamesPage = 1000
 // ListCases lists the cases that the request asks for, by id.
 func (s *Service) ListCases(ctx context.Context, req *clusterpb.ListCasesRequest) (*clusterpb.ListCasesResponse, error) {
 	out := &clusterpb.ListCasesResponse{}
-	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		texts := s.texts(ctx, tx)
-		tx.EachCaseFileFrom(max(req.GetId(), req.GetAfter()), func(c *store.CaseFile) bool {
-			if req.GetId() != "" && c.ID != req.GetId() {
-				return false
+	err := s.readVisible(ctx, func(v *visible.View) error {
+		if req.GetId() != "" {
+			if c, found := v.Case(req.GetId()); found && c.ID > req.GetAfter() && (!req.GetOpenOnly() || c.ClosedAt.IsZero()) {
+				out.Cases = append(out.Cases, caseMessage(v, c))
 			}
-			if c.ID == req.GetAfter() || req.GetOpenOnly() && !c.ClosedAt.IsZero() || !fsm.SeesCase(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), c) {
-				return true
+			return nil
+		}
+		for c := range v.Cases(visible.CaseFilter{After: req.GetAfter(), OnlyOpen: req.GetOpenOnly()}) {
+			if out.Cases = append(out.Cases, caseMessage(v, c)); len(out.GetCases()) == int(req.GetLimit()) {
+				break
 			}
-			message := &clusterpb.CaseFile{
-				Id: c.ID, Type: c.Type, Secret: c.IsSecret, Reason: texts.Show(tx, registry.KindCase, c.ID, c.Reason),
-				OpenedBy: c.OpenedBy, OpenedAtMs: cluster.UnixMilli(c.OpenedAt), ReviewAtMs: cluster.UnixMilli(c.ReviewAt),
-				ClosedAtMs: cluster.UnixMilli(c.ClosedAt), Locks: c.Locks, Holds: c.Holds, Renews: c.Renews, Names: c.Names,
-			}
-			if c.Redirect != nil {
-				for _, name := range c.Redirect.NameServers {
-					message.Redirect = append(message.Redirect, string(name))
-				}
-			}
-			out.Cases = append(out.Cases, message)
-			return len(out.GetCases()) != int(req.GetLimit())
-		})
-		return nil
+		}
+		return ctx.Err()
 	})
 	return out, err
+}
+
+func caseMessage(v *visible.View, c *visible.Case) *clusterpb.CaseFile {
+	message := &clusterpb.CaseFile{
+		Id: c.ID, Type: c.Type, Secret: c.IsSecret, Reason: v.Read(c.Reason),
+		OpenedBy: c.OpenedBy, OpenedAtMs: cluster.UnixMilli(c.OpenedAt), ReviewAtMs: cluster.UnixMilli(c.ReviewAt),
+		ClosedAtMs: cluster.UnixMilli(c.ClosedAt), Locks: c.Locks, Holds: c.Holds, Renews: c.Renews, Names: c.Names,
+	}
+	if c.Redirect != nil {
+		message.Redirect = names(c.Redirect.NameServers)
+	}
+	return message
 }
 
 // CaseNames returns a page of the names of a case, with how they stand.
 func (s *Service) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest) (*clusterpb.CaseNamesResponse, error) {
 	out := &clusterpb.CaseNamesResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		if file, found := tx.CaseFile(req.GetId()); !found || !fsm.SeesCase(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), file) {
+		v := s.visibleTo(ctx, tx)
+		c, found := v.Case(req.GetId())
+		if !found {
 			return cluster.Refuse(registry.CodeObjectDoesNotExist, "id", req.GetId(), "there is no such case; see: cadastre case list")
 		}
-		names := tx.CaseNamesAfter(req.GetId(), registry.DomainName(req.GetAfter()), caseNamesPage)
-		for _, n := range names {
-			message := &clusterpb.CaseName{Name: string(n.Name)}
-			if d, found := tx.Domain(n.Name); found {
+		names := v.CaseNames(c, registry.DomainName(req.GetAfter()), caseNamesPage)
+		for _, name := range names {
+			message := &clusterpb.CaseName{Name: string(name)}
+			if d, found := tx.Domain(name); found {
 				message.Sponsor, message.Delegated = string(d.Sponsor), d.IsDelegated()
 				for _, status := range d.Shown().Statuses {
 					message.Statuses = append(message.Statuses, string(status))

@@ -17,7 +17,7 @@ func (s *Service) ExportContact(ctx context.Context, req *clusterpb.ExportContac
 	}
 	out := &clusterpb.ExportContactResponse{}
 	err := s.overRegister(ctx, func(ctx context.Context, tx *store.ReadTx) error {
-		reader := s.reader(ctx, tx)
+		reader := s.visibleTo(ctx, tx).Reader()
 		reader.Purpose = req.GetReason()
 		made, err := contactcopy.Make(ctx, tx, req.GetId(), reader)
 		if err != nil {

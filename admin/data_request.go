@@ -5,7 +5,6 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -14,17 +13,19 @@ import (
 func (s *Service) DataRequests(ctx context.Context, req *clusterpb.DataRequestsRequest) (*clusterpb.DataRequestsResponse, error) {
 	out := &clusterpb.DataRequestsResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		texts := s.texts(ctx, tx)
-		add := func(r *registry.DataRequest) bool {
-			out.Requests = append(out.Requests, &clusterpb.DataRequest{
-				Id: r.ID, State: r.State(tx.Now()), Requester: r.Requester, Subject: r.Subject, Purpose: texts.Show(tx, 0, r.Subject, r.Purpose), ReceivedAtMs: cluster.UnixMilli(r.ReceivedAt),
-				DueAtMs: cluster.UnixMilli(r.DueAt()), AnsweredAtMs: cluster.UnixMilli(r.AnsweredAt), AnsweredBy: r.AnsweredBy, Reason: texts.Show(tx, 0, r.Subject, r.Reason),
-			})
-			return ctx.Err() == nil
+		v := s.visibleTo(ctx, tx)
+		add := func(isAnswered bool) {
+			for r := range v.DataRequests(isAnswered) {
+				out.Requests = append(out.Requests, &clusterpb.DataRequest{
+					Id: r.ID, State: r.State(tx.Now()), Requester: v.Read(r.Requester), Subject: r.Subject, Purpose: v.Read(r.Purpose),
+					ReceivedAtMs: cluster.UnixMilli(r.ReceivedAt), DueAtMs: cluster.UnixMilli(r.DueAt()),
+					AnsweredAtMs: cluster.UnixMilli(r.AnsweredAt), AnsweredBy: r.AnsweredBy, Reason: v.Read(r.Reason),
+				})
+			}
 		}
-		tx.EachDataRequest(false, add)
+		add(false)
 		if req.GetAll() {
-			tx.EachDataRequest(true, add)
+			add(true)
 		}
 		return ctx.Err()
 	})

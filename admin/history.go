@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -21,18 +22,9 @@ func (s *Service) History(req *clusterpb.HistoryRequest, stream grpc.ServerStrea
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		h := &sentHistory{rowSender: newRowSender(ctx, stream), at: req.GetAtMs()}
-		h.seesSecret = func(id string) bool { return fsm.SeesSecret(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), id) }
-		texts := s.texts(ctx, tx)
-		h.show = func(kind registry.ObjectKind, subject, text string) string {
-			return texts.Show(tx, kind, subject, text)
-		}
-		h.open = func(id registry.ContactID) history.Look {
-			look := s.look(ctx, tx, id, registry.ViaHistory)
-			texts.Opened(tx, id, look)
-			return look
-		}
-		objects := history.Objects(tx, req.GetName())
+		h := &sentHistory{rowSender: newRowSender(ctx, stream), at: req.GetAtMs(), view: s.visibleTo(ctx, tx)}
+		h.open = func(id registry.ContactID) history.Look { return s.lookIn(h.view, id, registry.ViaHistory) }
+		objects := h.view.Objects(req.GetName())
 		switch {
 		case len(objects) == 0 && !isHistoryName(req.GetName()):
 			return cluster.Refuse(registry.CodeParameterSyntax, "name", req.GetName(), "the value is neither a domain name nor an id")
@@ -45,7 +37,7 @@ func (s *Service) History(req *clusterpb.HistoryRequest, stream grpc.ServerStrea
 			}
 		}
 		if h.at == 0 {
-			h.addNotes(tx, req.GetName())
+			h.addNotes(req.GetName())
 		}
 		h.chunk.Done = true
 		return h.flush()
@@ -61,26 +53,24 @@ func isHistoryName(name string) bool {
 // sentHistory is a history being sent.
 type sentHistory struct {
 	*rowSender[clusterpb.HistoryChunk]
-	at int64 // Unix milliseconds; 0: all versions
-	// seesSecret reports whether the caller may read the reasons of a secret case.
-	seesSecret func(id string) bool
+	at   int64 // Unix milliseconds; 0: all versions
+	view *visible.View
 	// open records that the caller reads a contact. opened is the last contact's key, and look what
 	// came of it.
 	open   func(registry.ContactID) history.Look
 	opened string
 	look   history.Look
-	// show returns free text as the caller may have it.
-	show func(kind registry.ObjectKind, subject, text string) string
 }
 
 // maxShownNotes bounds the notes that come with a history.
 const maxShownNotes = 1000
 
 // addNotes adds what staff wrote about the name, as versions without facts.
-func (h *sentHistory) addNotes(tx *store.ReadTx, name string) {
-	for _, note := range tx.NotesOf(name, maxShownNotes) {
+func (h *sentHistory) addNotes(name string) {
+	for _, note := range h.view.NotesOf(name, maxShownNotes) {
 		h.addMessage(&clusterpb.ObjectVersion{
-			Name: name, AtMs: cluster.UnixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By, Reason: h.show(0, name, note.Text),
+			Name: name, AtMs: cluster.UnixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By,
+			Reason: h.view.Read(note.Text),
 		})
 	}
 }
@@ -113,11 +103,7 @@ func (h *sentHistory) add(v *store.Version, roid registry.ROID, of ...*clusterpb
 	if id := registry.ContactID(v.Key); v.Kind == registry.KindContact && id.Key() != h.opened {
 		h.opened, h.look = id.Key(), h.open(id)
 	}
-	version := versionMessage(v, roid, h.look)
-	if !h.seesSecret(v.SecretCase) {
-		version.Reason = ""
-	}
-	version.Reason = h.show(v.Kind, v.Key, version.GetReason())
+	version := versionMessage(h.view, v, roid, h.look)
 	version.Facts = append(version.Facts, of...)
 	h.addMessage(version)
 	return h.err
@@ -128,16 +114,14 @@ func (h *sentHistory) addMessage(version *clusterpb.ObjectVersion) {
 	chunk.Versions = append(chunk.Versions, version)
 }
 
-func versionMessage(v *store.Version, roid registry.ROID, look history.Look) *clusterpb.ObjectVersion {
+func versionMessage(view *visible.View, v *store.Version, roid registry.ROID, look history.Look) *clusterpb.ObjectVersion {
 	out := &clusterpb.ObjectVersion{
 		Kind: uint32(v.Kind), Name: v.Key, Roid: string(roid), Term: v.Term, Index: v.Index, InEntry: v.InEntry, AtMs: cluster.UnixMilli(v.At),
-		Verb: fsm.CauseVerb(&v.Cause), ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Cltrid: v.CLTRID, Reason: v.Reason, Deleted: v.Deleted, Approver: v.Approver,
-	}
-	if v.Report != nil && out.GetReason() == "" {
-		out.Reason = v.Report.Reason
+		Verb: fsm.CauseVerb(&v.Cause), ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Cltrid: v.CLTRID,
+		Reason: view.Read(view.ReasonOf(v)), Deleted: v.Deleted, Approver: v.Approver,
 	}
 	if !v.Deleted {
-		out.Facts = factMessages(history.FactsOf(v, roid, look))
+		out.Facts = factMessages(view.FactsOf(v, roid, look))
 	}
 	return out
 }

@@ -8,40 +8,39 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/query/history"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
-// reader returns the caller as somebody who reads personal data.
-func (s *Service) reader(ctx context.Context, tx *store.ReadTx) *history.Reader {
-	return &history.Reader{Cluster: s.forwarder, Node: s.nodeID, Staff: cluster.Caller(ctx).Name, Level: tx.FeatureLevel()}
+// visibleTo returns the state as the caller may see it.
+func (s *Service) visibleTo(ctx context.Context, tx *store.ReadTx) *visible.View {
+	return visible.NewViewer(ctx, cluster.CallerRoles(ctx), s.forwarder, s.nodeID).In(tx)
+}
+
+// readVisible is ReadNewest for a call that reads only through package visible.
+func (s *Service) readVisible(ctx context.Context, read func(*visible.View) error) error {
+	return s.ReadNewest(ctx, func(tx *store.ReadTx) error { return read(s.visibleTo(ctx, tx)) })
 }
 
 // look records that the caller reads a contact. If that fails, as it does without a leader, the look
 // opens nothing.
 func (s *Service) look(ctx context.Context, tx *store.ReadTx, id registry.ContactID, via registry.Via) history.Look {
-	if person := cluster.CallerPerson(ctx); person != nil {
-		return history.SponsorLook(person.Registrar)
-	}
-	look, err := s.reader(ctx, tx).Open(ctx, id, via)
+	return s.lookIn(s.visibleTo(ctx, tx), id, via)
+}
+
+func (s *Service) lookIn(v *visible.View, id registry.ContactID, via registry.Via) history.Look {
+	look, err := v.OpenContact(id, via)
 	if err != nil {
 		s.log.Warn("personal data are withheld", "error", err)
 	}
 	return look
 }
 
-// texts returns what gives the caller notes, reasons and references.
-func (s *Service) texts(ctx context.Context, tx *store.ReadTx) *history.Texts {
-	if cluster.CallerPerson(ctx) != nil {
-		return nil
-	}
-	return s.reader(ctx, tx).Texts(ctx)
-}
-
 // recordBulk records that the caller takes the personal data of many contacts away.
 func (s *Service) recordBulk(ctx context.Context, kind registry.ObjectKind, key string, via registry.Via) error {
 	var reader *history.Reader
-	if err := s.store.View(func(tx *store.ReadTx) error { reader = s.reader(ctx, tx); return nil }); err != nil {
+	if err := s.store.View(func(tx *store.ReadTx) error { reader = s.visibleTo(ctx, tx).Reader(); return nil }); err != nil {
 		return err
 	}
 	return reader.Record(ctx, kind, key, via)

@@ -33,13 +33,15 @@ func (s *Service) MaintenanceList(ctx context.Context, _ *clusterpb.MaintenanceL
 func (s *Service) MaintenanceShow(ctx context.Context, req *clusterpb.MaintenanceShowRequest) (*clusterpb.MaintenanceShowResponse, error) {
 	out := &clusterpb.MaintenanceShowResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		view := s.visibleTo(ctx, tx)
 		tx.History(registry.ROID(req.GetId()), func(v *store.Version) bool {
 			if v.Kind != registry.KindMaintenance {
 				return false
 			}
 			out.Maintenance = maintenanceMessage(v.Maintenance())
 			out.Versions = append(out.Versions, &clusterpb.MaintenanceVersion{
-				AtMs: cluster.UnixMilli(v.At), Verb: fsm.CauseVerb(&v.Cause), Actor: v.Actor, Reason: v.Reason, Maintenance: out.GetMaintenance(),
+				AtMs: cluster.UnixMilli(v.At), Verb: fsm.CauseVerb(&v.Cause), Actor: v.Actor, Reason: view.Read(view.ReasonOf(v)),
+				Maintenance: out.GetMaintenance(),
 			})
 			return true
 		})

@@ -13,6 +13,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -26,29 +27,38 @@ func (s *Service) ListProposals(ctx context.Context, req *clusterpb.ListProposal
 		for _, group := range rules.Groups {
 			out.Rules.Groups = append(out.Rules.Groups, uint32(group))
 		}
-		read, size, texts := 0, 0, s.texts(ctx, tx)
-		eachAskedProposal(tx, req, func(p *registry.Proposal) bool {
-			if fsm.SeesProposal(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), p) {
-				shown := proposalMessage(tx, p, texts)
-				out.Proposals, size = append(out.Proposals, shown), size+proto.Size(shown)
+		v, size := s.visibleTo(ctx, tx), 0
+		add := func(p *visible.Proposal) bool {
+			shown := proposalMessage(tx, v, p)
+			out.Proposals, size = append(out.Proposals, shown), size+proto.Size(shown)
+			return !req.GetPaged() || size < proposalPageBytes
+		}
+		switch {
+		case req.GetRulesOnly():
+		case req.GetNumber() != 0:
+			if p, found := v.Proposal(req.GetNumber()); found {
+				add(p)
 			}
-			if read++; req.GetPaged() && (read == proposalsPerPage || size >= proposalPageBytes) {
-				out.NextAfter = p.Number
+		default:
+			filter := visible.ProposalFilter{OnlyUndecided: req.GetOpenOnly(), After: req.GetAfter()}
+			if req.GetPaged() {
+				filter.MaxRead = proposalsPerPage
 			}
-			return out.GetNextAfter() == 0
-		})
+			out.NextAfter = v.EachProposal(filter, add)
+		}
 		return nil
 	})
 	return out, err
 }
 
-func proposalMessage(tx *store.ReadTx, p *registry.Proposal, texts *history.Texts) *clusterpb.Proposal {
-	p, verb, body := texts.Proposal(tx, p)
+func proposalMessage(tx *store.ReadTx, v *visible.View, p *visible.Proposal) *clusterpb.Proposal {
+	verb, body := v.Proposed(p)
 	shown := &clusterpb.Proposal{
-		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: p.Reason, AtMs: cluster.UnixMilli(p.At),
-		Verb: verb, Details: proposalDetails(body, history.ProposedSecrets(p)), DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code),
+		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: v.Read(p.Reason),
+		AtMs: cluster.UnixMilli(p.At), Verb: verb, Details: proposalDetails(body, history.ProposedSecrets(p.Proposal)),
+		DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code),
 	}
-	if fsm.HasLapsed(tx, p) { // the next tick records it
+	if fsm.HasLapsed(tx, p.Proposal) { // the next tick records it
 		shown.State = uint32(registry.ProposalLapsed)
 	}
 	return shown
@@ -61,20 +71,6 @@ const (
 	// maxDetailsBytes bounds what one proposal says. Together they stay below MaxMessageBytes.
 	proposalPageBytes, maxDetailsBytes = 200 << 10, 750 << 10
 )
-
-func eachAskedProposal(tx *store.ReadTx, req *clusterpb.ListProposalsRequest, fn func(*registry.Proposal) bool) {
-	switch {
-	case req.GetRulesOnly():
-	case req.GetNumber() != 0:
-		if p, found := tx.Proposal(req.GetNumber()); found {
-			fn(p)
-		}
-	case req.GetOpenOnly():
-		tx.OpenProposalsAfter(req.GetAfter(), func(p *registry.Proposal) bool { return fsm.HasLapsed(tx, p) || fn(p) })
-	default:
-		tx.ProposalsAfter(req.GetAfter(), fn)
-	}
-}
 
 // proposalDetails returns what a proposal says as JSON, with a mark in the place of each secret.
 func proposalDetails(body proto.Message, secrets []string) string {

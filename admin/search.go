@@ -15,7 +15,8 @@ import (
 func (s *Service) Search(ctx context.Context, req *clusterpb.SearchRequest) (*clusterpb.SearchResponse, error) {
 	out := &clusterpb.SearchResponse{}
 	err := s.overRegister(ctx, func(ctx context.Context, tx *store.ReadTx) error {
-		q := &search.Query{Text: req.GetText(), After: req.GetAfter(), Person: cluster.CallerPerson(ctx), Reader: s.reader(ctx, tx)}
+		q := &search.Query{Text: req.GetText(), After: req.GetAfter(), Person: cluster.CallerPerson(ctx)}
+		q.Reader = s.visibleTo(ctx, tx).Reader()
 		if q.Person == nil {
 			var isLimited bool
 			if q.Person, isLimited = tx.StaffPerson(cluster.Caller(ctx).Name); !isLimited {

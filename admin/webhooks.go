@@ -12,6 +12,7 @@ import (
 	"cadastre/internal/pause"
 	"cadastre/outbox/webhook"
 	"cadastre/query/events"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -39,22 +40,17 @@ func (s *Service) webhooks(ctx context.Context, req *clusterpb.WebhooksRequest) 
 	out, owner := &clusterpb.WebhooksResponse{}, registry.RegistrarID(req.GetRegistrarId())
 	return out, s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out.Held = tx.Outbox().IsHeld()
-		if _, found := tx.Registrar(owner); !found && owner != "" {
-			return cluster.Refuse(registry.CodeObjectDoesNotExist, "registrar", string(owner), "there is no such registrar")
-		}
-		if req.GetName() != "" {
-			w, err := webhookWithLog(tx, owner, req.GetName())
+		v := s.visibleTo(ctx, tx)
+		hooks, err := v.Webhooks(visible.WebhookFilter{Owner: owner, WithRegistrars: req.GetAll()})
+		if err == nil && req.GetName() != "" {
+			w, err := webhookWithLog(tx, v, owner, req.GetName())
 			out.Webhooks = []*clusterpb.Webhook{w}
 			return err
-		}
-		hooks := tx.WebhooksOf(owner)
-		if req.GetAll() && owner == "" {
-			hooks = tx.Webhooks()
 		}
 		for _, w := range hooks {
 			out.Webhooks = append(out.Webhooks, webhookMessage(tx, w))
 		}
-		return nil
+		return err
 	})
 }
 
@@ -62,13 +58,13 @@ func noSuchWebhook(name string) error {
 	return cluster.Refuse(registry.CodeObjectDoesNotExist, "name", name, "there is no such webhook; see: cadastre webhook list")
 }
 
-func webhookWithLog(tx *store.ReadTx, owner registry.RegistrarID, name string) (*clusterpb.Webhook, error) {
-	w, found := tx.Webhook(owner, name)
+func webhookWithLog(tx *store.ReadTx, v *visible.View, owner registry.RegistrarID, name string) (*clusterpb.Webhook, error) {
+	w, found := v.Webhook(owner, name)
 	if !found {
 		return nil, noSuchWebhook(name)
 	}
 	out := webhookMessage(tx, w)
-	for _, a := range slices.Backward(tx.WebhookLog(w)) {
+	for _, a := range v.Deliveries(w) {
 		out.Log = append(out.Log, &fsmpb.WebhookAttempt{
 			Number: a.Number, AtMs: cluster.UnixMilli(a.At), EventId: a.EventID, EventType: a.EventType, Status: a.Status, Problem: uint32(a.Problem), Milliseconds: a.Milliseconds,
 		})
@@ -102,7 +98,7 @@ func (s *Service) SetWebhook(ctx context.Context, req *clusterpb.SetWebhookReque
 	}
 	out := &clusterpb.SetWebhookResponse{}
 	return out, s.store.View(func(tx *store.ReadTx) error {
-		w, found := tx.Webhook(registry.RegistrarID(set.GetRegistrar()), set.GetName())
+		w, found := s.visibleTo(ctx, tx).Webhook(registry.RegistrarID(set.GetRegistrar()), set.GetName())
 		if !found {
 			return noSuchWebhook(set.GetName())
 		}

@@ -5,8 +5,8 @@ import (
 
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 func approvalRoutes() []route {
@@ -65,8 +65,8 @@ type decisionInput struct {
 // and is left to the command line and the console.
 func decideProposal(approves bool) func(*call, *decisionInput) (*Outcome, error) {
 	return func(c *call, in *decisionInput) (*Outcome, error) {
-		err := c.view(func(tx *store.ReadTx) error {
-			if p, found := tx.Proposal(in.Number); found && (p.Group == registry.ApproveNodes || p.Group == registry.ApproveKeys) {
+		err := c.readVisible(func(v *visible.View) error {
+			if p, found := v.Proposal(in.Number); found && (p.Group == registry.ApproveNodes || p.Group == registry.ApproveKeys) {
 				return forbidden("proposals about nodes and keys are decided on the command line or in the console")
 			}
 			return nil

@@ -10,6 +10,7 @@ import (
 	"cadastre/internal/streams"
 	"cadastre/query/invoice"
 	"cadastre/query/ledger"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -111,9 +112,13 @@ func listBankPayments(c *call, in *listBankPaymentsInput) (*Page[invoice.BankPay
 		return nil, err
 	}
 	page := &pager[invoice.BankPayment]{size: in.size()}
-	return &page.Page, c.view(func(tx *store.ReadTx) error {
-		tx.BankPaymentsAfter(after, !in.All, func(p *store.BankPayment) bool { return page.add(p.Number, invoice.PaymentOf(p)) })
-		return nil
+	return &page.Page, c.readVisible(func(v *visible.View) error {
+		for p := range v.Payments(visible.PaymentFilter{After: after, OnlyWaiting: !in.All}) {
+			if !page.add(p.Number, p) {
+				break
+			}
+		}
+		return c.ctx.Err()
 	})
 }
 
@@ -129,7 +134,7 @@ type assignBankPaymentInput struct {
 
 func (in *dismissBankPaymentInput) decide(c *call, registrar string) (*Outcome, error) {
 	var p *invoice.BankPayment
-	if err := c.view(func(tx *store.ReadTx) (err error) { p, err = invoice.FindPayment(tx, in.Number); return err }); err != nil {
+	if err := c.readVisible(func(v *visible.View) (err error) { p, err = v.Payment(in.Number); return err }); err != nil {
 		return nil, err
 	}
 	return c.execute(in.Reason, p.Decision(registrar))

@@ -8,6 +8,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/webserver"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -80,6 +81,16 @@ func (c *call) isStaff() bool { return c.person.Registrar == "" }
 
 // view reads the node's state. It must not be called within itself, and neither must admin.
 func (c *call) view(read func(tx *store.ReadTx) error) error { return c.server.cfg.State.View(read) }
+
+// visibleIn returns the state as the caller may see it.
+func (c *call) visibleIn(tx *store.ReadTx) *visible.View {
+	return visible.NewViewer(c.ctx, c.person, c.server.cfg.Cluster, c.server.cfg.NodeID).In(tx)
+}
+
+// readVisible is view for a route that reads only through package visible.
+func (c *call) readVisible(read func(*visible.View) error) error {
+	return c.view(func(tx *store.ReadTx) error { return read(c.visibleIn(tx)) })
+}
 
 func (c *call) adminCaller() AdminCaller {
 	return AdminCaller{

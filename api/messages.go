@@ -45,16 +45,15 @@ func listMessages(c *call, in *listMessagesInput) (*Page[Message], error) {
 		if _, found := tx.Registrar(in.ID); !found {
 			return notFound("registrar", string(in.ID))
 		}
+		v := c.visibleIn(tx)
 		add := func(number uint64) bool {
-			m, found := tx.PollMessage(in.ID, number)
+			m, found := v.Message(in.ID, number)
 			if !found {
 				return false
 			}
 			var text string
 			var frame []byte
-			if text, frame, err = c.server.cfg.EPP.Message(tx, m); c.isStaff() {
-				frame = nil
-			}
+			text, frame, err = v.ReadMessage(m, c.server.cfg.EPP)
 			return err == nil && page.add(number, Message{Number: number, At: timeText(m.At), Object: m.Key, Text: text, XML: string(frame)})
 		}
 		if in.Order == "newest" {

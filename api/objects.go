@@ -183,9 +183,9 @@ func (c *call) readObject(kind registry.ObjectKind, key string, find func(*store
 		}
 	}
 	return c.view(func(tx *store.ReadTx) (err error) {
+		v := c.visibleIn(tx)
 		if id := registry.ContactID(key); c.isStaff() && kind == registry.KindContact && tx.HasContact(id) {
-			reader := &history.Reader{Cluster: c.server.cfg.Cluster, Node: c.server.cfg.NodeID, Staff: c.person.Name, Level: tx.FeatureLevel()}
-			if look, err = reader.Open(c.ctx, id, registry.ViaStatus); err != nil {
+			if look, err = v.OpenContact(id, registry.ViaStatus); err != nil {
 				return refuse(registry.CodeUnavailable, "", "", "it could not be recorded that you read personal data; try again")
 			}
 		}
@@ -196,7 +196,7 @@ func (c *call) readObject(kind registry.ObjectKind, key string, find func(*store
 		if c.version = versionOf(tx, registry.ROID(found.ROID)); !c.isStaff() {
 			return nil
 		}
-		_, _, facts, err := history.Present(tx, kind, key, look)
+		_, _, facts, err := v.Present(kind, key, look)
 		found.Facts = converted(facts, func(f history.Fact) jsondoc.Fact { return jsondoc.Fact(f) })
 		return err
 	})

@@ -9,6 +9,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/disclose"
 	"cadastre/query/report"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -27,17 +28,16 @@ func abuseRoutes() []route {
 	}
 }
 
-func countAbuseReports(_ *request, tx *store.ReadTx) int {
-	open, _ := tx.CountOpenAbuseReports("")
-	return open
+func countAbuseReports(req *request, tx *store.ReadTx) int {
+	return req.visibleIn(tx).CountOpenAbuseReports()
 }
 
 func abuseCrumbs() []link { return []link{{Text: "Abuse reports", URL: abusePath}} }
 
-func abuseReportURL(r *registry.AbuseReport) string { return pathTo("abuse", "reports", r.ID) }
+func abuseReportURL(r *visible.AbuseReport) string { return pathTo("abuse", "reports", r.ID) }
 
 // openCaseURL leads to the preview of a case for the report, which one click then opens.
-func openCaseURL(r *registry.AbuseReport) string {
+func openCaseURL(r *visible.AbuseReport) string {
 	return withQuery(abuseReportURL(r)+"/decide", "decision", registry.AbuseCase, "preview", "1")
 }
 
@@ -47,7 +47,7 @@ func abuseTabs(shown int) []link {
 	return tabs
 }
 
-func abuseStateText(r *registry.AbuseReport) string {
+func abuseStateText(r *visible.AbuseReport) string {
 	return cmp.Or(map[string]string{registry.AbuseCase: "In the case " + r.CaseID, registry.AbuseReferred: "Referred to the registrar"}[r.Decision], keyText(r.State()))
 }
 
@@ -65,17 +65,19 @@ func listAbuseReports(req *request) (*list, error) {
 		l.Tabs, l.Empty, l.Filters = abuseTabs(1), "No report has been decided.", []field{{Name: "show", Kind: fieldHidden}}
 	}
 	l.Each = func(after string, yield func(row) bool) error {
-		return req.view(func(tx *store.ReadTx) error {
-			tx.EachAbuseReport(isDecided, after, func(r *registry.AbuseReport) bool {
+		return req.readVisible(func(v *visible.View) error {
+			for r := range v.AbuseReports(isDecided, after) {
 				state := cell{Text: abuseStateText(r), Value: r.State()}
 				if !isDecided && req.may(openCaseURL(r)) {
 					state.Text, state.URL = "Open a case", openCaseURL(r)
 				}
-				return yield(row{Cursor: r.Cursor(), Cells: []cell{
+				if !yield(row{Cursor: r.Cursor(), Cells: []cell{
 					{Text: r.ID, URL: abuseReportURL(r), Class: "m"}, minuteCell(r.ReceivedAt), objectCell(registry.KindDomain, string(r.Name)),
 					objectCell(registry.KindRegistrar, string(r.Registrar)), {Text: keyText(r.Category), Value: r.Category}, state,
-				}})
-			})
+				}}) {
+					break
+				}
+			}
 			return nil
 		})
 	}
@@ -116,12 +118,12 @@ func listAbuseFigures(req *request) (*list, error) {
 }
 
 // viewAbuseReport reads the report that the path names.
-func (req *request) viewAbuseReport(read func(*store.ReadTx, *registry.AbuseReport)) (r *registry.AbuseReport, err error) {
-	err = req.view(func(tx *store.ReadTx) error {
-		if r, _ = tx.AbuseReport(req.path("id")); r == nil {
+func (req *request) viewAbuseReport(read func(*visible.View, *visible.AbuseReport)) (r *visible.AbuseReport, err error) {
+	err = req.readVisible(func(v *visible.View) error {
+		if r, _ = v.AbuseReport(req.path("id")); r == nil {
 			return notFound("There is no such report")
 		}
-		read(tx, r)
+		read(v, r)
 		return nil
 	})
 	return r, err
@@ -129,10 +131,11 @@ func (req *request) viewAbuseReport(read func(*store.ReadTx, *registry.AbuseRepo
 
 func showAbuseReport(req *request) error {
 	var details table
-	r, err := req.viewAbuseReport(func(tx *store.ReadTx, r *registry.AbuseReport) {
-		r.Reason = req.texts(tx).Show(tx, registry.KindDomain, string(r.Name), r.Reason)
+	var reporter, reason string
+	r, err := req.viewAbuseReport(func(v *visible.View, r *visible.AbuseReport) {
+		reporter, reason = v.Read(r.Reporter), v.Read(r.Reason)
 		details = table{Label: "What the reporter wrote", Columns: []column{{Label: "Be careful with addresses in it."}}}
-		for line := range strings.FieldsFuncSeq(req.texts(tx).Show(tx, registry.KindDomain, string(r.Name), r.Details), func(c rune) bool { return c == '\n' }) {
+		for line := range strings.FieldsFuncSeq(v.Read(r.Details), func(c rune) bool { return c == '\n' }) {
 			details.Rows = append(details.Rows, row{Cells: []cell{{Text: line, Class: "brk"}}})
 		}
 	})
@@ -142,12 +145,12 @@ func showAbuseReport(req *request) error {
 	h := head{Title: "Abuse report " + r.ID, Crumbs: abuseCrumbs(), Subtitle: abuseStateText(r) + "."}
 	section := recordSection{Title: "Report", Links: []link{{Text: "The name " + string(r.Name), URL: pathTo("domains", string(r.Name))}}, Attributes: []recordAttribute{
 		textAttribute("Name", string(r.Name)), textAttribute("Registrar", string(r.Registrar)), textAttribute("Kind", keyText(r.Category)),
-		textAttribute("Received", formatMinute(r.ReceivedAt)+" from "+cmp.Or(r.RecordedBy, "the public form")), textAttribute("Reporter", cmp.Or(r.Reporter, "Not given")),
+		textAttribute("Received", formatMinute(r.ReceivedAt)+" from "+cmp.Or(r.RecordedBy, "the public form")), textAttribute("Reporter", cmp.Or(reporter, "Not given")),
 	}}
 	if r.Decision == "" {
 		h.Actions = []link{{Text: "Open a case", URL: openCaseURL(r), Main: true}, {Text: "Refer or dismiss", URL: withQuery(abuseReportURL(r)+"/decide", "decision", registry.AbuseReferred)}}
 	} else {
-		section.Attributes = append(section.Attributes, textAttribute("Decided", formatMinute(r.DecidedAt)+" by "+r.DecidedBy), textAttribute("Why", r.Reason))
+		section.Attributes = append(section.Attributes, textAttribute("Decided", formatMinute(r.DecidedAt)+" by "+r.DecidedBy), textAttribute("Why", reason))
 		h.Actions = []link{{Text: "Erase the texts", URL: abuseReportURL(r) + "/erase?preview=1"}}
 	}
 	if r.CaseID != "" {
@@ -182,7 +185,7 @@ func addAbuseReport(req *request) (*change, error) {
 
 func decideAbuseReport(req *request) (*change, error) {
 	var existing string
-	r, err := req.viewAbuseReport(func(tx *store.ReadTx, r *registry.AbuseReport) { existing = tx.OpenAbuseCase(r.Name) })
+	r, err := req.viewAbuseReport(func(v *visible.View, r *visible.AbuseReport) { existing = v.OpenCaseFor(r) })
 	if err != nil {
 		return nil, err
 	}
@@ -213,7 +216,7 @@ func decideAbuseReport(req *request) (*change, error) {
 }
 
 func eraseAbuseReport(req *request) (*change, error) {
-	r, err := req.viewAbuseReport(func(*store.ReadTx, *registry.AbuseReport) {})
+	r, err := req.viewAbuseReport(func(*visible.View, *visible.AbuseReport) {})
 	if err != nil {
 		return nil, err
 	}

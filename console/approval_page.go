@@ -21,6 +21,7 @@ import (
 // proposalView is a proposal with how it stands.
 type proposalView struct {
 	*registry.Proposal
+	reason                  string
 	body                    proto.Message
 	title, state, subject   string
 	effects                 []difference
@@ -34,17 +35,20 @@ func (req *request) readProposal() (*proposalView, error) {
 	view := &proposalView{}
 	return view, req.view(func(tx *store.ReadTx) error {
 		number, err := strconv.ParseUint(req.path("number"), 10, 64)
-		p, found := tx.Proposal(number)
-		if err != nil || !found || !req.seesProposal(tx, p) {
+		v := req.visibleIn(tx)
+		seen, found := v.Proposal(number)
+		if err != nil || !found {
 			return notFound("There is no such proposal")
 		}
-		p, verb, body := req.texts(tx).Proposal(tx, p)
+		p := seen.Proposal
+		verb, body := v.Proposed(seen)
 		*view = proposalView{
-			Proposal: p, body: body, title: proposalTitle(verb, body), state: proposalState(tx, p).Text, isUndecided: isUndecided(tx, p), isOutdated: fsm.IsOutdated(tx, p),
+			Proposal: p, reason: v.Read(seen.Reason), body: body, title: proposalTitle(verb, body), state: proposalState(tx, p).Text,
+			isUndecided: v.IsUndecided(seen), isOutdated: fsm.IsOutdated(tx, p),
 			isBeingMade: fsm.IsExecuting(tx, p), mayDecide: fsm.MayDecide(tx, req.Name, p),
 		}
 		if view.isUndecided && p.State == registry.ProposalWaits {
-			view.effects = commandEffects(tx, body)
+			view.effects = commandEffects(tx, v, body)
 		} else { // the state of today is not the one that it was to change
 			view.effects = fieldDifferences(nil, body)
 		}
@@ -96,7 +100,7 @@ func (p *proposalView) blockingReason(req *request, approves bool) string {
 // resubmitURL returns the form that proposes the same again, filled in; where there is none, the
 // page of the object.
 func (p *proposalView) resubmitURL() string {
-	form, query := "", url.Values{"reason": {p.Reason}, "preview": {"1"}}
+	form, query := "", url.Values{"reason": {p.reason}, "preview": {"1"}}
 	switch c := p.body.(type) {
 	case *fsmpb.DomainServerTransfer:
 		form, query["to"], query["registrant"] = "/transfer", []string{c.GetTo()}, []string{c.GetRegistrant()}
@@ -142,7 +146,7 @@ func showProposal(req *request) error {
 	if cameToNothing && p.subject != "" && p.Group != registry.ApproveRegistration {
 		h.Actions = append(h.Actions, link{Text: "Propose again", URL: p.resubmitURL()})
 	}
-	attrs := []recordAttribute{textAttribute("Proposed", formatMinute(p.At)+" by "+p.Author), textAttribute("Why", cmp.Or(p.Reason, "not said")), textAttribute("Rule", ruleText(p.Group))}
+	attrs := []recordAttribute{textAttribute("Proposed", formatMinute(p.At)+" by "+p.Author), textAttribute("Why", cmp.Or(p.reason, "not said")), textAttribute("Rule", ruleText(p.Group))}
 	if p.subject != "" {
 		attrs = append(attrs, recordAttribute{Label: "Record", Value: phrase{req.allowedLink(subjectIn(p.body), p.subject)}})
 	}
@@ -218,7 +222,7 @@ func decidingProposal(approves bool) func(*request) (*change, error) {
 		}
 		return &change{
 			Head: head{
-				Title: p.title, Subtitle: p.Author + " proposed it: " + cmp.Or(p.Reason, "no reason given"), Crumbs: []link{{Text: "Approvals", URL: "/approvals"}, {Text: "Proposal " + number, URL: address}},
+				Title: p.title, Subtitle: p.Author + " proposed it: " + cmp.Or(p.reason, "no reason given"), Crumbs: []link{{Text: "Approvals", URL: "/approvals"}, {Text: "Proposal " + number, URL: address}},
 			},
 			Back: address, Fields: fields,
 			Plan: func() (*plan, error) {

@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -32,53 +32,28 @@ func approvalRoutes() []route {
 
 func proposalAddress(number uint64) string { return pathTo("approvals", fmt.Sprint(number)) }
 
-// isUndecided reports whether a proposal can still be decided.
-func isUndecided(tx *store.ReadTx, p *registry.Proposal) bool {
-	return p.IsOpen() && !fsm.HasLapsed(tx, p)
-}
-
 func (w *viewer) isAuthorOf(p *registry.Proposal) bool { return fsm.IsAuthor(p, w.Name) }
-
-func (w *viewer) seesProposal(tx *store.ReadTx, p *registry.Proposal) bool {
-	return w.isStaff() && fsm.SeesProposal(tx, w.Name, w.TLDs, p)
-}
-
-// eachUndecided calls fn for the undecided ones among the oldest proposals of each queue.
-func eachUndecided(tx *store.ReadTx, limit int, fn func(*registry.Proposal)) {
-	for _, queue := range []store.ProposalQueue{store.QueueOfUnsettled, store.QueueOfStaff, store.QueueOfRegistrars} {
-		read := 0
-		tx.EachOpenProposal(queue, 0, func(p *registry.Proposal) bool {
-			if isUndecided(tx, p) { // below registry.LevelProposalLife the lapsed ones stay in their queue
-				fn(p)
-				read++
-			}
-			return read < limit
-		})
-	}
-}
 
 // queueOf returns under which tab the viewer finds a proposal; "" is for those that the viewer can
 // decide.
-func (w *viewer) queueOf(tx *store.ReadTx, p *registry.Proposal) string {
+func (req *request) queueOf(tx *store.ReadTx, p *visible.Proposal) string {
 	switch {
-	case !isUndecided(tx, p):
+	case !req.visibleIn(tx).IsUndecided(p):
 		return "decided"
-	case w.isAuthorOf(p):
+	case req.isAuthorOf(p.Proposal):
 		return "mine"
-	case fsm.MayDecide(tx, w.Name, p) && !fsm.IsSender(p, w.Name):
+	case fsm.MayDecide(tx, req.Name, p.Proposal) && !fsm.IsSender(p.Proposal, req.Name):
 		return ""
 	default:
 		return "others"
 	}
 }
 
-func (w *viewer) countQueues(tx *store.ReadTx, limit int) map[string]int {
+func (req *request) countQueues(tx *store.ReadTx, limit int) map[string]int {
 	counts := map[string]int{}
-	eachUndecided(tx, limit, func(p *registry.Proposal) {
-		if w.seesProposal(tx, p) {
-			counts[w.queueOf(tx, p)]++
-		}
-	})
+	for p := range req.visibleIn(tx).OldestUndecided(limit) {
+		counts[req.queueOf(tx, p)]++
+	}
 	return counts
 }
 
@@ -88,11 +63,11 @@ func (p *recordPage) waitingProposals() (text phrase) {
 	if !p.v.isStaff() {
 		return nil
 	}
-	eachUndecided(p.tx, maxCountedProposals, func(proposal *registry.Proposal) {
-		if fsm.Concerns(proposal, p.r.ROID) && proposal.State != registry.ProposalDisputed && p.v.seesProposal(p.tx, proposal) && !fsm.IsOutdated(p.tx, proposal) {
+	for proposal := range p.view().OldestUndecided(maxCountedProposals) {
+		if fsm.Concerns(proposal.Proposal, p.r.ROID) && proposal.State != registry.ProposalDisputed && !fsm.IsOutdated(p.tx, proposal.Proposal) {
 			text = append(text, link{Text: " "}, link{Text: fmt.Sprint("Proposal ", proposal.Number), URL: proposalAddress(proposal.Number)}, link{Text: " waits for a second person."})
 		}
-	})
+	}
 	return text
 }
 
@@ -132,24 +107,22 @@ func beginsAny(search string, texts ...string) bool {
 }
 
 func (req *request) eachProposal(after string, yield func(row) bool) error {
-	each, start := (*store.ReadTx).OpenProposalsAfter, uint64(0)
-	if req.value("show") == "decided" {
-		each, start = (*store.ReadTx).ProposalsBack, math.MaxInt64
-	}
-	start, err := numberCursor(after, start)
+	start, err := numberCursor(after, 0)
 	if err != nil {
 		return err
 	}
+	isDecided := req.value("show") == "decided"
 	return req.view(func(tx *store.ReadTx) error {
-		each(tx, start, func(p *registry.Proposal) bool {
-			if !req.seesProposal(tx, p) || req.queueOf(tx, p) != req.value("show") {
+		v := req.visibleIn(tx)
+		v.EachProposal(visible.ProposalFilter{OnlyUndecided: !isDecided, NewestFirst: isDecided, After: start}, func(p *visible.Proposal) bool {
+			if req.queueOf(tx, p) != req.value("show") || !beginsAny(req.value("q"), p.Author, p.DecidedBy, p.Subject) {
 				return true
 			}
-			verb, body := history.Proposed(p)
+			verb, body := p.Outline()
 			number := fmt.Sprint(p.Number)
-			return !beginsAny(req.value("q"), p.Author, p.DecidedBy, subjectIn(body)) || yield(row{Cursor: number, Cells: []cell{
-				{Text: number}, {Text: proposalTitle(verb, body), URL: proposalAddress(p.Number)}, {Text: p.Author}, minuteCell(p.At), {Text: req.texts(tx).Show(tx, 0, subjectIn(body), p.Reason)},
-				proposalState(tx, p), {Text: p.DecidedBy}, minuteCell(p.DecidedAt),
+			return yield(row{Cursor: number, Cells: []cell{
+				{Text: number}, {Text: proposalTitle(verb, body), URL: proposalAddress(p.Number)}, {Text: p.Author}, minuteCell(p.At),
+				{Text: v.Read(p.Reason)}, proposalState(tx, p.Proposal), {Text: p.DecidedBy}, minuteCell(p.DecidedAt),
 			}})
 		})
 		return nil

@@ -112,6 +112,7 @@ func TestStoryStaffOfOneTLDRunIt(t *testing.T) {
 	c.get("/cases").follow("Open a case").submit("Show what", "id", "OWN", "names", "meadow.example").submit("Open the case", "reason", "report").has("OWN").lacks("WIDE")
 	c.get("/cases/-/open").submit("Show what", "id", "MORE", "names", "secret-b.test").has("Your roles are not for .test")
 	c.get("/cases/WIDE").is(404)
+	c.get("/search?q=WIDE").is(200).lacks("No measures")
 	cases, err := admin.ListCases(t.Context(), &clusterpb.ListCasesRequest{})
 	if err != nil || len(cases.GetCases()) != 1 || cases.GetCases()[0].GetId() != "OWN" {
 		t.Errorf("cases: %v, %v", cases, err)

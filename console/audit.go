@@ -123,13 +123,14 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 	search := strings.ToLower(req.value("q"))
 	return req.view(func(tx *store.ReadTx) error {
 		a := &auditReader{v: req, tx: tx, actions: newActionNames()}
+		view := req.visibleIn(tx)
 		stop, err := q.Each(req.ctx, tx, func(c *store.Change, place history.Place) bool {
 			if !a.sees(c, q.Actor != "") {
 				return true
 			}
-			action, reason := a.actionCell(c), req.reasonOf(tx, &c.Cause)
+			action, reason := a.actionCell(c), view.ExplanationOfChange(c)
 			action.Class = "wide"
-			if search != "" && !strings.Contains(strings.ToLower(action.Text+" "+c.Key+" "+reason), search) {
+			if search != "" && !strings.Contains(strings.ToLower(action.Text+" "+c.Key), search) && !reason.Contains(search) {
 				return true
 			}
 			kind, object, undo := kindOption(c.Kind), objectCell(c.Kind, c.Key), a.undoCell(c)
@@ -137,7 +138,7 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 				object.URL, undo = "", cell{Text: "Not yours any more", Class: "soft"}
 			}
 			return yield(row{Cursor: cursor(place), Cells: []cell{
-				minuteCell(c.At), {Text: req.doerOf(tx, &c.Cause)}, action, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: req.texts(tx).Reason(tx, c, reason)},
+				minuteCell(c.At), {Text: req.doerOf(tx, &c.Cause)}, action, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: view.Read(reason)},
 				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)}, undo,
 			}})
 		})

@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/query/invoice"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -33,7 +34,8 @@ func paymentCrumbs() []link {
 }
 
 func listBankPayments(req *request) (*list, error) {
-	showsAll, mayDecide, search := req.value("show") == "all", req.may("/billing/assign"), strings.ToLower(req.value("q"))
+	filter := visible.PaymentFilter{OnlyWaiting: req.value("show") != "all", Search: req.value("q")}
+	mayDecide := req.may("/billing/assign")
 	return &list{
 		Head: head{
 			Title: "Bank payments", Subtitle: "What an import cannot book by its reference waits here. The payer and the text are deleted once you decide.",
@@ -46,26 +48,29 @@ func listBankPayments(req *request) (*list, error) {
 		},
 		Empty: "There is no such payment.", Bulk: req.allowed([]link{{Text: "Assign", URL: "/billing/assign"}, {Text: "Dismiss", URL: "/billing/dismiss"}}),
 		Each: func(after string, yield func(row) bool) error {
-			number, _ := strconv.ParseUint(after, 10, 63) // the first page has no cursor
-			return req.view(func(tx *store.ReadTx) error {
-				tx.BankPaymentsAfter(number, !showsAll, func(stored *store.BankPayment) bool {
-					p, key := invoice.PaymentOf(stored), fmt.Sprint(stored.Number)
-					if !strings.Contains(strings.ToLower(strings.Join([]string{p.Day, p.Amount, p.Registrar, p.Payer, p.Text, p.Reference}, " ")), search) {
-						return true
+			filter.After, _ = strconv.ParseUint(after, 10, 63) // the first page has no cursor
+			return req.readVisible(func(v *visible.View) error {
+				for p := range v.Payments(filter) {
+					if !yield(paymentRow(&p, mayDecide)) {
+						break
 					}
-					r := row{Cursor: key, Cells: []cell{
-						{Text: key}, {Text: p.Day, Class: "nw"}, priceCell(stored.AmountMinor), {Text: p.Currency},
-						{Text: upperFirst(p.Outcome())}, {Text: p.Payer}, {Text: p.Text}, {Text: p.Reference, Class: "m"}, {},
-					}}
-					if mayDecide && stored.State != store.BankBooked {
-						r.Key, r.Cells[len(r.Cells)-1] = key, cell{Text: "Assign", URL: withQuery("/billing/assign", "key", key, "to", p.Registrar)}
-					}
-					return yield(r)
-				})
-				return nil
+				}
+				return req.ctx.Err()
 			})
 		},
 	}, nil
+}
+
+func paymentRow(p *invoice.BankPayment, mayDecide bool) row {
+	key := fmt.Sprint(p.Number)
+	r := row{Cursor: key, Cells: []cell{
+		{Text: key}, {Text: p.Day, Class: "nw"}, priceCell(p.AmountMinor()), {Text: p.Currency},
+		{Text: upperFirst(p.Outcome())}, {Text: p.Payer}, {Text: p.Text}, {Text: p.Reference, Class: "m"}, {},
+	}}
+	if mayDecide && p.State != string(store.BankBooked) {
+		r.Key, r.Cells[len(r.Cells)-1] = key, cell{Text: "Assign", URL: withQuery("/billing/assign", "key", key, "to", p.Registrar)}
+	}
+	return r
 }
 
 func importStatement(req *request) (*change, error) {
@@ -143,14 +148,14 @@ func decisionDifference(p *invoice.BankPayment, registrar string) difference {
 }
 
 // bankEffects shows a second person what a proposed import or decision does, nil for other commands.
-func bankEffects(tx *store.ReadTx, body any) []difference {
+func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 	switch c := body.(type) {
 	case *fsmpb.BillingImport:
 		if planned, err := invoice.PlanImport(tx, c); err == nil {
 			return importDifferences(planned)
 		}
 	case *fsmpb.BillingDecide:
-		if p, err := invoice.FindPayment(tx, c.GetNumber()); err == nil {
+		if p, err := v.Payment(c.GetNumber()); err == nil {
 			return []difference{decisionDifference(p, c.GetRegistrar())}
 		}
 	}
@@ -185,10 +190,10 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 	if len(keys) == 0 {
 		return &plan{Notes: []string{"Tick payments in the list first."}}, nil
 	}
-	return p, req.view(func(tx *store.ReadTx) error {
+	return p, req.readVisible(func(v *visible.View) error {
 		for _, key := range keys {
 			number, _ := strconv.ParseUint(key, 10, 63) // no payment has the number 0
-			payment, err := invoice.FindPayment(tx, number)
+			payment, err := v.Payment(number)
 			if err != nil {
 				return err
 			}

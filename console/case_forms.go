@@ -7,19 +7,20 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
 // changingCase makes the form of a route out of one for the case that the path names.
-func changingCase(describe func(*request, *store.CaseFile) *change) func(*request) (*change, error) {
+func changingCase(describe func(*request, *visible.Case) *change) func(*request) (*change, error) {
 	return func(req *request) (*change, error) {
-		var file *store.CaseFile
-		if err := req.viewCase(func(_ *store.ReadTx, c *store.CaseFile) { file = c }); err != nil {
+		var file *visible.Case
+		if err := req.viewCase(func(_ *store.ReadTx, c *visible.Case) { file = c }); err != nil {
 			return nil, err
 		}
 		c := describe(req, file)
-		c.Head.Crumbs, c.Back, c.Subject = caseCrumbs(file.ID), pathTo("cases", file.ID), store.CaseROID(file.ID)
+		c.Head.Crumbs, c.Back, c.Subject = caseCrumbs(file.ID), pathTo("cases", file.ID), file.ROID()
 		return c, nil
 	}
 }
@@ -64,7 +65,7 @@ func lockForCase(req *request, r *record) *change {
 	}
 }
 
-func extendCase(req *request, c *store.CaseFile) *change {
+func extendCase(req *request, c *visible.Case) *change {
 	return &change{
 		Head: head{Title: "Add names or a date to " + caseTitle(c)}, Fields: []field{req.pastedNamesField(), reviewField()},
 		Plan: func() (p *plan, err error) {
@@ -90,12 +91,13 @@ func (req *request) planCase(button, id string, names []string, locks bool) (*pl
 	}
 	p := &plan{Button: button, Done: "Case " + id + " is up to date.", Notes: []string{"What a case does to its names ends when it is closed."}}
 	return p, req.view(func(tx *store.ReadTx) error {
-		c, found := tx.CaseFile(id)
+		v := req.visibleIn(tx)
+		c, found := v.Case(id)
 		switch {
-		case !found:
-			c, open.Type, flags, p.Done = &store.CaseFile{}, req.value("type"), append(flags, "--type", req.value("type")), "Case "+id+" is open."
-		case !req.seesCase(tx, c):
+		case !found && v.IsCaseIDTaken(id):
 			return invalid("id", "The number "+id+" is that of a case beyond your TLDs")
+		case !found:
+			c, open.Type, flags, p.Done = &visible.Case{}, req.value("type"), append(flags, "--type", req.value("type")), "Case "+id+" is open."
 		case !c.ClosedAt.IsZero():
 			return invalid("id", "The case "+id+" is closed")
 		case open.GetSecret() && !c.IsSecret:
@@ -105,7 +107,7 @@ func (req *request) planCase(button, id string, names []string, locks bool) (*pl
 		if locks && !c.Locks {
 			act := &fsmpb.CaseAct{Id: id, Lock: true}
 			if c.Locks = true; found {
-				p.Rows = commandEffects(tx, act)
+				p.Rows = commandEffects(tx, v, act)
 			}
 			p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_CaseAct{CaseAct: act}})
 			p.Lines = append(p.Lines, req.lineAbout([]string{"case", "act"}, nil, cmp.Or(id, "NUMBER"), "lock"))
@@ -136,7 +138,7 @@ func (req *request) caseOpening(id string, names []string) (open *fsmpb.CaseOpen
 }
 
 // joiningCase describes the effect of adding a name to a case.
-func joiningCase(tx *store.ReadTx, c *store.CaseFile, name registry.DomainName) difference {
+func joiningCase(tx *store.ReadTx, c *visible.Case, name registry.DomainName) difference {
 	if tld, isInside := tx.TLDOf(name); !isInside || name.Parent() != tld.Name {
 		return difference{Subject: string(name), Problem: "No domain of this registry can have this name"}
 	}
@@ -151,7 +153,7 @@ func joiningCase(tx *store.ReadTx, c *store.CaseFile, name registry.DomainName) 
 	return difference{Subject: string(name), Before: locksText(d.Statuses), After: after}
 }
 
-func actInCase(req *request, c *store.CaseFile) *change {
+func actInCase(req *request, c *visible.Case) *change {
 	measures := []option{{"lock", "Lock"}, {"hold", "Take out of the DNS"}, {"redirect", "Redirect to the name servers below"}, {"renew", "Renew for a year; registrars pay"}}
 	redirect := replaceableFields(&registry.Domain{})[1:]
 	for i := range redirect {
@@ -186,7 +188,7 @@ func actInCase(req *request, c *store.CaseFile) *change {
 	}
 }
 
-func releaseNames(req *request, c *store.CaseFile) *change {
+func releaseNames(req *request, c *visible.Case) *change {
 	return &change{
 		Head: head{Title: "Release names from " + caseTitle(c), Subtitle: "The case goes on for its other names."}, Fields: []field{req.pastedNamesField()},
 		Plan: func() (*plan, error) {
@@ -212,7 +214,7 @@ func releaseNames(req *request, c *store.CaseFile) *change {
 }
 
 // measuresInForce are those of a case that can be taken back. A renewal cannot.
-func measuresInForce(c *store.CaseFile) (measures []option) {
+func measuresInForce(c *visible.Case) (measures []option) {
 	if c.Locks {
 		measures = append(measures, option{"lock", "The lock"})
 	}
@@ -225,7 +227,7 @@ func measuresInForce(c *store.CaseFile) (measures []option) {
 	return measures
 }
 
-func liftMeasure(req *request, c *store.CaseFile) *change {
+func liftMeasure(req *request, c *visible.Case) *change {
 	h, measures := head{Title: "Undo an action of " + caseTitle(c), Subtitle: "It ends for all names of the case."}, measuresInForce(c)
 	if len(measures) == 0 {
 		return &change{Head: h, Plan: func() (*plan, error) {
@@ -248,7 +250,7 @@ func liftMeasure(req *request, c *store.CaseFile) *change {
 	}
 }
 
-func closeCase(req *request, c *store.CaseFile) *change {
+func closeCase(req *request, c *visible.Case) *change {
 	return &change{Head: head{Title: "Close " + caseTitle(c)}, Plan: func() (*plan, error) {
 		closing := &fsmpb.CaseClose{Id: c.ID}
 		return req.withEffects(closing, &plan{

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
 	"cadastre/query/listing"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -42,10 +42,10 @@ func caseTypeText(kind string) string {
 	return kind
 }
 
-func caseTitle(c *store.CaseFile) string { return caseTypeText(c.Type) + " " + c.ID }
+func caseTitle(c *visible.Case) string { return caseTypeText(c.Type) + " " + c.ID }
 
 // caseMeasures describes the measures that a case applies to its names.
-func caseMeasures(c *store.CaseFile) string {
+func caseMeasures(c *visible.Case) string {
 	if !c.ClosedAt.IsZero() {
 		return "Closed on " + formatDay(c.ClosedAt)
 	}
@@ -65,52 +65,36 @@ func caseMeasures(c *store.CaseFile) string {
 	return keyText(cmp.Or(strings.Join(all, ", "), "no measures"))
 }
 
-func isOverdue(c *store.CaseFile, now time.Time) bool {
+func isOverdue(c *visible.Case, now time.Time) bool {
 	return c.ClosedAt.IsZero() && !c.ReviewAt.IsZero() && !c.ReviewAt.After(now)
 }
 
-// seesCase reports whether the viewer may open the page of a case.
-func (w *viewer) seesCase(tx *store.ReadTx, c *store.CaseFile) bool {
-	return w.isStaff() && fsm.SeesCase(tx, w.Name, w.TLDs, c)
-}
-
 // countOpenCases counts for staff of all TLDs only: no counter tells the cases of some.
-func countOpenCases(req *request, tx *store.ReadTx) int {
-	if !req.seesEverything() {
-		return 0
-	}
-	return int(tx.OpenCases())
-}
+func countOpenCases(req *request, tx *store.ReadTx) int { return req.visibleIn(tx).CountOpenCases() }
 
 func listCases(req *request) (*list, error) {
 	showsClosed, search := req.value("show") == "closed", strings.ToLower(req.value("q"))
-	var cases []*store.CaseFile
+	var rows []row
 	overdue := 0
-	err := req.view(func(tx *store.ReadTx) error {
-		tx.EachCaseFile(func(c *store.CaseFile) bool {
-			if !req.seesCase(tx, c) {
-				return req.ctx.Err() == nil
-			}
-			if c.ClosedAt.IsZero() != showsClosed && (strings.HasPrefix(strings.ToLower(c.ID), search) || tx.HasCaseName(c.ID, registry.DomainName(search))) {
-				c = new(*c)
-				c.Reason = req.caseText(tx, c, c.Reason)
+	err := req.readVisible(func(v *visible.View) error {
+		var cases []*visible.Case
+		for c := range v.Cases(visible.CaseFilter{OnlyOpen: !showsClosed}) {
+			if c.ClosedAt.IsZero() != showsClosed && (beginsAny(search, c.ID) || v.HasCaseName(c, registry.DomainName(search))) {
 				cases = append(cases, c)
 			}
 			if isOverdue(c, req.now) {
 				overdue++
 			}
-			return req.ctx.Err() == nil
+		}
+		never := req.now.AddDate(1000, 0, 0)
+		slices.SortStableFunc(cases, func(a, b *visible.Case) int {
+			return cmp.Or(b.ClosedAt.Compare(a.ClosedAt), cmp.Or(a.ReviewAt, never).Compare(cmp.Or(b.ReviewAt, never)))
 		})
+		for _, c := range cases {
+			rows = append(rows, caseRow(v, c, req.now))
+		}
 		return req.ctx.Err()
 	})
-	never := req.now.AddDate(1000, 0, 0)
-	slices.SortStableFunc(cases, func(a, b *store.CaseFile) int {
-		return cmp.Or(b.ClosedAt.Compare(a.ClosedAt), cmp.Or(a.ReviewAt, never).Compare(cmp.Or(b.ReviewAt, never)))
-	})
-	rows := make([]row, 0, len(cases))
-	for _, c := range cases {
-		rows = append(rows, caseRow(c, req.now))
-	}
 	subtitle, first := "No case is overdue.", link{Text: "Open a case", URL: openCasePath}
 	if overdue > 0 {
 		subtitle = counted(overdue, "case is", "cases are") + " overdue."
@@ -130,7 +114,7 @@ func listCases(req *request) (*list, error) {
 	}, err
 }
 
-func caseRow(c *store.CaseFile, now time.Time) row {
+func caseRow(v *visible.View, c *visible.Case, now time.Time) row {
 	review := cell{Text: formatDay(c.ReviewAt), Value: formatISO(c.ReviewAt), Class: "nw"}
 	if c.ReviewAt.IsZero() {
 		review = cell{Text: "No date", Class: "soft", Blank: true}
@@ -139,15 +123,15 @@ func caseRow(c *store.CaseFile, now time.Time) row {
 	}
 	return row{Cells: []cell{
 		objectCell(registry.KindCase, c.ID), {Text: caseTypeText(c.Type), Value: c.Type}, {Text: formatCount(c.Names), Value: fmt.Sprint(c.Names)}, {Text: caseMeasures(c)},
-		{Text: c.OpenedBy}, review, {Text: formatDay(c.OpenedAt), Value: formatISO(c.OpenedAt), Class: "nw"}, {Text: c.Reason},
+		{Text: c.OpenedBy}, review, {Text: formatDay(c.OpenedAt), Value: formatISO(c.OpenedAt), Class: "nw"}, {Text: v.Read(c.Reason)},
 	}}
 }
 
 // viewCase reads the case that the path names.
-func (req *request) viewCase(read func(*store.ReadTx, *store.CaseFile)) error {
+func (req *request) viewCase(read func(*store.ReadTx, *visible.Case)) error {
 	return req.view(func(tx *store.ReadTx) error {
-		c, found := tx.CaseFile(req.path("id"))
-		if !found || !req.seesCase(tx, c) {
+		c, found := req.visibleIn(tx).Case(req.path("id"))
+		if !found {
 			return notFound("There is no such case")
 		}
 		read(tx, c)
@@ -162,8 +146,8 @@ func caseCrumbs(id string) []link {
 func showCase(req *request) error {
 	var h head
 	var sections []recordSection
-	err := req.viewCase(func(tx *store.ReadTx, c *store.CaseFile) {
-		address := pathTo("cases", c.ID)
+	err := req.viewCase(func(tx *store.ReadTx, c *visible.Case) {
+		address, v := pathTo("cases", c.ID), req.visibleIn(tx)
 		h = head{Title: caseTitle(c), Crumbs: caseCrumbs(c.ID)[:1], Subtitle: counted(c.Names, "name", "names") + ". " + caseMeasures(c) + "."}
 		if _, isUnderway := tx.Task(store.TaskCase, c.ID); isUnderway {
 			h.Subtitle += " This has not reached all of them yet."
@@ -176,19 +160,22 @@ func showCase(req *request) error {
 			h.Actions = append(h.Actions, link{Text: "Release names", URL: address + "/release"}, link{Text: "Close the case", URL: address + "/close"})
 		}
 		names := table{Label: "Names of the case", Columns: previewColumns()}
-		for _, n := range tx.CaseNamesAfter(c.ID, "", maxUsersListed) {
-			names.Rows = append(names.Rows, caseNameRow(tx, n.Name))
+		for _, name := range v.CaseNames(c, "", maxUsersListed) {
+			names.Rows = append(names.Rows, caseNameRow(tx, name))
 		}
 		steps, actions := table{Label: "Steps", Columns: []column{{Label: "When"}, {Label: "Who"}, {Label: "What"}, {Label: "Afterwards"}, {Label: "Why"}}}, newActionNames()
-		tx.HistoryBack(store.CaseROID(c.ID), func(step *store.Version) bool {
+		for step, after := range v.CaseSteps(c) {
 			steps.Rows = append(steps.Rows, row{Cells: []cell{
-				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: actions.ofCase(tx, store.CaseROID(c.ID), step)}, {Text: caseMeasures(step.CaseFile())}, {Text: req.caseText(tx, c, step.Reason)},
+				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: actions.ofCase(tx, c.ROID(), step)},
+				{Text: caseMeasures(after)}, {Text: v.Read(v.ReasonOf(step))},
 			}})
-			return len(steps.Rows) < maxMomentsListed
-		})
+			if len(steps.Rows) == maxMomentsListed {
+				break
+			}
+		}
 		sections = []recordSection{
 			{Title: "Case", Attributes: []recordAttribute{
-				textAttribute("Why", req.caseText(tx, c, c.Reason)), textAttribute("Opened", formatMinute(c.OpenedAt)+" by "+c.OpenedBy), textAttribute("Review by", cmp.Or(formatDay(c.ReviewAt), "No date")),
+				textAttribute("Why", v.Read(c.Reason)), textAttribute("Opened", formatMinute(c.OpenedAt)+" by "+c.OpenedBy), textAttribute("Review by", cmp.Or(formatDay(c.ReviewAt), "No date")),
 				textAttribute("Registrars", secrecyText(c.IsSecret)),
 			}},
 			{Title: "Names", Aside: link{Text: "All of them, as a list", URL: address + "/names"}, Tables: []table{names}},
@@ -222,9 +209,10 @@ func listCaseNames(req *request) (*list, error) {
 		Empty: "The case has no such names.",
 		Each: func(after string, yield func(row) bool) error {
 			part := listing.Part{Prefix: asciiPrefix(req.value("q")), After: after}
-			return req.viewCase(func(tx *store.ReadTx, c *store.CaseFile) {
-				for _, n := range tx.CaseNamesAfter(c.ID, registry.DomainName(part.Start()), rowsPerBatch+1) { // no reader asks for more at once
-					if !strings.HasPrefix(string(n.Name), part.Prefix) || !yield(caseNameRow(tx, n.Name)) {
+			return req.viewCase(func(tx *store.ReadTx, c *visible.Case) {
+				// No reader asks for more at once.
+				for _, name := range req.visibleIn(tx).CaseNames(c, registry.DomainName(part.Start()), rowsPerBatch+1) {
+					if !strings.HasPrefix(string(name), part.Prefix) || !yield(caseNameRow(tx, name)) {
 						return
 					}
 				}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -31,7 +32,8 @@ func TestChoresAreWhatCanStillBeDecided(t *testing.T) {
 	})
 	var unconfirmed, waiting []task
 	if err == nil {
-		err = st.View(func(tx *store.ReadTx) error { unconfirmed, waiting = proposalTasks(tx); return nil })
+		staff := visible.NewViewer(t.Context(), &registry.Person{Name: "ann"}, nil, "n1")
+		err = st.View(func(tx *store.ReadTx) error { unconfirmed, waiting = proposalTasks(tx, staff.In(tx)); return nil })
 	}
 	if err != nil {
 		t.Fatal(err)

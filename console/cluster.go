@@ -92,7 +92,7 @@ func showCluster(req *request) error {
 	err = req.view(func(tx *store.ReadTx) error {
 		page.Zones, page.Duties = c.zoneTable(tx), jobTable(req, tx, c)
 		page.HasOwnClock = tx.ClockMode() != registry.ClockSystem
-		page.Unconfirmed, waiting = proposalTasks(tx)
+		page.Unconfirmed, waiting = proposalTasks(tx, req.visibleIn(tx))
 		return nil
 	})
 	if err != nil {

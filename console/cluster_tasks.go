@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/cluster/health"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -76,16 +77,16 @@ func mendingPage(f *health.Finding) link {
 
 // proposalTasks returns tasks for the emergency changes that are not confirmed yet, and for the
 // proposals that wait for a second person.
-func proposalTasks(tx *store.ReadTx) (unconfirmed, waiting []task) {
+func proposalTasks(tx *store.ReadTx, v *visible.View) (unconfirmed, waiting []task) {
 	counts, oldest := map[registry.ProposalState]int{}, map[registry.ProposalState]time.Duration{}
-	eachUndecided(tx, maxProposalsScanned, func(p *registry.Proposal) {
+	for p := range v.OldestUndecided(maxProposalsScanned) {
 		state := registry.ProposalWaits
 		if p.IsUnsettled() {
 			state = registry.ProposalUrgent
 		}
 		counts[state]++
 		oldest[state] = max(oldest[state], tx.LeaderNow().Sub(p.At))
-	})
+	}
 	if n := counts[registry.ProposalUrgent]; n > 0 {
 		unconfirmed = []task{{Class: "stop", Link: link{Text: "Confirm", URL: "/approvals"},
 			Text: counted(n, "change was made at once and is", "changes were made at once and are") + " not confirmed, the oldest for " + roughSpan(oldest[registry.ProposalUrgent]) + "."}}

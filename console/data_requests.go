@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/disclose"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -23,8 +24,12 @@ func dataRequestRoutes() []route {
 	}
 }
 
-func countDataRequests(_ *request, tx *store.ReadTx) (open int) {
-	tx.EachDataRequest(false, func(*registry.DataRequest) bool { open++; return open < maxCountedDataRequests })
+func countDataRequests(req *request, tx *store.ReadTx) (open int) {
+	for range req.visibleIn(tx).DataRequests(false) {
+		if open++; open == maxCountedDataRequests {
+			break
+		}
+	}
 	return open
 }
 
@@ -41,20 +46,20 @@ func listDataRequests(req *request) (*list, error) {
 			{Name: "subject", Label: "About"}, {Name: "purpose", Label: "Purpose"}, {Name: "answer", Label: "Answer"},
 		},
 	}
-	return l, req.view(func(tx *store.ReadTx) error {
-		tx.EachDataRequest(isAnswered, func(r *registry.DataRequest) bool {
+	return l, req.readVisible(func(v *visible.View) error {
+		for r := range v.DataRequests(isAnswered) {
 			state := cell{Text: keyText(r.State(req.now)), Value: r.State(req.now), Class: "st " + map[string]string{"open": "wait", "overdue": "stop"}[r.State(req.now)]}
-			answer := cell{Text: fmt.Sprintf("%s, %s: %s", formatMinute(r.AnsweredAt), r.AnsweredBy, req.texts(tx).Show(tx, 0, r.Subject, r.Reason))}
+			answer := cell{Text: fmt.Sprintf("%s, %s: %s", formatMinute(r.AnsweredAt), r.AnsweredBy, v.Read(r.Reason))}
 			if !isAnswered {
 				answer = linkCell(req.allowedLink("Record the answer", pathTo("data-requests", r.ID, "answer")))
 				answer.Blank = true
 			}
 			l.Rows = append(l.Rows, row{Cells: []cell{
-				{Text: r.ID}, state, minuteCell(r.DueAt()), {Text: r.Requester}, {Text: r.Subject, URL: withQuery("/search", "q", r.Subject), Class: "m"},
-				{Text: req.texts(tx).Show(tx, 0, r.Subject, r.Purpose), Class: "brk"}, answer,
+				{Text: r.ID}, state, minuteCell(r.DueAt()), {Text: v.Read(r.Requester)},
+				{Text: r.Subject, URL: withQuery("/search", "q", r.Subject), Class: "m"},
+				{Text: v.Read(r.Purpose), Class: "brk"}, answer,
 			}})
-			return req.ctx.Err() == nil
-		})
+		}
 		return req.ctx.Err()
 	})
 }
@@ -89,19 +94,20 @@ func addDataRequest(req *request) (*change, error) {
 }
 
 func answerDataRequest(req *request) (*change, error) {
-	var r *registry.DataRequest
-	err := req.view(func(tx *store.ReadTx) error {
-		if r, _ = tx.DataRequest(req.path("id")); r == nil {
+	var r *visible.DataRequest
+	var question string
+	err := req.readVisible(func(v *visible.View) error {
+		if r, _ = v.DataRequest(req.path("id")); r == nil {
 			return notFound("There is no such request")
 		}
-		r.Purpose = req.texts(tx).Show(tx, 0, r.Subject, r.Purpose)
+		question = v.Read(r.Requester) + " asks about " + r.Subject + ": " + v.Read(r.Purpose)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
 	return &change{
-		Head: head{Title: "Record the answer to " + r.ID, Subtitle: r.Requester + " asks about " + r.Subject + ": " + r.Purpose, Crumbs: dataRequestCrumbs()}, Back: "/data-requests",
+		Head: head{Title: "Record the answer to " + r.ID, Subtitle: question, Crumbs: dataRequestCrumbs()}, Back: "/data-requests",
 		Fields: []field{{Name: "answer", Label: "Answer", Kind: fieldSelect, Options: []option{{"refused", "Refused"}, {"granted", "Granted: the requester got the data"}}}},
 		Plan: func() (*plan, error) {
 			answer := cmp.Or(req.value("answer"), "refused")

@@ -13,6 +13,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -22,14 +23,14 @@ import (
 // will.
 func (req *request) withEffects(body proto.Message, p *plan) (*plan, error) {
 	return p, req.view(func(tx *store.ReadTx) error {
-		p.Rows = commandEffects(tx, body)
+		p.Rows = commandEffects(tx, req.visibleIn(tx), body)
 		return nil
 	})
 }
 
 // commandEffects compares what a command or call says with the state. Of one that it does not know
 // it shows every field.
-func commandEffects(tx *store.ReadTx, body proto.Message) []difference {
+func commandEffects(tx *store.ReadTx, v *visible.View, body proto.Message) []difference {
 	switch c := body.(type) {
 	case *fsmpb.DomainServerUpdate:
 		d, _ := tx.Domain(registry.DomainName(c.GetName()))
@@ -40,15 +41,15 @@ func commandEffects(tx *store.ReadTx, body proto.Message) []difference {
 			return effectsOnDomain(tx, d, body)
 		}
 	case *fsmpb.CaseAct, *fsmpb.CaseClose:
-		if file, found := tx.CaseFile(subjectIn(body)); found {
+		if file, found := v.Case(subjectIn(body)); found {
 			return effectsOnCase(file, body)
 		}
 	case *fsmpb.CaseRelease:
-		if file, found := tx.CaseFile(c.GetId()); found {
-			return effectsOfRelease(tx, file, c)
+		if file, found := v.Case(c.GetId()); found {
+			return effectsOfRelease(v, file, c)
 		}
 	case *fsmpb.BillingImport, *fsmpb.BillingDecide:
-		if rows := bankEffects(tx, body); rows != nil {
+		if rows := bankEffects(tx, v, body); rows != nil {
 			return rows
 		}
 	case *fsmpb.TLDPut:
@@ -134,11 +135,11 @@ func effectsOfRenewal(tx *store.ReadTx, d *registry.Domain, c *fsmpb.DomainServe
 	return []difference{term, price}
 }
 
-func effectsOfRelease(tx *store.ReadTx, c *store.CaseFile, release *fsmpb.CaseRelease) (rows []difference) {
+func effectsOfRelease(v *visible.View, c *visible.Case, release *fsmpb.CaseRelease) (rows []difference) {
 	before := caseMeasures(c)
 	for _, name := range release.GetNames() {
 		effect := difference{Subject: name, Before: "In the case. " + before, After: "Free of the case"}
-		if !tx.HasCaseName(c.ID, registry.DomainName(name)) {
+		if !v.HasCaseName(c, registry.DomainName(name)) {
 			effect = difference{Subject: name, Problem: "It is not in the case"}
 		}
 		rows = append(rows, effect)
@@ -160,7 +161,7 @@ func signersIn(input []*fsmpb.DelegationSigner) (all []registry.DelegationSigner
 	return all
 }
 
-func effectsOnCase(c *store.CaseFile, body proto.Message) []difference {
+func effectsOnCase(c *visible.Case, body proto.Message) []difference {
 	effect := difference{Subject: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: caseMeasures(c), After: "Free of the case"}
 	if act, isAct := body.(*fsmpb.CaseAct); isAct {
 		c.Locks, c.Holds, c.Renews = c.Locks || act.GetLock(), c.Holds || act.GetHold(), c.Renews || act.GetRenew()

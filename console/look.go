@@ -2,39 +2,34 @@ package console
 
 import (
 	"cadastre/query/history"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
-// reader returns the viewer, who is of the staff, as somebody who reads personal data.
-func (req *request) reader(tx *store.ReadTx) *history.Reader {
-	return &history.Reader{Cluster: req.server.cfg.Cluster, Node: req.server.cfg.NodeID, Staff: req.Name, Level: tx.FeatureLevel()}
-}
-
-// texts returns what gives the viewer notes, reasons and references.
-func (req *request) texts(tx *store.ReadTx) *history.Texts {
-	if req.shownTexts == nil && req.isStaff() {
-		if req.shownTexts = req.reader(tx).Texts(req.ctx); req.shownTexts != nil {
-			req.shownTexts.HasFailed = req.isReadOnly
-		}
+// visibleIn returns the state as the viewer may see it.
+func (req *request) visibleIn(tx *store.ReadTx) *visible.View {
+	if req.visibleTo == nil {
+		req.visibleTo = visible.NewViewer(req.ctx, &req.Person, req.server.cfg.Cluster, req.server.cfg.NodeID)
+		req.visibleTo.HasNoLeader = req.isReadOnly
 	}
-	return req.shownTexts
+	return req.visibleTo.In(tx)
 }
 
-// text returns free text about the object of the page as the viewer may have it.
-func (p *recordPage) text(text string) string {
-	return p.v.texts(p.tx).Show(p.tx, p.r.Kind, p.r.Key, text)
+// readVisible is view for a page that reads only through package visible.
+func (req *request) readVisible(read func(*visible.View) error) error {
+	return req.view(func(tx *store.ReadTx) error { return read(req.visibleIn(tx)) })
 }
 
-// caseText returns free text about a case as the viewer may have it.
-func (req *request) caseText(tx *store.ReadTx, c *store.CaseFile, text string) string {
-	return req.texts(tx).Show(tx, registry.KindCase, c.ID, text)
-}
+// read returns free text on the page of a record, as the viewer may have it.
+func (p *recordPage) read(text visible.Text) string { return p.view().Read(text) }
+
+func (p *recordPage) view() *visible.View { return p.v.visibleIn(p.tx) }
 
 // openContact records that the viewer reads a contact, and returns the look.
 func (req *request) openContact(id registry.ContactID, via registry.Via) (look history.Look, err error) {
 	var reader *history.Reader
-	if err := req.view(func(tx *store.ReadTx) error { reader = req.reader(tx); return nil }); err != nil {
+	if err := req.readVisible(func(v *visible.View) error { reader = v.Reader(); return nil }); err != nil {
 		return look, err
 	}
 	return reader.Open(req.ctx, id, via)

@@ -45,6 +45,7 @@ func TestStoryFreeTextIsOnRecord(t *testing.T) {
 	for address, text := range map[string]string{
 		"/contacts/quoted": "is in hospital", "/domains/quoted.example": "Mr Quoted telephoned", "/audit": "has moved abroad", "/audit.csv": "has moved abroad",
 		"/approvals?show=others": "came to the desk", "/approvals/1": "passport-77", "/cases": "against Quentin", "/cases/Q-1": "against Quentin", "/data-requests": "to sue Quentin",
+		"/registrars/registrar-a/messages": "has moved abroad",
 	} {
 		wantRecords(address, func() { wantMatch(t, s.as(t, "auditor").get(address).Body, text) }, "auditor quoted text")
 	}

@@ -7,6 +7,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -28,8 +29,8 @@ func portalRequestRoutes() []route {
 	}
 }
 
-func countPortalRequests(_ *request, tx *store.ReadTx) int {
-	return tx.CountPortalRequests(registry.RequestWaiting, maxCountedPortalRequests)
+func countPortalRequests(req *request, tx *store.ReadTx) int {
+	return req.visibleIn(tx).CountWaitingSiteRequests(maxCountedPortalRequests)
 }
 
 func listPortalRequests(req *request) (*list, error) {
@@ -46,18 +47,15 @@ func listPortalRequests(req *request) (*list, error) {
 			{Name: "created_at", Label: "Received"}, {Name: "accept", Label: "Accept"}, {Name: "reject", Label: "Reject"},
 		},
 	}
-	return l, req.view(func(tx *store.ReadTx) error {
-		for _, state := range states {
-			tx.EachPortalRequest(state, func(r *registry.PortalRequest) bool {
-				l.Rows = append(l.Rows, req.portalRequestRow(tx, r))
-				return req.ctx.Err() == nil
-			})
+	return l, req.readVisible(func(v *visible.View) error {
+		for r := range v.SiteRequests(states...) {
+			l.Rows = append(l.Rows, req.portalRequestRow(r))
 		}
 		return req.ctx.Err()
 	})
 }
 
-func (req *request) portalRequestRow(tx *store.ReadTx, r *registry.PortalRequest) row {
+func (req *request) portalRequestRow(r *visible.SiteRequest) row {
 	action := func(text, verb string) link { return req.allowedLink(text, pathTo("portal-requests", r.ID, verb)) }
 	price, state := cell{}, cell{Text: keyText(string(r.State)), Value: string(r.State), Class: "st"}
 	accept, reject := cell{}, linkCell(action("Delete", "erase"))
@@ -69,7 +67,7 @@ func (req *request) portalRequestRow(tx *store.ReadTx, r *registry.PortalRequest
 		switch {
 		case r.Kind == registry.RequestErasure:
 			accept = linkCell(req.allowedLink("Erase", withQuery(erasuresPath+"/new", "contact", string(r.Contact))))
-		case tx.HasDomain(r.Name):
+		case r.IsTaken:
 			state.Text, state.Class = "Name is taken", "st warn"
 		default:
 			accept = linkCell(action("Approve", "approve"))
@@ -79,7 +77,7 @@ func (req *request) portalRequestRow(tx *store.ReadTx, r *registry.PortalRequest
 	return row{Cells: []cell{{Text: r.ID, URL: action(r.ID, "show").URL, Class: "m"}, {Text: portalRequestText(r)}, price, state, minuteCell(r.CreatedAt), accept, reject}}
 }
 
-func portalRequestText(r *registry.PortalRequest) string {
+func portalRequestText(r *visible.SiteRequest) string {
 	switch r.Kind {
 	case registry.RequestErasure:
 		return "Erasure of the contact " + string(r.Contact)
@@ -91,11 +89,11 @@ func portalRequestText(r *registry.PortalRequest) string {
 }
 
 // portalRequestChange is a change about the request of the path.
-func (req *request) portalRequestChange(title string, planOf func(*store.ReadTx, *registry.PortalRequest) *plan) (*change, error) {
+func (req *request) portalRequestChange(title string, planOf func(*store.ReadTx, *visible.SiteRequest) *plan) (*change, error) {
 	id := req.path("id")
 	find := func() (p *plan, err error) {
 		err = req.view(func(tx *store.ReadTx) error {
-			r, found := tx.PortalRequest(id)
+			r, found := req.visibleIn(tx).SiteRequest(id)
 			if !found {
 				return notFound("There is no such request")
 			}
@@ -108,7 +106,7 @@ func (req *request) portalRequestChange(title string, planOf func(*store.ReadTx,
 	return &change{Head: head{Title: title + " " + id, Crumbs: []link{{Text: "Applications", URL: portalRequestsPath}}}, Back: portalRequestsPath, Plan: find}, err
 }
 
-func (req *request) portalDecision(r *registry.PortalRequest, decision fsmpb.PortalDecide_Decision, button, after, done string) *plan {
+func (req *request) portalDecision(r *visible.SiteRequest, decision fsmpb.PortalDecide_Decision, button, after, done string) *plan {
 	return &plan{
 		Button: button, Done: done, Rows: []difference{{Subject: portalRequestText(r), Before: keyText(string(r.State)), After: after}},
 		Lines:    []string{req.reasoned("portal", strings.ToLower(decision.String()), r.ID)},
@@ -117,7 +115,7 @@ func (req *request) portalDecision(r *registry.PortalRequest, decision fsmpb.Por
 }
 
 func approvePortalRequest(req *request) (*change, error) {
-	return req.portalRequestChange("Approve the application", func(tx *store.ReadTx, r *registry.PortalRequest) *plan {
+	return req.portalRequestChange("Approve the application", func(tx *store.ReadTx, r *visible.SiteRequest) *plan {
 		p := req.portalDecision(r, fsmpb.PortalDecide_APPROVE, "Register the name", "Registered with the house registrar", "The application is approved.")
 		p.Reason = "Paid"
 		p.Notes = []string{"The applicant was asked to pay " + registry.FormatMinorUnits(r.PriceMinor) + " " + r.Currency + " with the reference " + r.ID + ", and now gets a mail."}
@@ -132,7 +130,7 @@ func approvePortalRequest(req *request) (*change, error) {
 }
 
 func refusePortalRequest(req *request) (*change, error) {
-	return req.portalRequestChange("Refuse the request", func(_ *store.ReadTx, r *registry.PortalRequest) *plan {
+	return req.portalRequestChange("Refuse the request", func(_ *store.ReadTx, r *visible.SiteRequest) *plan {
 		p := req.portalDecision(r, fsmpb.PortalDecide_REFUSE, "Refuse the request", "Refused", "The request is refused.")
 		p.Warnings = []string{"Your reason is mailed to who asked, whose language is " + r.Language + "."}
 		return p
@@ -140,7 +138,7 @@ func refusePortalRequest(req *request) (*change, error) {
 }
 
 func erasePortalRequest(req *request) (*change, error) {
-	return req.portalRequestChange("Delete the request", func(_ *store.ReadTx, r *registry.PortalRequest) *plan {
+	return req.portalRequestChange("Delete the request", func(_ *store.ReadTx, r *visible.SiteRequest) *plan {
 		p := req.portalDecision(r, fsmpb.PortalDecide_ERASE, "Delete the request", "Deleted with its personal data", "The request is deleted.")
 		p.Warnings = []string{"This cannot be undone, and nobody is told."}
 		return p
@@ -148,7 +146,7 @@ func erasePortalRequest(req *request) (*change, error) {
 }
 
 func showPortalRequest(req *request) (*change, error) {
-	return req.portalRequestChange("Who made the request", func(_ *store.ReadTx, r *registry.PortalRequest) *plan {
+	return req.portalRequestChange("Who made the request", func(_ *store.ReadTx, r *visible.SiteRequest) *plan {
 		return &plan{
 			Button: "Put on record and show", NoReason: true, Lines: []string{commandLine("portal", "show", r.ID)},
 			Rows: []difference{{Subject: "Personal data in the request: " + portalRequestText(r), Before: "Hidden", After: "Shown to you"}},
@@ -157,7 +155,7 @@ func showPortalRequest(req *request) (*change, error) {
 	})
 }
 
-func (req *request) portalRequestPerson(r *registry.PortalRequest) (*outcome, error) {
+func (req *request) portalRequestPerson(r *visible.SiteRequest) (*outcome, error) {
 	response, err := req.admin.PortalRequestShow(req.ctx, &clusterpb.PortalRequestShowRequest{Id: r.ID})
 	if err != nil {
 		return nil, err

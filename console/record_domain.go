@@ -10,7 +10,6 @@ import (
 
 	"cadastre/admin/diagnose"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // maxCountedUsers is up to where the names that a server serves are counted.
@@ -24,7 +23,7 @@ func (p *recordPage) describeDomain() error {
 		inDNS.Title = "Not in the DNS"
 	}
 	if p.isPresent {
-		p.cases = slices.DeleteFunc(p.tx.CasesOf(d.Name), func(c *store.CaseFile) bool { return !p.v.seesCase(p.tx, c) && (c.IsSecret || p.v.isStaff()) })
+		p.cases = p.view().CasesOf(d.Name)
 		if err := p.explainDomain(&inDNS); err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"cadastre/epp/orders"
 	"cadastre/query/history"
 	"cadastre/query/search"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -59,7 +60,7 @@ type recordPage struct {
 	isPresent bool
 	// look opens the personal data of a contact.
 	look  history.Look
-	cases []*store.CaseFile
+	cases []*visible.Case
 	// listed are the rows of the ledger that the timeline has: one entry of the log may hold
 	// several versions.
 	listed map[uint64]bool
@@ -246,7 +247,7 @@ func (p *recordPage) addLocks() {
 		}
 		if set := p.since(func(r *record) bool { return r.Statuses.Has(status) }); set != nil {
 			by = cell{Text: strings.TrimSuffix(p.v.doerOf(p.tx, &set.Cause), " over EPP") + ", " + formatDay(set.At)}
-			if said := p.text(p.v.reasonOf(p.tx, &set.Cause)); said != "" {
+			if said := p.read(p.view().ReasonOf(set.Version)); said != "" {
 				reason = cell{Text: said}
 			}
 		}
@@ -270,7 +271,7 @@ func (p *recordPage) addLocks() {
 
 func linkCell(l link) cell { return cell{Text: l.Text, URL: l.URL} }
 
-func (p *recordPage) caseBehind(status registry.Status) *store.CaseFile {
+func (p *recordPage) caseBehind(status registry.Status) *visible.Case {
 	for _, c := range p.cases {
 		if c.Locks && registry.CaseLocks().Has(status) || c.Holds && status == registry.StatusServerHold {
 			return c
@@ -315,13 +316,13 @@ func (p *recordPage) addNotes() {
 	}
 	all := table{Label: "Open cases, then notes", Columns: []column{{Label: "Since"}, {Label: "What"}, {Label: "Who", Right: true}}}
 	for _, c := range p.cases {
-		what := p.v.allowedLink(caseTitle(c)+": "+p.text(c.Reason), objectAddress(registry.KindCase, c.ID))
+		what := p.v.allowedLink(caseTitle(c)+": "+p.read(c.Reason), objectAddress(registry.KindCase, c.ID))
 		all.Rows = append(all.Rows, row{Cells: []cell{{Text: formatMinute(c.OpenedAt), Class: "soft nw"}, linkCell(what), {Text: c.OpenedBy, Class: "nw"}}})
 	}
-	notes := append(p.tx.NotesOf(p.r.Key, maxNotesRead), p.tx.NotesOf(string(p.r.ROID), maxNotesRead)...)
-	slices.SortStableFunc(notes, func(a, b registry.Note) int { return a.At.Compare(b.At) })
+	notes := append(p.view().NotesOf(p.r.Key, maxNotesRead), p.view().NotesOf(string(p.r.ROID), maxNotesRead)...)
+	slices.SortStableFunc(notes, func(a, b visible.Note) int { return a.At.Compare(b.At) })
 	for _, n := range slices.Backward(notes[max(0, len(notes)-maxNotesListed):]) {
-		all.Rows = append(all.Rows, row{Cells: []cell{{Text: formatMinute(n.At), Class: "soft nw"}, {Text: p.text(n.Text), Class: "brk"}, {Text: n.By, Class: "nw"}}})
+		all.Rows = append(all.Rows, row{Cells: []cell{{Text: formatMinute(n.At), Class: "soft nw"}, {Text: p.read(n.Text), Class: "brk"}, {Text: n.By, Class: "nw"}}})
 	}
 	section := recordSection{Title: "Cases and notes", Text: phrase{{Text: "None. Only staff see notes."}}}
 	if len(all.Rows) > 0 {

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -171,23 +170,6 @@ func (w *viewer) doerOf(tx *store.ReadTx, c *store.Cause) string {
 	default:
 		return sponsorName(tx, id) + " over EPP"
 	}
-}
-
-// reasonOf returns why a change was made, as far as the viewer may know: a registrar reads its own
-// reasons and those that its messages tell it in any case. Those of cases may be secret.
-func (w *viewer) reasonOf(tx *store.ReadTx, c *store.Cause) string {
-	verb := fsm.CauseVerb(c)
-	isOwn := fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && c.Actor == string(w.Registrar)
-	if !w.isStaff() && !isOwn && (c.SecretCase != "" || !strings.Contains(verb, "_server_")) {
-		return ""
-	}
-	if !fsm.SeesSecret(tx, w.Name, w.TLDs, c.SecretCase) {
-		return ""
-	}
-	if c.Report != nil {
-		return cmp.Or(c.Reason, c.Report.Reason)
-	}
-	return c.Reason
 }
 
 // keyText turns "name_servers" into "Name servers".

@@ -10,6 +10,7 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -17,7 +18,7 @@ import (
 // messageView is a message as a sentence and as EPP brings it. Only the registrar gets the latter,
 // which may hold a holder's data.
 type messageView struct {
-	*registry.PollMessage
+	*visible.Message
 	Text, XML, Path string
 	// Button acknowledges it with all older ones; it is empty where that cannot be done.
 	Button string
@@ -28,14 +29,12 @@ func waitingMessages(req *request, tx *store.ReadTx) int {
 }
 
 func (req *request) readMessage(tx *store.ReadTx, r *registry.Registrar, number uint64) (*messageView, error) {
-	m, found := tx.PollMessage(r.ID, number)
+	v := req.visibleIn(tx)
+	m, found := v.Message(r.ID, number)
 	if !found {
 		return nil, notFound("No such message waits: it may have been acknowledged")
 	}
-	text, frame, err := req.server.cfg.EPPService.Message(tx, m)
-	if req.isStaff() { // it can hold personal data, at which staff look only on record
-		frame = nil
-	}
+	text, frame, err := v.ReadMessage(m, req.server.cfg.EPPService)
 	button := ""
 	if number == tx.PollQueue(r.ID).Head {
 		button = "Acknowledge"
@@ -43,14 +42,14 @@ func (req *request) readMessage(tx *store.ReadTx, r *registry.Registrar, number 
 		button = "Acknowledge this and all older messages"
 	}
 	return &messageView{
-		PollMessage: m, Text: messageText(m, text) + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
+		Message: m, Text: messageText(m, text) + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
 		Path: accountPath(r, "messages", strconv.FormatUint(number, 10)), Button: button,
 	}, err
 }
 
 // messageText writes the times and amounts in the text that programs get as the pages do.
-func messageText(m *registry.PollMessage, text string) string {
-	if b := m.LowBalance; m.Kind == registry.PollLowBalance {
+func messageText(m *visible.Message, text string) string {
+	if b := m.LowBalance; b != nil {
 		return "The balance fell to " + formatAmount(b.BalanceMinor) + " " + b.Currency + ", below the warning level of " + formatAmount(b.ThresholdMinor)
 	}
 	words := strings.Split(text, " ")
@@ -107,7 +106,7 @@ func (req *request) eachMessage(r *registry.Registrar, after string, yield func(
 				err = &scanStop{Cursor: strconv.FormatUint(n+1, 10), Message: "Read " + formatCount(maxScannedMessages) + " messages."}
 				return false
 			}
-			if waiting, found := tx.PollMessage(r.ID, n); !found || !req.matchesPrefix(waiting.Key) {
+			if waiting, found := req.visibleIn(tx).Message(r.ID, n); !found || !req.matchesPrefix(waiting.Key) {
 				return true
 			}
 			var m *messageView

@@ -12,7 +12,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/history"
+	"cadastre/query/visible"
 	"cadastre/store"
 )
 
@@ -37,8 +37,8 @@ type request struct {
 	// authenticatedAt is when an OpenID provider says that whoever is logging in last
 	// authenticated.
 	authenticatedAt time.Time
-	// shownTexts is nil until texts has made it.
-	shownTexts *history.Texts
+	// visibleTo is nil until visibleIn has made it.
+	visibleTo *visible.Viewer
 }
 
 // view reads the node's state. It is not to be called within itself, nor are render and calls of

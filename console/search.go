@@ -11,6 +11,7 @@ import (
 	"cadastre/query/disclose"
 	"cadastre/query/history"
 	"cadastre/query/search"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -107,7 +108,7 @@ func (f *finder) findExactly() {
 	}
 	f.findByROID(registry.ROID(f.text))
 	f.findByROID(registry.ROID(strings.ToUpper(f.text)))
-	if c, found := f.tx.CaseFile(f.text); found {
+	if c, found := f.visibleIn(f.tx).Case(f.text); found {
 		f.addOther(registry.KindCase, c.ID, "", caseMeasures(c))
 	}
 	if r, found := f.tx.Registrar(registry.RegistrarID(f.text)); found && f.seesRegistrar(r.ID) {
@@ -165,15 +166,11 @@ func (f *finder) findBeginnings() error {
 		}
 	}
 	limit := len(f.hits) + hitsPerKind
-	f.tx.EachCaseID(func(id []byte) bool {
-		if !beginsAny(f.text, string(id)) {
-			return true
+	for c := range f.visibleIn(f.tx).Cases(visible.CaseFilter{Prefix: f.text}) {
+		if f.addOther(registry.KindCase, c.ID, "", caseMeasures(c)); len(f.hits) >= limit {
+			break
 		}
-		if c, found := f.tx.CaseFile(string(id)); found {
-			f.addOther(registry.KindCase, c.ID, "", caseMeasures(c))
-		}
-		return len(f.hits) < limit
-	})
+	}
 	return nil
 }
 
@@ -182,7 +179,7 @@ func (f *finder) findBeginnings() error {
 func (f *finder) findParts() error {
 	q := &search.Query{Text: f.text, After: f.value("next"), Person: &f.Person}
 	if f.isStaff() && !f.isReadOnly {
-		q.Reader = f.reader(f.tx)
+		q.Reader = f.visibleIn(f.tx).Reader()
 	}
 	found, err := q.Run(f.ctx, f.tx)
 	if err != nil {

@@ -90,26 +90,12 @@ func (p *recordPage) seesMoney() bool {
 
 func (p *recordPage) momentOf(v *store.Version, message string) moment {
 	m := moment{At: v.At, Message: message}
-	m.Who, m.Reason, m.isOfRegistrar = p.v.doerOf(p.tx, &v.Cause), p.text(p.v.reasonOf(p.tx, &v.Cause)), fsmpb.ActorKind(v.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
-	if m.Reason == "" && p.isToldOfCase(v) {
-		m.Reason = v.Reason
-	}
+	m.Who, m.Reason = p.v.doerOf(p.tx, &v.Cause), p.read(p.view().ReasonOf(v))
+	m.isOfRegistrar = fsmpb.ActorKind(v.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
 	if v.Approver != "" && p.v.isStaff() {
 		m.Who += ", approved by " + v.Approver
 	}
 	return m
-}
-
-// isToldOfCase reports whether a registrar got the reason of a case's action in a message. Older
-// versions have no mark of a secret case, so the case must be one that it sees now.
-func (p *recordPage) isToldOfCase(v *store.Version) bool {
-	return !p.v.isStaff() && v.SecretCase == "" && fsm.CauseVerb(&v.Cause) == "case_act" && slices.ContainsFunc(p.cases, func(c *store.CaseFile) (isItsAction bool) {
-		p.tx.HistoryBack(store.CaseROID(c.ID), func(step *store.Version) bool {
-			isItsAction = !c.IsSecret && step.Index == v.Index && step.InEntry == v.InEntry
-			return !isItsAction && step.Index >= v.Index
-		})
-		return isItsAction
-	})
 }
 
 // beginning is the first version that the viewer sees.

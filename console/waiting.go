@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 
+	"cadastre/query/visible"
 	"cadastre/store"
 )
 
@@ -45,13 +46,15 @@ func (req *request) waitingTasks(tx *store.ReadTx) (tasks []task) {
 	return tasks
 }
 
-func countWaitingPayments(_ *request, tx *store.ReadTx) int { return tx.CountWaitingPayments() }
+func countWaitingPayments(req *request, tx *store.ReadTx) int {
+	return req.visibleIn(tx).CountWaitingPayments()
+}
 
 func countOverdueCases(req *request, tx *store.ReadTx) (overdue int) {
-	tx.EachOpenCaseFile(func(c *store.CaseFile) {
-		if isOverdue(c, req.now) && req.seesCase(tx, c) {
+	for c := range req.visibleIn(tx).Cases(visible.CaseFilter{OnlyOpen: true}) {
+		if isOverdue(c, req.now) {
 			overdue++
 		}
-	})
+	}
 	return overdue
 }

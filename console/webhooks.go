@@ -9,6 +9,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/events"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -76,10 +77,8 @@ func listWebhooks(req *request) (*list, error) {
 		Columns: []column{{Name: "name", Label: "Name"}, {Name: "owner", Label: "Owner"}, {Name: "state", Label: "State"}, {Name: "url", Label: "Address"}, {Name: "types", Label: "Events"}, {Name: "problem", Label: "Problem"}},
 	}
 	return l, req.view(func(tx *store.ReadTx) error {
-		hooks := tx.WebhooksOf(owner)
-		if owner == "" {
-			hooks = tx.Webhooks()
-		} else if _, found := tx.Registrar(owner); !found {
+		hooks, err := req.visibleIn(tx).Webhooks(visible.WebhookFilter{Owner: owner, WithRegistrars: true})
+		if err != nil {
 			return notFound("There is no such registrar")
 		}
 		if tx.Outbox().IsHeld() {
@@ -96,7 +95,7 @@ func listWebhooks(req *request) (*list, error) {
 }
 
 func (req *request) webhook(tx *store.ReadTx) (*registry.Webhook, error) {
-	w, found := tx.Webhook(req.webhookOwner(), req.path("webhook"))
+	w, found := req.visibleIn(tx).Webhook(req.webhookOwner(), req.path("webhook"))
 	if !found {
 		return nil, notFound("There is no such webhook")
 	}
@@ -135,7 +134,7 @@ func listDeliveries(req *request) (*list, error) {
 		l.Head = head{Title: "Webhook " + w.Name, Crumbs: req.webhookCrumbs(), Subtitle: webhookStanding(w, tx.Outbox()), Actions: []link{
 			{Text: "Send a test event", URL: to("test"), Main: true}, {Text: "Change", URL: to("change")}, {Text: "Replace the secret", URL: to("secret")}, {Text: "Remove", URL: to("remove")},
 		}}
-		for _, a := range slices.Backward(tx.WebhookLog(w)) {
+		for _, a := range req.visibleIn(tx).Deliveries(w) {
 			result, status := cell{Text: "Delivered", Value: "delivered", Class: "st"}, cell{}
 			if a.Problem != 0 {
 				result = cell{Text: "Failed: " + a.Problem.String(), Class: "st stop"}

@@ -54,7 +54,7 @@ func FactsOf(v *store.Version, roid registry.ROID, look Look) Facts {
 	case registry.KindMaintenance:
 		f.rest(v.Maintenance(), "ID", "ROID")
 	case registry.KindCase:
-		f.rest(&v.CaseFile().CaseFile, "ID")
+		f.rest(&v.CaseFile().CaseFile, "ID", "Reason") // package visible adds the reason, on record
 	case registry.KindApplication:
 		f.application(v.Application(string(roid)))
 	}

@@ -7,7 +7,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -26,6 +25,7 @@ const (
 
 // Texts gives staff the free text of one page or call: notes, reasons and references. It first records
 // a look at each contact that a text is about or quotes. A nil Texts is for registrars, and records nothing.
+// The front ends reach it through package visible.
 type Texts struct {
 	ctx    context.Context
 	reader *Reader
@@ -57,29 +57,6 @@ func (t *Texts) Show(tx *store.ReadTx, kind registry.ObjectKind, subject, text s
 		}
 	}
 	return text
-}
-
-// Proposal is Proposed with the reason, and the reference of a check, as Show returns them.
-func (t *Texts) Proposal(tx *store.ReadTx, p *registry.Proposal) (shown *registry.Proposal, verb string, body proto.Message) {
-	verb, body = Proposed(p)
-	shown, subject := new(*p), SubjectOf(body)
-	shown.Reason = t.Show(tx, 0, subject, p.Reason)
-	if verify, is := body.(*fsmpb.ContactVerify); is && verify.GetCheck() != nil {
-		verify.Check.Reference = t.Show(tx, registry.KindContact, subject, verify.GetCheck().GetReference())
-	}
-	return shown, verb, body
-}
-
-// Reason is Show for the reason of a change. A decision on a proposal is about what was proposed.
-func (t *Texts) Reason(tx *store.ReadTx, c *store.Change, reason string) string {
-	subject := c.Key
-	if t != nil && subject == "" && c.Proposal != 0 {
-		if p, found := tx.Proposal(c.Proposal); found {
-			_, body := Proposed(p)
-			subject = SubjectOf(body)
-		}
-	}
-	return t.Show(tx, c.Kind, subject, reason)
 }
 
 // SubjectOf returns the name or id that a command begins with, "" if it begins with none.

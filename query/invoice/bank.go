@@ -59,19 +59,16 @@ func (p *BankPayment) Planned() string {
 	return p.Outcome()
 }
 
-// Decision returns the command that assigns the payment to a registrar, or dismisses it if that is "".
-func (p *BankPayment) Decision(registrar string) *fsmpb.Command {
-	minor, _ := registry.ParseMinorUnits(p.Amount) // the state refuses any other amount than the payment's
-	return &fsmpb.Command{Body: &fsmpb.Command_BillingDecide{BillingDecide: &fsmpb.BillingDecide{Registrar: registrar, Number: p.Number, AmountMinor: minor, Dismiss: registrar == ""}}}
+// AmountMinor returns the amount in minor units.
+func (p *BankPayment) AmountMinor() int64 {
+	minor, _ := registry.ParseMinorUnits(p.Amount) // PaymentOf wrote it, and the state refuses a decision with another amount
+	return minor
 }
 
-// FindPayment returns the payment with the number.
-func FindPayment(tx *store.ReadTx, number uint64) (*BankPayment, error) {
-	p, found := tx.BankPayment(number)
-	if !found {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "payment", fmt.Sprint(number), "there is no such payment; see: cadastre billing payments")
-	}
-	return new(PaymentOf(p)), nil
+// Decision returns the command that assigns the payment to a registrar, or dismisses it if that is "".
+func (p *BankPayment) Decision(registrar string) *fsmpb.Command {
+	decide := &fsmpb.BillingDecide{Registrar: registrar, Number: p.Number, AmountMinor: p.AmountMinor(), Dismiss: registrar == ""}
+	return &fsmpb.Command{Body: &fsmpb.Command_BillingDecide{BillingDecide: decide}}
 }
 
 // ImportCounts says what an import did, or would do.

@@ -48,7 +48,8 @@ func rules() []rule {
 		"query/check", "query/contactcopy", "query/disclose", "query/events", "query/history", "query/holds", "query/invoice", "query/ledger", "query/listing", "query/meter", "query/onboarding", "query/report", "query/search",
 	})
 	with := func(base []string, more ...string) []string { return slices.Concat(base, more) }
-	operators := with(services, "cluster/clusterpb", "cluster/health", "admin/bankfile", "admin/diagnose", "admin/labellist", "escrow")
+	operators := with(services, "cluster/clusterpb", "cluster/health", "admin/bankfile", "admin/diagnose", "admin/labellist", "escrow",
+		"query/visible")
 	const edge = "services import neither each other nor raftnode or cluster"
 	return []rule{
 		{"internal", nil, "a small library knows nothing of a registry"},
@@ -71,6 +72,7 @@ func rules() []rule {
 		{"query/listing", with(state, "query/disclose"), "a list is the same in every service and on the command line"},
 		{"query/history", with(machine, "query/disclose"), "the past reads the same on the command line and in the console"},
 		{"query/search", with(machine, "query/disclose", "query/listing", "query/history"), "a search finds the same, and records the same, in the console, the API and the command line"},
+		{"query/visible", with(machine, "query/history", "query/invoice"), "what a person may see is decided once, below the front ends"},
 		{"query/events", with(machine, "query/history", "zone"), "the feed is made from the state alone, so that every node gives the same"},
 		{"query/contactcopy", with(machine, "query/history"), "the copy for a person is the same on the command line and in the console"},
 		{"query/report", with(types, "store", "query/listing"), "a report is made from the state alone, so that every node makes the same"},

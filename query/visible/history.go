@@ -1,0 +1,155 @@
+package visible
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Objects returns what the name stands for or stood for, as history.Objects does. Staff of some TLDs
+// are admitted by the name, which a contact or a hidden case may have as its id, so they get only
+// what belongs to a TLD.
+func (v *View) Objects(name string) []history.Object {
+	if !v.isStaff() {
+		return nil
+	}
+	return slices.DeleteFunc(history.Objects(v.tx, name), func(o history.Object) bool { return !v.seesAllTLDs() && !v.isOfTLD(o.ROID) })
+}
+
+func (v *View) isOfTLD(roid registry.ROID) bool {
+	last := v.tx.LastVersionOf(roid)
+	if last == nil {
+		return true // it has no history to show
+	}
+	if last.Kind == registry.KindCase {
+		_, isSeen := v.Case(last.Key)
+		return isSeen
+	}
+	return slices.Contains([]registry.ObjectKind{registry.KindDomain, registry.KindHost, registry.KindTLD, registry.KindApplication}, last.Kind)
+}
+
+// Present is history.Present with the cases that the viewer sees.
+func (v *View) Present(kind registry.ObjectKind, key string, look history.Look) (string, registry.ROID, history.Facts, error) {
+	var cases []string
+	if kind == registry.KindDomain {
+		for _, c := range v.CasesOf(registry.DomainName(key)) {
+			cases = append(cases, c.ID)
+		}
+	}
+	name, roid, facts, err := history.Present(v.tx, kind, key, look)
+	if at := slices.IndexFunc(facts, func(f history.Fact) bool { return f.Name == "cases" }); at >= 0 {
+		if facts[at].Value = strings.Join(cases, " "); len(cases) == 0 {
+			facts = slices.Delete(facts, at, at+1)
+		}
+	}
+	return name, roid, facts, err
+}
+
+// FactsOf is history.FactsOf with the reason of a case, as Read returns it.
+func (v *View) FactsOf(version *store.Version, roid registry.ROID, look history.Look) history.Facts {
+	facts := history.FactsOf(version, roid, look)
+	if version.Kind != registry.KindCase {
+		return facts
+	}
+	if _, isSeen := v.Case(version.Key); !isSeen {
+		return nil
+	}
+	if reason := v.Read(caseOf(version.CaseFile()).Reason); reason != "" {
+		at := slices.IndexFunc(facts, func(f history.Fact) bool { return f.Name == "opened_by" })
+		facts = slices.Insert(facts, max(at, 0), history.Fact{Name: "reason", Value: reason})
+	}
+	return facts
+}
+
+// ReasonOf returns why a version was made, as far as the viewer may know.
+func (v *View) ReasonOf(version *store.Version) Text {
+	if !v.seesReason(&version.Cause) && !v.isToldOfCase(version) {
+		return Text{}
+	}
+	return textAbout(version.Kind, version.Key, reasonIn(&version.Cause))
+}
+
+// ReasonOfChange returns the reason that came with the command of an entry of the audit log.
+func (v *View) ReasonOfChange(c *store.Change) Text { return v.textOfChange(c, c.Reason) }
+
+// ExplanationOfChange is ReasonOfChange, or for a restore without one the reason in its report.
+func (v *View) ExplanationOfChange(c *store.Change) Text {
+	return v.textOfChange(c, reasonIn(&c.Cause))
+}
+
+// textOfChange takes the reason for a decision on a proposal to be about what was proposed.
+func (v *View) textOfChange(c *store.Change, reason string) Text {
+	if reason == "" || !v.seesReason(&c.Cause) {
+		return Text{}
+	}
+	subject := c.Key
+	if subject == "" && c.Proposal != 0 {
+		if p, found := v.tx.Proposal(c.Proposal); found {
+			_, body := history.Proposed(p)
+			subject = history.SubjectOf(body)
+		}
+	}
+	return textAbout(c.Kind, subject, reason)
+}
+
+func reasonIn(c *store.Cause) string {
+	if c.Report != nil {
+		return cmp.Or(c.Reason, c.Report.Reason)
+	}
+	return c.Reason
+}
+
+// seesReason reports whether the viewer may know why a change was made. A registrar reads its own
+// reasons, and those that its messages tell it in any case.
+func (v *View) seesReason(c *store.Cause) bool {
+	if v.person.Registrar == "" {
+		return v.isStaff() && fsm.SeesSecret(v.tx, v.person.Name, v.person.TLDs, c.SecretCase)
+	}
+	isOwn := fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && c.Actor == string(v.person.Registrar)
+	return isOwn || c.SecretCase == "" && strings.Contains(fsm.CauseVerb(c), "_server_")
+}
+
+// isToldOfCase reports whether a registrar got the reason of a case's action in a message. Older
+// versions have no mark of a secret case, so the case must be one that it sees now.
+func (v *View) isToldOfCase(version *store.Version) bool {
+	if v.person.Registrar == "" || version.Kind != registry.KindDomain || version.SecretCase != "" {
+		return false
+	}
+	isItsAction := func(c *Case) (is bool) {
+		v.tx.HistoryBack(c.ROID(), func(step *store.Version) bool {
+			is = step.Index == version.Index && step.InEntry == version.InEntry
+			return !is && step.Index >= version.Index
+		})
+		return is
+	}
+	return fsm.CauseVerb(&version.Cause) == "case_act" && slices.ContainsFunc(v.CasesOf(registry.DomainName(version.Key)), isItsAction)
+}
+
+// Note is what a member of staff wrote about an object.
+type Note struct {
+	By   string
+	At   time.Time
+	Text Text
+}
+
+// NotesOf returns up to limit notes on a name, an id or a ROID, the oldest first. Only staff see any.
+func (v *View) NotesOf(name string, limit int) (notes []Note) {
+	if !v.isStaff() {
+		return nil
+	}
+	kind, subject := registry.ObjectKind(0), name
+	if last := v.tx.LastVersionOf(registry.ROID(name)); last != nil {
+		kind, subject = last.Kind, last.Key
+	}
+	for _, n := range v.tx.NotesOf(name, limit) {
+		notes = append(notes, Note{By: n.By, At: n.At, Text: textAbout(kind, subject, n.Text)})
+	}
+	return notes
+}

@@ -1,0 +1,59 @@
+package visible
+
+import (
+	"fmt"
+	"iter"
+	"strings"
+
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// PaymentFilter selects bank payments. The zero value selects all.
+type PaymentFilter struct {
+	// After is the number of the last payment of the page before.
+	After       uint64
+	OnlyWaiting bool
+	// Month is that in which the bank booked it.
+	Month registry.Month
+	// Search is a part of its day, amount, registrar, payer, text or reference, whatever the case.
+	Search string
+}
+
+// Payments yields bank payments by number. Only staff of all TLDs see any. It ends early if the
+// viewer's context does.
+func (v *View) Payments(f PaymentFilter) iter.Seq[invoice.BankPayment] {
+	return func(yield func(invoice.BankPayment) bool) {
+		if !v.seesAllTLDs() {
+			return
+		}
+		v.tx.BankPaymentsAfter(f.After, f.OnlyWaiting, func(stored *store.BankPayment) bool {
+			p := invoice.PaymentOf(stored)
+			isSelected := (f.Month == 0 || f.Month == registry.MonthOf(stored.Day)) && (f.Search == "" || paymentContains(&p, f.Search))
+			return (!isSelected || yield(p)) && v.viewer.ctx.Err() == nil
+		})
+	}
+}
+
+func paymentContains(p *invoice.BankPayment, search string) bool {
+	all := strings.Join([]string{p.Day, p.Amount, p.Registrar, p.Payer, p.Text, p.Reference}, " ")
+	return strings.Contains(strings.ToLower(all), strings.ToLower(search))
+}
+
+// Payment returns the bank payment with the number.
+func (v *View) Payment(number uint64) (*invoice.BankPayment, error) {
+	stored, found := v.tx.BankPayment(number)
+	if !found || !v.seesAllTLDs() {
+		return nil, errNotFound("payment", fmt.Sprint(number), "there is no such payment; see: cadastre billing payments")
+	}
+	return new(invoice.PaymentOf(stored)), nil
+}
+
+// CountWaitingPayments returns the number of bank payments that wait for a person.
+func (v *View) CountWaitingPayments() int {
+	if !v.seesAllTLDs() {
+		return 0
+	}
+	return v.tx.CountWaitingPayments()
+}

@@ -1,0 +1,143 @@
+package visible
+
+import (
+	"cmp"
+	"iter"
+	"math"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"cadastre/fsm"
+	"cadastre/query/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Proposal is a proposal that the viewer sees.
+type Proposal struct {
+	*registry.Proposal
+	// Reason takes the place of that in Proposal, which is empty.
+	Reason Text
+	// Subject is the name or id that it is about, "" if there is none.
+	Subject string
+}
+
+// proposalOf returns nil if the proposal is hidden from the viewer.
+func (v *View) proposalOf(stored *registry.Proposal) *Proposal {
+	if !v.isStaff() || !fsm.SeesProposal(v.tx, v.person.Name, v.person.TLDs, stored) {
+		return nil
+	}
+	_, body := history.Proposed(stored)
+	p := &Proposal{Proposal: new(*stored), Subject: history.SubjectOf(body)}
+	p.Reason = takeText(0, p.Subject, &p.Proposal.Reason)
+	return p
+}
+
+// Proposal returns the proposal with the number. A hidden proposal looks like none.
+func (v *View) Proposal(number uint64) (p *Proposal, found bool) {
+	if stored, exists := v.tx.Proposal(number); exists {
+		p = v.proposalOf(stored)
+	}
+	return p, p != nil
+}
+
+// ProposalFilter selects proposals. The zero value selects all, the oldest first.
+type ProposalFilter struct {
+	// OnlyUndecided leaves out those that have ended or lapsed.
+	OnlyUndecided bool
+	// NewestFirst reverses the order.
+	NewestFirst bool
+	// After is the number of the last proposal of the page before, in that order.
+	After uint64
+	// MaxRead is the number of proposals after which the list stops, counting the hidden ones. 0
+	// means no limit.
+	MaxRead int
+}
+
+// EachProposal calls fn for the proposals that the viewer sees. If fn returns false or MaxRead is
+// reached, it stops and returns the After of the next page. Otherwise it returns 0.
+func (v *View) EachProposal(f ProposalFilter, fn func(*Proposal) bool) (next uint64) {
+	each := v.tx.ProposalsAfter
+	if f.NewestFirst {
+		each, f.After = v.tx.ProposalsBack, cmp.Or(f.After, math.MaxInt64)
+	} else if f.OnlyUndecided {
+		each = v.tx.OpenProposalsAfter
+	}
+	read := 0
+	each(f.After, func(stored *registry.Proposal) bool {
+		if f.OnlyUndecided && !v.isUndecided(stored) {
+			return true
+		}
+		read++
+		if p := v.proposalOf(stored); p != nil && !fn(p) || read == f.MaxRead {
+			next = stored.Number
+		}
+		return next == 0
+	})
+	return next
+}
+
+// OldestUndecided yields what the viewer sees of the oldest undecided proposals. It reads up to
+// limit from each queue, so that many reviews of registrars' orders do not hide those of staff.
+func (v *View) OldestUndecided(limit int) iter.Seq[*Proposal] {
+	return func(yield func(*Proposal) bool) {
+		for _, queue := range []store.ProposalQueue{store.QueueOfUnsettled, store.QueueOfStaff, store.QueueOfRegistrars} {
+			read, goesOn := 0, true
+			v.tx.EachOpenProposal(queue, 0, func(stored *registry.Proposal) bool {
+				if !v.isUndecided(stored) { // below registry.LevelProposalLife the lapsed ones stay in their queue
+					return true
+				}
+				read++
+				p := v.proposalOf(stored)
+				goesOn = p == nil || yield(p)
+				return goesOn && read < limit
+			})
+			if !goesOn {
+				return
+			}
+		}
+	}
+}
+
+func (v *View) isUndecided(p *registry.Proposal) bool { return p.IsOpen() && !fsm.HasLapsed(v.tx, p) }
+
+// IsUndecided reports whether a proposal can still be decided.
+func (v *View) IsUndecided(p *Proposal) bool { return v.isUndecided(p.Proposal) }
+
+// Outline returns the name of the proposed command or call, and what it says without secrets and
+// without free text. The body is nil if this program does not know it.
+func (p *Proposal) Outline() (verb string, body proto.Message) {
+	return p.proposed(func(string) string { return "" })
+}
+
+// Proposed is Outline with the free text, as Read returns it.
+func (v *View) Proposed(p *Proposal) (verb string, body proto.Message) {
+	return p.proposed(func(words string) string { return v.Read(textAbout(0, p.Subject, words)) })
+}
+
+func (p *Proposal) proposed(show func(words string) string) (verb string, body proto.Message) {
+	if verb, body = history.Proposed(p.Proposal); body != nil {
+		replaceTexts(body.ProtoReflect(), show)
+	}
+	return verb, body
+}
+
+// replaceTexts replaces the reasons and the references to evidence anywhere in a message.
+func replaceTexts(m protoreflect.Message, show func(words string) string) {
+	m.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
+		switch content := value.Interface().(type) {
+		case protoreflect.Message:
+			replaceTexts(content, show)
+		case protoreflect.List:
+			for i := 0; i < content.Len() && field.Message() != nil; i++ {
+				replaceTexts(content.Get(i).Message(), show)
+			}
+		case string:
+			if field.Name() == "reason" || field.Name() == "reference" {
+				m.Set(field, protoreflect.ValueOfString(show(content)))
+			}
+		}
+		return true
+	})
+}

@@ -1,0 +1,80 @@
+// Package visible reads the records that not everybody may see, as one person may see them: cases,
+// abuse reports, proposals, API tokens, webhooks, requests from the site for registrants, requests
+// for data, bank payments, messages, notes and reasons. The command line, the API and the console
+// get them only here, which test/archtest checks.
+//
+// A View leaves out what belongs to another registrar, lies outside the person's TLDs or is part of
+// a hidden case. Whether the person's roles allow a call at all is decided where the call is
+// admitted. Free text comes as a Text, whose words only View.Read gives, after recording the look.
+//
+// Start with view.go.
+package visible
+
+import (
+	"context"
+
+	"cadastre/query/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Viewer is the person behind one call or page. It is not safe for concurrent use.
+type Viewer struct {
+	ctx     context.Context
+	person  *registry.Person
+	cluster history.Proposer
+	node    string
+	// texts remembers what the call has recorded. It is nil until a text is read.
+	texts *history.Texts
+	// HasNoLeader withholds at once the texts whose record would only time out.
+	HasNoLeader bool
+}
+
+// NewViewer returns the viewer of a call that a node answers. Looks are recorded in cluster.
+func NewViewer(ctx context.Context, person *registry.Person, cluster history.Proposer, node string) *Viewer {
+	return &Viewer{ctx: ctx, person: person, cluster: cluster, node: node}
+}
+
+// View is the state as a viewer may see it. It is valid as long as its transaction.
+type View struct {
+	viewer *Viewer
+	person *registry.Person
+	tx     *store.ReadTx
+}
+
+// In returns what the viewer sees of a state.
+func (w *Viewer) In(tx *store.ReadTx) *View { return &View{viewer: w, person: w.person, tx: tx} }
+
+// isStaff reports whether the viewer works for the registry and may read it.
+func (v *View) isStaff() bool { return v.person.Registrar == "" && !v.person.IsOutsider() }
+
+// seesAllTLDs reports whether the viewer is of the staff, with roles that are not limited to some TLDs.
+func (v *View) seesAllTLDs() bool { return v.isStaff() && len(v.person.TLDs) == 0 }
+
+// seesAccount reports whether the viewer sees what a registrar has across all TLDs. An empty id
+// stands for the registry itself.
+func (v *View) seesAccount(id registry.RegistrarID) bool {
+	return v.seesAllTLDs() || id != "" && id == v.person.Registrar
+}
+
+// Reader returns the viewer, who is of the staff, as somebody who reads personal data.
+func (v *View) Reader() *history.Reader {
+	return &history.Reader{Cluster: v.viewer.cluster, Node: v.viewer.node, Staff: v.person.Name, Level: v.tx.FeatureLevel()}
+}
+
+// OpenContact records that staff read a contact, and returns the look. A registrar needs no record,
+// and its look opens only its own contacts. After an error the look opens nothing.
+func (v *View) OpenContact(id registry.ContactID, via registry.Via) (history.Look, error) {
+	if v.person.Registrar != "" {
+		return history.SponsorLook(v.person.Registrar), nil
+	}
+	look, err := v.Reader().Open(v.viewer.ctx, id, via)
+	if via == registry.ViaHistory { // that record covers the reasons and notes too
+		v.texts().Opened(v.tx, id, look)
+	}
+	return look, err
+}
+
+func errNotFound(field, value, reason string) error {
+	return &registry.Error{Code: registry.CodeObjectDoesNotExist, Field: field, Value: value, Reason: reason}
+}
