@@ -46,6 +46,8 @@ type Automation struct {
 
 	DSYNCTarget DomainName `toml:"dsync_target" label:"Host for notifications" doc:"DNS operators send their notifications to this host, which must lead to name servers of this registry. It is required with dsync."`
 	DSYNCPort   uint32     `toml:"dsync_port" zero:"53" range:"1 to 65535" label:"Port for notifications" doc:"DNS operators send their notifications to this port."`
+
+	OverrideLocks bool `toml:"override_locks" label:"Change locked names automatically" doc:"If true, a name that staff have locked can remove its DS records with a CDS record. With serverUpdateProhibited alone, it can also change its name servers with a CSYNC record."`
 }
 
 // IsOff reports whether nothing is set.

@@ -123,4 +123,5 @@ func automationFields(f *fields, a *registry.Automation) {
 	f.flag(6, &a.DSYNC)
 	text(f, 7, &a.DSYNCTarget)
 	number(f, 8, &a.DSYNCPort)
+	f.flag(9, &a.OverrideLocks)
 }

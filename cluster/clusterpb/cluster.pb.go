@@ -14804,7 +14804,9 @@ type Proposal struct {
 	DecidedBy   string `protobuf:"bytes,9,opt,name=decided_by,json=decidedBy,proto3" json:"decided_by,omitempty"`
 	DecidedAtMs int64  `protobuf:"varint,10,opt,name=decided_at_ms,json=decidedAtMs,proto3" json:"decided_at_ms,omitempty"`
 	// The registry.Code that says why it failed or is void.
-	Code          uint32 `protobuf:"varint,11,opt,name=code,proto3" json:"code,omitempty"`
+	Code uint32 `protobuf:"varint,11,opt,name=code,proto3" json:"code,omitempty"`
+	// Why an approval would fail now, if a rule on labels is in its way.
+	Obstacle      string `protobuf:"bytes,12,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -14914,6 +14916,13 @@ func (x *Proposal) GetCode() uint32 {
 		return x.Code
 	}
 	return 0
+}
+
+func (x *Proposal) GetObstacle() string {
+	if x != nil {
+		return x.Obstacle
+	}
+	return ""
 }
 
 type DecideProposalRequest struct {
@@ -21395,7 +21404,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\tproposals\x18\x01 \x03(\v2\x1d.cadastre.cluster.v1.ProposalR\tproposals\x124\n" +
 	"\x05rules\x18\x02 \x01(\v2\x1e.cadastre.fsm.v1.ApprovalRulesR\x05rules\x12\x1d\n" +
 	"\n" +
-	"next_after\x18\x03 \x01(\x04R\tnextAfter\"\x98\x02\n" +
+	"next_after\x18\x03 \x01(\x04R\tnextAfter\"\xb4\x02\n" +
 	"\bProposal\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\rR\x05group\x12\x14\n" +
@@ -21409,7 +21418,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"decided_by\x18\t \x01(\tR\tdecidedBy\x12\"\n" +
 	"\rdecided_at_ms\x18\n" +
 	" \x01(\x03R\vdecidedAtMs\x12\x12\n" +
-	"\x04code\x18\v \x01(\rR\x04code\"y\n" +
+	"\x04code\x18\v \x01(\rR\x04code\x12\x1a\n" +
+	"\bobstacle\x18\f \x01(\tR\bobstacle\"y\n" +
 	"\x15DecideProposalRequest\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
 	"\aapprove\x18\x02 \x01(\bR\aapprove\x12\x16\n" +

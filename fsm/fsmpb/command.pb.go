@@ -12130,6 +12130,7 @@ type Automation struct {
 	Dsync         bool                   `protobuf:"varint,6,opt,name=dsync,proto3" json:"dsync,omitempty"`
 	DsyncTarget   string                 `protobuf:"bytes,7,opt,name=dsync_target,json=dsyncTarget,proto3" json:"dsync_target,omitempty"`
 	DsyncPort     uint32                 `protobuf:"varint,8,opt,name=dsync_port,json=dsyncPort,proto3" json:"dsync_port,omitempty"`
+	OverrideLocks bool                   `protobuf:"varint,9,opt,name=override_locks,json=overrideLocks,proto3" json:"override_locks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12218,6 +12219,13 @@ func (x *Automation) GetDsyncPort() uint32 {
 		return x.DsyncPort
 	}
 	return 0
+}
+
+func (x *Automation) GetOverrideLocks() bool {
+	if x != nil {
+		return x.OverrideLocks
+	}
+	return false
 }
 
 // DelegationFinding is a registry.Finding.
@@ -23159,7 +23167,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x12create_price_minor\x18\x03 \x01(\x03R\x10createPriceMinor\x12*\n" +
 	"\x11renew_price_minor\x18\x04 \x01(\x03R\x0frenewPriceMinor\x120\n" +
 	"\x14transfer_price_minor\x18\x05 \x01(\x03R\x12transferPriceMinor\x12.\n" +
-	"\x13restore_price_minor\x18\x06 \x01(\x03R\x11restorePriceMinor\"\xd5\x01\n" +
+	"\x13restore_price_minor\x18\x06 \x01(\x03R\x11restorePriceMinor\"\xfc\x01\n" +
 	"\n" +
 	"Automation\x12\x16\n" +
 	"\x06before\x18\x01 \x01(\rR\x06before\x12\x16\n" +
@@ -23170,7 +23178,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x05dsync\x18\x06 \x01(\bR\x05dsync\x12!\n" +
 	"\fdsync_target\x18\a \x01(\tR\vdsyncTarget\x12\x1d\n" +
 	"\n" +
-	"dsync_port\x18\b \x01(\rR\tdsyncPort\"\x81\x01\n" +
+	"dsync_port\x18\b \x01(\rR\tdsyncPort\x12%\n" +
+	"\x0eoverride_locks\x18\t \x01(\bR\roverrideLocks\"\x81\x01\n" +
 	"\x11DelegationFinding\x12\x14\n" +
 	"\x05fault\x18\x01 \x01(\rR\x05fault\x12\x16\n" +
 	"\x06server\x18\x02 \x01(\tR\x06server\x12\x18\n" +
