@@ -2,6 +2,7 @@ package escrow
 
 import (
 	"reflect"
+	"slices"
 	"time"
 
 	"cadastre/registry"
@@ -67,6 +68,9 @@ func (c *content) countBeside() {
 		c.notHeld.count("notes of staff", c.hasHappened(n.At))
 		return c.canContinue()
 	})
+	c.notHeld.count("freeze of the TLD", slices.ContainsFunc(c.tx.Freezes(), func(f store.Freeze) bool {
+		return !f.IsRestore && (f.TLD == "" || f.TLD == c.tld.Name) && c.hasHappened(f.From) && !c.hasHappened(f.Until)
+	}))
 	c.countAccounts()
 }
 

@@ -47,6 +47,8 @@ type content struct {
 	used usedKeys
 	// standIns are hosts for the servers of redirects, by name. A case has 13 at most.
 	standIns []*registry.Host
+	// takenLabels are the reserved labels whose names are registered, or are TLDs themselves.
+	takenLabels []registry.ReservedLabel
 	// notHeldNow is notHeld for what is known only of the present.
 	notHeldNow tally
 	scanned    int

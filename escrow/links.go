@@ -41,6 +41,7 @@ func (c *content) eachHost(emit func(key string) bool) {
 		w.time("trDate", h.TransferredAt)
 		w.ttls(h.TTLs)
 		w.extra("former_name", string(h.FormerName))
+		c.notHeld.count("locks that sacrificial hosts had before their domain was purged", h.WasLocked)
 		w.close("host")
 		return emit(string(h.Name))
 	})

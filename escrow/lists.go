@@ -49,7 +49,12 @@ func pathSafe(s string) string {
 	}, s)
 }
 
-// eachReserved writes the names that nobody can register, by label.
+// maxTakenLabels bounds the reserved labels that a deposit carries although their names are taken.
+// They stand in one object, which must stay below maxObjectBytes. Further ones are counted.
+const maxTakenLabels = 50_000
+
+// eachReserved writes the names that nobody can register, by label. RFC 9022 has a name either as a
+// domain or as such a name, so the reserved labels of domains are kept for patterns to write.
 func (c *content) eachReserved(emit func(key string) bool) {
 	if c.request.Registrar != "" {
 		return
@@ -73,9 +78,16 @@ func (c *content) eachReserved(emit func(key string) bool) {
 			own = own[1:]
 		}
 		name := registry.DomainName(label) + "." + c.tld.Name
+		if registry.IsLabelPattern(label) {
+			continue
+		}
+		_, isInCase := slices.BinarySearch(inCases, label)
 		_, isRegistered := c.register.Domain(name)
-		c.notHeld.count("reservations of labels that are registered", isListed && isRegistered)
-		if _, isTLD := c.register.TLD(name); isTLD || isRegistered || registry.IsLabelPattern(label) {
+		if _, isTLD := c.register.TLD(name); isTLD || isRegistered {
+			c.notHeld.count("open cases that would keep a registered name from being registered again", isInCase)
+			if isListed {
+				c.keepTaken(registry.ReservedLabel{Label: label, Class: class})
+			}
 			continue
 		}
 		c.w.open("NNDN")
@@ -84,13 +96,21 @@ func (c *content) eachReserved(emit func(key string) bool) {
 			c.w.leaf("uName", display)
 		}
 		c.w.leaf("nameState", "blocked")
-		if _, isInCase := slices.BinarySearch(inCases, label); isInCase || class == registry.ClassBlocked { // no token opens either
+		if isInCase || class == registry.ClassBlocked { // no token opens either
 			c.w.extra("class", registry.ClassBlocked.String())
 		}
 		c.w.close("NNDN")
 		if !emit(label) {
 			return
 		}
+	}
+}
+
+func (c *content) keepTaken(entry registry.ReservedLabel) {
+	isKept := len(c.takenLabels) < maxTakenLabels
+	c.notHeld.count("reservations of labels that are registered", !isKept)
+	if isKept {
+		c.takenLabels = append(c.takenLabels, entry)
 	}
 }
 
@@ -143,7 +163,8 @@ func (c *content) services() {
 }
 
 // patterns writes the reserved patterns of the policy and of the list. RFC 9022 has no object for
-// them, so they stand in the one object that is about the whole TLD.
+// them, so they stand in the one object that is about the whole TLD. So do the reserved labels whose
+// names are taken, each as a pattern that matches only itself.
 func (c *content) patterns() {
 	if c.request.Registrar != "" {
 		return
@@ -153,7 +174,7 @@ func (c *content) patterns() {
 			c.w.extra(registry.ClassReserved.String()+PatternSuffix, label+"."+string(c.tld.Name))
 		}
 	}
-	for _, pattern := range c.tld.ReservedPatterns {
+	for _, pattern := range slices.Concat(c.tld.ReservedPatterns, c.takenLabels) {
 		c.w.extra(pattern.Class.String()+PatternSuffix, pattern.Label+"."+string(c.tld.Name))
 	}
 }

@@ -92,6 +92,11 @@ func (c *content) registrar(r *registry.Registrar) {
 		c.notHeld.count("registrars' billing details", r.Billing != nil)
 		c.notHeld.add("registrars' accounts in other currencies than the TLD's", uint64(len(r.OtherAccounts)))
 		c.notHeld.count("registrars' opt-outs from automatic updates", r.NoAutomation)
+		c.notHeld.count("registrars' source networks and barred certificates", len(r.Sources)+len(r.BarredCertificates) > 0)
+		c.notHeld.count("registrars' certificates that need no CA", len(r.OwnCertificates) > 0)
+		c.notHeld.count("registrars' change limits and rates", r.ChangeLimit > 0 || r.QueryRate > 0 || r.TransformRate > 0)
+		c.notHeld.count("registrars' credit limits and warnings of a low balance", r.CreditLimit != 0 || r.LowBalanceMinor != 0)
+		c.notHeld.count("marks of registrars that keep their contacts themselves", slices.Contains(r.ThinTLDs, c.tld.Name))
 	}
 	w.close("registrar")
 }

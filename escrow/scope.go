@@ -96,11 +96,13 @@ func (c *content) countDomain(d *registry.Domain) {
 	c.notHeld.count(transferCodes, d.AuthInfo.IsSet(c.watermark))
 	c.notHeld.count(organisationLinks, len(d.Orgs) > 0)
 	c.notHeld.count("names' rights to a refund in a grace period", slices.ContainsFunc(d.Graces, isRefundable))
-	c.notHeld.count("names' launch phases and claims notices", d.LaunchPhase != registry.Phase{} || len(d.ClaimsNotices) > 0)
+	c.notHeld.count("names' launch phases and claims notices", d.LaunchPhase != registry.Phase{} || len(d.ClaimsNotices) > 0 || d.Trademark != nil)
 	c.notHeld.count("names' cases, whose measures become permanent", d.Redirect != nil || slices.ContainsFunc(d.CaseStatuses, isOfCase))
-	c.notHeld.count("changes that wait for staff", d.Statuses.Has(registry.StatusPendingUpdate))
+	c.notHeld.count("changes that wait for staff", d.Pending != nil && d.Pending.Need != registry.NeedCreate)
+	c.notHeld.count("prices of pending restores", !d.RestoreAgreed.At.IsZero())
 	c.notHeld.count("liftings of a registry lock", !d.UnlockedUntil.IsZero() || d.UnlockAsk != nil)
 	c.notHeld.count("names' suspensions of automatic DS updates", d.AutomationSuspended)
+	c.notHeld.count("names' dates of the CDS and CSYNC records that they followed last", !d.CDSSignedAt.IsZero() || !d.CSYNCSignedAt.IsZero())
 }
 
 func (c *content) countContact(contact *registry.Contact) {
@@ -133,12 +135,17 @@ func (c *content) allNotHeld() []NotHeld {
 	return append(c.notHeld.sorted(), c.notHeldNow.sorted()...)
 }
 
-// countPresent counts what is not known of a past midnight. Messages are those of the deposit's
-// registrars, for all their TLDs.
+// countPresent counts what is not known of a past midnight. Organisations and messages are those of
+// the deposit's registrars, for all their TLDs.
 func (c *content) countPresent() {
 	c.tx.EachApplication(func(a *registry.Application) bool {
 		c.notHeldNow.count("undecided launch applications", a.Domain.TLD == c.tld.Name && !a.Status.IsFinal())
 		return true
+	})
+	c.tx.EachOrgAfter("", func(o *registry.Org) bool {
+		sponsor, found := c.registrars[o.Sponsor]
+		c.notHeldNow.count("organisations", found && c.holdsRegistrar(sponsor))
+		return c.canContinue()
 	})
 	for id, r := range c.registrars {
 		if c.holdsRegistrar(r) {

@@ -10,10 +10,11 @@ import (
 )
 
 // patterns reads the EPP parameters of a deposit, of which only the reserved patterns matter here:
-// <?cadastre blocked_pattern *casino*.example?>.
+// <?cadastre blocked_pattern *casino*.example?>. The reserved labels of registered names come so too.
 func (x *document) patterns() error {
 	x.deposit.patterns, x.deposit.hasPatterns = nil, true
 	for depth := 1; depth > 0; {
+		x.in.Taken = 0 // each pattern counts as an object
 		token, err := x.decoder.Token()
 		if err != nil {
 			return err

@@ -37,3 +37,35 @@ func TestPatternsAndClassesSurviveDeposits(t *testing.T) {
 		want(t, list, entries)
 	}
 }
+
+// TestReservationsOfRegisteredNamesSurviveDeposits reserves labels before and after their names are
+// registered. The differential deposit has no new version of either name.
+func TestReservationsOfRegisteredNamesSurviveDeposits(t *testing.T) {
+	old := newWorld(t, date("2026-03-03"))
+	old.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+	old.enable("registrar-a")
+	for _, label := range []string{"army", "police", "rude", "shop"} {
+		old.do("registrar-a", "domain_create", `"name": "%s.example", "roid": "x"`, label)
+	}
+	old.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired, p.ReservedLabels = false, []string{"army"} })
+	old.do("operator", "reserved_load", `"tld": "example", "labels": ["police", "shop"]`)
+	old.pass(date("2026-03-04").Add(time.Hour))
+	old.do("operator", "reserved_remove", `"tld": "example", "labels": ["shop"]`)
+	old.do("operator", "reserved_load", `"tld": "example", "labels": ["rude"], "class": 2`)
+	old.pass(date("2026-03-05").Add(time.Hour))
+	full, diff := old.deposit(escrow.Full, date("2026-03-04")), old.deposit(escrow.Diff, date("2026-03-05"))
+	wantSchema(t, full, diff)
+	for list, files := range map[string][]string{
+		"[{army reserved} {police reserved} {shop reserved}] 4": {full},
+		"[{army reserved} {police reserved} {rude blocked}] 4":  {diff, full},
+	} {
+		w := newWorld(t, old.now())
+		w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+		summary := w.take(deposits(files...), migration.Options{}, "the label is")
+		var entries []registry.ReservedLabel
+		w.view(func(tx *store.ReadTx) {
+			tx.EachReserved("example", "", func(e registry.ReservedLabel) bool { entries = append(entries, e); return true })
+		})
+		want(t, list, entries, summary.Domains.Created)
+	}
+}
