@@ -37,5 +37,6 @@ func changeAutomation(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 		a.Before, a.Checks, a.DS, a.CSYNC = pick(g, registry.BeforeOff, registry.BeforeWarn, registry.BeforeRefuse), !g.oneIn(5), !g.oneIn(3), g.oneIn(2)
 		a.FirstDS, a.DSYNC = a.DS && g.oneIn(2), a.DS && g.oneIn(2)
 		a.DSYNCTarget, a.DSYNCPort = "notify.test", pick[uint32](g, 0, 5359)
+		a.OverrideLocks = g.level >= registry.LevelLockedAutomation && g.oneIn(3)
 	}
 }
