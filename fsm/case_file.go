@@ -286,7 +286,7 @@ func (r *applier) layCases(d *registry.Domain, change registry.Change, isSecret 
 		}
 	}
 	if slices.Equal(statuses, d.CaseStatuses) && r.showsRedirect(d, redirect) {
-		if r.shouldPause(d) == d.PausedAt.IsZero() || r.resumesDeletion(d) { // a case has come or gone that changes no status
+		if r.standsStill(gracePeriods, d) == d.PausedAt.IsZero() || r.resumesDeletion(d) { // a case has come or gone that changes no status
 			d = r.withStoppedTime(d)
 			next := *d
 			r.putDomain(d, &next)

@@ -89,32 +89,6 @@ func (r *applier) findEqualContact(c *registry.Contact, sponsor registry.Registr
 	return equal
 }
 
-// hasSameData compares data, disclosure wishes and the statuses that the registry set.
-func hasSameData(a, b *registry.Contact) bool {
-	return slices.EqualFunc(a.Postal, b.Postal, func(x, y registry.PostalInfo) bool {
-		return slices.Equal(x.Street, y.Street) && x.Type == y.Type && x.Name == y.Name && x.Organization == y.Organization && x.City == y.City &&
-			x.StateProvince == y.StateProvince && x.PostalCode == y.PostalCode && x.CountryCode == y.CountryCode
-	}) && a.Voice == b.Voice && a.Fax == b.Fax && a.Email == b.Email && a.AdditionalEmail == b.AdditionalEmail &&
-		a.Kind == b.Kind && a.Identity == b.Identity && sameWishes(a.Disclose, b.Disclose) && slices.Equal(contactServerStatuses(a), contactServerStatuses(b))
-}
-
-func sameWishes(a, b *registry.Disclose) bool {
-	if a == nil || b == nil {
-		return a == b
-	}
-	return a.Flag == b.Flag && slices.Equal(a.Fields, b.Fields)
-}
-
-func contactServerStatuses(c *registry.Contact) registry.Statuses {
-	var own registry.Statuses
-	for _, status := range c.Statuses {
-		if registry.IsServerStatus(registry.KindContact, status) {
-			own = own.With(status)
-		}
-	}
-	return own
-}
-
 // copyContact makes a contact with the same data for a registrar. It has no authorisation
 // information.
 func (r *applier) copyContact(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
@@ -122,11 +96,10 @@ func (r *applier) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 	if id == "" {
 		return c.ID
 	}
-	created := registry.Contact{
-		Provenance: registry.Provenance{ROID: roid, Sponsor: sponsor, Creator: sponsor, CreatedAt: r.now}, ID: id,
-		Postal: c.Postal, Voice: c.Voice, Fax: c.Fax, Email: c.Email, AdditionalEmail: c.AdditionalEmail, Kind: c.Kind, Identity: c.Identity,
-		Disclose: c.Disclose, Statuses: contactServerStatuses(c), IsCopy: true, Verified: c.Verified, Checks: c.Checks,
-	}
+	created := *c
+	created.Provenance = registry.Provenance{ROID: roid, Sponsor: sponsor, Creator: sponsor, CreatedAt: r.now}
+	created.ID, created.Statuses, created.IsCopy = id, contactServerStatuses(c), true
+	created.AuthInfo, created.Transfer, created.Orgs = registry.AuthInfo{}, nil, nil
 	r.putContact(nil, &created)
 	r.tx.NoteCopy(c.ROID, roid)
 	return id

@@ -198,7 +198,7 @@ func (r *applier) erasureRepeat(c *fsmpb.ErasureRepeat) (*fsmpb.Result, error) {
 		case contact.HasValuesIn(fields...):
 			next := contact.Without(fields...)
 			r.serverUpdated(&next.Provenance)
-			r.putContact(contact, next)
+			r.writeContact(contact, next) // the person is the same, so its checks stay
 			r.notifyState(next.Sponsor, registry.KindContact, next.ROID, string(next.ID),
 				registry.Change{State: registry.ChangeAfter, Operation: registry.ChangeUpdate, Cause: registry.CauseErasedAgain})
 		}

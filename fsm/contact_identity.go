@@ -15,9 +15,3 @@ func identityFromProto(n *fsmpb.IdentityNumber) registry.IdentityNumber {
 func (k *checker) contactIdentity(kind string, number *fsmpb.IdentityNumber) {
 	k.err = cmp.Or(k.err, registry.ContactKind(kind).Check(), identityFromProto(number).Check())
 }
-
-// keepsKindAndNumber reports whether a contact keeps the kind and the number that it had. Filling
-// in what was missing does not make it somebody else.
-func keepsKindAndNumber(old, next *registry.Contact) bool {
-	return (old.Kind == "" || old.Kind == next.Kind) && (old.Identity.IsZero() || old.Identity.Key() == next.Identity.Key())
-}

@@ -57,15 +57,8 @@ func (r *applier) contactUpdate(c *fsmpb.ContactUpdate) (*fsmpb.Result, error) {
 		next.Disclose = discloseFromProto(c.GetDisclose())
 	}
 	next.IsCopy = false
-	if !keepsIdentity(old, &next) {
-		next.Verified = registry.Verification{}
-	}
-	endChangedChecks(&r.tx.ReadTx, old, &next)
-	if err := r.recordReports(&next, c.GetChecks()); err != nil {
-		return nil, err
-	}
 	r.updated(&next.Provenance)
-	r.putCheckedContact(old, &next)
+	r.putContact(old, &next, c.GetChecks()...)
 	return ok(), nil
 }
 

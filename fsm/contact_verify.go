@@ -42,7 +42,7 @@ func (r *applier) contactVerify(c *fsmpb.ContactVerify) (*fsmpb.Result, error) {
 	if c.GetCheck().GetFailed() {
 		r.tellReason(&next)
 	}
-	r.putCheckedContact(old, &next)
+	r.putContact(old, &next)
 	result := ok()
 	for _, field := range fields {
 		result.CheckedFields = append(result.CheckedFields, string(field))
@@ -90,7 +90,7 @@ func (r *applier) contactVerificationRequest(c *fsmpb.ContactVerificationRequest
 	}
 	r.serverUpdated(&next.Provenance)
 	r.tellReason(&next)
-	r.putCheckedContact(old, &next)
+	r.putContact(old, &next)
 	result := ok()
 	for _, field := range fields {
 		result.CheckedFields = append(result.CheckedFields, string(field))
@@ -173,56 +173,6 @@ func failedByStaff(tx *store.ReadTx, check registry.ContactCheck) bool {
 // lock must not keep a name on hold.
 func onlyReports(c *fsmpb.ContactUpdate) bool {
 	return len(c.GetChecks()) > 0 && proto.Equal(c, &fsmpb.ContactUpdate{Id: c.GetId(), Checks: c.GetChecks()})
-}
-
-// endChangedChecks ends the checks of the values that an update has changed. A field that was
-// requested is requested again as long as the rest of its request is open.
-func endChangedChecks(tx *store.ReadTx, old, next *registry.Contact) {
-	open, _ := old.Checks.Open()
-	_, isFollowed := tx.Task(store.TaskVerification, old.ID.Key())
-	for _, check := range old.Checks {
-		if check.State == registry.CheckRequested || check.State == registry.CheckEnded || keepsField(old, next, check.Field) {
-			continue
-		}
-		ended := registry.ContactCheck{Field: check.Field} // so that it ends the deadline of no name that comes later
-		switch {
-		case len(open) > 0 && !check.RequestedAt.IsZero():
-			ended.State, ended.At, ended.RequestedAt = registry.CheckRequested, check.RequestedAt, check.RequestedAt
-		case isFollowed && check.State == registry.CheckVerified: // some names have yet to learn of it
-			ended.State, ended.At = registry.CheckEnded, check.At
-		}
-		next.Checks = next.Checks.With(ended)
-	}
-}
-
-func keepsField(old, next *registry.Contact, field registry.CheckedField) bool {
-	switch field {
-	case registry.CheckedName:
-		return keepsIdentity(old, next)
-	case registry.CheckedEmail:
-		if old.MailAddress() != next.MailAddress() && strings.HasPrefix(old.Checks.Of(field).Reference, linkReference) {
-			return false // a link proves only the address that it went to
-		}
-		return old.Email == next.Email && (old.AdditionalEmail == next.AdditionalEmail || !next.AdditionalEmail.Primary)
-	case registry.CheckedPhone:
-		return old.Voice == next.Voice
-	default:
-		return slices.EqualFunc(old.Postal, next.Postal, func(a, b registry.PostalInfo) bool {
-			return slices.Equal(a.Street, b.Street) && a.City == b.City && a.StateProvince == b.StateProvince && a.PostalCode == b.PostalCode && a.CountryCode == b.CountryCode
-		})
-	}
-}
-
-// putCheckedContact writes a contact, and has its names follow if its checks have changed.
-func (r *applier) putCheckedContact(old, next *registry.Contact) {
-	r.putContact(old, next)
-	if !slices.Equal(old.Checks, next.Checks) {
-		r.followChecks(next, "")
-	}
-	if old.MailAddress() != next.MailAddress() {
-		r.endLinks(next.ID)
-		r.tellOfDeadlines(next.ID)
-	}
 }
 
 // checkedFields returns the named fields in their usual order.
@@ -314,10 +264,4 @@ func (k *checker) checkedFields(names []string) {
 		k.require(slices.Contains(registry.CheckedFields(), registry.CheckedField(name)), "field", name, "the fields that can be checked are name, address, email and phone")
 		k.require(!slices.Contains(names[:i], name), "field", name, "the field is given twice")
 	}
-}
-
-// keepsIdentity reports whether a contact is still the same person or organisation, by its names,
-// its kind and its number.
-func keepsIdentity(old, next *registry.Contact) bool {
-	return keepsKindAndNumber(old, next) && slices.EqualFunc(old.Postal, next.Postal, func(a, b registry.PostalInfo) bool { return a.Name == b.Name && a.Organization == b.Organization })
 }

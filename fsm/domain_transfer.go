@@ -54,7 +54,7 @@ func (r *applier) failDomainTransfer(d *registry.Domain, status registry.Transfe
 	next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingTransfer)
 	if d.ExpiryWaits {
 		next.ExpiryGraceEndsAt, next.ExpiryWaits = at, false
-		if r.has(registry.LevelPausedPeriods) && r.tx.IsTimeStopped(d.TLD) { // its registrar has had no time to renew it
+		if r.standsStill(allPeriods, d) { // its registrar has had no time to renew it
 			next.ExpiryGraceEndsAt = at.Add(timeToRenew)
 		}
 	}

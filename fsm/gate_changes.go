@@ -179,11 +179,6 @@ func (c *hostChange) write(tx *store.Tx) {
 	}
 }
 
-// putContact writes a contact. old is nil for a new one, and next is nil for one that is deleted.
-func (r *applier) putContact(old, next *registry.Contact) {
-	r.gate(&contactChange{old: old, next: next})
-}
-
 type contactChange struct{ old, next *registry.Contact }
 
 func (c *contactChange) effects() effect { return contactEffects(c.old, c.next) }

@@ -269,7 +269,7 @@ func (r *applier) confirmAddress(old *registry.Contact, mail string) (*fsmpb.Res
 	}
 	r.endLinks(old.ID)
 	r.serverUpdated(&next.Provenance)
-	r.putCheckedContact(old, &next)
+	r.putContact(old, &next)
 	return ok(), nil
 }
 

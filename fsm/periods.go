@@ -11,6 +11,7 @@ import (
 
 // From registry.LevelPausedPeriods on, a period does not run while its owner cannot act: during a
 // freeze, and under a lock. The hold after a restore (period_hold.go) counts as a freeze here.
+// standstill.go says when a period stands still, and this file gives it the time back.
 
 // timeToRenew is how long a name can be renewed whose term ended during a freeze or under a lock.
 // After a shorter freeze it is as long as that lasted.
@@ -125,7 +126,7 @@ func (r *applier) carryOnStoppedTime() {
 			r.tx.PutTask(store.TaskStoppedTime, "", cursor)
 			return
 		}
-		if d.PausedAt.IsZero() && !r.tx.IsTimeStopped(d.TLD) && r.hasVersion(r.withStoppedTime(d).ROID) {
+		if d.PausedAt.IsZero() && !r.standsStill(allPeriods, d) && r.hasVersion(r.withStoppedTime(d).ROID) {
 			written++
 		}
 		cursor = string(d.Name)
@@ -148,31 +149,13 @@ func (r *applier) renewableUntil(tld registry.DomainName, expiry time.Time) time
 	return until
 }
 
-// isLockedByCase reports whether an open case locks the domain.
-func (r *applier) isLockedByCase(d *registry.Domain) bool {
-	return d.IsLockInForce() && slices.ContainsFunc(r.tx.CasesOf(d.Name), func(file *store.CaseFile) bool { return file.Locks })
-}
-
-// shouldPause reports whether the periods of a domain stand still. Under a registry lock, which
-// lasts for years, a name still expires, but it is not lost. A purge that has fallen due goes on.
-func (r *applier) shouldPause(d *registry.Domain) bool {
-	switch {
-	case !r.has(registry.LevelPausedPeriods) || !d.IsLockInForce():
-		return false
-	case d.Phase == registry.PhasePendingDelete:
-		return !d.PausedAt.IsZero() || d.PhaseEndsAt.After(r.now)
-	default:
-		return d.Phase != registry.PhaseNone || r.isLockedByCase(d)
-	}
-}
-
 // pauseOrResume stops the periods of the new version of a domain, or lets them go on, as its locks
 // say.
 func (r *applier) pauseOrResume(old, next *registry.Domain) {
 	if old != nil && old.Phase != next.Phase {
 		next.PausedAt = time.Time{} // the period is a new one
 	}
-	switch pauses := r.shouldPause(next); {
+	switch pauses := r.standsStill(gracePeriods, next); {
 	case pauses && next.PausedAt.IsZero():
 		next.PausedAt = r.now
 	case !pauses && !next.PausedAt.IsZero():
@@ -211,7 +194,7 @@ func (r *applier) carryOnLockedNames() {
 		return len(domains) < r.bound(lockedNamesStep)
 	})
 	for _, d := range domains {
-		if r.shouldPause(d) && d.PausedAt.IsZero() {
+		if r.standsStill(gracePeriods, d) && d.PausedAt.IsZero() {
 			if r.hasVersion(d.ROID) { // the next tick goes on with this one
 				r.tx.PutTask(store.TaskLockedNames, "", cursor)
 				return

@@ -67,7 +67,7 @@ func (r *applier) domainDue(due store.Due) error {
 		return err
 	}
 	if r.has(registry.LevelPausedPeriods) {
-		if r.tx.IsTimeStopped(d.TLD) && !r.isPurgeDecided(d) {
+		if r.standsStill(allPeriods, d) && !r.isPurgeDecided(d) {
 			r.tx.Park(due)
 			return nil
 		}
@@ -80,7 +80,7 @@ func (r *applier) domainDue(due store.Due) error {
 	switch {
 	case d.Verification.DueAt().Equal(due.At):
 		r.verificationDue(tld, d)
-	case d.Pending != nil && isUngranted(d) && d.IsLockInForce() && r.has(registry.LevelPausedPeriods):
+	case r.standsStill(reviewPeriod, d):
 		r.extendReview(d)
 	case d.Pending != nil && (!d.Pending.EndsAt.After(due.At) || isUngranted(d) && r.has(registry.LevelRequestLife)):
 		r.refuseRequest(tld, d, registry.ProposalLapsed, registry.CodeOK)
@@ -132,7 +132,7 @@ func (r *applier) beginExpiryGrace(tld *registry.TLD, d *registry.Domain, at tim
 // expire deletes a domain whose TLD does not renew by itself, unless a transfer is pending or a case locks it. Below
 // registry.LevelExpiryAwaitsTransfer the transfer ends: it has nothing left to transfer.
 func (r *applier) expire(tld *registry.TLD, d *registry.Domain, at time.Time) {
-	if d.Transfer.IsPending() && r.has(registry.LevelExpiryAwaitsTransfer) || r.shouldPause(d) {
+	if d.Transfer.IsPending() && r.has(registry.LevelExpiryAwaitsTransfer) || r.standsStill(gracePeriods, d) {
 		r.deferExpiry(d)
 		return
 	}

@@ -198,7 +198,7 @@ func (r *applier) requestByPolicy(tld *registry.TLD, c *registry.Contact) regist
 	}
 	r.requestChecks(&next, fields, "")
 	if !isShared {
-		r.putContact(c, &next)
+		r.writeContact(c, &next) // it holds no name that could follow
 	}
 	return next.Checks
 }
@@ -222,14 +222,8 @@ func (r *applier) awaitsRegistrant(d *registry.Domain) bool {
 	return found && r.deadlineWith(d, contact.Checks) != nil
 }
 
-// isKeptFromDeletion reports whether a missing check cannot delete the name now.
-func (r *applier) isKeptFromDeletion(d *registry.Domain) bool {
-	return d.Phase != registry.PhaseNone || isUngranted(d) || d.IsLocked() ||
-		d.Statuses.Has(registry.StatusServerDeleteProhibited) || len(r.tx.CasesOf(d.Name)) > 0
-}
-
 func (r *applier) resumesDeletion(d *registry.Domain) bool {
-	return d.Verification != nil && d.Verification.DeletionWaits && !r.isKeptFromDeletion(d)
+	return d.Verification != nil && d.Verification.DeletionWaits && !r.standsStill(unverifiedDeletion, d)
 }
 
 // verificationDue puts a name on hold or deletes it.
@@ -240,8 +234,8 @@ func (r *applier) verificationDue(tld *registry.TLD, d *registry.Domain) {
 	}
 	v := *d.Verification
 	switch {
-	case r.mayReachFreeze(d.Registrant):
-		r.putDeadline(d, v.PutOff(r.now.Add(timeToRenew))) // the freeze of another TLD refuses the registrar's report
+	case r.standsStill(checkPeriod, d):
+		r.putDeadline(d, v.PutOff(r.now.Add(timeToRenew)))
 		return
 	case !v.IsHeld:
 		v.IsHeld = true
@@ -255,7 +249,7 @@ func (r *applier) verificationDue(tld *registry.TLD, d *registry.Domain) {
 	v.DeletionWaits = true // also of a deleted name, which may be restored
 	next := *d
 	next.Verification = &v
-	if r.isKeptFromDeletion(d) {
+	if r.standsStill(unverifiedDeletion, d) {
 		r.putDomain(d, &next) // no message: the case may be a secret one
 		return
 	}
@@ -267,16 +261,6 @@ func (r *applier) verificationDue(tld *registry.TLD, d *registry.Domain) {
 	r.notifyState(d.Sponsor, registry.KindDomain, d.ROID, string(d.Name), registry.Change{
 		State: registry.ChangeAfter, Operation: registry.ChangeDelete, Cause: registry.CauseNotVerified,
 	})
-}
-
-// mayReachFreeze reports whether a TLD is frozen, and a contact is used there or by too many names to tell.
-func (r *applier) mayReachFreeze(id registry.ContactID) bool {
-	frozen := r.tx.Frozen()
-	if len(frozen) == 0 {
-		return false
-	}
-	users := r.tx.ContactUsers(id, r.bound(verificationWindow))
-	return len(users) == r.bound(verificationWindow) || slices.ContainsFunc(users, func(name registry.DomainName) bool { return slices.Contains(frozen, name.Parent()) })
 }
 
 // postponeDeadline gives a deadline the time back during which its TLD was frozen, and reports

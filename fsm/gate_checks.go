@@ -1,0 +1,68 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// What a change of a contact means for its checks and for the deadlines of its names follows from
+// its two versions, whichever command made it. followRegistrant does the same for a domain.
+
+// putContact writes a contact. old is nil for a new one, and next is nil for one that is deleted.
+// The reports are about the values of next. An import brings checks and deadlines as they are.
+func (r *applier) putContact(old, next *registry.Contact, reports ...*fsmpb.CheckReport) {
+	if old == nil || next == nil || r.party == byImport {
+		r.writeContact(old, next)
+		return
+	}
+	if err := r.completeChecks(old, next, reports); err != nil {
+		r.refusal = cmp.Or(r.refusal, err)
+		return
+	}
+	r.writeContact(old, next)
+	if !slices.Equal(old.Checks, next.Checks) {
+		r.followChecks(next, "")
+	}
+	if old.MailAddress() != next.MailAddress() {
+		r.endLinks(next.ID)
+		r.tellOfDeadlines(next.ID)
+	}
+}
+
+// writeContact passes a contact through the gate, and leaves its checks and its names as they are.
+func (r *applier) writeContact(old, next *registry.Contact) {
+	r.gate(&contactChange{old: old, next: next})
+}
+
+// completeChecks ends the checks of the values that change, and records those that are reported.
+func (r *applier) completeChecks(old, next *registry.Contact, reports []*fsmpb.CheckReport) error {
+	if !keepsIdentity(old, next) {
+		next.Verified = registry.Verification{}
+	}
+	endChangedChecks(&r.tx.ReadTx, old, next)
+	return r.recordReports(next, reports)
+}
+
+// endChangedChecks ends the checks of the values that an update has changed. A field that was
+// requested is requested again as long as the rest of its request is open.
+func endChangedChecks(tx *store.ReadTx, old, next *registry.Contact) {
+	open, _ := old.Checks.Open()
+	_, isFollowed := tx.Task(store.TaskVerification, old.ID.Key())
+	for _, check := range old.Checks {
+		if check.State == registry.CheckRequested || check.State == registry.CheckEnded || keepsField(old, next, check.Field) {
+			continue
+		}
+		ended := registry.ContactCheck{Field: check.Field} // so that it ends the deadline of no name that comes later
+		switch {
+		case len(open) > 0 && !check.RequestedAt.IsZero():
+			ended.State, ended.At, ended.RequestedAt = registry.CheckRequested, check.RequestedAt, check.RequestedAt
+		case isFollowed && check.State == registry.CheckVerified: // some names have yet to learn of it
+			ended.State, ended.At = registry.CheckEnded, check.At
+		}
+		next.Checks = next.Checks.With(ended)
+	}
+}

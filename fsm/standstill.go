@@ -1,0 +1,93 @@
+package fsm
+
+import (
+	"slices"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// A period does not run while its owner cannot act. This file says when that is so. periods.go and
+// the files of the single periods give the time back.
+
+// period is a set of the kinds of time that run against somebody.
+type period uint8
+
+const (
+	// allPeriods stands for every period of a name at once. A tick asks about it before anything falls
+	// due, so what stops it need not name the others.
+	allPeriods period = 1 << iota
+	// gracePeriods are the grace periods, the time to renew, and the phases of a deletion.
+	gracePeriods
+	// reviewPeriod is the time for staff to decide a registration.
+	reviewPeriod
+	// checkPeriod is the time to verify a registrant, up to the hold and then up to the deletion.
+	checkPeriod
+	// unverifiedDeletion is the deletion at the end of that time.
+	unverifiedDeletion
+)
+
+// standstill is a state of a name in which periods stand still.
+type standstill struct {
+	stops period
+	since uint32 // feature level
+	holds func(*applier, *registry.Domain) bool
+}
+
+var standstills = []standstill{
+	{allPeriods, registry.LevelPausedPeriods, (*applier).isFrozenOrRestored},
+	{gracePeriods, registry.LevelPausedPeriods, (*applier).isLockedAgainstLoss},
+	{reviewPeriod, registry.LevelPausedPeriods, (*applier).isLockedBeforeGrant},
+	{checkPeriod, registry.LevelVerification, (*applier).mayHaveFrozenRegistrant},
+	{unverifiedDeletion, registry.LevelVerification, (*applier).isProtectedFromDeletion},
+}
+
+// standsStill reports whether a period of the domain does not run now. For allPeriods, a domain
+// with nothing but its TLD will do.
+func (r *applier) standsStill(p period, d *registry.Domain) bool {
+	for _, s := range standstills {
+		if s.stops&p != 0 && r.has(s.since) && s.holds(r, d) {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *applier) isFrozenOrRestored(d *registry.Domain) bool { return r.tx.IsTimeStopped(d.TLD) }
+
+// isLockedAgainstLoss reports whether a case locks the domain, or any lock a deleted one. Under a
+// registry lock, which lasts for years, a name still expires. A purge that has fallen due goes on.
+func (r *applier) isLockedAgainstLoss(d *registry.Domain) bool {
+	switch {
+	case !d.IsLockInForce():
+		return false
+	case d.Phase == registry.PhasePendingDelete:
+		return !d.PausedAt.IsZero() || d.PhaseEndsAt.After(r.now)
+	default:
+		return d.Phase != registry.PhaseNone ||
+			slices.ContainsFunc(r.tx.CasesOf(d.Name), func(file *store.CaseFile) bool { return file.Locks })
+	}
+}
+
+// isLockedBeforeGrant reports whether a lock keeps staff from approving the registration.
+func (r *applier) isLockedBeforeGrant(d *registry.Domain) bool {
+	return d.Pending != nil && isUngranted(d) && d.IsLockInForce()
+}
+
+// mayHaveFrozenRegistrant reports whether the freeze of another TLD may refuse the report of a
+// check: the registrant is used there, or by too many names to tell.
+func (r *applier) mayHaveFrozenRegistrant(d *registry.Domain) bool {
+	frozen := r.tx.Frozen()
+	if len(frozen) == 0 {
+		return false
+	}
+	users := r.tx.ContactUsers(d.Registrant, r.bound(verificationWindow))
+	return len(users) == r.bound(verificationWindow) ||
+		slices.ContainsFunc(users, func(name registry.DomainName) bool { return slices.Contains(frozen, name.Parent()) })
+}
+
+// isProtectedFromDeletion reports whether the domain is locked, in a case, deleted or not granted.
+func (r *applier) isProtectedFromDeletion(d *registry.Domain) bool {
+	return d.Phase != registry.PhaseNone || isUngranted(d) || d.IsLocked() ||
+		d.Statuses.Has(registry.StatusServerDeleteProhibited) || len(r.tx.CasesOf(d.Name)) > 0
+}
