@@ -180,7 +180,7 @@ func (p *recordPage) addChecks() {
 			{Text: "Record a check", URL: p.Address + "/verify"}, {Text: "Report a check", URL: p.registrarForm("verify")},
 			{Text: "Request verification", URL: p.Address + "/request-verification"},
 		}
-		if len(fsm.DueFields(p.tx, c)) > 0 {
+		if len(fsm.WithdrawableFields(p.tx, c)) > 0 {
 			links = append(links, link{Text: "Withdraw the request", URL: p.Address + "/withdraw-verification"})
 			section.Aside = link{Text: "Deadlines of its names", URL: withQuery("/verification", "contact", p.r.Key)}
 		}
@@ -350,8 +350,12 @@ func requestVerification(req *request, c *registry.Contact) *change {
 func withdrawVerification(req *request, c *registry.Contact) *change {
 	id := string(c.ID)
 	return &change{Head: head{Title: "Withdraw the request for verification of " + id}, Plan: func() (*plan, error) {
-		var open []registry.CheckedField
-		if err := req.view(func(tx *store.ReadTx) error { open = fsm.DueFields(tx, c); return nil }); err != nil {
+		var due, open []registry.CheckedField
+		err := req.view(func(tx *store.ReadTx) error {
+			due, open = fsm.DueFields(tx, c), fsm.WithdrawableFields(tx, c)
+			return nil
+		})
+		if err != nil {
 			return nil, err
 		}
 		if len(open) == 0 {
@@ -362,7 +366,10 @@ func withdrawVerification(req *request, c *registry.Contact) *change {
 			Lines:    []string{req.reasoned("contact", "request-verification", id, "--withdraw")},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactVerificationRequest{ContactVerificationRequest: &fsmpb.ContactVerificationRequest{Id: id, Withdraw: true}}}},
 		}
-		for _, f := range open {
+		if len(c.WrongValues) > 0 {
+			p.Notes = append(p.Notes, "The contact may again get the former values that staff found wrong.")
+		}
+		for _, f := range due {
 			p.Rows = append(p.Rows, difference{Subject: checkedFieldLabel(f), Before: checkStateText(c.Checks.Of(f)), After: "Not verified"})
 		}
 		return p, nil

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
@@ -14,6 +15,12 @@ func hasSameData(a, b *registry.Contact) bool {
 	return slices.EqualFunc(a.Postal, b.Postal, sameForm) && a.Voice == b.Voice && a.Fax == b.Fax &&
 		a.Email == b.Email && a.AdditionalEmail == b.AdditionalEmail && a.Kind == b.Kind && a.Identity == b.Identity &&
 		sameWishes(a.Disclose, b.Disclose) && slices.Equal(contactServerStatuses(a), contactServerStatuses(b))
+}
+
+// hasSameChecks reports whether the same was verified, requested and found wrong of two contacts.
+func hasSameChecks(a, b *registry.Contact) bool {
+	return slices.Equal(a.Checks, b.Checks) && slices.Equal(a.WrongValues, b.WrongValues) &&
+		a.Verified.Until.Equal(b.Verified.Until) && bytes.Equal(a.Verified.EvidenceSHA256, b.Verified.EvidenceSHA256)
 }
 
 func sameForm(a, b registry.PostalInfo) bool {
@@ -56,6 +63,17 @@ func keepsIdentity(old, next *registry.Contact) bool {
 // in what was missing does not make it somebody else.
 func keepsKindAndNumber(old, next *registry.Contact) bool {
 	return (old.Kind == "" || old.Kind == next.Kind) && (old.Identity.IsZero() || old.Identity.Key() == next.Identity.Key())
+}
+
+// getsFirstNumber reports whether a contact gets an identity number where it had none.
+func getsFirstNumber(old, next *registry.Contact) bool {
+	return old.Identity.IsZero() && !next.Identity.IsZero()
+}
+
+// isFirstNumberUnchecked reports whether the check verified a name without the number that the
+// contact gets now.
+func isFirstNumberUnchecked(old, next *registry.Contact, check registry.ContactCheck) bool {
+	return check.Field == registry.CheckedName && check.State == registry.CheckVerified && getsFirstNumber(old, next)
 }
 
 // keepsField reports whether a contact still has the value that a check of the field is about.

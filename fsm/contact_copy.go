@@ -70,8 +70,8 @@ func (r *applier) ownContactFor(id registry.ContactID, sponsor registry.Registra
 	return r.copyContact(contact, sponsor)
 }
 
-// findEqualContact returns a contact of the registrar that says the same as the given one, "" if
-// there is none.
+// findEqualContact returns a contact of the registrar that can stand for a copy of the given one,
+// "" if there is none.
 func (r *applier) findEqualContact(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
 	names := c.SearchNames()
 	if len(names) == 0 {
@@ -81,7 +81,8 @@ func (r *applier) findEqualContact(c *registry.Contact, sponsor registry.Registr
 	examined := 0
 	r.tx.EachContactNamed(store.NamesSponsoredBy(sponsor), names[0].Name+"\x00", "", func(_ string, id registry.ContactID) bool {
 		examined++
-		if other, found := r.tx.Contact(id); found && hasSameData(c, other) {
+		other, found := r.tx.Contact(id)
+		if found && hasSameData(c, other) && (hasSameChecks(c, other) || !r.has(registry.LevelCopiesKeepChecks)) {
 			equal = other.ID
 		}
 		return equal == "" && examined < r.bound(maxEqualContacts)

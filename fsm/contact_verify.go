@@ -25,6 +25,9 @@ func (r *applier) contactVerify(c *fsmpb.ContactVerify) (*fsmpb.Result, error) {
 			fields = r.fieldsMeant(old, c)
 		}
 		if c.GetCheck().GetFailed() {
+			if err := requireRoomForFinding(old); err != nil {
+				return nil, err
+			}
 			r.requestChecks(&next, fields, r.actor.GetId())
 		}
 		if err := r.recordCheck(&next, fields, c.GetCheck()); err != nil {
@@ -72,16 +75,14 @@ func (r *applier) contactVerificationRequest(c *fsmpb.ContactVerificationRequest
 	}
 	next, fields := *old, checkedFields(c.GetFields())
 	if c.GetWithdraw() {
-		due := DueFields(&r.tx.ReadTx, old)
+		open := WithdrawableFields(&r.tx.ReadTx, old)
 		if len(fields) == 0 {
-			fields = due
+			fields = open
 		}
-		if len(fields) == 0 || slices.ContainsFunc(fields, func(field registry.CheckedField) bool { return !slices.Contains(due, field) }) {
+		if len(fields) == 0 || slices.ContainsFunc(fields, func(field registry.CheckedField) bool { return !slices.Contains(open, field) }) {
 			return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "there is no such request to withdraw; see: cadastre contact status %s", c.GetId())
 		}
-		for _, field := range fields {
-			next.Checks = next.Checks.With(registry.ContactCheck{Field: field, State: registry.CheckEnded, At: r.now, By: r.actor.GetId()})
-		}
+		r.withdrawRequests(&next, fields)
 	} else {
 		if len(fields) == 0 {
 			fields = old.FilledFields()
@@ -96,6 +97,17 @@ func (r *applier) contactVerificationRequest(c *fsmpb.ContactVerificationRequest
 		result.CheckedFields = append(result.CheckedFields, string(field))
 	}
 	return result, nil
+}
+
+// withdrawRequests ends the requests for the fields, and forgets which of their values were wrong.
+func (r *applier) withdrawRequests(next *registry.Contact, fields []registry.CheckedField) {
+	for _, field := range DueFields(&r.tx.ReadTx, next) {
+		if slices.Contains(fields, field) {
+			next.Checks = next.Checks.With(registry.ContactCheck{Field: field, State: registry.CheckEnded, At: r.now, By: r.actor.GetId()})
+		}
+	}
+	isWithdrawn := func(wrong registry.WrongValue) bool { return slices.Contains(fields, wrong.Field) }
+	next.WrongValues = slices.DeleteFunc(slices.Clone(next.WrongValues), isWithdrawn)
 }
 
 // tellReason tells the sponsor of a contact why staff have changed its checks.
@@ -157,16 +169,6 @@ func (r *applier) recordReports(next *registry.Contact, reports []*fsmpb.CheckRe
 		}
 	}
 	return r.requireUnfrozen(&reach{links: []registry.ObjectLink{contactLink(next)}})
-}
-
-// failedByStaff reports whether staff found the present value of a field wrong. Only they can
-// take that back.
-func failedByStaff(tx *store.ReadTx, check registry.ContactCheck) bool {
-	if check.State != registry.CheckFailed || !check.IsOpen() || check.By == "" {
-		return false
-	}
-	_, isRegistrar := tx.Registrar(registry.RegistrarID(check.By))
-	return !isRegistrar
 }
 
 // onlyReports reports whether an update does nothing but report checks, which no status forbids: a

@@ -43,10 +43,14 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 		r.tx.BeginRemovedNames()
 	}
 	beginsRegistrarIndex := !r.has(registry.LevelRegistrarIndex) && c.GetLevel() >= registry.LevelRegistrarIndex
+	beginsAwaitedChecks := !r.has(registry.LevelLargeHolders) && c.GetLevel() >= registry.LevelLargeHolders
 	r.party = byRegistry
 	r.setLevel(c.GetLevel())
 	if beginsRegistrarIndex {
 		r.tx.BeginOfRegistrar()
+	}
+	if beginsAwaitedChecks {
+		r.tx.BeginAwaitedChecks()
 	}
 	if beginsGate {
 		r.beginGate()

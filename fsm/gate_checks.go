@@ -23,9 +23,15 @@ func (r *applier) putContact(old, next *registry.Contact, reports ...*fsmpb.Chec
 		r.refusal = cmp.Or(r.refusal, err)
 		return
 	}
+	recheck := r.fieldsToRecheck(old, next)
+	for _, field := range recheck {
+		if next.Checks.Of(field).Answers(r.now) { // one of this very instant would settle the new request
+			next.Checks = next.Checks.With(registry.ContactCheck{Field: field})
+		}
+	}
 	r.writeContact(old, next)
-	if !slices.Equal(old.Checks, next.Checks) {
-		r.followChecks(next, "")
+	if len(recheck) > 0 || !slices.Equal(old.Checks, next.Checks) {
+		r.followChecks(next, checksProgress{recheck: append(recheck, r.unfinishedRecheck(old, next)...)})
 	}
 	if old.MailAddress() != next.MailAddress() {
 		r.endLinks(next.ID)
@@ -40,7 +46,10 @@ func (r *applier) writeContact(old, next *registry.Contact) {
 
 // completeChecks ends the checks of the values that change, and records those that are reported.
 func (r *applier) completeChecks(old, next *registry.Contact, reports []*fsmpb.CheckReport) error {
-	if !keepsIdentity(old, next) {
+	if err := r.followWrongValues(old, next); err != nil {
+		return err
+	}
+	if !keepsIdentity(old, next) || getsFirstNumber(old, next) && r.has(registry.LevelChecksFollowValues) {
 		next.Verified = registry.Verification{}
 	}
 	endChangedChecks(&r.tx.ReadTx, old, next)
@@ -53,7 +62,7 @@ func endChangedChecks(tx *store.ReadTx, old, next *registry.Contact) {
 	open, _ := old.Checks.Open()
 	_, isFollowed := tx.Task(store.TaskVerification, old.ID.Key())
 	for _, check := range old.Checks {
-		if check.State == registry.CheckRequested || check.State == registry.CheckEnded || keepsField(old, next, check.Field) {
+		if check.State == registry.CheckRequested || check.State == registry.CheckEnded || outlivesChange(tx, old, next, check) {
 			continue
 		}
 		ended := registry.ContactCheck{Field: check.Field} // so that it ends the deadline of no name that comes later
@@ -65,4 +74,12 @@ func endChangedChecks(tx *store.ReadTx, old, next *registry.Contact) {
 		}
 		next.Checks = next.Checks.With(ended)
 	}
+}
+
+// outlivesChange reports whether the result of a check still holds for the new version of a contact.
+func outlivesChange(tx *store.ReadTx, old, next *registry.Contact, check registry.ContactCheck) bool {
+	if isFirstNumberUnchecked(old, next, check) && tx.FeatureLevel() >= registry.LevelChecksFollowValues {
+		return false
+	}
+	return keepsField(old, next, check.Field) || keepsWrongValue(tx, old, next, check.Field)
 }

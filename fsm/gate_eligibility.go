@@ -8,16 +8,19 @@ import (
 	"cadastre/store"
 )
 
-// A TLD's rules on who may hold a name bind registrars and staff. A new name, a new registrant and
-// a request for a transfer must meet all of them. Any other change must not break a rule that the
-// name meets, so that names from before a rule stay usable. Imports bring names as they are.
+// A TLD's rules on who may hold a name bind registrars and staff. A new name and a new registrant
+// must meet all of them. Any other change must not break a rule that the name meets, so that names
+// from before a rule stay usable and can leave their registrar. Imports bring names as they are.
 
 // registrantCountStep bounds the domains that one command looks at to count them by registrant.
 const registrantCountStep = 1000
 
-// requireEligible refuses a new version of a domain that the rules of its TLD forbid. old is nil
-// for a new name.
+// requireEligible refuses a new version of a domain that the rules of its TLD, or a finding of
+// staff about its registrant, forbid. old is nil for a new name.
 func (r *applier) requireEligible(old, next *registry.Domain) error {
+	if err := r.requireNoWrongValues(old, next); err != nil {
+		return err
+	}
 	tld, found := r.tx.TLD(next.TLD)
 	if !found || r.party == byImport || !tld.Policy.RequireDS && !policy.HasContactRules(&tld.Policy) {
 		return nil
@@ -55,7 +58,7 @@ func (r *applier) toleratedViolations(tld *registry.TLD, old, next *registry.Dom
 		return nil
 	}
 	before := policy.Violations(r.tx, tld, old)
-	if isNewHolder || next.Transfer.IsPending() && !old.Transfer.IsPending() {
+	if isNewHolder || next.Transfer.IsPending() && !old.Transfer.IsPending() && !r.has(registry.LevelOlderNamesTransfer) {
 		return slices.DeleteFunc(before, func(v policy.Violation) bool {
 			// Staff cannot add a contact, and a decision in a dispute must not depend on the loser's registrar.
 			return v.Key != policy.KeyRequireDS && (r.party != byStaff || !v.IsMissingRole())
@@ -158,9 +161,12 @@ func (w withContact) Contact(id registry.ContactID) (*registry.Contact, bool) {
 }
 
 // requireRoomForNames refuses an identity number that would join the names of a contact with those
-// of others, if they are too many together.
+// of others, if they are too many together. A first number only shows whose the names were all along.
 func (r *applier) requireRoomForNames(tld *registry.TLD, old, next *registry.Contact) error {
 	if tld.Policy.MaxDomainsPerRegistrant == 0 || next.Identity.IsZero() || old.Identity.Key() == next.Identity.Key() {
+		return nil
+	}
+	if getsFirstNumber(old, next) && r.has(registry.LevelFirstNumber) {
 		return nil
 	}
 	own, others := r.tx.NamesOfContact(tld.Name, next.ID), r.tx.NamesOfRegistrant(tld.Name, next)

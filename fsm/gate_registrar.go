@@ -106,6 +106,9 @@ func (r *applier) usersOf(links []registry.ObjectLink) (users []registry.DomainN
 			})
 		} else if d, found := r.tx.Domain(registry.DomainName(link.ID)); found {
 			users = append(users, r.usersBelow(d, r.bound(maxAffected)+1)...)
+			if r.has(registry.LevelLargeHolders) && len(r.tx.SubordinateHosts(d.Name, purgeSubordinateLimit+1)) > purgeSubordinateLimit {
+				return users, false // usersBelow has not looked at the further hosts
+			}
 		}
 		if len(users) > r.bound(maxAffected) {
 			return users, false

@@ -67,14 +67,18 @@ func (r *applier) tellRegistrantOf(d *registry.Domain, m *registry.PollMessage) 
 	}
 }
 
-// tellOfDeadlines queues the notices about the deadlines of a contact's first names again, and
+// tellOfDeadlines queues the notices about the first deadlines of a contact's names again, and
 // returns their number. They bring a new link.
 func (r *applier) tellOfDeadlines(id registry.ContactID) (told uint32) {
 	wants := func(tld *registry.TLD) bool { return policy.MailsRegistrants(tld, registry.NoticeVerification) }
 	if !r.has(registry.LevelMail) || !slices.ContainsFunc(r.tx.TLDs(), wants) {
 		return 0
 	}
-	for _, name := range r.tx.ContactUsers(id, r.bound(verificationStep)) {
+	namesOf := r.tx.ContactUsers
+	if r.tx.KnowsAwaitedChecks() {
+		namesOf = r.tx.NamesWithDeadline
+	}
+	for _, name := range namesOf(id, r.bound(verificationStep)) {
 		if d, found := r.tx.Domain(name); found && d.Verification != nil && d.Registrant.Key() == id.Key() {
 			if tld, found := r.tx.TLD(d.TLD); found && wants(tld) {
 				r.tellRegistrant(d, registry.NoticeVerification)

@@ -149,6 +149,29 @@ func (r *applier) renewableUntil(tld registry.DomainName, expiry time.Time) time
 	return until
 }
 
+// postponeSiteRequest keeps an application or an offer whose time is over from ending while nobody
+// can register or change its name, and for as long afterwards as a name could be renewed. It reports
+// whether it did. An applicant can follow the link at any time.
+func (r *applier) postponeSiteRequest(request *registry.PortalRequest) bool {
+	needsRegistrar := request.Kind == registry.RequestApplication && request.State == registry.RequestWaiting ||
+		request.Kind == registry.RequestHandover && request.IsOpen()
+	if !needsRegistrar || !r.has(registry.LevelSiteRequestsWait) {
+		return false
+	}
+	tld := request.Name.Parent()
+	extra := r.renewableUntil(tld, r.now).Sub(r.now)
+	if r.standsStill(allPeriods, &registry.Domain{TLD: tld}) {
+		extra = max(extra, day)
+	}
+	if extra == 0 {
+		return false
+	}
+	next := *request
+	next.EndsAt = r.tx.LeaderNow().Add(extra) // it goes by the leader's clock, and freezes by registry time
+	r.tx.PutPortalRequest(request, &next)
+	return true
+}
+
 // pauseOrResume stops the periods of the new version of a domain, or lets them go on, as its locks
 // say.
 func (r *applier) pauseOrResume(old, next *registry.Domain) {

@@ -39,14 +39,16 @@ func IsOnPortal(tx *store.ReadTx, name registry.DomainName) bool {
 }
 
 // PortalServes reports whether the site is for the contact: a name of a TLD with the site uses it,
-// or no name does, so that former holders can ask for erasure.
+// or no name does, so that former holders can ask for erasure. So it is for one with too many names
+// to tell, who then sees only those of such TLDs.
 func PortalServes(tx *store.ReadTx, c *registry.Contact) (isServed bool) {
-	users := 0
+	users, most := 0, tx.Bound(maxUsersLookedAt)
 	tx.EachContactUser(c.ID, "", func(name registry.DomainName) bool {
 		users, isServed = users+1, IsOnPortal(tx, name)
-		return !isServed && users < maxUsersLookedAt
+		return !isServed && users < most
 	})
-	return isServed || users == 0 && HasPortal(tx)
+	isUnknown := users == most && tx.FeatureLevel() >= registry.LevelLargeHolders
+	return isServed || (users == 0 || isUnknown) && HasPortal(tx)
 }
 
 // loginNotices returns the contact's notices with a login link that works, or that is about to be sent.
@@ -170,9 +172,11 @@ func (r *applier) carryOnPortal() bool {
 	now := r.tx.LeaderNow()
 	ended := r.tx.EndedPortalRequests(now, tickPortalLimit)
 	for _, request := range ended {
-		if request.State == registry.RequestWaiting {
+		switch {
+		case r.postponeSiteRequest(request):
+		case request.State == registry.RequestWaiting:
 			r.endPortalRequest(request, registry.RequestLapsed, request.Contact)
-		} else {
+		default:
 			r.tx.DeletePortalRequest(request)
 		}
 	}

@@ -3,6 +3,9 @@ package fsm
 import (
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -39,7 +42,9 @@ var standstills = []standstill{
 	{gracePeriods, registry.LevelPausedPeriods, (*applier).isLockedAgainstLoss},
 	{reviewPeriod, registry.LevelPausedPeriods, (*applier).isLockedBeforeGrant},
 	{checkPeriod, registry.LevelVerification, (*applier).mayHaveFrozenRegistrant},
+	{checkPeriod, registry.LevelReviewStopsDeadline, (*applier).hasVerifiedRegistrantInReview},
 	{unverifiedDeletion, registry.LevelVerification, (*applier).isProtectedFromDeletion},
+	{unverifiedDeletion, registry.LevelReviewStopsDeadline, (*applier).isInReview},
 }
 
 // standsStill reports whether a period of the domain does not run now. For allPeriods, a domain
@@ -90,4 +95,26 @@ func (r *applier) mayHaveFrozenRegistrant(d *registry.Domain) bool {
 func (r *applier) isProtectedFromDeletion(d *registry.Domain) bool {
 	return d.Phase != registry.PhaseNone || isUngranted(d) || d.IsLocked() ||
 		d.Statuses.Has(registry.StatusServerDeleteProhibited) || len(r.tx.CasesOf(d.Name)) > 0
+}
+
+// isInReview reports whether a request waits for staff. The registrar cannot send another meanwhile.
+func (*applier) isInReview(d *registry.Domain) bool { return d.Pending != nil }
+
+// hasVerifiedRegistrantInReview reports whether nothing but the consent of staff to a new registrant
+// is missing to end the domain's deadline.
+func (r *applier) hasVerifiedRegistrantInReview(d *registry.Domain) bool {
+	if !d.Pending.IsUpdate() {
+		return false
+	}
+	update := &fsmpb.DomainUpdate{}
+	if err := proto.Unmarshal(d.Pending.Update, update); err != nil {
+		panic(&store.Fault{Op: "read a pending update", Err: err})
+	}
+	registrant, found := r.tx.Contact(registry.ContactID(update.GetRegistrant()))
+	if !found {
+		return false
+	}
+	approved := *d
+	approved.Verification = pastWithdrawals(d.Verification, registrant.Checks, r.now)
+	return r.deadlineWith(&approved, registrant.Checks) == nil
 }

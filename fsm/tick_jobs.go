@@ -172,6 +172,10 @@ var tickJobs = []job{
 		since: everyLevel, tasks: tasks(store.TaskVerification), run: batch((*applier).carryOnChecks),
 	},
 	{
+		name: "deadline_index", title: "indexing the deadlines for verification by registrant after an upgrade",
+		since: registry.LevelLargeHolders, tasks: tasks(store.TaskAwaitedChecks), run: storeStep((*store.Tx).CarryOnAwaitedChecks),
+	},
+	{
 		name: "month_closing", title: "closing a month of the books",
 		since: registry.LevelBilling, pending: (*store.ReadTx).IsClosingDue, run: batch((*applier).carryOnClosing),
 	},

@@ -17,14 +17,14 @@ import (
 // verificationWindow those that it looks at.
 const verificationStep, verificationWindow = 200, 1000
 
-// followChecks brings the next names of a contact in line with its checks, after the given one. The
-// following ticks do what is too much.
-func (r *applier) followChecks(c *registry.Contact, after string) {
+// followChecks brings the next names of a contact in line with its checks. The following ticks do
+// what is too much.
+func (r *applier) followChecks(c *registry.Contact, progress checksProgress) {
 	if r.party == byRegistrar { // no lock of a name keeps its hold in place
 		defer r.as(byRegistry)()
 	}
 	var names []registry.DomainName
-	r.tx.EachContactUser(c.ID, after, func(name registry.DomainName) bool {
+	r.tx.EachContactUser(c.ID, progress.after, func(name registry.DomainName) bool {
 		names = append(names, name)
 		return len(names) < r.bound(verificationWindow)
 	})
@@ -36,17 +36,17 @@ func (r *applier) followChecks(c *registry.Contact, after string) {
 				isDone = false
 				break
 			}
-			if r.putDeadline(d, r.deadlineWith(d, c.Checks)) {
+			if r.putDeadline(d, r.withRecheck(r.deadlineWith(d, c.Checks), d, c, progress.recheck)) {
 				changed++
 			}
 		}
-		after = string(name)
+		progress.after = string(name)
 	}
 	if isDone {
 		r.tx.EndTask(store.TaskVerification, c.ID.Key())
 		return
 	}
-	r.tx.PutTask(store.TaskVerification, c.ID.Key(), after)
+	r.tx.PutTask(store.TaskVerification, c.ID.Key(), progress.cursor())
 }
 
 // carryOnChecks goes on with the names of one contact, and reports whether there was any.
@@ -56,7 +56,7 @@ func (r *applier) carryOnChecks() bool {
 		return false
 	}
 	if contact, found := r.tx.Contact(registry.ContactID(task.Subject)); found {
-		r.followChecks(contact, task.Cursor)
+		r.followChecks(contact, parseChecksProgress(task.Cursor))
 	} else {
 		r.tx.EndTask(store.TaskVerification, task.Subject)
 	}
@@ -64,21 +64,31 @@ func (r *applier) carryOnChecks() bool {
 }
 
 // DueFields returns the fields of a contact that need a check: those that are requested, and those
-// for which one of its first names waits, which brought its deadline along or got it from the policy.
+// for which one of its names waits, which brought its deadline along or got it from the policy.
 func DueFields(tx *store.ReadTx, c *registry.Contact) []registry.CheckedField {
-	due, _ := c.Checks.Open()
+	awaited := tx.AwaitedChecks(c.ID)
+	if !tx.KnowsAwaitedChecks() {
+		addAwaitedByFirstNames(tx, c, awaited)
+	}
+	return slices.DeleteFunc(registry.CheckedFields(), func(field registry.CheckedField) bool {
+		check := c.Checks.Of(field)
+		requestedAt, isAwaited := awaited[field]
+		return !check.IsOpen() && (!isAwaited || check.Answers(requestedAt))
+	})
+}
+
+// addAwaitedByFirstNames stands in for the index of registry.LevelLargeHolders until that is filled.
+func addAwaitedByFirstNames(tx *store.ReadTx, c *registry.Contact, awaited map[registry.CheckedField]time.Time) {
 	if tx.FeatureLevel() < registry.LevelVerification {
-		return due
+		return
 	}
 	for _, name := range tx.ContactUsers(c.ID, tx.Bound(verificationWindow)) {
 		if d, found := tx.Domain(name); found && d.Verification != nil && d.Registrant.Key() == c.ID.Key() {
-			due = slices.DeleteFunc(registry.CheckedFields(), func(field registry.CheckedField) bool {
-				isAwaited := slices.Contains(d.Verification.Fields, field) && !c.Checks.Of(field).Answers(d.Verification.RequestedAt)
-				return !isAwaited && !slices.Contains(due, field)
-			})
+			for _, field := range d.Verification.Fields {
+				awaited[field] = later(awaited[field], d.Verification.RequestedAt)
+			}
 		}
 	}
-	return due
 }
 
 func (r *applier) deadlineWith(d *registry.Domain, checks registry.ContactChecks) *registry.VerificationDeadline {

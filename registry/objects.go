@@ -330,6 +330,8 @@ type Contact struct {
 	Verified Verification
 	// Checks say how far each field is verified.
 	Checks ContactChecks
+	// WrongValues are former values that staff found wrong.
+	WrongValues []WrongValue
 }
 
 // RegistrarState says what a registrar may do. Stored.

@@ -22,6 +22,7 @@ var keptFields = map[string]string{
 	"Transfer":           "is about registrars",
 	"Orgs":               "ids of resellers",
 	"IsCopy":             "says how the contact was made",
+	"WrongValues":        "points to versions, whose values are erased there",
 	"Kind":               "says only whether it is a person",
 	"Checks.Field":       "who checked what, how and when remains",
 	"Checks.State":       "who checked what, how and when remains",

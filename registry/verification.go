@@ -110,6 +110,16 @@ func (checks ContactChecks) Open() (fields []CheckedField, since time.Time) {
 	return fields, since
 }
 
+// WrongValue points to a value that staff found wrong and that was corrected since. It holds no
+// personal data itself.
+type WrongValue struct {
+	Field CheckedField
+	// ROID and Version name the last version in the history that had the value. For a copy, it may
+	// be one of the original.
+	ROID    ROID
+	Version LogPlace
+}
+
 // FilledFields returns the fields for which the contact has a value that could be checked.
 func (c *Contact) FilledFields() []CheckedField {
 	return slices.DeleteFunc(CheckedFields(), func(field CheckedField) bool { return field == CheckedPhone && c.Voice.Number == "" })
@@ -126,9 +136,14 @@ type VerificationDeadline struct {
 	// HoldAt is when the name leaves the zone, and DeleteAt when it is deleted; zero: never.
 	HoldAt, DeleteAt time.Time
 	IsHeld           bool
-	// DeletionWaits is set if DeleteAt has come, and a case, a lock or the state of the name keeps it
-	// from being deleted.
+	// DeletionWaits is set if DeleteAt has come, and a case, a lock, a review or the state of the name
+	// keeps it from being deleted.
 	DeletionWaits bool
+}
+
+// Awaits reports whether the deadline asks for a check of the field.
+func (v *VerificationDeadline) Awaits(field CheckedField) bool {
+	return slices.Contains(v.Fields, field)
 }
 
 // Holds reports whether the deadline keeps its name out of the zone. It may be called on nil.

@@ -107,6 +107,7 @@ func contactFields(f *fields, c *registry.Contact) {
 	f.time(122, &c.Verified.Until)
 	f.bytes(123, &c.Verified.EvidenceSHA256)
 	messages(f, 650, &c.Checks, contactCheckFields)
+	messages(f, 651, &c.WrongValues, wrongValueFields)
 	text(f, 560, &c.Kind)
 	message(f, 561, &c.Identity, !c.Identity.IsZero(), func(f *fields, n *registry.IdentityNumber) {
 		text(f, 1, &n.Type)

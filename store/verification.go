@@ -15,6 +15,13 @@ func contactCheckFields(f *fields, c *registry.ContactCheck) {
 	f.time(7, &c.RequestedAt)
 }
 
+func wrongValueFields(f *fields, w *registry.WrongValue) {
+	text(f, 1, &w.Field)
+	text(f, 2, &w.ROID)
+	number(f, 3, &w.Version.Index)
+	number(f, 4, &w.Version.InEntry)
+}
+
 func verificationDeadlineFields(f *fields, v *registry.VerificationDeadline) {
 	texts(f, 1, &v.Fields)
 	f.time(2, &v.RequestedAt)

@@ -92,6 +92,7 @@ func indexes() []index {
 		{tableOrgContact, "organisations by contact", last(registry.KindOrg)},
 		{tableApplicationName, "applications by name", last(registry.KindApplication)},
 		{tableLockedUse, "locked domains by host and contact", last(registry.KindDomain)},
+		{tableAwaitedChecks, "deadlines for verification by registrant", objectOfAwaitedChecksRow},
 		{tableExternalHost, "external hosts by the names above them", last(registry.KindHost)},
 		{tableAttributeAbove, "domains by the name above a host attribute", last(registry.KindDomain)},
 		{tableDeletedDomain, "deleted domains by TLD", last(registry.KindDomain)},
@@ -159,7 +160,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		{tableDomain, registry.KindDomain, func(_, value []byte) []key {
 			d := decodeDomain(value)
 			keys := slices.Concat(domainIndexKeys(d), domainSearchKeys(d), gateIndexKeys(d), requestedDomainKeys(d), []key{sponsoredKey(d)})
-			keys = tx.withIdleMarks(d, keys)
+			keys = tx.withIdleMarks(d, append(keys, awaitedChecksKeys(d)...))
 			return slices.DeleteFunc(keys, func(k key) bool { return table(k[0]) == tableDue && tx.awaitsThaw(k, Due{Domain: d.Name}) })
 		}},
 		{tableHost, registry.KindHost, func(_, value []byte) []key {
@@ -256,6 +257,8 @@ func (tx *ReadTx) isComplete(t table) bool {
 		return tx.FindsOwned()
 	case tableLockedUse, tableAttributeAbove, tableDeletedDomain:
 		return tx.hasGateIndexes()
+	case tableAwaitedChecks:
+		return tx.KnowsAwaitedChecks()
 	case tableExternalHost:
 		return tx.FeatureLevel() >= registry.LevelRepair && !tx.IsRepairing()
 	case tableRedirectServer:

@@ -1,0 +1,134 @@
+package fsm
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
+	"cadastre/store"
+)
+
+// Only staff can verify a value that they found wrong. While a contact has the value, its failed
+// check says so. Once it is corrected, the contact points to the version in the history that had
+// it. The value is stored nowhere else, so an erasure of that version forgets it.
+
+// maxWrongValues bounds the versions that one update of a contact reads. Each is a finding of staff.
+const maxWrongValues = 50
+
+// failedByStaff reports whether staff found the present value of a field wrong. Only they can
+// take that back.
+func failedByStaff(tx *store.ReadTx, check registry.ContactCheck) bool {
+	if check.State != registry.CheckFailed || !check.IsOpen() || check.By == "" {
+		return false
+	}
+	_, isRegistrar := tx.Registrar(registry.RegistrarID(check.By))
+	return !isRegistrar
+}
+
+// keepsWrongValue reports whether a change leaves a value that staff found wrong as good as it is.
+func keepsWrongValue(tx *store.ReadTx, old, next *registry.Contact, field registry.CheckedField) bool {
+	return tx.FeatureLevel() >= registry.LevelWrongValues && failedByStaff(tx, old.Checks.Of(field)) && repeatsValue(old, next, field)
+}
+
+// followWrongValues remembers the wrong values that a change corrects, and refuses one that it
+// brings back.
+func (r *applier) followWrongValues(old, next *registry.Contact) error {
+	if !r.has(registry.LevelWrongValues) || hasSameData(old, next) {
+		return nil
+	}
+	tx := &r.tx.ReadTx
+	for _, field := range registry.CheckedFields() {
+		if repeatsCorrectedValue(tx, old, next, field) && !repeatsCorrectedValue(tx, old, old, field) { // as erased values do
+			return refuse(registry.CodeStatusProhibits, "field", string(field),
+				"the registry found this value wrong earlier: give another one, or send the registry your evidence")
+		}
+		if check := old.Checks.Of(field); failedByStaff(tx, check) && !outlivesChange(tx, old, next, check) {
+			wrong := registry.WrongValue{Field: field, ROID: old.ROID, Version: tx.LastVersionOf(old.ROID).Place()}
+			next.WrongValues = append(slices.Clip(next.WrongValues), wrong)
+		}
+	}
+	return nil
+}
+
+// requireNoWrongValues refuses a name's new registrant that has a value which staff found wrong in
+// the former one, unless the new contact has that finding too.
+func (r *applier) requireNoWrongValues(old, next *registry.Domain) error {
+	if old == nil || old.Registrant.Key() == next.Registrant.Key() || r.party != byRegistrar || !r.has(registry.LevelWrongValues) {
+		return nil
+	}
+	tx := &r.tx.ReadTx
+	former, hasFormer := tx.Contact(old.Registrant)
+	registrant, found := tx.Contact(next.Registrant)
+	if !hasFormer || !found || old.Sponsor != next.Sponsor { // a transfer keeps the contact or copies it
+		return nil
+	}
+	for _, field := range registry.CheckedFields() {
+		if failedByStaff(tx, registrant.Checks.Of(field)) {
+			continue
+		}
+		if keepsWrongValue(tx, former, registrant, field) || repeatsCorrectedValue(tx, former, registrant, field) {
+			return refuse(registry.CodeStatusProhibits, "registrant", string(registrant.ID),
+				"the registry found this contact's %s wrong in the present registrant: correct it, or send the registry your evidence", field)
+		}
+	}
+	return nil
+}
+
+// repeatsCorrectedValue reports whether other has a value that c had when staff found it wrong.
+func repeatsCorrectedValue(tx *store.ReadTx, c, other *registry.Contact, field registry.CheckedField) bool {
+	return slices.ContainsFunc(c.WrongValues, func(wrong registry.WrongValue) (repeats bool) {
+		if wrong.Field == field {
+			tx.VersionsBack(wrong.ROID, wrong.Version.Index, wrong.Version.InEntry+1, func(v *store.Version) bool {
+				repeats = repeatsValue(v.Contact(), other, field)
+				return false
+			})
+		}
+		return repeats
+	})
+}
+
+// repeatsValue reports whether c has all that wrong has in a field, apart from case and spaces.
+// Adding a form of the address, a kind or a number corrects nothing.
+func repeatsValue(wrong, c *registry.Contact, field registry.CheckedField) bool {
+	hasEachForm := func(text func(registry.PostalInfo) string) bool {
+		return !slices.ContainsFunc(wrong.Postal, func(form registry.PostalInfo) bool {
+			return !slices.ContainsFunc(c.Postal, func(other registry.PostalInfo) bool { return sameLetters(text(form), text(other)) })
+		})
+	}
+	switch field {
+	case registry.CheckedName:
+		return keepsKindAndNumber(wrong, c) && hasEachForm(func(p registry.PostalInfo) string { return p.Name + p.Organization })
+	case registry.CheckedEmail:
+		return sameLetters(wrong.Email, c.Email) && sameLetters(wrong.MailAddress(), c.MailAddress())
+	case registry.CheckedPhone:
+		return wrong.Voice.Number != "" && wrong.Voice == c.Voice
+	default:
+		return hasEachForm(func(p registry.PostalInfo) string {
+			return strings.Join(p.Street, "") + p.City + p.StateProvince + p.PostalCode + p.CountryCode
+		})
+	}
+}
+
+func sameLetters(a, b string) bool {
+	letters := func(text string) string { return strings.Join(strings.FieldsFunc(text, unicode15.IsSpace), "") }
+	return unicode15.EqualFold(letters(a), letters(b))
+}
+
+// requireRoomForFinding refuses a failed check of a contact that has too many wrong values.
+func requireRoomForFinding(c *registry.Contact) error {
+	if len(c.WrongValues) < maxWrongValues {
+		return nil
+	}
+	return refuse(registry.CodeParameterPolicy, "id", string(c.ID),
+		"%d values of the contact were found wrong, which is the limit: hold its names in a case, or withdraw the findings", maxWrongValues)
+}
+
+// WithdrawableFields returns the fields of a contact that are due, or of which staff found a former
+// value wrong.
+func WithdrawableFields(tx *store.ReadTx, c *registry.Contact) []registry.CheckedField {
+	due := DueFields(tx, c)
+	return slices.DeleteFunc(registry.CheckedFields(), func(field registry.CheckedField) bool {
+		return !slices.Contains(due, field) && !slices.ContainsFunc(c.WrongValues, func(w registry.WrongValue) bool { return w.Field == field })
+	})
+}
