@@ -111,6 +111,7 @@ func (c *content) countContact(contact *registry.Contact) {
 	c.notHeld.count(organisationLinks, len(contact.Orgs) > 0)
 	c.notHeld.count(rightsToSkipReview, !contact.Verified.Until.IsZero())
 	c.notHeld.count("marks of contacts as copies from a transfer", contact.IsCopy)
+	c.notHeld.count("marks of corrected values that staff found wrong", len(contact.WrongValues) > 0)
 }
 
 // countUnused counts a host or contact that is left out of the deposits of all TLDs. Who used it at
