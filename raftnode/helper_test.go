@@ -228,6 +228,14 @@ func (c *cluster) add(id string) *testNode {
 // voters makes a running cluster of voters n1, n2, … and returns it when n1 leads.
 func (c *cluster) voters(count int) {
 	c.t.Helper()
+	c.votersAt(count, func(n *testNode) string { return n.address })
+}
+
+// votersAt is voters for nodes that others reach at another address than their own. Tests do not
+// change the address of a running peer, because hashicorp/raft then reads its id without the lock.
+// The id keeps its value, but the race detector reports it.
+func (c *cluster) votersAt(count int, addressOf func(*testNode) string) {
+	c.t.Helper()
 	first := c.add("n1")
 	first.open(c.t)
 	if err := first.node.Bootstrap(); err != nil {
@@ -235,14 +243,18 @@ func (c *cluster) voters(count int) {
 	}
 	first.run(c.t)
 	eventually(c.t, "the first node leads", func() error { return errUnless(first.node.IsLeader(), "not yet") })
+	if address := addressOf(first); address != first.address {
+		eventually(c.t, "the first node has its address", func() error { return first.node.AddVoter(testContext(c.t), first.id, address) })
+	}
 	for i := 2; i <= count; i++ {
 		n := c.add(fmt.Sprintf("n%d", i))
 		n.start(c.t)
+		address := addressOf(n)
 		eventually(c.t, n.id+" votes", func() error {
 			if err := c.returnLeadership(first); err != nil {
 				return err
 			}
-			return first.node.AddVoter(testContext(c.t), n.id, n.address)
+			return first.node.AddVoter(testContext(c.t), n.id, address)
 		})
 	}
 	eventually(c.t, "the first node leads the others", func() error { return c.returnLeadership(first) })

@@ -73,7 +73,7 @@ func TestNodeFarBehindCatchesUpOverABrittleLine(t *testing.T) {
 	leader, behind := c.nodes["n1"], c.add("n2")
 	leader.propose(t, clusterInit())
 	behind.start(t)
-	if err := leader.node.AddNonvoter(testContext(t), "n2", behind.address); err != nil {
+	if err := leader.node.AddNonvoter(testContext(t), "n2", brittleLine(t, behind.address, 8_000_000)); err != nil {
 		t.Fatal(err)
 	}
 	c.agree("n1", "n2")
@@ -89,9 +89,6 @@ func TestNodeFarBehindCatchesUpOverABrittleLine(t *testing.T) {
 		leader.propose(t, large)
 	}
 	behind.start(t)
-	if err := leader.node.AddNonvoter(testContext(t), "n2", brittleLine(t, behind.address, 8_000_000)); err != nil {
-		t.Fatal(err)
-	}
 	c.agree("n1", "n2")
 	if limit := machine.most.Load(); limit > 17_000_000 {
 		t.Errorf("%d octets were applied at once", limit)

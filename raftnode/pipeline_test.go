@@ -203,12 +203,11 @@ func TestPipelineTellsOfCommitsAndFollowsAMove(t *testing.T) {
 // distantVoters makes three voters that are all so far apart, and returns the links to them.
 func (c *cluster) distantVoters(roundTrip time.Duration) map[string]*slowlink.Link {
 	c.t.Helper()
-	c.voters(3)
 	links := map[string]*slowlink.Link{}
-	for id, n := range c.nodes {
-		links[id] = slowlink.To(c.t, n.address, roundTrip)
-		eventually(c.t, id+" has moved", func() error { return c.leader().node.AddVoter(testContext(c.t), id, links[id].Address) })
-	}
+	c.votersAt(3, func(n *testNode) string {
+		links[n.id] = slowlink.To(c.t, n.address, roundTrip)
+		return links[n.id].Address
+	})
 	eventually(c.t, "all have measured the others", func() error {
 		for id, n := range c.nodes {
 			for other := range c.nodes {
