@@ -3296,7 +3296,11 @@ type PlannedErasure struct {
 	// The contact exists and is deleted.
 	IsDeleted bool `protobuf:"varint,4,opt,name=is_deleted,json=isDeleted,proto3" json:"is_deleted,omitempty"`
 	// The contact stays with its present values.
-	Stays         bool `protobuf:"varint,5,opt,name=stays,proto3" json:"stays,omitempty"`
+	Stays bool `protobuf:"varint,5,opt,name=stays,proto3" json:"stays,omitempty"`
+	// A fsm.ErasureExtent.
+	Extent string `protobuf:"bytes,6,opt,name=extent,proto3" json:"extent,omitempty"`
+	// What happens to the contact, in words.
+	Summary       string `protobuf:"bytes,7,opt,name=summary,proto3" json:"summary,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3364,6 +3368,20 @@ func (x *PlannedErasure) GetStays() bool {
 		return x.Stays
 	}
 	return false
+}
+
+func (x *PlannedErasure) GetExtent() string {
+	if x != nil {
+		return x.Extent
+	}
+	return ""
+}
+
+func (x *PlannedErasure) GetSummary() string {
+	if x != nil {
+		return x.Summary
+	}
+	return ""
 }
 
 type ErasuresRequest struct {
@@ -11063,7 +11081,9 @@ type ObjectVersion struct {
 	// The second person, where one was asked.
 	Approver string `protobuf:"bytes,200,opt,name=approver,proto3" json:"approver,omitempty"`
 	// Who of a registrar's people acted for it.
-	Person        string `protobuf:"bytes,350,opt,name=person,proto3" json:"person,omitempty"`
+	Person string `protobuf:"bytes,350,opt,name=person,proto3" json:"person,omitempty"`
+	// Of a note: its number.
+	Note          uint64 `protobuf:"varint,620,opt,name=note,proto3" json:"note,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11208,6 +11228,13 @@ func (x *ObjectVersion) GetPerson() string {
 		return x.Person
 	}
 	return ""
+}
+
+func (x *ObjectVersion) GetNote() uint64 {
+	if x != nil {
+		return x.Note
+	}
+	return 0
 }
 
 type RegistrarActivityRequest struct {
@@ -20510,14 +20537,16 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bcontacts\x18\x01 \x03(\v2#.cadastre.cluster.v1.PlannedErasureR\bcontacts\x12\x1f\n" +
 	"\vlast_number\x18\x02 \x01(\x04R\n" +
 	"lastNumber\x12)\n" +
-	"\x10unrelated_quotes\x18\x03 \x01(\x04R\x0funrelatedQuotes\"\x83\x01\n" +
+	"\x10unrelated_quotes\x18\x03 \x01(\x04R\x0funrelatedQuotes\"\xb5\x01\n" +
 	"\x0ePlannedErasure\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x12\x18\n" +
 	"\asponsor\x18\x03 \x01(\tR\asponsor\x12\x1d\n" +
 	"\n" +
 	"is_deleted\x18\x04 \x01(\bR\tisDeleted\x12\x14\n" +
-	"\x05stays\x18\x05 \x01(\bR\x05stays\"'\n" +
+	"\x05stays\x18\x05 \x01(\bR\x05stays\x12\x16\n" +
+	"\x06extent\x18\x06 \x01(\tR\x06extent\x12\x18\n" +
+	"\asummary\x18\a \x01(\tR\asummary\"'\n" +
 	"\x0fErasuresRequest\x12\x14\n" +
 	"\x05after\x18\x01 \x01(\x04R\x05after\"q\n" +
 	"\x10ErasuresResponse\x12\x1d\n" +
@@ -21100,7 +21129,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x05at_ms\x18\x02 \x01(\x03R\x04atMs\"b\n" +
 	"\fHistoryChunk\x12>\n" +
 	"\bversions\x18\x01 \x03(\v2\".cadastre.cluster.v1.ObjectVersionR\bversions\x12\x12\n" +
-	"\x04done\x18\x02 \x01(\bR\x04done\"\xa5\x03\n" +
+	"\x04done\x18\x02 \x01(\bR\x04done\"\xba\x03\n" +
 	"\rObjectVersion\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\rR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -21119,7 +21148,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\adeleted\x18\r \x01(\bR\adeleted\x125\n" +
 	"\x05facts\x18\x0e \x03(\v2\x1f.cadastre.cluster.v1.ObjectFactR\x05facts\x12\x1b\n" +
 	"\bapprover\x18\xc8\x01 \x01(\tR\bapprover\x12\x17\n" +
-	"\x06person\x18\xde\x02 \x01(\tR\x06person\"=\n" +
+	"\x06person\x18\xde\x02 \x01(\tR\x06person\x12\x13\n" +
+	"\x04note\x18\xec\x04 \x01(\x04R\x04note\"=\n" +
 	"\x18RegistrarActivityRequest\x12!\n" +
 	"\fregistrar_id\x18\x01 \x01(\tR\vregistrarId\"\xa2\x03\n" +
 	"\x19RegistrarActivityResponse\x12\x17\n" +

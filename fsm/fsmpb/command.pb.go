@@ -141,7 +141,7 @@ func (x MailStep_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use MailStep_Step.Descriptor instead.
 func (MailStep_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70, 0}
 }
 
 type PortalDecide_Decision int32
@@ -196,7 +196,7 @@ func (x PortalDecide_Decision) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PortalDecide_Decision.Descriptor instead.
 func (PortalDecide_Decision) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83, 0}
 }
 
 type EscrowStep_Kind int32
@@ -257,7 +257,7 @@ func (x EscrowStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use EscrowStep_Kind.Descriptor instead.
 func (EscrowStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108, 0}
 }
 
 type TmchLoad_Step int32
@@ -313,7 +313,7 @@ func (x TmchLoad_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use TmchLoad_Step.Descriptor instead.
 func (TmchLoad_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227, 0}
 }
 
 type LordnStep_Step int32
@@ -375,7 +375,7 @@ func (x LordnStep_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LordnStep_Step.Descriptor instead.
 func (LordnStep_Step) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228, 0}
 }
 
 // Envelope is the content of one Raft log entry.
@@ -4805,7 +4805,9 @@ type ContactErase struct {
 	// An id or a ROID.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Only the values that the contact no longer has are erased.
-	Former        bool `protobuf:"varint,2,opt,name=former,proto3" json:"former,omitempty"`
+	Former bool `protobuf:"varint,2,opt,name=former,proto3" json:"former,omitempty"`
+	// Ids or ROIDs of copies and originals that are left as they are.
+	Keep          []string `protobuf:"bytes,3,rep,name=keep,proto3" json:"keep,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4854,6 +4856,85 @@ func (x *ContactErase) GetFormer() bool {
 	return false
 }
 
+func (x *ContactErase) GetKeep() []string {
+	if x != nil {
+		return x.Keep
+	}
+	return nil
+}
+
+// TextErase erases one note, or the reason of one version of an object.
+type TextErase struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name, id or ROID that the note is about, or the ROID of the object.
+	Subject string `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
+	// The number of the note, or 0 for a reason.
+	Note uint64 `protobuf:"varint,2,opt,name=note,proto3" json:"note,omitempty"`
+	// Where the version stands in the log.
+	Index         uint64 `protobuf:"varint,3,opt,name=index,proto3" json:"index,omitempty"`
+	InEntry       uint32 `protobuf:"varint,4,opt,name=in_entry,json=inEntry,proto3" json:"in_entry,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TextErase) Reset() {
+	*x = TextErase{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TextErase) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TextErase) ProtoMessage() {}
+
+func (x *TextErase) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TextErase.ProtoReflect.Descriptor instead.
+func (*TextErase) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *TextErase) GetSubject() string {
+	if x != nil {
+		return x.Subject
+	}
+	return ""
+}
+
+func (x *TextErase) GetNote() uint64 {
+	if x != nil {
+		return x.Note
+	}
+	return 0
+}
+
+func (x *TextErase) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *TextErase) GetInEntry() uint32 {
+	if x != nil {
+		return x.InEntry
+	}
+	return 0
+}
+
 // ErasureRepeat repeats an erasure in a state that was restored from an older backup. Without an
 // erasure it continues those that are under way.
 type ErasureRepeat struct {
@@ -4865,7 +4946,7 @@ type ErasureRepeat struct {
 
 func (x *ErasureRepeat) Reset() {
 	*x = ErasureRepeat{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4877,7 +4958,7 @@ func (x *ErasureRepeat) String() string {
 func (*ErasureRepeat) ProtoMessage() {}
 
 func (x *ErasureRepeat) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[21]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4890,7 +4971,7 @@ func (x *ErasureRepeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasureRepeat.ProtoReflect.Descriptor instead.
 func (*ErasureRepeat) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{21}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ErasureRepeat) GetErasure() *Erasure {
@@ -4902,17 +4983,23 @@ func (x *ErasureRepeat) GetErasure() *Erasure {
 
 // Erasure is a registry.Erasure.
 type Erasure struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Roid          string                 `protobuf:"bytes,1,opt,name=roid,proto3" json:"roid,omitempty"`
-	AtMs          int64                  `protobuf:"varint,2,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
-	Fields        []*ErasedField         `protobuf:"bytes,3,rep,name=fields,proto3" json:"fields,omitempty"`
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Roid        string                 `protobuf:"bytes,1,opt,name=roid,proto3" json:"roid,omitempty"`
+	AtMs        int64                  `protobuf:"varint,2,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	Fields      []*ErasedField         `protobuf:"bytes,3,rep,name=fields,proto3" json:"fields,omitempty"`
+	FromIndex   uint64                 `protobuf:"varint,4,opt,name=from_index,json=fromIndex,proto3" json:"from_index,omitempty"`
+	FromInEntry uint32                 `protobuf:"varint,5,opt,name=from_in_entry,json=fromInEntry,proto3" json:"from_in_entry,omitempty"`
+	// A registry.ErasureKind.
+	Kind          string `protobuf:"bytes,6,opt,name=kind,proto3" json:"kind,omitempty"`
+	Subject       string `protobuf:"bytes,7,opt,name=subject,proto3" json:"subject,omitempty"`
+	Note          uint64 `protobuf:"varint,8,opt,name=note,proto3" json:"note,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Erasure) Reset() {
 	*x = Erasure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4924,7 +5011,7 @@ func (x *Erasure) String() string {
 func (*Erasure) ProtoMessage() {}
 
 func (x *Erasure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[22]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4937,7 +5024,7 @@ func (x *Erasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erasure.ProtoReflect.Descriptor instead.
 func (*Erasure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{22}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Erasure) GetRoid() string {
@@ -4961,6 +5048,41 @@ func (x *Erasure) GetFields() []*ErasedField {
 	return nil
 }
 
+func (x *Erasure) GetFromIndex() uint64 {
+	if x != nil {
+		return x.FromIndex
+	}
+	return 0
+}
+
+func (x *Erasure) GetFromInEntry() uint32 {
+	if x != nil {
+		return x.FromInEntry
+	}
+	return 0
+}
+
+func (x *Erasure) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *Erasure) GetSubject() string {
+	if x != nil {
+		return x.Subject
+	}
+	return ""
+}
+
+func (x *Erasure) GetNote() uint64 {
+	if x != nil {
+		return x.Note
+	}
+	return 0
+}
+
 // ErasedField is a registry.ErasedField.
 type ErasedField struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4973,7 +5095,7 @@ type ErasedField struct {
 
 func (x *ErasedField) Reset() {
 	*x = ErasedField{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4985,7 +5107,7 @@ func (x *ErasedField) String() string {
 func (*ErasedField) ProtoMessage() {}
 
 func (x *ErasedField) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[23]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4998,7 +5120,7 @@ func (x *ErasedField) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasedField.ProtoReflect.Descriptor instead.
 func (*ErasedField) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{23}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ErasedField) GetField() string {
@@ -5036,7 +5158,7 @@ type RetentionSet struct {
 
 func (x *RetentionSet) Reset() {
 	*x = RetentionSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5048,7 +5170,7 @@ func (x *RetentionSet) String() string {
 func (*RetentionSet) ProtoMessage() {}
 
 func (x *RetentionSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[24]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5061,7 +5183,7 @@ func (x *RetentionSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetentionSet.ProtoReflect.Descriptor instead.
 func (*RetentionSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{24}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *RetentionSet) GetUnusedContacts() string {
@@ -5114,7 +5236,7 @@ type SessionOpen struct {
 
 func (x *SessionOpen) Reset() {
 	*x = SessionOpen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5126,7 +5248,7 @@ func (x *SessionOpen) String() string {
 func (*SessionOpen) ProtoMessage() {}
 
 func (x *SessionOpen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[25]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5139,7 +5261,7 @@ func (x *SessionOpen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionOpen.ProtoReflect.Descriptor instead.
 func (*SessionOpen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{25}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SessionOpen) GetName() string {
@@ -5218,7 +5340,7 @@ type SessionUse struct {
 
 func (x *SessionUse) Reset() {
 	*x = SessionUse{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5230,7 +5352,7 @@ func (x *SessionUse) String() string {
 func (*SessionUse) ProtoMessage() {}
 
 func (x *SessionUse) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[26]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5243,7 +5365,7 @@ func (x *SessionUse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionUse.ProtoReflect.Descriptor instead.
 func (*SessionUse) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{26}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *SessionUse) GetName() string {
@@ -5287,7 +5409,7 @@ type LoginEnd struct {
 
 func (x *LoginEnd) Reset() {
 	*x = LoginEnd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5299,7 +5421,7 @@ func (x *LoginEnd) String() string {
 func (*LoginEnd) ProtoMessage() {}
 
 func (x *LoginEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[27]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5312,7 +5434,7 @@ func (x *LoginEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginEnd.ProtoReflect.Descriptor instead.
 func (*LoginEnd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{27}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *LoginEnd) GetName() string {
@@ -5357,7 +5479,7 @@ type LoginRefuse struct {
 
 func (x *LoginRefuse) Reset() {
 	*x = LoginRefuse{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5369,7 +5491,7 @@ func (x *LoginRefuse) String() string {
 func (*LoginRefuse) ProtoMessage() {}
 
 func (x *LoginRefuse) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[28]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5382,7 +5504,7 @@ func (x *LoginRefuse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LoginRefuse.ProtoReflect.Descriptor instead.
 func (*LoginRefuse) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{28}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *LoginRefuse) GetWho() string {
@@ -5438,7 +5560,7 @@ type PasskeyAdd struct {
 
 func (x *PasskeyAdd) Reset() {
 	*x = PasskeyAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5450,7 +5572,7 @@ func (x *PasskeyAdd) String() string {
 func (*PasskeyAdd) ProtoMessage() {}
 
 func (x *PasskeyAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[29]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5463,7 +5585,7 @@ func (x *PasskeyAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PasskeyAdd.ProtoReflect.Descriptor instead.
 func (*PasskeyAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{29}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *PasskeyAdd) GetLabel() string {
@@ -5532,7 +5654,7 @@ type APITokenCreate struct {
 
 func (x *APITokenCreate) Reset() {
 	*x = APITokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5544,7 +5666,7 @@ func (x *APITokenCreate) String() string {
 func (*APITokenCreate) ProtoMessage() {}
 
 func (x *APITokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[30]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5557,7 +5679,7 @@ func (x *APITokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokenCreate.ProtoReflect.Descriptor instead.
 func (*APITokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{30}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *APITokenCreate) GetName() string {
@@ -5621,7 +5743,7 @@ type APITokenRevoke struct {
 
 func (x *APITokenRevoke) Reset() {
 	*x = APITokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5633,7 +5755,7 @@ func (x *APITokenRevoke) String() string {
 func (*APITokenRevoke) ProtoMessage() {}
 
 func (x *APITokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[31]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5646,7 +5768,7 @@ func (x *APITokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokenRevoke.ProtoReflect.Descriptor instead.
 func (*APITokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{31}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *APITokenRevoke) GetName() string {
@@ -5679,7 +5801,7 @@ type APITokensResume struct {
 
 func (x *APITokensResume) Reset() {
 	*x = APITokensResume{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5691,7 +5813,7 @@ func (x *APITokensResume) String() string {
 func (*APITokensResume) ProtoMessage() {}
 
 func (x *APITokensResume) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[32]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5704,7 +5826,7 @@ func (x *APITokensResume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use APITokensResume.ProtoReflect.Descriptor instead.
 func (*APITokensResume) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{32}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
 }
 
 // ClusterInit is the first command of a cluster's log.
@@ -5724,7 +5846,7 @@ type ClusterInit struct {
 
 func (x *ClusterInit) Reset() {
 	*x = ClusterInit{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5736,7 +5858,7 @@ func (x *ClusterInit) String() string {
 func (*ClusterInit) ProtoMessage() {}
 
 func (x *ClusterInit) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[33]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5749,7 +5871,7 @@ func (x *ClusterInit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterInit.ProtoReflect.Descriptor instead.
 func (*ClusterInit) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{33}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ClusterInit) GetClusterId() string {
@@ -5802,7 +5924,7 @@ type Node struct {
 
 func (x *Node) Reset() {
 	*x = Node{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5814,7 +5936,7 @@ func (x *Node) String() string {
 func (*Node) ProtoMessage() {}
 
 func (x *Node) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[34]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5827,7 +5949,7 @@ func (x *Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Node.ProtoReflect.Descriptor instead.
 func (*Node) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{34}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Node) GetId() string {
@@ -5877,7 +5999,7 @@ type JoinTokenCreate struct {
 
 func (x *JoinTokenCreate) Reset() {
 	*x = JoinTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5889,7 +6011,7 @@ func (x *JoinTokenCreate) String() string {
 func (*JoinTokenCreate) ProtoMessage() {}
 
 func (x *JoinTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[35]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5902,7 +6024,7 @@ func (x *JoinTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinTokenCreate.ProtoReflect.Descriptor instead.
 func (*JoinTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{35}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *JoinTokenCreate) GetTokenSha256() []byte {
@@ -5936,7 +6058,7 @@ type NodeJoin struct {
 
 func (x *NodeJoin) Reset() {
 	*x = NodeJoin{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5948,7 +6070,7 @@ func (x *NodeJoin) String() string {
 func (*NodeJoin) ProtoMessage() {}
 
 func (x *NodeJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[36]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5961,7 +6083,7 @@ func (x *NodeJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeJoin.ProtoReflect.Descriptor instead.
 func (*NodeJoin) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{36}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *NodeJoin) GetTokenSha256() []byte {
@@ -5987,7 +6109,7 @@ type NodeRemove struct {
 
 func (x *NodeRemove) Reset() {
 	*x = NodeRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5999,7 +6121,7 @@ func (x *NodeRemove) String() string {
 func (*NodeRemove) ProtoMessage() {}
 
 func (x *NodeRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[37]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6012,7 +6134,7 @@ func (x *NodeRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeRemove.ProtoReflect.Descriptor instead.
 func (*NodeRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{37}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *NodeRemove) GetNodeId() string {
@@ -6034,7 +6156,7 @@ type NodeUpdate struct {
 
 func (x *NodeUpdate) Reset() {
 	*x = NodeUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6046,7 +6168,7 @@ func (x *NodeUpdate) String() string {
 func (*NodeUpdate) ProtoMessage() {}
 
 func (x *NodeUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[38]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6059,7 +6181,7 @@ func (x *NodeUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeUpdate.ProtoReflect.Descriptor instead.
 func (*NodeUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{38}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *NodeUpdate) GetNodeId() string {
@@ -6095,7 +6217,7 @@ type NodeRole struct {
 
 func (x *NodeRole) Reset() {
 	*x = NodeRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6107,7 +6229,7 @@ func (x *NodeRole) String() string {
 func (*NodeRole) ProtoMessage() {}
 
 func (x *NodeRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[39]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6120,7 +6242,7 @@ func (x *NodeRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeRole.ProtoReflect.Descriptor instead.
 func (*NodeRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{39}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *NodeRole) GetNodeId() string {
@@ -6147,7 +6269,7 @@ type NodeDeed struct {
 
 func (x *NodeDeed) Reset() {
 	*x = NodeDeed{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6159,7 +6281,7 @@ func (x *NodeDeed) String() string {
 func (*NodeDeed) ProtoMessage() {}
 
 func (x *NodeDeed) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[40]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6172,7 +6294,7 @@ func (x *NodeDeed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeDeed.ProtoReflect.Descriptor instead.
 func (*NodeDeed) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{40}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *NodeDeed) GetId() string {
@@ -6195,7 +6317,7 @@ type TrustPut struct {
 
 func (x *TrustPut) Reset() {
 	*x = TrustPut{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6207,7 +6329,7 @@ func (x *TrustPut) String() string {
 func (*TrustPut) ProtoMessage() {}
 
 func (x *TrustPut) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[41]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6220,7 +6342,7 @@ func (x *TrustPut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustPut.ProtoReflect.Descriptor instead.
 func (*TrustPut) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{41}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *TrustPut) GetExpectedVersion() uint64 {
@@ -6249,7 +6371,7 @@ type OperatorRevoke struct {
 
 func (x *OperatorRevoke) Reset() {
 	*x = OperatorRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6261,7 +6383,7 @@ func (x *OperatorRevoke) String() string {
 func (*OperatorRevoke) ProtoMessage() {}
 
 func (x *OperatorRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[42]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6274,7 +6396,7 @@ func (x *OperatorRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OperatorRevoke.ProtoReflect.Descriptor instead.
 func (*OperatorRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{42}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *OperatorRevoke) GetName() string {
@@ -6303,7 +6425,7 @@ type FeatureLevelRaise struct {
 
 func (x *FeatureLevelRaise) Reset() {
 	*x = FeatureLevelRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6315,7 +6437,7 @@ func (x *FeatureLevelRaise) String() string {
 func (*FeatureLevelRaise) ProtoMessage() {}
 
 func (x *FeatureLevelRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[43]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6328,7 +6450,7 @@ func (x *FeatureLevelRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeatureLevelRaise.ProtoReflect.Descriptor instead.
 func (*FeatureLevelRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{43}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *FeatureLevelRaise) GetLevel() uint32 {
@@ -6359,7 +6481,7 @@ type Tick struct {
 
 func (x *Tick) Reset() {
 	*x = Tick{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6371,7 +6493,7 @@ func (x *Tick) String() string {
 func (*Tick) ProtoMessage() {}
 
 func (x *Tick) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6384,7 +6506,7 @@ func (x *Tick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Tick.ProtoReflect.Descriptor instead.
 func (*Tick) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Tick) GetActivity() *ActivityBatch {
@@ -6422,7 +6544,7 @@ type ActivityBatch struct {
 
 func (x *ActivityBatch) Reset() {
 	*x = ActivityBatch{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6434,7 +6556,7 @@ func (x *ActivityBatch) String() string {
 func (*ActivityBatch) ProtoMessage() {}
 
 func (x *ActivityBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6447,7 +6569,7 @@ func (x *ActivityBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityBatch.ProtoReflect.Descriptor instead.
 func (*ActivityBatch) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ActivityBatch) GetNodeId() string {
@@ -6491,7 +6613,7 @@ type Uptime struct {
 
 func (x *Uptime) Reset() {
 	*x = Uptime{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6503,7 +6625,7 @@ func (x *Uptime) String() string {
 func (*Uptime) ProtoMessage() {}
 
 func (x *Uptime) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6516,7 +6638,7 @@ func (x *Uptime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uptime.ProtoReflect.Descriptor instead.
 func (*Uptime) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Uptime) GetService() uint32 {
@@ -6557,7 +6679,7 @@ type ActivityCount struct {
 
 func (x *ActivityCount) Reset() {
 	*x = ActivityCount{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6569,7 +6691,7 @@ func (x *ActivityCount) String() string {
 func (*ActivityCount) ProtoMessage() {}
 
 func (x *ActivityCount) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6582,7 +6704,7 @@ func (x *ActivityCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityCount.ProtoReflect.Descriptor instead.
 func (*ActivityCount) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ActivityCount) GetMonthMs() int64 {
@@ -6636,7 +6758,7 @@ type ReportSent struct {
 
 func (x *ReportSent) Reset() {
 	*x = ReportSent{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6648,7 +6770,7 @@ func (x *ReportSent) String() string {
 func (*ReportSent) ProtoMessage() {}
 
 func (x *ReportSent) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6661,7 +6783,7 @@ func (x *ReportSent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSent.ProtoReflect.Descriptor instead.
 func (*ReportSent) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{48}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ReportSent) GetTld() string {
@@ -6709,7 +6831,7 @@ type ClockSet struct {
 
 func (x *ClockSet) Reset() {
 	*x = ClockSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6721,7 +6843,7 @@ func (x *ClockSet) String() string {
 func (*ClockSet) ProtoMessage() {}
 
 func (x *ClockSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6734,7 +6856,7 @@ func (x *ClockSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockSet.ProtoReflect.Descriptor instead.
 func (*ClockSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{49}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *ClockSet) GetTimeMs() int64 {
@@ -6779,7 +6901,7 @@ type RegistrarCreate struct {
 
 func (x *RegistrarCreate) Reset() {
 	*x = RegistrarCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6791,7 +6913,7 @@ func (x *RegistrarCreate) String() string {
 func (*RegistrarCreate) ProtoMessage() {}
 
 func (x *RegistrarCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6804,7 +6926,7 @@ func (x *RegistrarCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarCreate.ProtoReflect.Descriptor instead.
 func (*RegistrarCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{50}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RegistrarCreate) GetId() string {
@@ -6966,7 +7088,7 @@ type PinnedCertificate struct {
 
 func (x *PinnedCertificate) Reset() {
 	*x = PinnedCertificate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6978,7 +7100,7 @@ func (x *PinnedCertificate) String() string {
 func (*PinnedCertificate) ProtoMessage() {}
 
 func (x *PinnedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6991,7 +7113,7 @@ func (x *PinnedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinnedCertificate.ProtoReflect.Descriptor instead.
 func (*PinnedCertificate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{51}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *PinnedCertificate) GetSha256() []byte {
@@ -7027,7 +7149,7 @@ type RegistrarTestPass struct {
 
 func (x *RegistrarTestPass) Reset() {
 	*x = RegistrarTestPass{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7039,7 +7161,7 @@ func (x *RegistrarTestPass) String() string {
 func (*RegistrarTestPass) ProtoMessage() {}
 
 func (x *RegistrarTestPass) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7052,7 +7174,7 @@ func (x *RegistrarTestPass) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarTestPass.ProtoReflect.Descriptor instead.
 func (*RegistrarTestPass) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{52}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *RegistrarTestPass) GetId() string {
@@ -7091,7 +7213,7 @@ type RegistrarPublic struct {
 
 func (x *RegistrarPublic) Reset() {
 	*x = RegistrarPublic{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7103,7 +7225,7 @@ func (x *RegistrarPublic) String() string {
 func (*RegistrarPublic) ProtoMessage() {}
 
 func (x *RegistrarPublic) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7116,7 +7238,7 @@ func (x *RegistrarPublic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarPublic.ProtoReflect.Descriptor instead.
 func (*RegistrarPublic) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *RegistrarPublic) GetStreet() string {
@@ -7245,7 +7367,7 @@ type RegistrarUpdate struct {
 
 func (x *RegistrarUpdate) Reset() {
 	*x = RegistrarUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7257,7 +7379,7 @@ func (x *RegistrarUpdate) String() string {
 func (*RegistrarUpdate) ProtoMessage() {}
 
 func (x *RegistrarUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7270,7 +7392,7 @@ func (x *RegistrarUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarUpdate.ProtoReflect.Descriptor instead.
 func (*RegistrarUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *RegistrarUpdate) GetId() string {
@@ -7496,7 +7618,7 @@ type RegistrarPassword struct {
 
 func (x *RegistrarPassword) Reset() {
 	*x = RegistrarPassword{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7508,7 +7630,7 @@ func (x *RegistrarPassword) String() string {
 func (*RegistrarPassword) ProtoMessage() {}
 
 func (x *RegistrarPassword) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7521,7 +7643,7 @@ func (x *RegistrarPassword) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarPassword.ProtoReflect.Descriptor instead.
 func (*RegistrarPassword) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{55}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *RegistrarPassword) GetPasswordHash() string {
@@ -7551,7 +7673,7 @@ type TLDPut struct {
 
 func (x *TLDPut) Reset() {
 	*x = TLDPut{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7563,7 +7685,7 @@ func (x *TLDPut) String() string {
 func (*TLDPut) ProtoMessage() {}
 
 func (x *TLDPut) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7576,7 +7698,7 @@ func (x *TLDPut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDPut.ProtoReflect.Descriptor instead.
 func (*TLDPut) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{56}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *TLDPut) GetName() string {
@@ -7629,7 +7751,7 @@ type PersonSet struct {
 
 func (x *PersonSet) Reset() {
 	*x = PersonSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7641,7 +7763,7 @@ func (x *PersonSet) String() string {
 func (*PersonSet) ProtoMessage() {}
 
 func (x *PersonSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7654,7 +7776,7 @@ func (x *PersonSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersonSet.ProtoReflect.Descriptor instead.
 func (*PersonSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{57}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PersonSet) GetName() string {
@@ -7724,7 +7846,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7736,7 +7858,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7749,7 +7871,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{58}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Invitation) GetEmail() string {
@@ -7783,7 +7905,7 @@ type CaseOpen struct {
 
 func (x *CaseOpen) Reset() {
 	*x = CaseOpen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7795,7 +7917,7 @@ func (x *CaseOpen) String() string {
 func (*CaseOpen) ProtoMessage() {}
 
 func (x *CaseOpen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7808,7 +7930,7 @@ func (x *CaseOpen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseOpen.ProtoReflect.Descriptor instead.
 func (*CaseOpen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{59}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *CaseOpen) GetId() string {
@@ -7869,7 +7991,7 @@ type CaseAct struct {
 
 func (x *CaseAct) Reset() {
 	*x = CaseAct{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7881,7 +8003,7 @@ func (x *CaseAct) String() string {
 func (*CaseAct) ProtoMessage() {}
 
 func (x *CaseAct) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7894,7 +8016,7 @@ func (x *CaseAct) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseAct.ProtoReflect.Descriptor instead.
 func (*CaseAct) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{60}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *CaseAct) GetId() string {
@@ -7949,7 +8071,7 @@ type DomainLock struct {
 
 func (x *DomainLock) Reset() {
 	*x = DomainLock{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7961,7 +8083,7 @@ func (x *DomainLock) String() string {
 func (*DomainLock) ProtoMessage() {}
 
 func (x *DomainLock) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7974,7 +8096,7 @@ func (x *DomainLock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainLock.ProtoReflect.Descriptor instead.
 func (*DomainLock) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{61}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *DomainLock) GetName() string {
@@ -7995,7 +8117,7 @@ type DomainUnlock struct {
 
 func (x *DomainUnlock) Reset() {
 	*x = DomainUnlock{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8007,7 +8129,7 @@ func (x *DomainUnlock) String() string {
 func (*DomainUnlock) ProtoMessage() {}
 
 func (x *DomainUnlock) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8020,7 +8142,7 @@ func (x *DomainUnlock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUnlock.ProtoReflect.Descriptor instead.
 func (*DomainUnlock) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *DomainUnlock) GetName() string {
@@ -8049,7 +8171,7 @@ type Freeze struct {
 
 func (x *Freeze) Reset() {
 	*x = Freeze{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8061,7 +8183,7 @@ func (x *Freeze) String() string {
 func (*Freeze) ProtoMessage() {}
 
 func (x *Freeze) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8074,7 +8196,7 @@ func (x *Freeze) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Freeze.ProtoReflect.Descriptor instead.
 func (*Freeze) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{63}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Freeze) GetTld() string {
@@ -8101,7 +8223,7 @@ type ContactDisclose struct {
 
 func (x *ContactDisclose) Reset() {
 	*x = ContactDisclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8113,7 +8235,7 @@ func (x *ContactDisclose) String() string {
 func (*ContactDisclose) ProtoMessage() {}
 
 func (x *ContactDisclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8126,7 +8248,7 @@ func (x *ContactDisclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDisclose.ProtoReflect.Descriptor instead.
 func (*ContactDisclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{64}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ContactDisclose) GetId() string {
@@ -8147,7 +8269,7 @@ type NoteAdd struct {
 
 func (x *NoteAdd) Reset() {
 	*x = NoteAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8159,7 +8281,7 @@ func (x *NoteAdd) String() string {
 func (*NoteAdd) ProtoMessage() {}
 
 func (x *NoteAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8172,7 +8294,7 @@ func (x *NoteAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoteAdd.ProtoReflect.Descriptor instead.
 func (*NoteAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *NoteAdd) GetName() string {
@@ -8204,7 +8326,7 @@ type ContactVerify struct {
 
 func (x *ContactVerify) Reset() {
 	*x = ContactVerify{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8216,7 +8338,7 @@ func (x *ContactVerify) String() string {
 func (*ContactVerify) ProtoMessage() {}
 
 func (x *ContactVerify) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8229,7 +8351,7 @@ func (x *ContactVerify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactVerify.ProtoReflect.Descriptor instead.
 func (*ContactVerify) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{66}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ContactVerify) GetId() string {
@@ -8275,7 +8397,7 @@ type CheckReport struct {
 
 func (x *CheckReport) Reset() {
 	*x = CheckReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8287,7 +8409,7 @@ func (x *CheckReport) String() string {
 func (*CheckReport) ProtoMessage() {}
 
 func (x *CheckReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8300,7 +8422,7 @@ func (x *CheckReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckReport.ProtoReflect.Descriptor instead.
 func (*CheckReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{67}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *CheckReport) GetFields() []string {
@@ -8344,7 +8466,7 @@ type ContactVerificationRequest struct {
 
 func (x *ContactVerificationRequest) Reset() {
 	*x = ContactVerificationRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8356,7 +8478,7 @@ func (x *ContactVerificationRequest) String() string {
 func (*ContactVerificationRequest) ProtoMessage() {}
 
 func (x *ContactVerificationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8369,7 +8491,7 @@ func (x *ContactVerificationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactVerificationRequest.ProtoReflect.Descriptor instead.
 func (*ContactVerificationRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{68}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ContactVerificationRequest) GetId() string {
@@ -8410,7 +8532,7 @@ type MailStep struct {
 
 func (x *MailStep) Reset() {
 	*x = MailStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8422,7 +8544,7 @@ func (x *MailStep) String() string {
 func (*MailStep) ProtoMessage() {}
 
 func (x *MailStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8435,7 +8557,7 @@ func (x *MailStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailStep.ProtoReflect.Descriptor instead.
 func (*MailStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *MailStep) GetStep() MailStep_Step {
@@ -8491,7 +8613,7 @@ type NoticeRef struct {
 
 func (x *NoticeRef) Reset() {
 	*x = NoticeRef{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8503,7 +8625,7 @@ func (x *NoticeRef) String() string {
 func (*NoticeRef) ProtoMessage() {}
 
 func (x *NoticeRef) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8516,7 +8638,7 @@ func (x *NoticeRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NoticeRef.ProtoReflect.Descriptor instead.
 func (*NoticeRef) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *NoticeRef) GetRecipient() string {
@@ -8582,7 +8704,7 @@ type MailSet struct {
 
 func (x *MailSet) Reset() {
 	*x = MailSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8594,7 +8716,7 @@ func (x *MailSet) String() string {
 func (*MailSet) ProtoMessage() {}
 
 func (x *MailSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8607,7 +8729,7 @@ func (x *MailSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailSet.ProtoReflect.Descriptor instead.
 func (*MailSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{71}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *MailSet) GetRecipient() string {
@@ -8650,7 +8772,7 @@ type MailDecide struct {
 
 func (x *MailDecide) Reset() {
 	*x = MailDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8662,7 +8784,7 @@ func (x *MailDecide) String() string {
 func (*MailDecide) ProtoMessage() {}
 
 func (x *MailDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8675,7 +8797,7 @@ func (x *MailDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailDecide.ProtoReflect.Descriptor instead.
 func (*MailDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{72}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *MailDecide) GetRecipient() string {
@@ -8703,7 +8825,7 @@ type MailConfirm struct {
 
 func (x *MailConfirm) Reset() {
 	*x = MailConfirm{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8715,7 +8837,7 @@ func (x *MailConfirm) String() string {
 func (*MailConfirm) ProtoMessage() {}
 
 func (x *MailConfirm) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8728,7 +8850,7 @@ func (x *MailConfirm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailConfirm.ProtoReflect.Descriptor instead.
 func (*MailConfirm) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{73}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *MailConfirm) GetId() string {
@@ -8756,7 +8878,7 @@ type PortalLink struct {
 
 func (x *PortalLink) Reset() {
 	*x = PortalLink{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8768,7 +8890,7 @@ func (x *PortalLink) String() string {
 func (*PortalLink) ProtoMessage() {}
 
 func (x *PortalLink) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8781,7 +8903,7 @@ func (x *PortalLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalLink.ProtoReflect.Descriptor instead.
 func (*PortalLink) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{74}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *PortalLink) GetContact() string {
@@ -8811,7 +8933,7 @@ type PortalLogin struct {
 
 func (x *PortalLogin) Reset() {
 	*x = PortalLogin{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8823,7 +8945,7 @@ func (x *PortalLogin) String() string {
 func (*PortalLogin) ProtoMessage() {}
 
 func (x *PortalLogin) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8836,7 +8958,7 @@ func (x *PortalLogin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalLogin.ProtoReflect.Descriptor instead.
 func (*PortalLogin) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{75}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *PortalLogin) GetContact() string {
@@ -8870,7 +8992,7 @@ type PortalLogout struct {
 
 func (x *PortalLogout) Reset() {
 	*x = PortalLogout{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8882,7 +9004,7 @@ func (x *PortalLogout) String() string {
 func (*PortalLogout) ProtoMessage() {}
 
 func (x *PortalLogout) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8895,7 +9017,7 @@ func (x *PortalLogout) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalLogout.ProtoReflect.Descriptor instead.
 func (*PortalLogout) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{76}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *PortalLogout) GetSession() []byte {
@@ -8916,7 +9038,7 @@ type PortalVerify struct {
 
 func (x *PortalVerify) Reset() {
 	*x = PortalVerify{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8928,7 +9050,7 @@ func (x *PortalVerify) String() string {
 func (*PortalVerify) ProtoMessage() {}
 
 func (x *PortalVerify) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8941,7 +9063,7 @@ func (x *PortalVerify) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalVerify.ProtoReflect.Descriptor instead.
 func (*PortalVerify) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{77}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *PortalVerify) GetContact() string {
@@ -8971,7 +9093,7 @@ type PortalHolder struct {
 
 func (x *PortalHolder) Reset() {
 	*x = PortalHolder{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8983,7 +9105,7 @@ func (x *PortalHolder) String() string {
 func (*PortalHolder) ProtoMessage() {}
 
 func (x *PortalHolder) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8996,7 +9118,7 @@ func (x *PortalHolder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalHolder.ProtoReflect.Descriptor instead.
 func (*PortalHolder) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{78}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *PortalHolder) GetPostal() *PostalInfo {
@@ -9050,7 +9172,7 @@ type PortalRequest struct {
 
 func (x *PortalRequest) Reset() {
 	*x = PortalRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9062,7 +9184,7 @@ func (x *PortalRequest) String() string {
 func (*PortalRequest) ProtoMessage() {}
 
 func (x *PortalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9075,7 +9197,7 @@ func (x *PortalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalRequest.ProtoReflect.Descriptor instead.
 func (*PortalRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{79}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *PortalRequest) GetId() string {
@@ -9154,7 +9276,7 @@ type PortalConfirm struct {
 
 func (x *PortalConfirm) Reset() {
 	*x = PortalConfirm{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9166,7 +9288,7 @@ func (x *PortalConfirm) String() string {
 func (*PortalConfirm) ProtoMessage() {}
 
 func (x *PortalConfirm) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9179,7 +9301,7 @@ func (x *PortalConfirm) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalConfirm.ProtoReflect.Descriptor instead.
 func (*PortalConfirm) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *PortalConfirm) GetId() string {
@@ -9214,7 +9336,7 @@ type PortalWithdraw struct {
 
 func (x *PortalWithdraw) Reset() {
 	*x = PortalWithdraw{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9226,7 +9348,7 @@ func (x *PortalWithdraw) String() string {
 func (*PortalWithdraw) ProtoMessage() {}
 
 func (x *PortalWithdraw) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9239,7 +9361,7 @@ func (x *PortalWithdraw) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalWithdraw.ProtoReflect.Descriptor instead.
 func (*PortalWithdraw) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{81}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *PortalWithdraw) GetId() string {
@@ -9267,7 +9389,7 @@ type PortalDecide struct {
 
 func (x *PortalDecide) Reset() {
 	*x = PortalDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9279,7 +9401,7 @@ func (x *PortalDecide) String() string {
 func (*PortalDecide) ProtoMessage() {}
 
 func (x *PortalDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9292,7 +9414,7 @@ func (x *PortalDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortalDecide.ProtoReflect.Descriptor instead.
 func (*PortalDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *PortalDecide) GetId() string {
@@ -9325,7 +9447,7 @@ type DataRequestAdd struct {
 
 func (x *DataRequestAdd) Reset() {
 	*x = DataRequestAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9337,7 +9459,7 @@ func (x *DataRequestAdd) String() string {
 func (*DataRequestAdd) ProtoMessage() {}
 
 func (x *DataRequestAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9350,7 +9472,7 @@ func (x *DataRequestAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestAdd.ProtoReflect.Descriptor instead.
 func (*DataRequestAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *DataRequestAdd) GetId() string {
@@ -9398,7 +9520,7 @@ type DataRequestAnswer struct {
 
 func (x *DataRequestAnswer) Reset() {
 	*x = DataRequestAnswer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9410,7 +9532,7 @@ func (x *DataRequestAnswer) String() string {
 func (*DataRequestAnswer) ProtoMessage() {}
 
 func (x *DataRequestAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9423,7 +9545,7 @@ func (x *DataRequestAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestAnswer.ProtoReflect.Descriptor instead.
 func (*DataRequestAnswer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{84}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *DataRequestAnswer) GetId() string {
@@ -9454,7 +9576,7 @@ type AbuseReportAdd struct {
 
 func (x *AbuseReportAdd) Reset() {
 	*x = AbuseReportAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9466,7 +9588,7 @@ func (x *AbuseReportAdd) String() string {
 func (*AbuseReportAdd) ProtoMessage() {}
 
 func (x *AbuseReportAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9479,7 +9601,7 @@ func (x *AbuseReportAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportAdd.ProtoReflect.Descriptor instead.
 func (*AbuseReportAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{85}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *AbuseReportAdd) GetName() string {
@@ -9523,7 +9645,7 @@ type AbuseReportDecide struct {
 
 func (x *AbuseReportDecide) Reset() {
 	*x = AbuseReportDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9535,7 +9657,7 @@ func (x *AbuseReportDecide) String() string {
 func (*AbuseReportDecide) ProtoMessage() {}
 
 func (x *AbuseReportDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9548,7 +9670,7 @@ func (x *AbuseReportDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportDecide.ProtoReflect.Descriptor instead.
 func (*AbuseReportDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *AbuseReportDecide) GetId() string {
@@ -9582,7 +9704,7 @@ type AbuseReportErase struct {
 
 func (x *AbuseReportErase) Reset() {
 	*x = AbuseReportErase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9594,7 +9716,7 @@ func (x *AbuseReportErase) String() string {
 func (*AbuseReportErase) ProtoMessage() {}
 
 func (x *AbuseReportErase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9607,7 +9729,7 @@ func (x *AbuseReportErase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbuseReportErase.ProtoReflect.Descriptor instead.
 func (*AbuseReportErase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{87}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *AbuseReportErase) GetId() string {
@@ -9626,7 +9748,7 @@ type CaseClose struct {
 
 func (x *CaseClose) Reset() {
 	*x = CaseClose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9638,7 +9760,7 @@ func (x *CaseClose) String() string {
 func (*CaseClose) ProtoMessage() {}
 
 func (x *CaseClose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9651,7 +9773,7 @@ func (x *CaseClose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseClose.ProtoReflect.Descriptor instead.
 func (*CaseClose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *CaseClose) GetId() string {
@@ -9675,7 +9797,7 @@ type CaseRelease struct {
 
 func (x *CaseRelease) Reset() {
 	*x = CaseRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9687,7 +9809,7 @@ func (x *CaseRelease) String() string {
 func (*CaseRelease) ProtoMessage() {}
 
 func (x *CaseRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9700,7 +9822,7 @@ func (x *CaseRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseRelease.ProtoReflect.Descriptor instead.
 func (*CaseRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *CaseRelease) GetId() string {
@@ -9753,7 +9875,7 @@ type ApprovalRules struct {
 
 func (x *ApprovalRules) Reset() {
 	*x = ApprovalRules{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9765,7 +9887,7 @@ func (x *ApprovalRules) String() string {
 func (*ApprovalRules) ProtoMessage() {}
 
 func (x *ApprovalRules) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9778,7 +9900,7 @@ func (x *ApprovalRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApprovalRules.ProtoReflect.Descriptor instead.
 func (*ApprovalRules) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{90}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *ApprovalRules) GetGroups() []uint32 {
@@ -9822,7 +9944,7 @@ type ApprovalDecide struct {
 
 func (x *ApprovalDecide) Reset() {
 	*x = ApprovalDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9834,7 +9956,7 @@ func (x *ApprovalDecide) String() string {
 func (*ApprovalDecide) ProtoMessage() {}
 
 func (x *ApprovalDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9847,7 +9969,7 @@ func (x *ApprovalDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApprovalDecide.ProtoReflect.Descriptor instead.
 func (*ApprovalDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *ApprovalDecide) GetNumber() uint64 {
@@ -9883,7 +10005,7 @@ type CallEnd struct {
 
 func (x *CallEnd) Reset() {
 	*x = CallEnd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9895,7 +10017,7 @@ func (x *CallEnd) String() string {
 func (*CallEnd) ProtoMessage() {}
 
 func (x *CallEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9908,7 +10030,7 @@ func (x *CallEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallEnd.ProtoReflect.Descriptor instead.
 func (*CallEnd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{92}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *CallEnd) GetNumber() uint64 {
@@ -9942,7 +10064,7 @@ type CallPropose struct {
 
 func (x *CallPropose) Reset() {
 	*x = CallPropose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9954,7 +10076,7 @@ func (x *CallPropose) String() string {
 func (*CallPropose) ProtoMessage() {}
 
 func (x *CallPropose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9967,7 +10089,7 @@ func (x *CallPropose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPropose.ProtoReflect.Descriptor instead.
 func (*CallPropose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *CallPropose) GetMethod() string {
@@ -10022,7 +10144,7 @@ type PersonRemove struct {
 
 func (x *PersonRemove) Reset() {
 	*x = PersonRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10034,7 +10156,7 @@ func (x *PersonRemove) String() string {
 func (*PersonRemove) ProtoMessage() {}
 
 func (x *PersonRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10047,7 +10169,7 @@ func (x *PersonRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersonRemove.ProtoReflect.Descriptor instead.
 func (*PersonRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{94}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *PersonRemove) GetName() string {
@@ -10074,7 +10196,7 @@ type TLDRemove struct {
 
 func (x *TLDRemove) Reset() {
 	*x = TLDRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10086,7 +10208,7 @@ func (x *TLDRemove) String() string {
 func (*TLDRemove) ProtoMessage() {}
 
 func (x *TLDRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10099,7 +10221,7 @@ func (x *TLDRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDRemove.ProtoReflect.Descriptor instead.
 func (*TLDRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *TLDRemove) GetTld() string {
@@ -10243,7 +10365,7 @@ type TLDPolicy struct {
 
 func (x *TLDPolicy) Reset() {
 	*x = TLDPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10255,7 +10377,7 @@ func (x *TLDPolicy) String() string {
 func (*TLDPolicy) ProtoMessage() {}
 
 func (x *TLDPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10268,7 +10390,7 @@ func (x *TLDPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDPolicy.ProtoReflect.Descriptor instead.
 func (*TLDPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{96}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *TLDPolicy) GetRoidSuffix() string {
@@ -10931,7 +11053,7 @@ type EscrowRecipient struct {
 
 func (x *EscrowRecipient) Reset() {
 	*x = EscrowRecipient{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10943,7 +11065,7 @@ func (x *EscrowRecipient) String() string {
 func (*EscrowRecipient) ProtoMessage() {}
 
 func (x *EscrowRecipient) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10956,7 +11078,7 @@ func (x *EscrowRecipient) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowRecipient.ProtoReflect.Descriptor instead.
 func (*EscrowRecipient) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{97}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *EscrowRecipient) GetType() string {
@@ -11026,7 +11148,7 @@ type EscrowSend struct {
 
 func (x *EscrowSend) Reset() {
 	*x = EscrowSend{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11038,7 +11160,7 @@ func (x *EscrowSend) String() string {
 func (*EscrowSend) ProtoMessage() {}
 
 func (x *EscrowSend) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11051,7 +11173,7 @@ func (x *EscrowSend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSend.ProtoReflect.Descriptor instead.
 func (*EscrowSend) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{98}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *EscrowSend) GetTld() string {
@@ -11103,7 +11225,7 @@ type OutboxLease struct {
 
 func (x *OutboxLease) Reset() {
 	*x = OutboxLease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11115,7 +11237,7 @@ func (x *OutboxLease) String() string {
 func (*OutboxLease) ProtoMessage() {}
 
 func (x *OutboxLease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11128,7 +11250,7 @@ func (x *OutboxLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxLease.ProtoReflect.Descriptor instead.
 func (*OutboxLease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *OutboxLease) GetJob() string {
@@ -11169,7 +11291,7 @@ type OutboxHold struct {
 
 func (x *OutboxHold) Reset() {
 	*x = OutboxHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11181,7 +11303,7 @@ func (x *OutboxHold) String() string {
 func (*OutboxHold) ProtoMessage() {}
 
 func (x *OutboxHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11194,7 +11316,7 @@ func (x *OutboxHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxHold.ProtoReflect.Descriptor instead.
 func (*OutboxHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{100}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *OutboxHold) GetHold() bool {
@@ -11215,7 +11337,7 @@ type EventPlace struct {
 
 func (x *EventPlace) Reset() {
 	*x = EventPlace{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11227,7 +11349,7 @@ func (x *EventPlace) String() string {
 func (*EventPlace) ProtoMessage() {}
 
 func (x *EventPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11240,7 +11362,7 @@ func (x *EventPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventPlace.ProtoReflect.Descriptor instead.
 func (*EventPlace) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *EventPlace) GetIndex() uint64 {
@@ -11267,7 +11389,7 @@ type EventTypes struct {
 
 func (x *EventTypes) Reset() {
 	*x = EventTypes{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11279,7 +11401,7 @@ func (x *EventTypes) String() string {
 func (*EventTypes) ProtoMessage() {}
 
 func (x *EventTypes) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11292,7 +11414,7 @@ func (x *EventTypes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventTypes.ProtoReflect.Descriptor instead.
 func (*EventTypes) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{102}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *EventTypes) GetTypes() []string {
@@ -11323,7 +11445,7 @@ type WebhookSet struct {
 
 func (x *WebhookSet) Reset() {
 	*x = WebhookSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11335,7 +11457,7 @@ func (x *WebhookSet) String() string {
 func (*WebhookSet) ProtoMessage() {}
 
 func (x *WebhookSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11348,7 +11470,7 @@ func (x *WebhookSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookSet.ProtoReflect.Descriptor instead.
 func (*WebhookSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *WebhookSet) GetName() string {
@@ -11425,7 +11547,7 @@ type WebhookName struct {
 
 func (x *WebhookName) Reset() {
 	*x = WebhookName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11437,7 +11559,7 @@ func (x *WebhookName) String() string {
 func (*WebhookName) ProtoMessage() {}
 
 func (x *WebhookName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11450,7 +11572,7 @@ func (x *WebhookName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookName.ProtoReflect.Descriptor instead.
 func (*WebhookName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{104}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *WebhookName) GetName() string {
@@ -11479,7 +11601,7 @@ type WebhookProgress struct {
 
 func (x *WebhookProgress) Reset() {
 	*x = WebhookProgress{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11491,7 +11613,7 @@ func (x *WebhookProgress) String() string {
 func (*WebhookProgress) ProtoMessage() {}
 
 func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11504,7 +11626,7 @@ func (x *WebhookProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookProgress.ProtoReflect.Descriptor instead.
 func (*WebhookProgress) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *WebhookProgress) GetNode() string {
@@ -11544,7 +11666,7 @@ type WebhookAttempt struct {
 
 func (x *WebhookAttempt) Reset() {
 	*x = WebhookAttempt{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11556,7 +11678,7 @@ func (x *WebhookAttempt) String() string {
 func (*WebhookAttempt) ProtoMessage() {}
 
 func (x *WebhookAttempt) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11569,7 +11691,7 @@ func (x *WebhookAttempt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookAttempt.ProtoReflect.Descriptor instead.
 func (*WebhookAttempt) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *WebhookAttempt) GetNumber() uint64 {
@@ -11651,7 +11773,7 @@ type EscrowStep struct {
 
 func (x *EscrowStep) Reset() {
 	*x = EscrowStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11663,7 +11785,7 @@ func (x *EscrowStep) String() string {
 func (*EscrowStep) ProtoMessage() {}
 
 func (x *EscrowStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11676,7 +11798,7 @@ func (x *EscrowStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStep.ProtoReflect.Descriptor instead.
 func (*EscrowStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *EscrowStep) GetTld() string {
@@ -11808,7 +11930,7 @@ type StaffApproval struct {
 
 func (x *StaffApproval) Reset() {
 	*x = StaffApproval{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11820,7 +11942,7 @@ func (x *StaffApproval) String() string {
 func (*StaffApproval) ProtoMessage() {}
 
 func (x *StaffApproval) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11833,7 +11955,7 @@ func (x *StaffApproval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StaffApproval.ProtoReflect.Descriptor instead.
 func (*StaffApproval) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *StaffApproval) GetNeededFor() []uint32 {
@@ -11882,7 +12004,7 @@ type DropFee struct {
 
 func (x *DropFee) Reset() {
 	*x = DropFee{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11894,7 +12016,7 @@ func (x *DropFee) String() string {
 func (*DropFee) ProtoMessage() {}
 
 func (x *DropFee) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11907,7 +12029,7 @@ func (x *DropFee) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropFee.ProtoReflect.Descriptor instead.
 func (*DropFee) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{109}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *DropFee) GetDays() uint32 {
@@ -11942,7 +12064,7 @@ type Promotion struct {
 
 func (x *Promotion) Reset() {
 	*x = Promotion{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11954,7 +12076,7 @@ func (x *Promotion) String() string {
 func (*Promotion) ProtoMessage() {}
 
 func (x *Promotion) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11967,7 +12089,7 @@ func (x *Promotion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promotion.ProtoReflect.Descriptor instead.
 func (*Promotion) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{110}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Promotion) GetName() string {
@@ -12049,7 +12171,7 @@ type PriceChange struct {
 
 func (x *PriceChange) Reset() {
 	*x = PriceChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12061,7 +12183,7 @@ func (x *PriceChange) String() string {
 func (*PriceChange) ProtoMessage() {}
 
 func (x *PriceChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12074,7 +12196,7 @@ func (x *PriceChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PriceChange.ProtoReflect.Descriptor instead.
 func (*PriceChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{111}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *PriceChange) GetFromMs() int64 {
@@ -12137,7 +12259,7 @@ type Automation struct {
 
 func (x *Automation) Reset() {
 	*x = Automation{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12149,7 +12271,7 @@ func (x *Automation) String() string {
 func (*Automation) ProtoMessage() {}
 
 func (x *Automation) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12162,7 +12284,7 @@ func (x *Automation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Automation.ProtoReflect.Descriptor instead.
 func (*Automation) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{112}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Automation) GetBefore() uint32 {
@@ -12242,7 +12364,7 @@ type DelegationFinding struct {
 
 func (x *DelegationFinding) Reset() {
 	*x = DelegationFinding{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12254,7 +12376,7 @@ func (x *DelegationFinding) String() string {
 func (*DelegationFinding) ProtoMessage() {}
 
 func (x *DelegationFinding) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12267,7 +12389,7 @@ func (x *DelegationFinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationFinding.ProtoReflect.Descriptor instead.
 func (*DelegationFinding) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{113}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *DelegationFinding) GetFault() uint32 {
@@ -12315,7 +12437,7 @@ type DelegationWarning struct {
 
 func (x *DelegationWarning) Reset() {
 	*x = DelegationWarning{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12327,7 +12449,7 @@ func (x *DelegationWarning) String() string {
 func (*DelegationWarning) ProtoMessage() {}
 
 func (x *DelegationWarning) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12340,7 +12462,7 @@ func (x *DelegationWarning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationWarning.ProtoReflect.Descriptor instead.
 func (*DelegationWarning) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{114}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *DelegationWarning) GetName() string {
@@ -12374,7 +12496,7 @@ type DelegationReport struct {
 
 func (x *DelegationReport) Reset() {
 	*x = DelegationReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12386,7 +12508,7 @@ func (x *DelegationReport) String() string {
 func (*DelegationReport) ProtoMessage() {}
 
 func (x *DelegationReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12399,7 +12521,7 @@ func (x *DelegationReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationReport.ProtoReflect.Descriptor instead.
 func (*DelegationReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{115}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *DelegationReport) GetName() string {
@@ -12461,7 +12583,7 @@ type RDDSPolicy struct {
 
 func (x *RDDSPolicy) Reset() {
 	*x = RDDSPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12473,7 +12595,7 @@ func (x *RDDSPolicy) String() string {
 func (*RDDSPolicy) ProtoMessage() {}
 
 func (x *RDDSPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12486,7 +12608,7 @@ func (x *RDDSPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RDDSPolicy.ProtoReflect.Descriptor instead.
 func (*RDDSPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{116}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *RDDSPolicy) GetAvailability() bool {
@@ -12550,7 +12672,7 @@ type DisclosureGrant struct {
 
 func (x *DisclosureGrant) Reset() {
 	*x = DisclosureGrant{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12562,7 +12684,7 @@ func (x *DisclosureGrant) String() string {
 func (*DisclosureGrant) ProtoMessage() {}
 
 func (x *DisclosureGrant) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12575,7 +12697,7 @@ func (x *DisclosureGrant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrant.ProtoReflect.Descriptor instead.
 func (*DisclosureGrant) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{117}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *DisclosureGrant) GetId() string {
@@ -12639,7 +12761,7 @@ type OpenIDRequester struct {
 
 func (x *OpenIDRequester) Reset() {
 	*x = OpenIDRequester{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12651,7 +12773,7 @@ func (x *OpenIDRequester) String() string {
 func (*OpenIDRequester) ProtoMessage() {}
 
 func (x *OpenIDRequester) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12664,7 +12786,7 @@ func (x *OpenIDRequester) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenIDRequester.ProtoReflect.Descriptor instead.
 func (*OpenIDRequester) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{118}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *OpenIDRequester) GetIssuer() string {
@@ -12697,7 +12819,7 @@ type DisclosureRevoke struct {
 
 func (x *DisclosureRevoke) Reset() {
 	*x = DisclosureRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12709,7 +12831,7 @@ func (x *DisclosureRevoke) String() string {
 func (*DisclosureRevoke) ProtoMessage() {}
 
 func (x *DisclosureRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12722,7 +12844,7 @@ func (x *DisclosureRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureRevoke.ProtoReflect.Descriptor instead.
 func (*DisclosureRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *DisclosureRevoke) GetId() string {
@@ -12753,7 +12875,7 @@ type DisclosureRecord struct {
 
 func (x *DisclosureRecord) Reset() {
 	*x = DisclosureRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12765,7 +12887,7 @@ func (x *DisclosureRecord) String() string {
 func (*DisclosureRecord) ProtoMessage() {}
 
 func (x *DisclosureRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12778,7 +12900,7 @@ func (x *DisclosureRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureRecord.ProtoReflect.Descriptor instead.
 func (*DisclosureRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{120}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *DisclosureRecord) GetGrantId() string {
@@ -12874,7 +12996,7 @@ type SigningPolicy struct {
 
 func (x *SigningPolicy) Reset() {
 	*x = SigningPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12886,7 +13008,7 @@ func (x *SigningPolicy) String() string {
 func (*SigningPolicy) ProtoMessage() {}
 
 func (x *SigningPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12899,7 +13021,7 @@ func (x *SigningPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SigningPolicy.ProtoReflect.Descriptor instead.
 func (*SigningPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *SigningPolicy) GetDenial() uint32 {
@@ -12999,7 +13121,7 @@ type ZoneKeyAdd struct {
 
 func (x *ZoneKeyAdd) Reset() {
 	*x = ZoneKeyAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13011,7 +13133,7 @@ func (x *ZoneKeyAdd) String() string {
 func (*ZoneKeyAdd) ProtoMessage() {}
 
 func (x *ZoneKeyAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13024,7 +13146,7 @@ func (x *ZoneKeyAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyAdd.ProtoReflect.Descriptor instead.
 func (*ZoneKeyAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{122}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *ZoneKeyAdd) GetTld() string {
@@ -13099,7 +13221,7 @@ type ZoneKeyImport struct {
 
 func (x *ZoneKeyImport) Reset() {
 	*x = ZoneKeyImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13111,7 +13233,7 @@ func (x *ZoneKeyImport) String() string {
 func (*ZoneKeyImport) ProtoMessage() {}
 
 func (x *ZoneKeyImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13124,7 +13246,7 @@ func (x *ZoneKeyImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyImport.ProtoReflect.Descriptor instead.
 func (*ZoneKeyImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *ZoneKeyImport) GetTld() string {
@@ -13169,7 +13291,7 @@ type ZoneKeysAdopt struct {
 
 func (x *ZoneKeysAdopt) Reset() {
 	*x = ZoneKeysAdopt{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13181,7 +13303,7 @@ func (x *ZoneKeysAdopt) String() string {
 func (*ZoneKeysAdopt) ProtoMessage() {}
 
 func (x *ZoneKeysAdopt) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13194,7 +13316,7 @@ func (x *ZoneKeysAdopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeysAdopt.ProtoReflect.Descriptor instead.
 func (*ZoneKeysAdopt) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{124}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *ZoneKeysAdopt) GetTld() string {
@@ -13230,7 +13352,7 @@ type NumbersRaise struct {
 
 func (x *NumbersRaise) Reset() {
 	*x = NumbersRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13242,7 +13364,7 @@ func (x *NumbersRaise) String() string {
 func (*NumbersRaise) ProtoMessage() {}
 
 func (x *NumbersRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13255,7 +13377,7 @@ func (x *NumbersRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NumbersRaise.ProtoReflect.Descriptor instead.
 func (*NumbersRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *NumbersRaise) GetFloor() uint64 {
@@ -13285,7 +13407,7 @@ type PeriodsHold struct {
 
 func (x *PeriodsHold) Reset() {
 	*x = PeriodsHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13297,7 +13419,7 @@ func (x *PeriodsHold) String() string {
 func (*PeriodsHold) ProtoMessage() {}
 
 func (x *PeriodsHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13310,7 +13432,7 @@ func (x *PeriodsHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeriodsHold.ProtoReflect.Descriptor instead.
 func (*PeriodsHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *PeriodsHold) GetFromMs() int64 {
@@ -13338,7 +13460,7 @@ type PeriodsResume struct {
 
 func (x *PeriodsResume) Reset() {
 	*x = PeriodsResume{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13350,7 +13472,7 @@ func (x *PeriodsResume) String() string {
 func (*PeriodsResume) ProtoMessage() {}
 
 func (x *PeriodsResume) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13363,7 +13485,7 @@ func (x *PeriodsResume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeriodsResume.ProtoReflect.Descriptor instead.
 func (*PeriodsResume) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *PeriodsResume) GetInHours() uint32 {
@@ -13386,7 +13508,7 @@ type ImportedKey struct {
 
 func (x *ImportedKey) Reset() {
 	*x = ImportedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13398,7 +13520,7 @@ func (x *ImportedKey) String() string {
 func (*ImportedKey) ProtoMessage() {}
 
 func (x *ImportedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13411,7 +13533,7 @@ func (x *ImportedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedKey.ProtoReflect.Descriptor instead.
 func (*ImportedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *ImportedKey) GetId() string {
@@ -13453,7 +13575,7 @@ type ZoneKeyStep struct {
 
 func (x *ZoneKeyStep) Reset() {
 	*x = ZoneKeyStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13465,7 +13587,7 @@ func (x *ZoneKeyStep) String() string {
 func (*ZoneKeyStep) ProtoMessage() {}
 
 func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13478,7 +13600,7 @@ func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyStep.ProtoReflect.Descriptor instead.
 func (*ZoneKeyStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *ZoneKeyStep) GetTld() string {
@@ -13509,7 +13631,7 @@ type ZoneKeyMove struct {
 
 func (x *ZoneKeyMove) Reset() {
 	*x = ZoneKeyMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13521,7 +13643,7 @@ func (x *ZoneKeyMove) String() string {
 func (*ZoneKeyMove) ProtoMessage() {}
 
 func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13534,7 +13656,7 @@ func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyMove.ProtoReflect.Descriptor instead.
 func (*ZoneKeyMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *ZoneKeyMove) GetId() string {
@@ -13576,7 +13698,7 @@ type ZoneKeyDSSeen struct {
 
 func (x *ZoneKeyDSSeen) Reset() {
 	*x = ZoneKeyDSSeen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13588,7 +13710,7 @@ func (x *ZoneKeyDSSeen) String() string {
 func (*ZoneKeyDSSeen) ProtoMessage() {}
 
 func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13601,7 +13723,7 @@ func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyDSSeen.ProtoReflect.Descriptor instead.
 func (*ZoneKeyDSSeen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *ZoneKeyDSSeen) GetTld() string {
@@ -13629,7 +13751,7 @@ type ZoneDSMissing struct {
 
 func (x *ZoneDSMissing) Reset() {
 	*x = ZoneDSMissing{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13641,7 +13763,7 @@ func (x *ZoneDSMissing) String() string {
 func (*ZoneDSMissing) ProtoMessage() {}
 
 func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13654,7 +13776,7 @@ func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSMissing.ProtoReflect.Descriptor instead.
 func (*ZoneDSMissing) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *ZoneDSMissing) GetTld() string {
@@ -13682,7 +13804,7 @@ type ZoneKeyRetire struct {
 
 func (x *ZoneKeyRetire) Reset() {
 	*x = ZoneKeyRetire{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13694,7 +13816,7 @@ func (x *ZoneKeyRetire) String() string {
 func (*ZoneKeyRetire) ProtoMessage() {}
 
 func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13707,7 +13829,7 @@ func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyRetire.ProtoReflect.Descriptor instead.
 func (*ZoneKeyRetire) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *ZoneKeyRetire) GetTld() string {
@@ -13738,7 +13860,7 @@ type ZoneHold struct {
 
 func (x *ZoneHold) Reset() {
 	*x = ZoneHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13750,7 +13872,7 @@ func (x *ZoneHold) String() string {
 func (*ZoneHold) ProtoMessage() {}
 
 func (x *ZoneHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13763,7 +13885,7 @@ func (x *ZoneHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHold.ProtoReflect.Descriptor instead.
 func (*ZoneHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *ZoneHold) GetTld() string {
@@ -13797,7 +13919,7 @@ type ZoneRelease struct {
 
 func (x *ZoneRelease) Reset() {
 	*x = ZoneRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13809,7 +13931,7 @@ func (x *ZoneRelease) String() string {
 func (*ZoneRelease) ProtoMessage() {}
 
 func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13822,7 +13944,7 @@ func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneRelease.ProtoReflect.Descriptor instead.
 func (*ZoneRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *ZoneRelease) GetTld() string {
@@ -13844,7 +13966,7 @@ type ZoneSerialRaise struct {
 
 func (x *ZoneSerialRaise) Reset() {
 	*x = ZoneSerialRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13856,7 +13978,7 @@ func (x *ZoneSerialRaise) String() string {
 func (*ZoneSerialRaise) ProtoMessage() {}
 
 func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13869,7 +13991,7 @@ func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSerialRaise.ProtoReflect.Descriptor instead.
 func (*ZoneSerialRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *ZoneSerialRaise) GetTld() string {
@@ -13896,7 +14018,7 @@ type ZoneDSGone struct {
 
 func (x *ZoneDSGone) Reset() {
 	*x = ZoneDSGone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13908,7 +14030,7 @@ func (x *ZoneDSGone) String() string {
 func (*ZoneDSGone) ProtoMessage() {}
 
 func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13921,7 +14043,7 @@ func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSGone.ProtoReflect.Descriptor instead.
 func (*ZoneDSGone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *ZoneDSGone) GetTld() string {
@@ -13946,7 +14068,7 @@ type PremiumName struct {
 
 func (x *PremiumName) Reset() {
 	*x = PremiumName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13958,7 +14080,7 @@ func (x *PremiumName) String() string {
 func (*PremiumName) ProtoMessage() {}
 
 func (x *PremiumName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13971,7 +14093,7 @@ func (x *PremiumName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumName.ProtoReflect.Descriptor instead.
 func (*PremiumName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *PremiumName) GetLabel() string {
@@ -14020,7 +14142,7 @@ type PremiumLoad struct {
 
 func (x *PremiumLoad) Reset() {
 	*x = PremiumLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14032,7 +14154,7 @@ func (x *PremiumLoad) String() string {
 func (*PremiumLoad) ProtoMessage() {}
 
 func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14045,7 +14167,7 @@ func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumLoad.ProtoReflect.Descriptor instead.
 func (*PremiumLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *PremiumLoad) GetTld() string {
@@ -14072,7 +14194,7 @@ type PremiumRemove struct {
 
 func (x *PremiumRemove) Reset() {
 	*x = PremiumRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14084,7 +14206,7 @@ func (x *PremiumRemove) String() string {
 func (*PremiumRemove) ProtoMessage() {}
 
 func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14097,7 +14219,7 @@ func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumRemove.ProtoReflect.Descriptor instead.
 func (*PremiumRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *PremiumRemove) GetTld() string {
@@ -14126,7 +14248,7 @@ type IdentityNumber struct {
 
 func (x *IdentityNumber) Reset() {
 	*x = IdentityNumber{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14138,7 +14260,7 @@ func (x *IdentityNumber) String() string {
 func (*IdentityNumber) ProtoMessage() {}
 
 func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14151,7 +14273,7 @@ func (x *IdentityNumber) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityNumber.ProtoReflect.Descriptor instead.
 func (*IdentityNumber) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *IdentityNumber) GetType() string {
@@ -14188,7 +14310,7 @@ type ReservedLoad struct {
 
 func (x *ReservedLoad) Reset() {
 	*x = ReservedLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14200,7 +14322,7 @@ func (x *ReservedLoad) String() string {
 func (*ReservedLoad) ProtoMessage() {}
 
 func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14213,7 +14335,7 @@ func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedLoad.ProtoReflect.Descriptor instead.
 func (*ReservedLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *ReservedLoad) GetTld() string {
@@ -14247,7 +14369,7 @@ type ReservedRemove struct {
 
 func (x *ReservedRemove) Reset() {
 	*x = ReservedRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14259,7 +14381,7 @@ func (x *ReservedRemove) String() string {
 func (*ReservedRemove) ProtoMessage() {}
 
 func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14272,7 +14394,7 @@ func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedRemove.ProtoReflect.Descriptor instead.
 func (*ReservedRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *ReservedRemove) GetTld() string {
@@ -14309,7 +14431,7 @@ type DSFollow struct {
 
 func (x *DSFollow) Reset() {
 	*x = DSFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14321,7 +14443,7 @@ func (x *DSFollow) String() string {
 func (*DSFollow) ProtoMessage() {}
 
 func (x *DSFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14334,7 +14456,7 @@ func (x *DSFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSFollow.ProtoReflect.Descriptor instead.
 func (*DSFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *DSFollow) GetName() string {
@@ -14398,7 +14520,7 @@ type DSRollback struct {
 
 func (x *DSRollback) Reset() {
 	*x = DSRollback{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14410,7 +14532,7 @@ func (x *DSRollback) String() string {
 func (*DSRollback) ProtoMessage() {}
 
 func (x *DSRollback) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14423,7 +14545,7 @@ func (x *DSRollback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DSRollback.ProtoReflect.Descriptor instead.
 func (*DSRollback) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *DSRollback) GetName() string {
@@ -14456,7 +14578,7 @@ type ServersFollow struct {
 
 func (x *ServersFollow) Reset() {
 	*x = ServersFollow{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14468,7 +14590,7 @@ func (x *ServersFollow) String() string {
 func (*ServersFollow) ProtoMessage() {}
 
 func (x *ServersFollow) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14481,7 +14603,7 @@ func (x *ServersFollow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServersFollow.ProtoReflect.Descriptor instead.
 func (*ServersFollow) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *ServersFollow) GetName() string {
@@ -14526,7 +14648,7 @@ type OwnRecord struct {
 
 func (x *OwnRecord) Reset() {
 	*x = OwnRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14538,7 +14660,7 @@ func (x *OwnRecord) String() string {
 func (*OwnRecord) ProtoMessage() {}
 
 func (x *OwnRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14551,7 +14673,7 @@ func (x *OwnRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnRecord.ProtoReflect.Descriptor instead.
 func (*OwnRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *OwnRecord) GetName() string {
@@ -14587,7 +14709,7 @@ type ParkingPolicy struct {
 
 func (x *ParkingPolicy) Reset() {
 	*x = ParkingPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14599,7 +14721,7 @@ func (x *ParkingPolicy) String() string {
 func (*ParkingPolicy) ProtoMessage() {}
 
 func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14612,7 +14734,7 @@ func (x *ParkingPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ParkingPolicy.ProtoReflect.Descriptor instead.
 func (*ParkingPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *ParkingPolicy) GetAddresses() [][]byte {
@@ -14640,7 +14762,7 @@ type ApexServer struct {
 
 func (x *ApexServer) Reset() {
 	*x = ApexServer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14652,7 +14774,7 @@ func (x *ApexServer) String() string {
 func (*ApexServer) ProtoMessage() {}
 
 func (x *ApexServer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14665,7 +14787,7 @@ func (x *ApexServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApexServer.ProtoReflect.Descriptor instead.
 func (*ApexServer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *ApexServer) GetName() string {
@@ -14698,7 +14820,7 @@ type PostalInfo struct {
 
 func (x *PostalInfo) Reset() {
 	*x = PostalInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14710,7 +14832,7 @@ func (x *PostalInfo) String() string {
 func (*PostalInfo) ProtoMessage() {}
 
 func (x *PostalInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14723,7 +14845,7 @@ func (x *PostalInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfo.ProtoReflect.Descriptor instead.
 func (*PostalInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *PostalInfo) GetType() string {
@@ -14792,7 +14914,7 @@ type Phone struct {
 
 func (x *Phone) Reset() {
 	*x = Phone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14804,7 +14926,7 @@ func (x *Phone) String() string {
 func (*Phone) ProtoMessage() {}
 
 func (x *Phone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14817,7 +14939,7 @@ func (x *Phone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Phone.ProtoReflect.Descriptor instead.
 func (*Phone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Phone) GetNumber() string {
@@ -14844,7 +14966,7 @@ type Disclose struct {
 
 func (x *Disclose) Reset() {
 	*x = Disclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14856,7 +14978,7 @@ func (x *Disclose) String() string {
 func (*Disclose) ProtoMessage() {}
 
 func (x *Disclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14869,7 +14991,7 @@ func (x *Disclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disclose.ProtoReflect.Descriptor instead.
 func (*Disclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Disclose) GetFlag() bool {
@@ -14901,7 +15023,7 @@ type AuthInfo struct {
 
 func (x *AuthInfo) Reset() {
 	*x = AuthInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14913,7 +15035,7 @@ func (x *AuthInfo) String() string {
 func (*AuthInfo) ProtoMessage() {}
 
 func (x *AuthInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14926,7 +15048,7 @@ func (x *AuthInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfo.ProtoReflect.Descriptor instead.
 func (*AuthInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *AuthInfo) GetSalt() []byte {
@@ -14969,7 +15091,7 @@ type AuthInfoFailure struct {
 
 func (x *AuthInfoFailure) Reset() {
 	*x = AuthInfoFailure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14981,7 +15103,7 @@ func (x *AuthInfoFailure) String() string {
 func (*AuthInfoFailure) ProtoMessage() {}
 
 func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14994,7 +15116,7 @@ func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfoFailure.ProtoReflect.Descriptor instead.
 func (*AuthInfoFailure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *AuthInfoFailure) GetRoid() string {
@@ -15027,7 +15149,7 @@ type ContactCreate struct {
 
 func (x *ContactCreate) Reset() {
 	*x = ContactCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15039,7 +15161,7 @@ func (x *ContactCreate) String() string {
 func (*ContactCreate) ProtoMessage() {}
 
 func (x *ContactCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15052,7 +15174,7 @@ func (x *ContactCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactCreate.ProtoReflect.Descriptor instead.
 func (*ContactCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *ContactCreate) GetId() string {
@@ -15177,7 +15299,7 @@ type ContactUpdate struct {
 
 func (x *ContactUpdate) Reset() {
 	*x = ContactUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15189,7 +15311,7 @@ func (x *ContactUpdate) String() string {
 func (*ContactUpdate) ProtoMessage() {}
 
 func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15202,7 +15324,7 @@ func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactUpdate.ProtoReflect.Descriptor instead.
 func (*ContactUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *ContactUpdate) GetId() string {
@@ -15332,7 +15454,7 @@ type PostalInfoChange struct {
 
 func (x *PostalInfoChange) Reset() {
 	*x = PostalInfoChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15344,7 +15466,7 @@ func (x *PostalInfoChange) String() string {
 func (*PostalInfoChange) ProtoMessage() {}
 
 func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15357,7 +15479,7 @@ func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfoChange.ProtoReflect.Descriptor instead.
 func (*PostalInfoChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *PostalInfoChange) GetType() string {
@@ -15408,7 +15530,7 @@ type Address struct {
 
 func (x *Address) Reset() {
 	*x = Address{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15420,7 +15542,7 @@ func (x *Address) String() string {
 func (*Address) ProtoMessage() {}
 
 func (x *Address) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15433,7 +15555,7 @@ func (x *Address) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Address.ProtoReflect.Descriptor instead.
 func (*Address) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Address) GetStreet() []string {
@@ -15480,7 +15602,7 @@ type ContactDelete struct {
 
 func (x *ContactDelete) Reset() {
 	*x = ContactDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15492,7 +15614,7 @@ func (x *ContactDelete) String() string {
 func (*ContactDelete) ProtoMessage() {}
 
 func (x *ContactDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15505,7 +15627,7 @@ func (x *ContactDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDelete.ProtoReflect.Descriptor instead.
 func (*ContactDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *ContactDelete) GetId() string {
@@ -15529,7 +15651,7 @@ type HostCreate struct {
 
 func (x *HostCreate) Reset() {
 	*x = HostCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15541,7 +15663,7 @@ func (x *HostCreate) String() string {
 func (*HostCreate) ProtoMessage() {}
 
 func (x *HostCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15554,7 +15676,7 @@ func (x *HostCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostCreate.ProtoReflect.Descriptor instead.
 func (*HostCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *HostCreate) GetName() string {
@@ -15612,7 +15734,7 @@ type HostUpdate struct {
 
 func (x *HostUpdate) Reset() {
 	*x = HostUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15624,7 +15746,7 @@ func (x *HostUpdate) String() string {
 func (*HostUpdate) ProtoMessage() {}
 
 func (x *HostUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15637,7 +15759,7 @@ func (x *HostUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUpdate.ProtoReflect.Descriptor instead.
 func (*HostUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *HostUpdate) GetName() string {
@@ -15719,7 +15841,7 @@ type HostDelete struct {
 
 func (x *HostDelete) Reset() {
 	*x = HostDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15731,7 +15853,7 @@ func (x *HostDelete) String() string {
 func (*HostDelete) ProtoMessage() {}
 
 func (x *HostDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15744,7 +15866,7 @@ func (x *HostDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostDelete.ProtoReflect.Descriptor instead.
 func (*HostDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *HostDelete) GetName() string {
@@ -15765,7 +15887,7 @@ type HostReturn struct {
 
 func (x *HostReturn) Reset() {
 	*x = HostReturn{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15777,7 +15899,7 @@ func (x *HostReturn) String() string {
 func (*HostReturn) ProtoMessage() {}
 
 func (x *HostReturn) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15790,7 +15912,7 @@ func (x *HostReturn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostReturn.ProtoReflect.Descriptor instead.
 func (*HostReturn) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *HostReturn) GetName() string {
@@ -15811,7 +15933,7 @@ type DomainContact struct {
 
 func (x *DomainContact) Reset() {
 	*x = DomainContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15823,7 +15945,7 @@ func (x *DomainContact) String() string {
 func (*DomainContact) ProtoMessage() {}
 
 func (x *DomainContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15836,7 +15958,7 @@ func (x *DomainContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainContact.ProtoReflect.Descriptor instead.
 func (*DomainContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *DomainContact) GetRole() string {
@@ -15868,7 +15990,7 @@ type DelegationSigner struct {
 
 func (x *DelegationSigner) Reset() {
 	*x = DelegationSigner{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15880,7 +16002,7 @@ func (x *DelegationSigner) String() string {
 func (*DelegationSigner) ProtoMessage() {}
 
 func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15893,7 +16015,7 @@ func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSigner.ProtoReflect.Descriptor instead.
 func (*DelegationSigner) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *DelegationSigner) GetKeyTag() uint32 {
@@ -15944,7 +16066,7 @@ type PublicKey struct {
 
 func (x *PublicKey) Reset() {
 	*x = PublicKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15956,7 +16078,7 @@ func (x *PublicKey) String() string {
 func (*PublicKey) ProtoMessage() {}
 
 func (x *PublicKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15969,7 +16091,7 @@ func (x *PublicKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicKey.ProtoReflect.Descriptor instead.
 func (*PublicKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *PublicKey) GetFlags() uint32 {
@@ -16012,7 +16134,7 @@ type HostAttribute struct {
 
 func (x *HostAttribute) Reset() {
 	*x = HostAttribute{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16024,7 +16146,7 @@ func (x *HostAttribute) String() string {
 func (*HostAttribute) ProtoMessage() {}
 
 func (x *HostAttribute) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16037,7 +16159,7 @@ func (x *HostAttribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostAttribute.ProtoReflect.Descriptor instead.
 func (*HostAttribute) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *HostAttribute) GetName() string {
@@ -16089,7 +16211,7 @@ type DomainCreate struct {
 
 func (x *DomainCreate) Reset() {
 	*x = DomainCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16101,7 +16223,7 @@ func (x *DomainCreate) String() string {
 func (*DomainCreate) ProtoMessage() {}
 
 func (x *DomainCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16114,7 +16236,7 @@ func (x *DomainCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCreate.ProtoReflect.Descriptor instead.
 func (*DomainCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{168}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *DomainCreate) GetName() string {
@@ -16291,7 +16413,7 @@ type DomainUpdate struct {
 
 func (x *DomainUpdate) Reset() {
 	*x = DomainUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16303,7 +16425,7 @@ func (x *DomainUpdate) String() string {
 func (*DomainUpdate) ProtoMessage() {}
 
 func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[169]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16316,7 +16438,7 @@ func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUpdate.ProtoReflect.Descriptor instead.
 func (*DomainUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{169}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *DomainUpdate) GetName() string {
@@ -16475,7 +16597,7 @@ type DomainDelete struct {
 
 func (x *DomainDelete) Reset() {
 	*x = DomainDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16487,7 +16609,7 @@ func (x *DomainDelete) String() string {
 func (*DomainDelete) ProtoMessage() {}
 
 func (x *DomainDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[170]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16500,7 +16622,7 @@ func (x *DomainDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDelete.ProtoReflect.Descriptor instead.
 func (*DomainDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{170}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *DomainDelete) GetName() string {
@@ -16524,7 +16646,7 @@ type DomainRenew struct {
 
 func (x *DomainRenew) Reset() {
 	*x = DomainRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16536,7 +16658,7 @@ func (x *DomainRenew) String() string {
 func (*DomainRenew) ProtoMessage() {}
 
 func (x *DomainRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[171]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16549,7 +16671,7 @@ func (x *DomainRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRenew.ProtoReflect.Descriptor instead.
 func (*DomainRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{171}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *DomainRenew) GetName() string {
@@ -16592,7 +16714,7 @@ type Fee struct {
 
 func (x *Fee) Reset() {
 	*x = Fee{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16604,7 +16726,7 @@ func (x *Fee) String() string {
 func (*Fee) ProtoMessage() {}
 
 func (x *Fee) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[172]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16617,7 +16739,7 @@ func (x *Fee) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fee.ProtoReflect.Descriptor instead.
 func (*Fee) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{172}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *Fee) GetAmountMinor() int64 {
@@ -16645,7 +16767,7 @@ type DomainRestoreRequest struct {
 
 func (x *DomainRestoreRequest) Reset() {
 	*x = DomainRestoreRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16657,7 +16779,7 @@ func (x *DomainRestoreRequest) String() string {
 func (*DomainRestoreRequest) ProtoMessage() {}
 
 func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[173]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16670,7 +16792,7 @@ func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreRequest.ProtoReflect.Descriptor instead.
 func (*DomainRestoreRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{173}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *DomainRestoreRequest) GetName() string {
@@ -16704,7 +16826,7 @@ type DomainRestoreReport struct {
 
 func (x *DomainRestoreReport) Reset() {
 	*x = DomainRestoreReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16716,7 +16838,7 @@ func (x *DomainRestoreReport) String() string {
 func (*DomainRestoreReport) ProtoMessage() {}
 
 func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[174]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16729,7 +16851,7 @@ func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreReport.ProtoReflect.Descriptor instead.
 func (*DomainRestoreReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{174}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *DomainRestoreReport) GetName() string {
@@ -16802,7 +16924,7 @@ type Case struct {
 
 func (x *Case) Reset() {
 	*x = Case{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16814,7 +16936,7 @@ func (x *Case) String() string {
 func (*Case) ProtoMessage() {}
 
 func (x *Case) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[175]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16827,7 +16949,7 @@ func (x *Case) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Case.ProtoReflect.Descriptor instead.
 func (*Case) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{175}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Case) GetType() string {
@@ -16864,7 +16986,7 @@ type DomainServerUpdate struct {
 
 func (x *DomainServerUpdate) Reset() {
 	*x = DomainServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16876,7 +16998,7 @@ func (x *DomainServerUpdate) String() string {
 func (*DomainServerUpdate) ProtoMessage() {}
 
 func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[176]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16889,7 +17011,7 @@ func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerUpdate.ProtoReflect.Descriptor instead.
 func (*DomainServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{176}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *DomainServerUpdate) GetName() string {
@@ -16934,7 +17056,7 @@ type DomainServerTransfer struct {
 
 func (x *DomainServerTransfer) Reset() {
 	*x = DomainServerTransfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16946,7 +17068,7 @@ func (x *DomainServerTransfer) String() string {
 func (*DomainServerTransfer) ProtoMessage() {}
 
 func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[177]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16959,7 +17081,7 @@ func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerTransfer.ProtoReflect.Descriptor instead.
 func (*DomainServerTransfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{177}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *DomainServerTransfer) GetName() string {
@@ -17003,7 +17125,7 @@ type DomainServerDelete struct {
 
 func (x *DomainServerDelete) Reset() {
 	*x = DomainServerDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17015,7 +17137,7 @@ func (x *DomainServerDelete) String() string {
 func (*DomainServerDelete) ProtoMessage() {}
 
 func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[178]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17028,7 +17150,7 @@ func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerDelete.ProtoReflect.Descriptor instead.
 func (*DomainServerDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{178}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *DomainServerDelete) GetName() string {
@@ -17063,7 +17185,7 @@ type DomainServerRestore struct {
 
 func (x *DomainServerRestore) Reset() {
 	*x = DomainServerRestore{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17075,7 +17197,7 @@ func (x *DomainServerRestore) String() string {
 func (*DomainServerRestore) ProtoMessage() {}
 
 func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[179]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17088,7 +17210,7 @@ func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRestore.ProtoReflect.Descriptor instead.
 func (*DomainServerRestore) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{179}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *DomainServerRestore) GetName() string {
@@ -17120,7 +17242,7 @@ type DomainServerRenew struct {
 
 func (x *DomainServerRenew) Reset() {
 	*x = DomainServerRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17132,7 +17254,7 @@ func (x *DomainServerRenew) String() string {
 func (*DomainServerRenew) ProtoMessage() {}
 
 func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[180]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17145,7 +17267,7 @@ func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerRenew.ProtoReflect.Descriptor instead.
 func (*DomainServerRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{180}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *DomainServerRenew) GetName() string {
@@ -17193,7 +17315,7 @@ type DomainServerSet struct {
 
 func (x *DomainServerSet) Reset() {
 	*x = DomainServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17205,7 +17327,7 @@ func (x *DomainServerSet) String() string {
 func (*DomainServerSet) ProtoMessage() {}
 
 func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[181]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17218,7 +17340,7 @@ func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerSet.ProtoReflect.Descriptor instead.
 func (*DomainServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{181}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *DomainServerSet) GetName() string {
@@ -17272,7 +17394,7 @@ type NameServerSet struct {
 
 func (x *NameServerSet) Reset() {
 	*x = NameServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17284,7 +17406,7 @@ func (x *NameServerSet) String() string {
 func (*NameServerSet) ProtoMessage() {}
 
 func (x *NameServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[182]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17297,7 +17419,7 @@ func (x *NameServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameServerSet.ProtoReflect.Descriptor instead.
 func (*NameServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{182}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *NameServerSet) GetNames() []string {
@@ -17316,7 +17438,7 @@ type DelegationSignerSet struct {
 
 func (x *DelegationSignerSet) Reset() {
 	*x = DelegationSignerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17328,7 +17450,7 @@ func (x *DelegationSignerSet) String() string {
 func (*DelegationSignerSet) ProtoMessage() {}
 
 func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[183]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17341,7 +17463,7 @@ func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSignerSet.ProtoReflect.Descriptor instead.
 func (*DelegationSignerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{183}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *DelegationSignerSet) GetRecords() []*DelegationSigner {
@@ -17367,7 +17489,7 @@ type RegistrarMove struct {
 
 func (x *RegistrarMove) Reset() {
 	*x = RegistrarMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17379,7 +17501,7 @@ func (x *RegistrarMove) String() string {
 func (*RegistrarMove) ProtoMessage() {}
 
 func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[184]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17392,7 +17514,7 @@ func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarMove.ProtoReflect.Descriptor instead.
 func (*RegistrarMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{184}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *RegistrarMove) GetId() string {
@@ -17442,7 +17564,7 @@ type HostServerUpdate struct {
 
 func (x *HostServerUpdate) Reset() {
 	*x = HostServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17454,7 +17576,7 @@ func (x *HostServerUpdate) String() string {
 func (*HostServerUpdate) ProtoMessage() {}
 
 func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[185]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17467,7 +17589,7 @@ func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostServerUpdate.ProtoReflect.Descriptor instead.
 func (*HostServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{185}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *HostServerUpdate) GetName() string {
@@ -17510,7 +17632,7 @@ type ContactServerUpdate struct {
 
 func (x *ContactServerUpdate) Reset() {
 	*x = ContactServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17522,7 +17644,7 @@ func (x *ContactServerUpdate) String() string {
 func (*ContactServerUpdate) ProtoMessage() {}
 
 func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[186]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17535,7 +17657,7 @@ func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactServerUpdate.ProtoReflect.Descriptor instead.
 func (*ContactServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{186}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *ContactServerUpdate) GetId() string {
@@ -17579,7 +17701,7 @@ type TTL struct {
 
 func (x *TTL) Reset() {
 	*x = TTL{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17591,7 +17713,7 @@ func (x *TTL) String() string {
 func (*TTL) ProtoMessage() {}
 
 func (x *TTL) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[187]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17604,7 +17726,7 @@ func (x *TTL) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTL.ProtoReflect.Descriptor instead.
 func (*TTL) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{187}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *TTL) GetType() string {
@@ -17636,7 +17758,7 @@ type TTLBounds struct {
 
 func (x *TTLBounds) Reset() {
 	*x = TTLBounds{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17648,7 +17770,7 @@ func (x *TTLBounds) String() string {
 func (*TTLBounds) ProtoMessage() {}
 
 func (x *TTLBounds) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[188]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17661,7 +17783,7 @@ func (x *TTLBounds) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTLBounds.ProtoReflect.Descriptor instead.
 func (*TTLBounds) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{188}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *TTLBounds) GetType() string {
@@ -17704,7 +17826,7 @@ type AdditionalEmail struct {
 
 func (x *AdditionalEmail) Reset() {
 	*x = AdditionalEmail{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17716,7 +17838,7 @@ func (x *AdditionalEmail) String() string {
 func (*AdditionalEmail) ProtoMessage() {}
 
 func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[189]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17729,7 +17851,7 @@ func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdditionalEmail.ProtoReflect.Descriptor instead.
 func (*AdditionalEmail) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{189}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *AdditionalEmail) GetAddress() string {
@@ -17760,7 +17882,7 @@ type AuthProof struct {
 
 func (x *AuthProof) Reset() {
 	*x = AuthProof{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17772,7 +17894,7 @@ func (x *AuthProof) String() string {
 func (*AuthProof) ProtoMessage() {}
 
 func (x *AuthProof) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[190]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17785,7 +17907,7 @@ func (x *AuthProof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthProof.ProtoReflect.Descriptor instead.
 func (*AuthProof) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{190}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *AuthProof) GetRoid() string {
@@ -17823,7 +17945,7 @@ type DomainTransferRequest struct {
 
 func (x *DomainTransferRequest) Reset() {
 	*x = DomainTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17835,7 +17957,7 @@ func (x *DomainTransferRequest) String() string {
 func (*DomainTransferRequest) ProtoMessage() {}
 
 func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[191]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17848,7 +17970,7 @@ func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferRequest.ProtoReflect.Descriptor instead.
 func (*DomainTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{191}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *DomainTransferRequest) GetName() string {
@@ -17895,7 +18017,7 @@ type DomainTransferApprove struct {
 
 func (x *DomainTransferApprove) Reset() {
 	*x = DomainTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17907,7 +18029,7 @@ func (x *DomainTransferApprove) String() string {
 func (*DomainTransferApprove) ProtoMessage() {}
 
 func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[192]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17920,7 +18042,7 @@ func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferApprove.ProtoReflect.Descriptor instead.
 func (*DomainTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{192}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *DomainTransferApprove) GetName() string {
@@ -17939,7 +18061,7 @@ type DomainTransferReject struct {
 
 func (x *DomainTransferReject) Reset() {
 	*x = DomainTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17951,7 +18073,7 @@ func (x *DomainTransferReject) String() string {
 func (*DomainTransferReject) ProtoMessage() {}
 
 func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[193]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17964,7 +18086,7 @@ func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferReject.ProtoReflect.Descriptor instead.
 func (*DomainTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{193}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *DomainTransferReject) GetName() string {
@@ -17983,7 +18105,7 @@ type DomainTransferCancel struct {
 
 func (x *DomainTransferCancel) Reset() {
 	*x = DomainTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17995,7 +18117,7 @@ func (x *DomainTransferCancel) String() string {
 func (*DomainTransferCancel) ProtoMessage() {}
 
 func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[194]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18008,7 +18130,7 @@ func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferCancel.ProtoReflect.Descriptor instead.
 func (*DomainTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{194}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *DomainTransferCancel) GetName() string {
@@ -18028,7 +18150,7 @@ type ContactTransferRequest struct {
 
 func (x *ContactTransferRequest) Reset() {
 	*x = ContactTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18040,7 +18162,7 @@ func (x *ContactTransferRequest) String() string {
 func (*ContactTransferRequest) ProtoMessage() {}
 
 func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[195]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18053,7 +18175,7 @@ func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferRequest.ProtoReflect.Descriptor instead.
 func (*ContactTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{195}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *ContactTransferRequest) GetId() string {
@@ -18079,7 +18201,7 @@ type ContactTransferApprove struct {
 
 func (x *ContactTransferApprove) Reset() {
 	*x = ContactTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18091,7 +18213,7 @@ func (x *ContactTransferApprove) String() string {
 func (*ContactTransferApprove) ProtoMessage() {}
 
 func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[196]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18104,7 +18226,7 @@ func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferApprove.ProtoReflect.Descriptor instead.
 func (*ContactTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{196}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *ContactTransferApprove) GetId() string {
@@ -18123,7 +18245,7 @@ type ContactTransferReject struct {
 
 func (x *ContactTransferReject) Reset() {
 	*x = ContactTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18135,7 +18257,7 @@ func (x *ContactTransferReject) String() string {
 func (*ContactTransferReject) ProtoMessage() {}
 
 func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[197]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18148,7 +18270,7 @@ func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferReject.ProtoReflect.Descriptor instead.
 func (*ContactTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{197}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *ContactTransferReject) GetId() string {
@@ -18167,7 +18289,7 @@ type ContactTransferCancel struct {
 
 func (x *ContactTransferCancel) Reset() {
 	*x = ContactTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18179,7 +18301,7 @@ func (x *ContactTransferCancel) String() string {
 func (*ContactTransferCancel) ProtoMessage() {}
 
 func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[198]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18192,7 +18314,7 @@ func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferCancel.ProtoReflect.Descriptor instead.
 func (*ContactTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{198}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *ContactTransferCancel) GetId() string {
@@ -18219,7 +18341,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18231,7 +18353,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[199]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18244,7 +18366,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{199}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *Transfer) GetStatus() uint32 {
@@ -18301,7 +18423,7 @@ type PollAck struct {
 
 func (x *PollAck) Reset() {
 	*x = PollAck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18313,7 +18435,7 @@ func (x *PollAck) String() string {
 func (*PollAck) ProtoMessage() {}
 
 func (x *PollAck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[200]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18326,7 +18448,7 @@ func (x *PollAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PollAck.ProtoReflect.Descriptor instead.
 func (*PollAck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{200}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *PollAck) GetSequence() uint64 {
@@ -18366,7 +18488,7 @@ type ZonePublish struct {
 
 func (x *ZonePublish) Reset() {
 	*x = ZonePublish{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18378,7 +18500,7 @@ func (x *ZonePublish) String() string {
 func (*ZonePublish) ProtoMessage() {}
 
 func (x *ZonePublish) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[201]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18391,7 +18513,7 @@ func (x *ZonePublish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZonePublish.ProtoReflect.Descriptor instead.
 func (*ZonePublish) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{201}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *ZonePublish) GetTld() string {
@@ -18473,7 +18595,7 @@ type OwnerChange struct {
 
 func (x *OwnerChange) Reset() {
 	*x = OwnerChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18485,7 +18607,7 @@ func (x *OwnerChange) String() string {
 func (*OwnerChange) ProtoMessage() {}
 
 func (x *OwnerChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[202]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18498,7 +18620,7 @@ func (x *OwnerChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnerChange.ProtoReflect.Descriptor instead.
 func (*OwnerChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{202}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *OwnerChange) GetOwner() string {
@@ -18562,7 +18684,7 @@ type OrgLink struct {
 
 func (x *OrgLink) Reset() {
 	*x = OrgLink{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18574,7 +18696,7 @@ func (x *OrgLink) String() string {
 func (*OrgLink) ProtoMessage() {}
 
 func (x *OrgLink) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[203]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18587,7 +18709,7 @@ func (x *OrgLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgLink.ProtoReflect.Descriptor instead.
 func (*OrgLink) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{203}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *OrgLink) GetRole() string {
@@ -18616,7 +18738,7 @@ type OrgRole struct {
 
 func (x *OrgRole) Reset() {
 	*x = OrgRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18628,7 +18750,7 @@ func (x *OrgRole) String() string {
 func (*OrgRole) ProtoMessage() {}
 
 func (x *OrgRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[204]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18641,7 +18763,7 @@ func (x *OrgRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgRole.ProtoReflect.Descriptor instead.
 func (*OrgRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{204}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *OrgRole) GetType() string {
@@ -18678,7 +18800,7 @@ type OrgContact struct {
 
 func (x *OrgContact) Reset() {
 	*x = OrgContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18690,7 +18812,7 @@ func (x *OrgContact) String() string {
 func (*OrgContact) ProtoMessage() {}
 
 func (x *OrgContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[205]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18703,7 +18825,7 @@ func (x *OrgContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgContact.ProtoReflect.Descriptor instead.
 func (*OrgContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{205}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *OrgContact) GetType() string {
@@ -18748,7 +18870,7 @@ type OrgCreate struct {
 
 func (x *OrgCreate) Reset() {
 	*x = OrgCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18760,7 +18882,7 @@ func (x *OrgCreate) String() string {
 func (*OrgCreate) ProtoMessage() {}
 
 func (x *OrgCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[206]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18773,7 +18895,7 @@ func (x *OrgCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgCreate.ProtoReflect.Descriptor instead.
 func (*OrgCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{206}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *OrgCreate) GetId() string {
@@ -18878,7 +19000,7 @@ type OrgUpdate struct {
 
 func (x *OrgUpdate) Reset() {
 	*x = OrgUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18890,7 +19012,7 @@ func (x *OrgUpdate) String() string {
 func (*OrgUpdate) ProtoMessage() {}
 
 func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[207]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18903,7 +19025,7 @@ func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgUpdate.ProtoReflect.Descriptor instead.
 func (*OrgUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{207}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *OrgUpdate) GetId() string {
@@ -19006,7 +19128,7 @@ type OrgDelete struct {
 
 func (x *OrgDelete) Reset() {
 	*x = OrgDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19018,7 +19140,7 @@ func (x *OrgDelete) String() string {
 func (*OrgDelete) ProtoMessage() {}
 
 func (x *OrgDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[208]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19031,7 +19153,7 @@ func (x *OrgDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgDelete.ProtoReflect.Descriptor instead.
 func (*OrgDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{208}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *OrgDelete) GetId() string {
@@ -19053,7 +19175,7 @@ type OrgServerUpdate struct {
 
 func (x *OrgServerUpdate) Reset() {
 	*x = OrgServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19065,7 +19187,7 @@ func (x *OrgServerUpdate) String() string {
 func (*OrgServerUpdate) ProtoMessage() {}
 
 func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[209]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19078,7 +19200,7 @@ func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgServerUpdate.ProtoReflect.Descriptor instead.
 func (*OrgServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{209}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *OrgServerUpdate) GetId() string {
@@ -19121,7 +19243,7 @@ type KeyrelayCreate struct {
 
 func (x *KeyrelayCreate) Reset() {
 	*x = KeyrelayCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19133,7 +19255,7 @@ func (x *KeyrelayCreate) String() string {
 func (*KeyrelayCreate) ProtoMessage() {}
 
 func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[210]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19146,7 +19268,7 @@ func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyrelayCreate.ProtoReflect.Descriptor instead.
 func (*KeyrelayCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{210}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *KeyrelayCreate) GetName() string {
@@ -19183,7 +19305,7 @@ type RelayedKey struct {
 
 func (x *RelayedKey) Reset() {
 	*x = RelayedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19195,7 +19317,7 @@ func (x *RelayedKey) String() string {
 func (*RelayedKey) ProtoMessage() {}
 
 func (x *RelayedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[211]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19208,7 +19330,7 @@ func (x *RelayedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedKey.ProtoReflect.Descriptor instead.
 func (*RelayedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{211}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *RelayedKey) GetKey() *PublicKey {
@@ -19259,7 +19381,7 @@ type MaintenanceItem struct {
 
 func (x *MaintenanceItem) Reset() {
 	*x = MaintenanceItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19271,7 +19393,7 @@ func (x *MaintenanceItem) String() string {
 func (*MaintenanceItem) ProtoMessage() {}
 
 func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[212]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19284,7 +19406,7 @@ func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceItem.ProtoReflect.Descriptor instead.
 func (*MaintenanceItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{212}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *MaintenanceItem) GetName() string {
@@ -19391,7 +19513,7 @@ type MaintenanceText struct {
 
 func (x *MaintenanceText) Reset() {
 	*x = MaintenanceText{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19403,7 +19525,7 @@ func (x *MaintenanceText) String() string {
 func (*MaintenanceText) ProtoMessage() {}
 
 func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[213]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19416,7 +19538,7 @@ func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceText.ProtoReflect.Descriptor instead.
 func (*MaintenanceText) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{213}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *MaintenanceText) GetText() string {
@@ -19452,7 +19574,7 @@ type MaintenanceSystem struct {
 
 func (x *MaintenanceSystem) Reset() {
 	*x = MaintenanceSystem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19464,7 +19586,7 @@ func (x *MaintenanceSystem) String() string {
 func (*MaintenanceSystem) ProtoMessage() {}
 
 func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[214]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19477,7 +19599,7 @@ func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceSystem.ProtoReflect.Descriptor instead.
 func (*MaintenanceSystem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{214}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *MaintenanceSystem) GetName() string {
@@ -19512,7 +19634,7 @@ type MaintenanceIntervention struct {
 
 func (x *MaintenanceIntervention) Reset() {
 	*x = MaintenanceIntervention{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19524,7 +19646,7 @@ func (x *MaintenanceIntervention) String() string {
 func (*MaintenanceIntervention) ProtoMessage() {}
 
 func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[215]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19537,7 +19659,7 @@ func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceIntervention.ProtoReflect.Descriptor instead.
 func (*MaintenanceIntervention) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{215}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *MaintenanceIntervention) GetConnection() bool {
@@ -19565,7 +19687,7 @@ type MaintenanceCreate struct {
 
 func (x *MaintenanceCreate) Reset() {
 	*x = MaintenanceCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19577,7 +19699,7 @@ func (x *MaintenanceCreate) String() string {
 func (*MaintenanceCreate) ProtoMessage() {}
 
 func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[216]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19590,7 +19712,7 @@ func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCreate.ProtoReflect.Descriptor instead.
 func (*MaintenanceCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{216}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *MaintenanceCreate) GetRoid() string {
@@ -19620,7 +19742,7 @@ type MaintenanceUpdate struct {
 
 func (x *MaintenanceUpdate) Reset() {
 	*x = MaintenanceUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19632,7 +19754,7 @@ func (x *MaintenanceUpdate) String() string {
 func (*MaintenanceUpdate) ProtoMessage() {}
 
 func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[217]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19645,7 +19767,7 @@ func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceUpdate.ProtoReflect.Descriptor instead.
 func (*MaintenanceUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{217}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *MaintenanceUpdate) GetId() string {
@@ -19678,7 +19800,7 @@ type MaintenanceCancel struct {
 
 func (x *MaintenanceCancel) Reset() {
 	*x = MaintenanceCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19690,7 +19812,7 @@ func (x *MaintenanceCancel) String() string {
 func (*MaintenanceCancel) ProtoMessage() {}
 
 func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[218]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19703,7 +19825,7 @@ func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCancel.ProtoReflect.Descriptor instead.
 func (*MaintenanceCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{218}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *MaintenanceCancel) GetId() string {
@@ -19724,7 +19846,7 @@ type LaunchPhaseName struct {
 
 func (x *LaunchPhaseName) Reset() {
 	*x = LaunchPhaseName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19736,7 +19858,7 @@ func (x *LaunchPhaseName) String() string {
 func (*LaunchPhaseName) ProtoMessage() {}
 
 func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[219]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19749,7 +19871,7 @@ func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhaseName.ProtoReflect.Descriptor instead.
 func (*LaunchPhaseName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{219}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *LaunchPhaseName) GetType() string {
@@ -19784,7 +19906,7 @@ type LaunchPhase struct {
 
 func (x *LaunchPhase) Reset() {
 	*x = LaunchPhase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19796,7 +19918,7 @@ func (x *LaunchPhase) String() string {
 func (*LaunchPhase) ProtoMessage() {}
 
 func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[220]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19809,7 +19931,7 @@ func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhase.ProtoReflect.Descriptor instead.
 func (*LaunchPhase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{220}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *LaunchPhase) GetPhase() *LaunchPhaseName {
@@ -19881,7 +20003,7 @@ type ClaimsNotice struct {
 
 func (x *ClaimsNotice) Reset() {
 	*x = ClaimsNotice{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19893,7 +20015,7 @@ func (x *ClaimsNotice) String() string {
 func (*ClaimsNotice) ProtoMessage() {}
 
 func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[221]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19906,7 +20028,7 @@ func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimsNotice.ProtoReflect.Descriptor instead.
 func (*ClaimsNotice) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{221}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *ClaimsNotice) GetId() string {
@@ -19950,7 +20072,7 @@ type LaunchCode struct {
 
 func (x *LaunchCode) Reset() {
 	*x = LaunchCode{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -19962,7 +20084,7 @@ func (x *LaunchCode) String() string {
 func (*LaunchCode) ProtoMessage() {}
 
 func (x *LaunchCode) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[222]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -19975,7 +20097,7 @@ func (x *LaunchCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchCode.ProtoReflect.Descriptor instead.
 func (*LaunchCode) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{222}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *LaunchCode) GetCode() string {
@@ -20017,7 +20139,7 @@ type SignedMark struct {
 
 func (x *SignedMark) Reset() {
 	*x = SignedMark{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20029,7 +20151,7 @@ func (x *SignedMark) String() string {
 func (*SignedMark) ProtoMessage() {}
 
 func (x *SignedMark) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[223]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20042,7 +20164,7 @@ func (x *SignedMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedMark.ProtoReflect.Descriptor instead.
 func (*SignedMark) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{223}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *SignedMark) GetId() string {
@@ -20112,7 +20234,7 @@ type TmchAuthority struct {
 
 func (x *TmchAuthority) Reset() {
 	*x = TmchAuthority{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20124,7 +20246,7 @@ func (x *TmchAuthority) String() string {
 func (*TmchAuthority) ProtoMessage() {}
 
 func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[224]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20137,7 +20259,7 @@ func (x *TmchAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchAuthority.ProtoReflect.Descriptor instead.
 func (*TmchAuthority) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{224}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *TmchAuthority) GetCertificate() []byte {
@@ -20159,7 +20281,7 @@ type TmchEntry struct {
 
 func (x *TmchEntry) Reset() {
 	*x = TmchEntry{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20171,7 +20293,7 @@ func (x *TmchEntry) String() string {
 func (*TmchEntry) ProtoMessage() {}
 
 func (x *TmchEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[225]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20184,7 +20306,7 @@ func (x *TmchEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchEntry.ProtoReflect.Descriptor instead.
 func (*TmchEntry) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{225}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *TmchEntry) GetKey() string {
@@ -20234,7 +20356,7 @@ type TmchLoad struct {
 
 func (x *TmchLoad) Reset() {
 	*x = TmchLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20246,7 +20368,7 @@ func (x *TmchLoad) String() string {
 func (*TmchLoad) ProtoMessage() {}
 
 func (x *TmchLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[226]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20259,7 +20381,7 @@ func (x *TmchLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TmchLoad.ProtoReflect.Descriptor instead.
 func (*TmchLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{226}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *TmchLoad) GetList() string {
@@ -20359,7 +20481,7 @@ type LordnStep struct {
 
 func (x *LordnStep) Reset() {
 	*x = LordnStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20371,7 +20493,7 @@ func (x *LordnStep) String() string {
 func (*LordnStep) ProtoMessage() {}
 
 func (x *LordnStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[227]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20384,7 +20506,7 @@ func (x *LordnStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnStep.ProtoReflect.Descriptor instead.
 func (*LordnStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *LordnStep) GetTld() string {
@@ -20456,7 +20578,7 @@ type LordnDecide struct {
 
 func (x *LordnDecide) Reset() {
 	*x = LordnDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20468,7 +20590,7 @@ func (x *LordnDecide) String() string {
 func (*LordnDecide) ProtoMessage() {}
 
 func (x *LordnDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[228]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20481,7 +20603,7 @@ func (x *LordnDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnDecide.ProtoReflect.Descriptor instead.
 func (*LordnDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *LordnDecide) GetTld() string {
@@ -20521,7 +20643,7 @@ type LaunchApplicationCreate struct {
 
 func (x *LaunchApplicationCreate) Reset() {
 	*x = LaunchApplicationCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20533,7 +20655,7 @@ func (x *LaunchApplicationCreate) String() string {
 func (*LaunchApplicationCreate) ProtoMessage() {}
 
 func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[229]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20546,7 +20668,7 @@ func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationCreate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{229}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *LaunchApplicationCreate) GetDomain() *DomainCreate {
@@ -20595,7 +20717,7 @@ type LaunchApplicationUpdate struct {
 
 func (x *LaunchApplicationUpdate) Reset() {
 	*x = LaunchApplicationUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20607,7 +20729,7 @@ func (x *LaunchApplicationUpdate) String() string {
 func (*LaunchApplicationUpdate) ProtoMessage() {}
 
 func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[230]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20620,7 +20742,7 @@ func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationUpdate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{230}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *LaunchApplicationUpdate) GetApplicationId() string {
@@ -20655,7 +20777,7 @@ type LaunchApplicationDelete struct {
 
 func (x *LaunchApplicationDelete) Reset() {
 	*x = LaunchApplicationDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20667,7 +20789,7 @@ func (x *LaunchApplicationDelete) String() string {
 func (*LaunchApplicationDelete) ProtoMessage() {}
 
 func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[231]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20680,7 +20802,7 @@ func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDelete.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{231}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *LaunchApplicationDelete) GetApplicationId() string {
@@ -20720,7 +20842,7 @@ type LaunchApplicationDecide struct {
 
 func (x *LaunchApplicationDecide) Reset() {
 	*x = LaunchApplicationDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20732,7 +20854,7 @@ func (x *LaunchApplicationDecide) String() string {
 func (*LaunchApplicationDecide) ProtoMessage() {}
 
 func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[232]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20745,7 +20867,7 @@ func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDecide.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{232}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *LaunchApplicationDecide) GetApplicationId() string {
@@ -20807,7 +20929,7 @@ type AllocationTokenCreate struct {
 
 func (x *AllocationTokenCreate) Reset() {
 	*x = AllocationTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20819,7 +20941,7 @@ func (x *AllocationTokenCreate) String() string {
 func (*AllocationTokenCreate) ProtoMessage() {}
 
 func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[233]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20832,7 +20954,7 @@ func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenCreate.ProtoReflect.Descriptor instead.
 func (*AllocationTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{233}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *AllocationTokenCreate) GetTokenSha256() []byte {
@@ -20928,7 +21050,7 @@ type AllocationTokenRevoke struct {
 
 func (x *AllocationTokenRevoke) Reset() {
 	*x = AllocationTokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20940,7 +21062,7 @@ func (x *AllocationTokenRevoke) String() string {
 func (*AllocationTokenRevoke) ProtoMessage() {}
 
 func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[234]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -20953,7 +21075,7 @@ func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenRevoke.ProtoReflect.Descriptor instead.
 func (*AllocationTokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{234}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *AllocationTokenRevoke) GetTokenSha256() []byte {
@@ -20975,7 +21097,7 @@ type HostImport struct {
 
 func (x *HostImport) Reset() {
 	*x = HostImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -20987,7 +21109,7 @@ func (x *HostImport) String() string {
 func (*HostImport) ProtoMessage() {}
 
 func (x *HostImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[235]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21000,7 +21122,7 @@ func (x *HostImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostImport.ProtoReflect.Descriptor instead.
 func (*HostImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{235}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *HostImport) GetRegistrar() string {
@@ -21034,7 +21156,7 @@ type ObjectImport struct {
 
 func (x *ObjectImport) Reset() {
 	*x = ObjectImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21046,7 +21168,7 @@ func (x *ObjectImport) String() string {
 func (*ObjectImport) ProtoMessage() {}
 
 func (x *ObjectImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[236]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21059,7 +21181,7 @@ func (x *ObjectImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectImport.ProtoReflect.Descriptor instead.
 func (*ObjectImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{236}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *ObjectImport) GetObjects() []*ImportedObject {
@@ -21122,7 +21244,7 @@ type ImportedObject struct {
 
 func (x *ImportedObject) Reset() {
 	*x = ImportedObject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21134,7 +21256,7 @@ func (x *ImportedObject) String() string {
 func (*ImportedObject) ProtoMessage() {}
 
 func (x *ImportedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[237]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21147,7 +21269,7 @@ func (x *ImportedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedObject.ProtoReflect.Descriptor instead.
 func (*ImportedObject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{237}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *ImportedObject) GetKind() uint32 {
@@ -21369,7 +21491,7 @@ type ImportedCheck struct {
 
 func (x *ImportedCheck) Reset() {
 	*x = ImportedCheck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21381,7 +21503,7 @@ func (x *ImportedCheck) String() string {
 func (*ImportedCheck) ProtoMessage() {}
 
 func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[238]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21394,7 +21516,7 @@ func (x *ImportedCheck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedCheck.ProtoReflect.Descriptor instead.
 func (*ImportedCheck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{238}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{239}
 }
 
 func (x *ImportedCheck) GetField() string {
@@ -21464,7 +21586,7 @@ type ImportedDeadline struct {
 
 func (x *ImportedDeadline) Reset() {
 	*x = ImportedDeadline{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21476,7 +21598,7 @@ func (x *ImportedDeadline) String() string {
 func (*ImportedDeadline) ProtoMessage() {}
 
 func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[239]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21489,7 +21611,7 @@ func (x *ImportedDeadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedDeadline.ProtoReflect.Descriptor instead.
 func (*ImportedDeadline) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{239}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *ImportedDeadline) GetFields() []string {
@@ -21560,7 +21682,7 @@ type ImportedPeriod struct {
 
 func (x *ImportedPeriod) Reset() {
 	*x = ImportedPeriod{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21572,7 +21694,7 @@ func (x *ImportedPeriod) String() string {
 func (*ImportedPeriod) ProtoMessage() {}
 
 func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[240]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21585,7 +21707,7 @@ func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPeriod.ProtoReflect.Descriptor instead.
 func (*ImportedPeriod) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{240}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *ImportedPeriod) GetStatus() string {
@@ -21614,7 +21736,7 @@ type ImportedPrices struct {
 
 func (x *ImportedPrices) Reset() {
 	*x = ImportedPrices{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21626,7 +21748,7 @@ func (x *ImportedPrices) String() string {
 func (*ImportedPrices) ProtoMessage() {}
 
 func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[241]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21639,7 +21761,7 @@ func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPrices.ProtoReflect.Descriptor instead.
 func (*ImportedPrices) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{241}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *ImportedPrices) GetRenewMinor() int64 {
@@ -21692,7 +21814,7 @@ type DomainImport struct {
 
 func (x *DomainImport) Reset() {
 	*x = DomainImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21704,7 +21826,7 @@ func (x *DomainImport) String() string {
 func (*DomainImport) ProtoMessage() {}
 
 func (x *DomainImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[242]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21717,7 +21839,7 @@ func (x *DomainImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainImport.ProtoReflect.Descriptor instead.
 func (*DomainImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{242}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{243}
 }
 
 func (x *DomainImport) GetRegistrar() string {
@@ -21815,7 +21937,7 @@ type ImportedHost struct {
 
 func (x *ImportedHost) Reset() {
 	*x = ImportedHost{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21827,7 +21949,7 @@ func (x *ImportedHost) String() string {
 func (*ImportedHost) ProtoMessage() {}
 
 func (x *ImportedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[243]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21840,7 +21962,7 @@ func (x *ImportedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedHost.ProtoReflect.Descriptor instead.
 func (*ImportedHost) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{243}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{244}
 }
 
 func (x *ImportedHost) GetName() string {
@@ -21885,7 +22007,7 @@ type WebhookProgress_Report struct {
 
 func (x *WebhookProgress_Report) Reset() {
 	*x = WebhookProgress_Report{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -21897,7 +22019,7 @@ func (x *WebhookProgress_Report) String() string {
 func (*WebhookProgress_Report) ProtoMessage() {}
 
 func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[244]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -21910,7 +22032,7 @@ func (x *WebhookProgress_Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebhookProgress_Report.ProtoReflect.Descriptor instead.
 func (*WebhookProgress_Report) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106, 0}
 }
 
 func (x *WebhookProgress_Report) GetName() string {
@@ -22000,7 +22122,7 @@ type EscrowStep_Count struct {
 
 func (x *EscrowStep_Count) Reset() {
 	*x = EscrowStep_Count{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22012,7 +22134,7 @@ func (x *EscrowStep_Count) String() string {
 func (*EscrowStep_Count) ProtoMessage() {}
 
 func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[245]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22025,7 +22147,7 @@ func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStep_Count.ProtoReflect.Descriptor instead.
 func (*EscrowStep_Count) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108, 0}
 }
 
 func (x *EscrowStep_Count) GetUri() string {
@@ -22052,7 +22174,7 @@ type LordnStep_Result struct {
 
 func (x *LordnStep_Result) Reset() {
 	*x = LordnStep_Result{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -22064,7 +22186,7 @@ func (x *LordnStep_Result) String() string {
 func (*LordnStep_Result) ProtoMessage() {}
 
 func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[246]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[247]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -22077,7 +22199,7 @@ func (x *LordnStep_Result) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LordnStep_Result.ProtoReflect.Descriptor instead.
 func (*LordnStep_Result) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{227, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{228, 0}
 }
 
 func (x *LordnStep_Result) GetRoid() string {
@@ -22464,16 +22586,28 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\tnet_minor\x18\n" +
 	" \x01(\x03R\bnetMinor\x12\x1b\n" +
 	"\ttax_minor\x18\v \x01(\x03R\btaxMinor\x12\x1b\n" +
-	"\tdue_minor\x18\f \x01(\x03R\bdueMinor\"6\n" +
+	"\tdue_minor\x18\f \x01(\x03R\bdueMinor\"J\n" +
 	"\fContactErase\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
-	"\x06former\x18\x02 \x01(\bR\x06former\"C\n" +
+	"\x06former\x18\x02 \x01(\bR\x06former\x12\x12\n" +
+	"\x04keep\x18\x03 \x03(\tR\x04keep\"j\n" +
+	"\tTextErase\x12\x18\n" +
+	"\asubject\x18\x01 \x01(\tR\asubject\x12\x12\n" +
+	"\x04note\x18\x02 \x01(\x04R\x04note\x12\x14\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\x12\x19\n" +
+	"\bin_entry\x18\x04 \x01(\rR\ainEntry\"C\n" +
 	"\rErasureRepeat\x122\n" +
-	"\aerasure\x18\x01 \x01(\v2\x18.cadastre.fsm.v1.ErasureR\aerasure\"h\n" +
+	"\aerasure\x18\x01 \x01(\v2\x18.cadastre.fsm.v1.ErasureR\aerasure\"\xed\x01\n" +
 	"\aErasure\x12\x12\n" +
 	"\x04roid\x18\x01 \x01(\tR\x04roid\x12\x13\n" +
 	"\x05at_ms\x18\x02 \x01(\x03R\x04atMs\x124\n" +
-	"\x06fields\x18\x03 \x03(\v2\x1c.cadastre.fsm.v1.ErasedFieldR\x06fields\"T\n" +
+	"\x06fields\x18\x03 \x03(\v2\x1c.cadastre.fsm.v1.ErasedFieldR\x06fields\x12\x1d\n" +
+	"\n" +
+	"from_index\x18\x04 \x01(\x04R\tfromIndex\x12\"\n" +
+	"\rfrom_in_entry\x18\x05 \x01(\rR\vfromInEntry\x12\x12\n" +
+	"\x04kind\x18\x06 \x01(\tR\x04kind\x12\x18\n" +
+	"\asubject\x18\a \x01(\tR\asubject\x12\x12\n" +
+	"\x04note\x18\b \x01(\x04R\x04note\"T\n" +
 	"\vErasedField\x12\x14\n" +
 	"\x05field\x18\x01 \x01(\tR\x05field\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x19\n" +
@@ -24033,7 +24167,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 }
 
 var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 247)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 248)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(ActorKind)(0),                     // 0: cadastre.fsm.v1.ActorKind
 	(MailStep_Step)(0),                 // 1: cadastre.fsm.v1.MailStep.Step
@@ -24062,232 +24196,233 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*BillingResume)(nil),              // 24: cadastre.fsm.v1.BillingResume
 	(*RecoveredInvoice)(nil),           // 25: cadastre.fsm.v1.RecoveredInvoice
 	(*ContactErase)(nil),               // 26: cadastre.fsm.v1.ContactErase
-	(*ErasureRepeat)(nil),              // 27: cadastre.fsm.v1.ErasureRepeat
-	(*Erasure)(nil),                    // 28: cadastre.fsm.v1.Erasure
-	(*ErasedField)(nil),                // 29: cadastre.fsm.v1.ErasedField
-	(*RetentionSet)(nil),               // 30: cadastre.fsm.v1.RetentionSet
-	(*SessionOpen)(nil),                // 31: cadastre.fsm.v1.SessionOpen
-	(*SessionUse)(nil),                 // 32: cadastre.fsm.v1.SessionUse
-	(*LoginEnd)(nil),                   // 33: cadastre.fsm.v1.LoginEnd
-	(*LoginRefuse)(nil),                // 34: cadastre.fsm.v1.LoginRefuse
-	(*PasskeyAdd)(nil),                 // 35: cadastre.fsm.v1.PasskeyAdd
-	(*APITokenCreate)(nil),             // 36: cadastre.fsm.v1.APITokenCreate
-	(*APITokenRevoke)(nil),             // 37: cadastre.fsm.v1.APITokenRevoke
-	(*APITokensResume)(nil),            // 38: cadastre.fsm.v1.APITokensResume
-	(*ClusterInit)(nil),                // 39: cadastre.fsm.v1.ClusterInit
-	(*Node)(nil),                       // 40: cadastre.fsm.v1.Node
-	(*JoinTokenCreate)(nil),            // 41: cadastre.fsm.v1.JoinTokenCreate
-	(*NodeJoin)(nil),                   // 42: cadastre.fsm.v1.NodeJoin
-	(*NodeRemove)(nil),                 // 43: cadastre.fsm.v1.NodeRemove
-	(*NodeUpdate)(nil),                 // 44: cadastre.fsm.v1.NodeUpdate
-	(*NodeRole)(nil),                   // 45: cadastre.fsm.v1.NodeRole
-	(*NodeDeed)(nil),                   // 46: cadastre.fsm.v1.NodeDeed
-	(*TrustPut)(nil),                   // 47: cadastre.fsm.v1.TrustPut
-	(*OperatorRevoke)(nil),             // 48: cadastre.fsm.v1.OperatorRevoke
-	(*FeatureLevelRaise)(nil),          // 49: cadastre.fsm.v1.FeatureLevelRaise
-	(*Tick)(nil),                       // 50: cadastre.fsm.v1.Tick
-	(*ActivityBatch)(nil),              // 51: cadastre.fsm.v1.ActivityBatch
-	(*Uptime)(nil),                     // 52: cadastre.fsm.v1.Uptime
-	(*ActivityCount)(nil),              // 53: cadastre.fsm.v1.ActivityCount
-	(*ReportSent)(nil),                 // 54: cadastre.fsm.v1.ReportSent
-	(*ClockSet)(nil),                   // 55: cadastre.fsm.v1.ClockSet
-	(*RegistrarCreate)(nil),            // 56: cadastre.fsm.v1.RegistrarCreate
-	(*PinnedCertificate)(nil),          // 57: cadastre.fsm.v1.PinnedCertificate
-	(*RegistrarTestPass)(nil),          // 58: cadastre.fsm.v1.RegistrarTestPass
-	(*RegistrarPublic)(nil),            // 59: cadastre.fsm.v1.RegistrarPublic
-	(*RegistrarUpdate)(nil),            // 60: cadastre.fsm.v1.RegistrarUpdate
-	(*RegistrarPassword)(nil),          // 61: cadastre.fsm.v1.RegistrarPassword
-	(*TLDPut)(nil),                     // 62: cadastre.fsm.v1.TLDPut
-	(*PersonSet)(nil),                  // 63: cadastre.fsm.v1.PersonSet
-	(*Invitation)(nil),                 // 64: cadastre.fsm.v1.Invitation
-	(*CaseOpen)(nil),                   // 65: cadastre.fsm.v1.CaseOpen
-	(*CaseAct)(nil),                    // 66: cadastre.fsm.v1.CaseAct
-	(*DomainLock)(nil),                 // 67: cadastre.fsm.v1.DomainLock
-	(*DomainUnlock)(nil),               // 68: cadastre.fsm.v1.DomainUnlock
-	(*Freeze)(nil),                     // 69: cadastre.fsm.v1.Freeze
-	(*ContactDisclose)(nil),            // 70: cadastre.fsm.v1.ContactDisclose
-	(*NoteAdd)(nil),                    // 71: cadastre.fsm.v1.NoteAdd
-	(*ContactVerify)(nil),              // 72: cadastre.fsm.v1.ContactVerify
-	(*CheckReport)(nil),                // 73: cadastre.fsm.v1.CheckReport
-	(*ContactVerificationRequest)(nil), // 74: cadastre.fsm.v1.ContactVerificationRequest
-	(*MailStep)(nil),                   // 75: cadastre.fsm.v1.MailStep
-	(*NoticeRef)(nil),                  // 76: cadastre.fsm.v1.NoticeRef
-	(*MailSet)(nil),                    // 77: cadastre.fsm.v1.MailSet
-	(*MailDecide)(nil),                 // 78: cadastre.fsm.v1.MailDecide
-	(*MailConfirm)(nil),                // 79: cadastre.fsm.v1.MailConfirm
-	(*PortalLink)(nil),                 // 80: cadastre.fsm.v1.PortalLink
-	(*PortalLogin)(nil),                // 81: cadastre.fsm.v1.PortalLogin
-	(*PortalLogout)(nil),               // 82: cadastre.fsm.v1.PortalLogout
-	(*PortalVerify)(nil),               // 83: cadastre.fsm.v1.PortalVerify
-	(*PortalHolder)(nil),               // 84: cadastre.fsm.v1.PortalHolder
-	(*PortalRequest)(nil),              // 85: cadastre.fsm.v1.PortalRequest
-	(*PortalConfirm)(nil),              // 86: cadastre.fsm.v1.PortalConfirm
-	(*PortalWithdraw)(nil),             // 87: cadastre.fsm.v1.PortalWithdraw
-	(*PortalDecide)(nil),               // 88: cadastre.fsm.v1.PortalDecide
-	(*DataRequestAdd)(nil),             // 89: cadastre.fsm.v1.DataRequestAdd
-	(*DataRequestAnswer)(nil),          // 90: cadastre.fsm.v1.DataRequestAnswer
-	(*AbuseReportAdd)(nil),             // 91: cadastre.fsm.v1.AbuseReportAdd
-	(*AbuseReportDecide)(nil),          // 92: cadastre.fsm.v1.AbuseReportDecide
-	(*AbuseReportErase)(nil),           // 93: cadastre.fsm.v1.AbuseReportErase
-	(*CaseClose)(nil),                  // 94: cadastre.fsm.v1.CaseClose
-	(*CaseRelease)(nil),                // 95: cadastre.fsm.v1.CaseRelease
-	(*ApprovalRules)(nil),              // 96: cadastre.fsm.v1.ApprovalRules
-	(*ApprovalDecide)(nil),             // 97: cadastre.fsm.v1.ApprovalDecide
-	(*CallEnd)(nil),                    // 98: cadastre.fsm.v1.CallEnd
-	(*CallPropose)(nil),                // 99: cadastre.fsm.v1.CallPropose
-	(*PersonRemove)(nil),               // 100: cadastre.fsm.v1.PersonRemove
-	(*TLDRemove)(nil),                  // 101: cadastre.fsm.v1.TLDRemove
-	(*TLDPolicy)(nil),                  // 102: cadastre.fsm.v1.TLDPolicy
-	(*EscrowRecipient)(nil),            // 103: cadastre.fsm.v1.EscrowRecipient
-	(*EscrowSend)(nil),                 // 104: cadastre.fsm.v1.EscrowSend
-	(*OutboxLease)(nil),                // 105: cadastre.fsm.v1.OutboxLease
-	(*OutboxHold)(nil),                 // 106: cadastre.fsm.v1.OutboxHold
-	(*EventPlace)(nil),                 // 107: cadastre.fsm.v1.EventPlace
-	(*EventTypes)(nil),                 // 108: cadastre.fsm.v1.EventTypes
-	(*WebhookSet)(nil),                 // 109: cadastre.fsm.v1.WebhookSet
-	(*WebhookName)(nil),                // 110: cadastre.fsm.v1.WebhookName
-	(*WebhookProgress)(nil),            // 111: cadastre.fsm.v1.WebhookProgress
-	(*WebhookAttempt)(nil),             // 112: cadastre.fsm.v1.WebhookAttempt
-	(*EscrowStep)(nil),                 // 113: cadastre.fsm.v1.EscrowStep
-	(*StaffApproval)(nil),              // 114: cadastre.fsm.v1.StaffApproval
-	(*DropFee)(nil),                    // 115: cadastre.fsm.v1.DropFee
-	(*Promotion)(nil),                  // 116: cadastre.fsm.v1.Promotion
-	(*PriceChange)(nil),                // 117: cadastre.fsm.v1.PriceChange
-	(*Automation)(nil),                 // 118: cadastre.fsm.v1.Automation
-	(*DelegationFinding)(nil),          // 119: cadastre.fsm.v1.DelegationFinding
-	(*DelegationWarning)(nil),          // 120: cadastre.fsm.v1.DelegationWarning
-	(*DelegationReport)(nil),           // 121: cadastre.fsm.v1.DelegationReport
-	(*RDDSPolicy)(nil),                 // 122: cadastre.fsm.v1.RDDSPolicy
-	(*DisclosureGrant)(nil),            // 123: cadastre.fsm.v1.DisclosureGrant
-	(*OpenIDRequester)(nil),            // 124: cadastre.fsm.v1.OpenIDRequester
-	(*DisclosureRevoke)(nil),           // 125: cadastre.fsm.v1.DisclosureRevoke
-	(*DisclosureRecord)(nil),           // 126: cadastre.fsm.v1.DisclosureRecord
-	(*SigningPolicy)(nil),              // 127: cadastre.fsm.v1.SigningPolicy
-	(*ZoneKeyAdd)(nil),                 // 128: cadastre.fsm.v1.ZoneKeyAdd
-	(*ZoneKeyImport)(nil),              // 129: cadastre.fsm.v1.ZoneKeyImport
-	(*ZoneKeysAdopt)(nil),              // 130: cadastre.fsm.v1.ZoneKeysAdopt
-	(*NumbersRaise)(nil),               // 131: cadastre.fsm.v1.NumbersRaise
-	(*PeriodsHold)(nil),                // 132: cadastre.fsm.v1.PeriodsHold
-	(*PeriodsResume)(nil),              // 133: cadastre.fsm.v1.PeriodsResume
-	(*ImportedKey)(nil),                // 134: cadastre.fsm.v1.ImportedKey
-	(*ZoneKeyStep)(nil),                // 135: cadastre.fsm.v1.ZoneKeyStep
-	(*ZoneKeyMove)(nil),                // 136: cadastre.fsm.v1.ZoneKeyMove
-	(*ZoneKeyDSSeen)(nil),              // 137: cadastre.fsm.v1.ZoneKeyDSSeen
-	(*ZoneDSMissing)(nil),              // 138: cadastre.fsm.v1.ZoneDSMissing
-	(*ZoneKeyRetire)(nil),              // 139: cadastre.fsm.v1.ZoneKeyRetire
-	(*ZoneHold)(nil),                   // 140: cadastre.fsm.v1.ZoneHold
-	(*ZoneRelease)(nil),                // 141: cadastre.fsm.v1.ZoneRelease
-	(*ZoneSerialRaise)(nil),            // 142: cadastre.fsm.v1.ZoneSerialRaise
-	(*ZoneDSGone)(nil),                 // 143: cadastre.fsm.v1.ZoneDSGone
-	(*PremiumName)(nil),                // 144: cadastre.fsm.v1.PremiumName
-	(*PremiumLoad)(nil),                // 145: cadastre.fsm.v1.PremiumLoad
-	(*PremiumRemove)(nil),              // 146: cadastre.fsm.v1.PremiumRemove
-	(*IdentityNumber)(nil),             // 147: cadastre.fsm.v1.IdentityNumber
-	(*ReservedLoad)(nil),               // 148: cadastre.fsm.v1.ReservedLoad
-	(*ReservedRemove)(nil),             // 149: cadastre.fsm.v1.ReservedRemove
-	(*DSFollow)(nil),                   // 150: cadastre.fsm.v1.DSFollow
-	(*DSRollback)(nil),                 // 151: cadastre.fsm.v1.DSRollback
-	(*ServersFollow)(nil),              // 152: cadastre.fsm.v1.ServersFollow
-	(*OwnRecord)(nil),                  // 153: cadastre.fsm.v1.OwnRecord
-	(*ParkingPolicy)(nil),              // 154: cadastre.fsm.v1.ParkingPolicy
-	(*ApexServer)(nil),                 // 155: cadastre.fsm.v1.ApexServer
-	(*PostalInfo)(nil),                 // 156: cadastre.fsm.v1.PostalInfo
-	(*Phone)(nil),                      // 157: cadastre.fsm.v1.Phone
-	(*Disclose)(nil),                   // 158: cadastre.fsm.v1.Disclose
-	(*AuthInfo)(nil),                   // 159: cadastre.fsm.v1.AuthInfo
-	(*AuthInfoFailure)(nil),            // 160: cadastre.fsm.v1.AuthInfoFailure
-	(*ContactCreate)(nil),              // 161: cadastre.fsm.v1.ContactCreate
-	(*ContactUpdate)(nil),              // 162: cadastre.fsm.v1.ContactUpdate
-	(*PostalInfoChange)(nil),           // 163: cadastre.fsm.v1.PostalInfoChange
-	(*Address)(nil),                    // 164: cadastre.fsm.v1.Address
-	(*ContactDelete)(nil),              // 165: cadastre.fsm.v1.ContactDelete
-	(*HostCreate)(nil),                 // 166: cadastre.fsm.v1.HostCreate
-	(*HostUpdate)(nil),                 // 167: cadastre.fsm.v1.HostUpdate
-	(*HostDelete)(nil),                 // 168: cadastre.fsm.v1.HostDelete
-	(*HostReturn)(nil),                 // 169: cadastre.fsm.v1.HostReturn
-	(*DomainContact)(nil),              // 170: cadastre.fsm.v1.DomainContact
-	(*DelegationSigner)(nil),           // 171: cadastre.fsm.v1.DelegationSigner
-	(*PublicKey)(nil),                  // 172: cadastre.fsm.v1.PublicKey
-	(*HostAttribute)(nil),              // 173: cadastre.fsm.v1.HostAttribute
-	(*DomainCreate)(nil),               // 174: cadastre.fsm.v1.DomainCreate
-	(*DomainUpdate)(nil),               // 175: cadastre.fsm.v1.DomainUpdate
-	(*DomainDelete)(nil),               // 176: cadastre.fsm.v1.DomainDelete
-	(*DomainRenew)(nil),                // 177: cadastre.fsm.v1.DomainRenew
-	(*Fee)(nil),                        // 178: cadastre.fsm.v1.Fee
-	(*DomainRestoreRequest)(nil),       // 179: cadastre.fsm.v1.DomainRestoreRequest
-	(*DomainRestoreReport)(nil),        // 180: cadastre.fsm.v1.DomainRestoreReport
-	(*Case)(nil),                       // 181: cadastre.fsm.v1.Case
-	(*DomainServerUpdate)(nil),         // 182: cadastre.fsm.v1.DomainServerUpdate
-	(*DomainServerTransfer)(nil),       // 183: cadastre.fsm.v1.DomainServerTransfer
-	(*DomainServerDelete)(nil),         // 184: cadastre.fsm.v1.DomainServerDelete
-	(*DomainServerRestore)(nil),        // 185: cadastre.fsm.v1.DomainServerRestore
-	(*DomainServerRenew)(nil),          // 186: cadastre.fsm.v1.DomainServerRenew
-	(*DomainServerSet)(nil),            // 187: cadastre.fsm.v1.DomainServerSet
-	(*NameServerSet)(nil),              // 188: cadastre.fsm.v1.NameServerSet
-	(*DelegationSignerSet)(nil),        // 189: cadastre.fsm.v1.DelegationSignerSet
-	(*RegistrarMove)(nil),              // 190: cadastre.fsm.v1.RegistrarMove
-	(*HostServerUpdate)(nil),           // 191: cadastre.fsm.v1.HostServerUpdate
-	(*ContactServerUpdate)(nil),        // 192: cadastre.fsm.v1.ContactServerUpdate
-	(*TTL)(nil),                        // 193: cadastre.fsm.v1.TTL
-	(*TTLBounds)(nil),                  // 194: cadastre.fsm.v1.TTLBounds
-	(*AdditionalEmail)(nil),            // 195: cadastre.fsm.v1.AdditionalEmail
-	(*AuthProof)(nil),                  // 196: cadastre.fsm.v1.AuthProof
-	(*DomainTransferRequest)(nil),      // 197: cadastre.fsm.v1.DomainTransferRequest
-	(*DomainTransferApprove)(nil),      // 198: cadastre.fsm.v1.DomainTransferApprove
-	(*DomainTransferReject)(nil),       // 199: cadastre.fsm.v1.DomainTransferReject
-	(*DomainTransferCancel)(nil),       // 200: cadastre.fsm.v1.DomainTransferCancel
-	(*ContactTransferRequest)(nil),     // 201: cadastre.fsm.v1.ContactTransferRequest
-	(*ContactTransferApprove)(nil),     // 202: cadastre.fsm.v1.ContactTransferApprove
-	(*ContactTransferReject)(nil),      // 203: cadastre.fsm.v1.ContactTransferReject
-	(*ContactTransferCancel)(nil),      // 204: cadastre.fsm.v1.ContactTransferCancel
-	(*Transfer)(nil),                   // 205: cadastre.fsm.v1.Transfer
-	(*PollAck)(nil),                    // 206: cadastre.fsm.v1.PollAck
-	(*ZonePublish)(nil),                // 207: cadastre.fsm.v1.ZonePublish
-	(*OwnerChange)(nil),                // 208: cadastre.fsm.v1.OwnerChange
-	(*OrgLink)(nil),                    // 209: cadastre.fsm.v1.OrgLink
-	(*OrgRole)(nil),                    // 210: cadastre.fsm.v1.OrgRole
-	(*OrgContact)(nil),                 // 211: cadastre.fsm.v1.OrgContact
-	(*OrgCreate)(nil),                  // 212: cadastre.fsm.v1.OrgCreate
-	(*OrgUpdate)(nil),                  // 213: cadastre.fsm.v1.OrgUpdate
-	(*OrgDelete)(nil),                  // 214: cadastre.fsm.v1.OrgDelete
-	(*OrgServerUpdate)(nil),            // 215: cadastre.fsm.v1.OrgServerUpdate
-	(*KeyrelayCreate)(nil),             // 216: cadastre.fsm.v1.KeyrelayCreate
-	(*RelayedKey)(nil),                 // 217: cadastre.fsm.v1.RelayedKey
-	(*MaintenanceItem)(nil),            // 218: cadastre.fsm.v1.MaintenanceItem
-	(*MaintenanceText)(nil),            // 219: cadastre.fsm.v1.MaintenanceText
-	(*MaintenanceSystem)(nil),          // 220: cadastre.fsm.v1.MaintenanceSystem
-	(*MaintenanceIntervention)(nil),    // 221: cadastre.fsm.v1.MaintenanceIntervention
-	(*MaintenanceCreate)(nil),          // 222: cadastre.fsm.v1.MaintenanceCreate
-	(*MaintenanceUpdate)(nil),          // 223: cadastre.fsm.v1.MaintenanceUpdate
-	(*MaintenanceCancel)(nil),          // 224: cadastre.fsm.v1.MaintenanceCancel
-	(*LaunchPhaseName)(nil),            // 225: cadastre.fsm.v1.LaunchPhaseName
-	(*LaunchPhase)(nil),                // 226: cadastre.fsm.v1.LaunchPhase
-	(*ClaimsNotice)(nil),               // 227: cadastre.fsm.v1.ClaimsNotice
-	(*LaunchCode)(nil),                 // 228: cadastre.fsm.v1.LaunchCode
-	(*SignedMark)(nil),                 // 229: cadastre.fsm.v1.SignedMark
-	(*TmchAuthority)(nil),              // 230: cadastre.fsm.v1.TmchAuthority
-	(*TmchEntry)(nil),                  // 231: cadastre.fsm.v1.TmchEntry
-	(*TmchLoad)(nil),                   // 232: cadastre.fsm.v1.TmchLoad
-	(*LordnStep)(nil),                  // 233: cadastre.fsm.v1.LordnStep
-	(*LordnDecide)(nil),                // 234: cadastre.fsm.v1.LordnDecide
-	(*LaunchApplicationCreate)(nil),    // 235: cadastre.fsm.v1.LaunchApplicationCreate
-	(*LaunchApplicationUpdate)(nil),    // 236: cadastre.fsm.v1.LaunchApplicationUpdate
-	(*LaunchApplicationDelete)(nil),    // 237: cadastre.fsm.v1.LaunchApplicationDelete
-	(*LaunchApplicationDecide)(nil),    // 238: cadastre.fsm.v1.LaunchApplicationDecide
-	(*AllocationTokenCreate)(nil),      // 239: cadastre.fsm.v1.AllocationTokenCreate
-	(*AllocationTokenRevoke)(nil),      // 240: cadastre.fsm.v1.AllocationTokenRevoke
-	(*HostImport)(nil),                 // 241: cadastre.fsm.v1.HostImport
-	(*ObjectImport)(nil),               // 242: cadastre.fsm.v1.ObjectImport
-	(*ImportedObject)(nil),             // 243: cadastre.fsm.v1.ImportedObject
-	(*ImportedCheck)(nil),              // 244: cadastre.fsm.v1.ImportedCheck
-	(*ImportedDeadline)(nil),           // 245: cadastre.fsm.v1.ImportedDeadline
-	(*ImportedPeriod)(nil),             // 246: cadastre.fsm.v1.ImportedPeriod
-	(*ImportedPrices)(nil),             // 247: cadastre.fsm.v1.ImportedPrices
-	(*DomainImport)(nil),               // 248: cadastre.fsm.v1.DomainImport
-	(*ImportedHost)(nil),               // 249: cadastre.fsm.v1.ImportedHost
-	(*WebhookProgress_Report)(nil),     // 250: cadastre.fsm.v1.WebhookProgress.Report
-	(*EscrowStep_Count)(nil),           // 251: cadastre.fsm.v1.EscrowStep.Count
-	(*LordnStep_Result)(nil),           // 252: cadastre.fsm.v1.LordnStep.Result
+	(*TextErase)(nil),                  // 27: cadastre.fsm.v1.TextErase
+	(*ErasureRepeat)(nil),              // 28: cadastre.fsm.v1.ErasureRepeat
+	(*Erasure)(nil),                    // 29: cadastre.fsm.v1.Erasure
+	(*ErasedField)(nil),                // 30: cadastre.fsm.v1.ErasedField
+	(*RetentionSet)(nil),               // 31: cadastre.fsm.v1.RetentionSet
+	(*SessionOpen)(nil),                // 32: cadastre.fsm.v1.SessionOpen
+	(*SessionUse)(nil),                 // 33: cadastre.fsm.v1.SessionUse
+	(*LoginEnd)(nil),                   // 34: cadastre.fsm.v1.LoginEnd
+	(*LoginRefuse)(nil),                // 35: cadastre.fsm.v1.LoginRefuse
+	(*PasskeyAdd)(nil),                 // 36: cadastre.fsm.v1.PasskeyAdd
+	(*APITokenCreate)(nil),             // 37: cadastre.fsm.v1.APITokenCreate
+	(*APITokenRevoke)(nil),             // 38: cadastre.fsm.v1.APITokenRevoke
+	(*APITokensResume)(nil),            // 39: cadastre.fsm.v1.APITokensResume
+	(*ClusterInit)(nil),                // 40: cadastre.fsm.v1.ClusterInit
+	(*Node)(nil),                       // 41: cadastre.fsm.v1.Node
+	(*JoinTokenCreate)(nil),            // 42: cadastre.fsm.v1.JoinTokenCreate
+	(*NodeJoin)(nil),                   // 43: cadastre.fsm.v1.NodeJoin
+	(*NodeRemove)(nil),                 // 44: cadastre.fsm.v1.NodeRemove
+	(*NodeUpdate)(nil),                 // 45: cadastre.fsm.v1.NodeUpdate
+	(*NodeRole)(nil),                   // 46: cadastre.fsm.v1.NodeRole
+	(*NodeDeed)(nil),                   // 47: cadastre.fsm.v1.NodeDeed
+	(*TrustPut)(nil),                   // 48: cadastre.fsm.v1.TrustPut
+	(*OperatorRevoke)(nil),             // 49: cadastre.fsm.v1.OperatorRevoke
+	(*FeatureLevelRaise)(nil),          // 50: cadastre.fsm.v1.FeatureLevelRaise
+	(*Tick)(nil),                       // 51: cadastre.fsm.v1.Tick
+	(*ActivityBatch)(nil),              // 52: cadastre.fsm.v1.ActivityBatch
+	(*Uptime)(nil),                     // 53: cadastre.fsm.v1.Uptime
+	(*ActivityCount)(nil),              // 54: cadastre.fsm.v1.ActivityCount
+	(*ReportSent)(nil),                 // 55: cadastre.fsm.v1.ReportSent
+	(*ClockSet)(nil),                   // 56: cadastre.fsm.v1.ClockSet
+	(*RegistrarCreate)(nil),            // 57: cadastre.fsm.v1.RegistrarCreate
+	(*PinnedCertificate)(nil),          // 58: cadastre.fsm.v1.PinnedCertificate
+	(*RegistrarTestPass)(nil),          // 59: cadastre.fsm.v1.RegistrarTestPass
+	(*RegistrarPublic)(nil),            // 60: cadastre.fsm.v1.RegistrarPublic
+	(*RegistrarUpdate)(nil),            // 61: cadastre.fsm.v1.RegistrarUpdate
+	(*RegistrarPassword)(nil),          // 62: cadastre.fsm.v1.RegistrarPassword
+	(*TLDPut)(nil),                     // 63: cadastre.fsm.v1.TLDPut
+	(*PersonSet)(nil),                  // 64: cadastre.fsm.v1.PersonSet
+	(*Invitation)(nil),                 // 65: cadastre.fsm.v1.Invitation
+	(*CaseOpen)(nil),                   // 66: cadastre.fsm.v1.CaseOpen
+	(*CaseAct)(nil),                    // 67: cadastre.fsm.v1.CaseAct
+	(*DomainLock)(nil),                 // 68: cadastre.fsm.v1.DomainLock
+	(*DomainUnlock)(nil),               // 69: cadastre.fsm.v1.DomainUnlock
+	(*Freeze)(nil),                     // 70: cadastre.fsm.v1.Freeze
+	(*ContactDisclose)(nil),            // 71: cadastre.fsm.v1.ContactDisclose
+	(*NoteAdd)(nil),                    // 72: cadastre.fsm.v1.NoteAdd
+	(*ContactVerify)(nil),              // 73: cadastre.fsm.v1.ContactVerify
+	(*CheckReport)(nil),                // 74: cadastre.fsm.v1.CheckReport
+	(*ContactVerificationRequest)(nil), // 75: cadastre.fsm.v1.ContactVerificationRequest
+	(*MailStep)(nil),                   // 76: cadastre.fsm.v1.MailStep
+	(*NoticeRef)(nil),                  // 77: cadastre.fsm.v1.NoticeRef
+	(*MailSet)(nil),                    // 78: cadastre.fsm.v1.MailSet
+	(*MailDecide)(nil),                 // 79: cadastre.fsm.v1.MailDecide
+	(*MailConfirm)(nil),                // 80: cadastre.fsm.v1.MailConfirm
+	(*PortalLink)(nil),                 // 81: cadastre.fsm.v1.PortalLink
+	(*PortalLogin)(nil),                // 82: cadastre.fsm.v1.PortalLogin
+	(*PortalLogout)(nil),               // 83: cadastre.fsm.v1.PortalLogout
+	(*PortalVerify)(nil),               // 84: cadastre.fsm.v1.PortalVerify
+	(*PortalHolder)(nil),               // 85: cadastre.fsm.v1.PortalHolder
+	(*PortalRequest)(nil),              // 86: cadastre.fsm.v1.PortalRequest
+	(*PortalConfirm)(nil),              // 87: cadastre.fsm.v1.PortalConfirm
+	(*PortalWithdraw)(nil),             // 88: cadastre.fsm.v1.PortalWithdraw
+	(*PortalDecide)(nil),               // 89: cadastre.fsm.v1.PortalDecide
+	(*DataRequestAdd)(nil),             // 90: cadastre.fsm.v1.DataRequestAdd
+	(*DataRequestAnswer)(nil),          // 91: cadastre.fsm.v1.DataRequestAnswer
+	(*AbuseReportAdd)(nil),             // 92: cadastre.fsm.v1.AbuseReportAdd
+	(*AbuseReportDecide)(nil),          // 93: cadastre.fsm.v1.AbuseReportDecide
+	(*AbuseReportErase)(nil),           // 94: cadastre.fsm.v1.AbuseReportErase
+	(*CaseClose)(nil),                  // 95: cadastre.fsm.v1.CaseClose
+	(*CaseRelease)(nil),                // 96: cadastre.fsm.v1.CaseRelease
+	(*ApprovalRules)(nil),              // 97: cadastre.fsm.v1.ApprovalRules
+	(*ApprovalDecide)(nil),             // 98: cadastre.fsm.v1.ApprovalDecide
+	(*CallEnd)(nil),                    // 99: cadastre.fsm.v1.CallEnd
+	(*CallPropose)(nil),                // 100: cadastre.fsm.v1.CallPropose
+	(*PersonRemove)(nil),               // 101: cadastre.fsm.v1.PersonRemove
+	(*TLDRemove)(nil),                  // 102: cadastre.fsm.v1.TLDRemove
+	(*TLDPolicy)(nil),                  // 103: cadastre.fsm.v1.TLDPolicy
+	(*EscrowRecipient)(nil),            // 104: cadastre.fsm.v1.EscrowRecipient
+	(*EscrowSend)(nil),                 // 105: cadastre.fsm.v1.EscrowSend
+	(*OutboxLease)(nil),                // 106: cadastre.fsm.v1.OutboxLease
+	(*OutboxHold)(nil),                 // 107: cadastre.fsm.v1.OutboxHold
+	(*EventPlace)(nil),                 // 108: cadastre.fsm.v1.EventPlace
+	(*EventTypes)(nil),                 // 109: cadastre.fsm.v1.EventTypes
+	(*WebhookSet)(nil),                 // 110: cadastre.fsm.v1.WebhookSet
+	(*WebhookName)(nil),                // 111: cadastre.fsm.v1.WebhookName
+	(*WebhookProgress)(nil),            // 112: cadastre.fsm.v1.WebhookProgress
+	(*WebhookAttempt)(nil),             // 113: cadastre.fsm.v1.WebhookAttempt
+	(*EscrowStep)(nil),                 // 114: cadastre.fsm.v1.EscrowStep
+	(*StaffApproval)(nil),              // 115: cadastre.fsm.v1.StaffApproval
+	(*DropFee)(nil),                    // 116: cadastre.fsm.v1.DropFee
+	(*Promotion)(nil),                  // 117: cadastre.fsm.v1.Promotion
+	(*PriceChange)(nil),                // 118: cadastre.fsm.v1.PriceChange
+	(*Automation)(nil),                 // 119: cadastre.fsm.v1.Automation
+	(*DelegationFinding)(nil),          // 120: cadastre.fsm.v1.DelegationFinding
+	(*DelegationWarning)(nil),          // 121: cadastre.fsm.v1.DelegationWarning
+	(*DelegationReport)(nil),           // 122: cadastre.fsm.v1.DelegationReport
+	(*RDDSPolicy)(nil),                 // 123: cadastre.fsm.v1.RDDSPolicy
+	(*DisclosureGrant)(nil),            // 124: cadastre.fsm.v1.DisclosureGrant
+	(*OpenIDRequester)(nil),            // 125: cadastre.fsm.v1.OpenIDRequester
+	(*DisclosureRevoke)(nil),           // 126: cadastre.fsm.v1.DisclosureRevoke
+	(*DisclosureRecord)(nil),           // 127: cadastre.fsm.v1.DisclosureRecord
+	(*SigningPolicy)(nil),              // 128: cadastre.fsm.v1.SigningPolicy
+	(*ZoneKeyAdd)(nil),                 // 129: cadastre.fsm.v1.ZoneKeyAdd
+	(*ZoneKeyImport)(nil),              // 130: cadastre.fsm.v1.ZoneKeyImport
+	(*ZoneKeysAdopt)(nil),              // 131: cadastre.fsm.v1.ZoneKeysAdopt
+	(*NumbersRaise)(nil),               // 132: cadastre.fsm.v1.NumbersRaise
+	(*PeriodsHold)(nil),                // 133: cadastre.fsm.v1.PeriodsHold
+	(*PeriodsResume)(nil),              // 134: cadastre.fsm.v1.PeriodsResume
+	(*ImportedKey)(nil),                // 135: cadastre.fsm.v1.ImportedKey
+	(*ZoneKeyStep)(nil),                // 136: cadastre.fsm.v1.ZoneKeyStep
+	(*ZoneKeyMove)(nil),                // 137: cadastre.fsm.v1.ZoneKeyMove
+	(*ZoneKeyDSSeen)(nil),              // 138: cadastre.fsm.v1.ZoneKeyDSSeen
+	(*ZoneDSMissing)(nil),              // 139: cadastre.fsm.v1.ZoneDSMissing
+	(*ZoneKeyRetire)(nil),              // 140: cadastre.fsm.v1.ZoneKeyRetire
+	(*ZoneHold)(nil),                   // 141: cadastre.fsm.v1.ZoneHold
+	(*ZoneRelease)(nil),                // 142: cadastre.fsm.v1.ZoneRelease
+	(*ZoneSerialRaise)(nil),            // 143: cadastre.fsm.v1.ZoneSerialRaise
+	(*ZoneDSGone)(nil),                 // 144: cadastre.fsm.v1.ZoneDSGone
+	(*PremiumName)(nil),                // 145: cadastre.fsm.v1.PremiumName
+	(*PremiumLoad)(nil),                // 146: cadastre.fsm.v1.PremiumLoad
+	(*PremiumRemove)(nil),              // 147: cadastre.fsm.v1.PremiumRemove
+	(*IdentityNumber)(nil),             // 148: cadastre.fsm.v1.IdentityNumber
+	(*ReservedLoad)(nil),               // 149: cadastre.fsm.v1.ReservedLoad
+	(*ReservedRemove)(nil),             // 150: cadastre.fsm.v1.ReservedRemove
+	(*DSFollow)(nil),                   // 151: cadastre.fsm.v1.DSFollow
+	(*DSRollback)(nil),                 // 152: cadastre.fsm.v1.DSRollback
+	(*ServersFollow)(nil),              // 153: cadastre.fsm.v1.ServersFollow
+	(*OwnRecord)(nil),                  // 154: cadastre.fsm.v1.OwnRecord
+	(*ParkingPolicy)(nil),              // 155: cadastre.fsm.v1.ParkingPolicy
+	(*ApexServer)(nil),                 // 156: cadastre.fsm.v1.ApexServer
+	(*PostalInfo)(nil),                 // 157: cadastre.fsm.v1.PostalInfo
+	(*Phone)(nil),                      // 158: cadastre.fsm.v1.Phone
+	(*Disclose)(nil),                   // 159: cadastre.fsm.v1.Disclose
+	(*AuthInfo)(nil),                   // 160: cadastre.fsm.v1.AuthInfo
+	(*AuthInfoFailure)(nil),            // 161: cadastre.fsm.v1.AuthInfoFailure
+	(*ContactCreate)(nil),              // 162: cadastre.fsm.v1.ContactCreate
+	(*ContactUpdate)(nil),              // 163: cadastre.fsm.v1.ContactUpdate
+	(*PostalInfoChange)(nil),           // 164: cadastre.fsm.v1.PostalInfoChange
+	(*Address)(nil),                    // 165: cadastre.fsm.v1.Address
+	(*ContactDelete)(nil),              // 166: cadastre.fsm.v1.ContactDelete
+	(*HostCreate)(nil),                 // 167: cadastre.fsm.v1.HostCreate
+	(*HostUpdate)(nil),                 // 168: cadastre.fsm.v1.HostUpdate
+	(*HostDelete)(nil),                 // 169: cadastre.fsm.v1.HostDelete
+	(*HostReturn)(nil),                 // 170: cadastre.fsm.v1.HostReturn
+	(*DomainContact)(nil),              // 171: cadastre.fsm.v1.DomainContact
+	(*DelegationSigner)(nil),           // 172: cadastre.fsm.v1.DelegationSigner
+	(*PublicKey)(nil),                  // 173: cadastre.fsm.v1.PublicKey
+	(*HostAttribute)(nil),              // 174: cadastre.fsm.v1.HostAttribute
+	(*DomainCreate)(nil),               // 175: cadastre.fsm.v1.DomainCreate
+	(*DomainUpdate)(nil),               // 176: cadastre.fsm.v1.DomainUpdate
+	(*DomainDelete)(nil),               // 177: cadastre.fsm.v1.DomainDelete
+	(*DomainRenew)(nil),                // 178: cadastre.fsm.v1.DomainRenew
+	(*Fee)(nil),                        // 179: cadastre.fsm.v1.Fee
+	(*DomainRestoreRequest)(nil),       // 180: cadastre.fsm.v1.DomainRestoreRequest
+	(*DomainRestoreReport)(nil),        // 181: cadastre.fsm.v1.DomainRestoreReport
+	(*Case)(nil),                       // 182: cadastre.fsm.v1.Case
+	(*DomainServerUpdate)(nil),         // 183: cadastre.fsm.v1.DomainServerUpdate
+	(*DomainServerTransfer)(nil),       // 184: cadastre.fsm.v1.DomainServerTransfer
+	(*DomainServerDelete)(nil),         // 185: cadastre.fsm.v1.DomainServerDelete
+	(*DomainServerRestore)(nil),        // 186: cadastre.fsm.v1.DomainServerRestore
+	(*DomainServerRenew)(nil),          // 187: cadastre.fsm.v1.DomainServerRenew
+	(*DomainServerSet)(nil),            // 188: cadastre.fsm.v1.DomainServerSet
+	(*NameServerSet)(nil),              // 189: cadastre.fsm.v1.NameServerSet
+	(*DelegationSignerSet)(nil),        // 190: cadastre.fsm.v1.DelegationSignerSet
+	(*RegistrarMove)(nil),              // 191: cadastre.fsm.v1.RegistrarMove
+	(*HostServerUpdate)(nil),           // 192: cadastre.fsm.v1.HostServerUpdate
+	(*ContactServerUpdate)(nil),        // 193: cadastre.fsm.v1.ContactServerUpdate
+	(*TTL)(nil),                        // 194: cadastre.fsm.v1.TTL
+	(*TTLBounds)(nil),                  // 195: cadastre.fsm.v1.TTLBounds
+	(*AdditionalEmail)(nil),            // 196: cadastre.fsm.v1.AdditionalEmail
+	(*AuthProof)(nil),                  // 197: cadastre.fsm.v1.AuthProof
+	(*DomainTransferRequest)(nil),      // 198: cadastre.fsm.v1.DomainTransferRequest
+	(*DomainTransferApprove)(nil),      // 199: cadastre.fsm.v1.DomainTransferApprove
+	(*DomainTransferReject)(nil),       // 200: cadastre.fsm.v1.DomainTransferReject
+	(*DomainTransferCancel)(nil),       // 201: cadastre.fsm.v1.DomainTransferCancel
+	(*ContactTransferRequest)(nil),     // 202: cadastre.fsm.v1.ContactTransferRequest
+	(*ContactTransferApprove)(nil),     // 203: cadastre.fsm.v1.ContactTransferApprove
+	(*ContactTransferReject)(nil),      // 204: cadastre.fsm.v1.ContactTransferReject
+	(*ContactTransferCancel)(nil),      // 205: cadastre.fsm.v1.ContactTransferCancel
+	(*Transfer)(nil),                   // 206: cadastre.fsm.v1.Transfer
+	(*PollAck)(nil),                    // 207: cadastre.fsm.v1.PollAck
+	(*ZonePublish)(nil),                // 208: cadastre.fsm.v1.ZonePublish
+	(*OwnerChange)(nil),                // 209: cadastre.fsm.v1.OwnerChange
+	(*OrgLink)(nil),                    // 210: cadastre.fsm.v1.OrgLink
+	(*OrgRole)(nil),                    // 211: cadastre.fsm.v1.OrgRole
+	(*OrgContact)(nil),                 // 212: cadastre.fsm.v1.OrgContact
+	(*OrgCreate)(nil),                  // 213: cadastre.fsm.v1.OrgCreate
+	(*OrgUpdate)(nil),                  // 214: cadastre.fsm.v1.OrgUpdate
+	(*OrgDelete)(nil),                  // 215: cadastre.fsm.v1.OrgDelete
+	(*OrgServerUpdate)(nil),            // 216: cadastre.fsm.v1.OrgServerUpdate
+	(*KeyrelayCreate)(nil),             // 217: cadastre.fsm.v1.KeyrelayCreate
+	(*RelayedKey)(nil),                 // 218: cadastre.fsm.v1.RelayedKey
+	(*MaintenanceItem)(nil),            // 219: cadastre.fsm.v1.MaintenanceItem
+	(*MaintenanceText)(nil),            // 220: cadastre.fsm.v1.MaintenanceText
+	(*MaintenanceSystem)(nil),          // 221: cadastre.fsm.v1.MaintenanceSystem
+	(*MaintenanceIntervention)(nil),    // 222: cadastre.fsm.v1.MaintenanceIntervention
+	(*MaintenanceCreate)(nil),          // 223: cadastre.fsm.v1.MaintenanceCreate
+	(*MaintenanceUpdate)(nil),          // 224: cadastre.fsm.v1.MaintenanceUpdate
+	(*MaintenanceCancel)(nil),          // 225: cadastre.fsm.v1.MaintenanceCancel
+	(*LaunchPhaseName)(nil),            // 226: cadastre.fsm.v1.LaunchPhaseName
+	(*LaunchPhase)(nil),                // 227: cadastre.fsm.v1.LaunchPhase
+	(*ClaimsNotice)(nil),               // 228: cadastre.fsm.v1.ClaimsNotice
+	(*LaunchCode)(nil),                 // 229: cadastre.fsm.v1.LaunchCode
+	(*SignedMark)(nil),                 // 230: cadastre.fsm.v1.SignedMark
+	(*TmchAuthority)(nil),              // 231: cadastre.fsm.v1.TmchAuthority
+	(*TmchEntry)(nil),                  // 232: cadastre.fsm.v1.TmchEntry
+	(*TmchLoad)(nil),                   // 233: cadastre.fsm.v1.TmchLoad
+	(*LordnStep)(nil),                  // 234: cadastre.fsm.v1.LordnStep
+	(*LordnDecide)(nil),                // 235: cadastre.fsm.v1.LordnDecide
+	(*LaunchApplicationCreate)(nil),    // 236: cadastre.fsm.v1.LaunchApplicationCreate
+	(*LaunchApplicationUpdate)(nil),    // 237: cadastre.fsm.v1.LaunchApplicationUpdate
+	(*LaunchApplicationDelete)(nil),    // 238: cadastre.fsm.v1.LaunchApplicationDelete
+	(*LaunchApplicationDecide)(nil),    // 239: cadastre.fsm.v1.LaunchApplicationDecide
+	(*AllocationTokenCreate)(nil),      // 240: cadastre.fsm.v1.AllocationTokenCreate
+	(*AllocationTokenRevoke)(nil),      // 241: cadastre.fsm.v1.AllocationTokenRevoke
+	(*HostImport)(nil),                 // 242: cadastre.fsm.v1.HostImport
+	(*ObjectImport)(nil),               // 243: cadastre.fsm.v1.ObjectImport
+	(*ImportedObject)(nil),             // 244: cadastre.fsm.v1.ImportedObject
+	(*ImportedCheck)(nil),              // 245: cadastre.fsm.v1.ImportedCheck
+	(*ImportedDeadline)(nil),           // 246: cadastre.fsm.v1.ImportedDeadline
+	(*ImportedPeriod)(nil),             // 247: cadastre.fsm.v1.ImportedPeriod
+	(*ImportedPrices)(nil),             // 248: cadastre.fsm.v1.ImportedPrices
+	(*DomainImport)(nil),               // 249: cadastre.fsm.v1.DomainImport
+	(*ImportedHost)(nil),               // 250: cadastre.fsm.v1.ImportedHost
+	(*WebhookProgress_Report)(nil),     // 251: cadastre.fsm.v1.WebhookProgress.Report
+	(*EscrowStep_Count)(nil),           // 252: cadastre.fsm.v1.EscrowStep.Count
+	(*LordnStep_Result)(nil),           // 253: cadastre.fsm.v1.LordnStep.Result
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	9,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
@@ -24295,166 +24430,166 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	7,   // 2: cadastre.fsm.v1.Command.actor:type_name -> cadastre.fsm.v1.Actor
 	8,   // 3: cadastre.fsm.v1.Command.request_id:type_name -> cadastre.fsm.v1.RequestID
 	13,  // 4: cadastre.fsm.v1.Command.seen:type_name -> cadastre.fsm.v1.Seen
-	120, // 5: cadastre.fsm.v1.Command.delegation_warning:type_name -> cadastre.fsm.v1.DelegationWarning
-	39,  // 6: cadastre.fsm.v1.Command.cluster_init:type_name -> cadastre.fsm.v1.ClusterInit
-	41,  // 7: cadastre.fsm.v1.Command.join_token_create:type_name -> cadastre.fsm.v1.JoinTokenCreate
-	42,  // 8: cadastre.fsm.v1.Command.node_join:type_name -> cadastre.fsm.v1.NodeJoin
-	43,  // 9: cadastre.fsm.v1.Command.node_remove:type_name -> cadastre.fsm.v1.NodeRemove
-	50,  // 10: cadastre.fsm.v1.Command.tick:type_name -> cadastre.fsm.v1.Tick
-	55,  // 11: cadastre.fsm.v1.Command.clock_set:type_name -> cadastre.fsm.v1.ClockSet
-	56,  // 12: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
-	60,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
-	58,  // 14: cadastre.fsm.v1.Command.registrar_test_pass:type_name -> cadastre.fsm.v1.RegistrarTestPass
-	62,  // 15: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
-	161, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
-	162, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
-	165, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
-	166, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
-	167, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
-	168, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
-	174, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
-	175, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
-	176, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
-	177, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
-	207, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
-	197, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
-	198, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
-	199, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
-	200, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
-	201, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
-	202, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
-	203, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
-	204, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
-	206, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
-	179, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
-	180, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
-	61,  // 38: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
-	182, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	191, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
-	192, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
-	235, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
-	236, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
-	237, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
-	238, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
-	239, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
-	240, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
-	160, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
-	49,  // 49: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
-	212, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
-	213, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
-	214, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
-	215, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
-	216, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
-	145, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
-	146, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
-	148, // 57: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
-	149, // 58: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
-	169, // 59: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
-	222, // 60: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
-	223, // 61: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
-	224, // 62: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
-	44,  // 63: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
-	45,  // 64: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
-	47,  // 65: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
-	46,  // 66: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
-	46,  // 67: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
-	48,  // 68: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
-	128, // 69: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
-	135, // 70: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
-	137, // 71: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
-	139, // 72: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
-	140, // 73: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
-	141, // 74: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
-	143, // 75: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
-	142, // 76: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
-	129, // 77: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
-	131, // 78: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
-	133, // 79: cadastre.fsm.v1.Command.periods_resume:type_name -> cadastre.fsm.v1.PeriodsResume
-	130, // 80: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
-	54,  // 81: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
-	138, // 82: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
-	123, // 83: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	125, // 84: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
-	126, // 85: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
-	104, // 86: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
-	113, // 87: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
-	241, // 88: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
-	248, // 89: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
-	242, // 90: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
-	183, // 91: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	184, // 92: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	187, // 93: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	190, // 94: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	101, // 95: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
-	63,  // 96: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
-	100, // 97: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
-	31,  // 98: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
-	32,  // 99: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
-	33,  // 100: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
-	34,  // 101: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
-	35,  // 102: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
-	36,  // 103: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
-	37,  // 104: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
-	38,  // 105: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
-	96,  // 106: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	97,  // 107: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
-	99,  // 108: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
-	98,  // 109: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
-	65,  // 110: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
-	66,  // 111: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
-	94,  // 112: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
-	67,  // 113: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	68,  // 114: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
-	70,  // 115: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
-	69,  // 116: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
-	71,  // 117: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
-	105, // 118: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
-	106, // 119: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
-	109, // 120: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
-	110, // 121: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
-	110, // 122: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
-	111, // 123: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
-	230, // 124: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
-	232, // 125: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
-	233, // 126: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
-	234, // 127: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
-	72,  // 128: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
-	121, // 129: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
+	121, // 5: cadastre.fsm.v1.Command.delegation_warning:type_name -> cadastre.fsm.v1.DelegationWarning
+	40,  // 6: cadastre.fsm.v1.Command.cluster_init:type_name -> cadastre.fsm.v1.ClusterInit
+	42,  // 7: cadastre.fsm.v1.Command.join_token_create:type_name -> cadastre.fsm.v1.JoinTokenCreate
+	43,  // 8: cadastre.fsm.v1.Command.node_join:type_name -> cadastre.fsm.v1.NodeJoin
+	44,  // 9: cadastre.fsm.v1.Command.node_remove:type_name -> cadastre.fsm.v1.NodeRemove
+	51,  // 10: cadastre.fsm.v1.Command.tick:type_name -> cadastre.fsm.v1.Tick
+	56,  // 11: cadastre.fsm.v1.Command.clock_set:type_name -> cadastre.fsm.v1.ClockSet
+	57,  // 12: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
+	61,  // 13: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
+	59,  // 14: cadastre.fsm.v1.Command.registrar_test_pass:type_name -> cadastre.fsm.v1.RegistrarTestPass
+	63,  // 15: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
+	162, // 16: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
+	163, // 17: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
+	166, // 18: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
+	167, // 19: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
+	168, // 20: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
+	169, // 21: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
+	175, // 22: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
+	176, // 23: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
+	177, // 24: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
+	178, // 25: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
+	208, // 26: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
+	198, // 27: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
+	199, // 28: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
+	200, // 29: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
+	201, // 30: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
+	202, // 31: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
+	203, // 32: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
+	204, // 33: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
+	205, // 34: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
+	207, // 35: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
+	180, // 36: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
+	181, // 37: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
+	62,  // 38: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
+	183, // 39: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	192, // 40: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
+	193, // 41: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
+	236, // 42: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
+	237, // 43: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
+	238, // 44: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
+	239, // 45: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
+	240, // 46: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
+	241, // 47: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
+	161, // 48: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
+	50,  // 49: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
+	213, // 50: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
+	214, // 51: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
+	215, // 52: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
+	216, // 53: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
+	217, // 54: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
+	146, // 55: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
+	147, // 56: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
+	149, // 57: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
+	150, // 58: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
+	170, // 59: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
+	223, // 60: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
+	224, // 61: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
+	225, // 62: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
+	45,  // 63: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
+	46,  // 64: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
+	48,  // 65: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
+	47,  // 66: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
+	47,  // 67: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
+	49,  // 68: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
+	129, // 69: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
+	136, // 70: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
+	138, // 71: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
+	140, // 72: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
+	141, // 73: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
+	142, // 74: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
+	144, // 75: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
+	143, // 76: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
+	130, // 77: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
+	132, // 78: cadastre.fsm.v1.Command.numbers_raise:type_name -> cadastre.fsm.v1.NumbersRaise
+	134, // 79: cadastre.fsm.v1.Command.periods_resume:type_name -> cadastre.fsm.v1.PeriodsResume
+	131, // 80: cadastre.fsm.v1.Command.zone_keys_adopt:type_name -> cadastre.fsm.v1.ZoneKeysAdopt
+	55,  // 81: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
+	139, // 82: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
+	124, // 83: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	126, // 84: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
+	127, // 85: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
+	105, // 86: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
+	114, // 87: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
+	242, // 88: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
+	249, // 89: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
+	243, // 90: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
+	184, // 91: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	185, // 92: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	188, // 93: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	191, // 94: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	102, // 95: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
+	64,  // 96: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
+	101, // 97: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
+	32,  // 98: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
+	33,  // 99: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
+	34,  // 100: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
+	35,  // 101: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
+	36,  // 102: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
+	37,  // 103: cadastre.fsm.v1.Command.api_token_create:type_name -> cadastre.fsm.v1.APITokenCreate
+	38,  // 104: cadastre.fsm.v1.Command.api_token_revoke:type_name -> cadastre.fsm.v1.APITokenRevoke
+	39,  // 105: cadastre.fsm.v1.Command.api_tokens_resume:type_name -> cadastre.fsm.v1.APITokensResume
+	97,  // 106: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	98,  // 107: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
+	100, // 108: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
+	99,  // 109: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
+	66,  // 110: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
+	67,  // 111: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
+	95,  // 112: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
+	68,  // 113: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	69,  // 114: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
+	71,  // 115: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
+	70,  // 116: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
+	72,  // 117: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
+	106, // 118: cadastre.fsm.v1.Command.outbox_lease:type_name -> cadastre.fsm.v1.OutboxLease
+	107, // 119: cadastre.fsm.v1.Command.outbox_hold:type_name -> cadastre.fsm.v1.OutboxHold
+	110, // 120: cadastre.fsm.v1.Command.webhook_set:type_name -> cadastre.fsm.v1.WebhookSet
+	111, // 121: cadastre.fsm.v1.Command.webhook_remove:type_name -> cadastre.fsm.v1.WebhookName
+	111, // 122: cadastre.fsm.v1.Command.webhook_test:type_name -> cadastre.fsm.v1.WebhookName
+	112, // 123: cadastre.fsm.v1.Command.webhook_progress:type_name -> cadastre.fsm.v1.WebhookProgress
+	231, // 124: cadastre.fsm.v1.Command.tmch_authority:type_name -> cadastre.fsm.v1.TmchAuthority
+	233, // 125: cadastre.fsm.v1.Command.tmch_load:type_name -> cadastre.fsm.v1.TmchLoad
+	234, // 126: cadastre.fsm.v1.Command.lordn_step:type_name -> cadastre.fsm.v1.LordnStep
+	235, // 127: cadastre.fsm.v1.Command.lordn_decide:type_name -> cadastre.fsm.v1.LordnDecide
+	73,  // 128: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
+	122, // 129: cadastre.fsm.v1.Command.delegation_report:type_name -> cadastre.fsm.v1.DelegationReport
 	26,  // 130: cadastre.fsm.v1.Command.contact_erase:type_name -> cadastre.fsm.v1.ContactErase
-	27,  // 131: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
-	30,  // 132: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
+	28,  // 131: cadastre.fsm.v1.Command.erasure_repeat:type_name -> cadastre.fsm.v1.ErasureRepeat
+	31,  // 132: cadastre.fsm.v1.Command.retention_set:type_name -> cadastre.fsm.v1.RetentionSet
 	14,  // 133: cadastre.fsm.v1.Command.billing_book:type_name -> cadastre.fsm.v1.BillingBook
 	19,  // 134: cadastre.fsm.v1.Command.billing_settings:type_name -> cadastre.fsm.v1.BillingSettings
 	20,  // 135: cadastre.fsm.v1.Command.billing_close:type_name -> cadastre.fsm.v1.BillingClose
 	24,  // 136: cadastre.fsm.v1.Command.billing_resume:type_name -> cadastre.fsm.v1.BillingResume
 	21,  // 137: cadastre.fsm.v1.Command.billing_import:type_name -> cadastre.fsm.v1.BillingImport
 	23,  // 138: cadastre.fsm.v1.Command.billing_decide:type_name -> cadastre.fsm.v1.BillingDecide
-	95,  // 139: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
-	185, // 140: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
-	186, // 141: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
-	74,  // 142: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
-	89,  // 143: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
-	90,  // 144: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
-	91,  // 145: cadastre.fsm.v1.Command.abuse_report_add:type_name -> cadastre.fsm.v1.AbuseReportAdd
-	92,  // 146: cadastre.fsm.v1.Command.abuse_report_decide:type_name -> cadastre.fsm.v1.AbuseReportDecide
-	93,  // 147: cadastre.fsm.v1.Command.abuse_report_erase:type_name -> cadastre.fsm.v1.AbuseReportErase
-	150, // 148: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
-	151, // 149: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
-	152, // 150: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
-	75,  // 151: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
-	77,  // 152: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
-	78,  // 153: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
-	79,  // 154: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
-	80,  // 155: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
-	81,  // 156: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
-	82,  // 157: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
-	83,  // 158: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
-	85,  // 159: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
-	86,  // 160: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
-	87,  // 161: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
-	88,  // 162: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
+	96,  // 139: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
+	186, // 140: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	187, // 141: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
+	75,  // 142: cadastre.fsm.v1.Command.contact_verification_request:type_name -> cadastre.fsm.v1.ContactVerificationRequest
+	90,  // 143: cadastre.fsm.v1.Command.data_request_add:type_name -> cadastre.fsm.v1.DataRequestAdd
+	91,  // 144: cadastre.fsm.v1.Command.data_request_answer:type_name -> cadastre.fsm.v1.DataRequestAnswer
+	92,  // 145: cadastre.fsm.v1.Command.abuse_report_add:type_name -> cadastre.fsm.v1.AbuseReportAdd
+	93,  // 146: cadastre.fsm.v1.Command.abuse_report_decide:type_name -> cadastre.fsm.v1.AbuseReportDecide
+	94,  // 147: cadastre.fsm.v1.Command.abuse_report_erase:type_name -> cadastre.fsm.v1.AbuseReportErase
+	151, // 148: cadastre.fsm.v1.Command.ds_follow:type_name -> cadastre.fsm.v1.DSFollow
+	152, // 149: cadastre.fsm.v1.Command.ds_rollback:type_name -> cadastre.fsm.v1.DSRollback
+	153, // 150: cadastre.fsm.v1.Command.servers_follow:type_name -> cadastre.fsm.v1.ServersFollow
+	76,  // 151: cadastre.fsm.v1.Command.mail_step:type_name -> cadastre.fsm.v1.MailStep
+	78,  // 152: cadastre.fsm.v1.Command.mail_set:type_name -> cadastre.fsm.v1.MailSet
+	79,  // 153: cadastre.fsm.v1.Command.mail_decide:type_name -> cadastre.fsm.v1.MailDecide
+	80,  // 154: cadastre.fsm.v1.Command.mail_confirm:type_name -> cadastre.fsm.v1.MailConfirm
+	81,  // 155: cadastre.fsm.v1.Command.portal_link:type_name -> cadastre.fsm.v1.PortalLink
+	82,  // 156: cadastre.fsm.v1.Command.portal_login:type_name -> cadastre.fsm.v1.PortalLogin
+	83,  // 157: cadastre.fsm.v1.Command.portal_logout:type_name -> cadastre.fsm.v1.PortalLogout
+	84,  // 158: cadastre.fsm.v1.Command.portal_verify:type_name -> cadastre.fsm.v1.PortalVerify
+	86,  // 159: cadastre.fsm.v1.Command.portal_request:type_name -> cadastre.fsm.v1.PortalRequest
+	87,  // 160: cadastre.fsm.v1.Command.portal_confirm:type_name -> cadastre.fsm.v1.PortalConfirm
+	88,  // 161: cadastre.fsm.v1.Command.portal_withdraw:type_name -> cadastre.fsm.v1.PortalWithdraw
+	89,  // 162: cadastre.fsm.v1.Command.portal_decide:type_name -> cadastre.fsm.v1.PortalDecide
 	10,  // 163: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
-	205, // 164: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
+	206, // 164: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
 	12,  // 165: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
 	15,  // 166: cadastre.fsm.v1.BillingDetails.party:type_name -> cadastre.fsm.v1.BillingParty
 	16,  // 167: cadastre.fsm.v1.BillingDetails.tax:type_name -> cadastre.fsm.v1.BillingTax
@@ -24464,181 +24599,181 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	22,  // 171: cadastre.fsm.v1.BillingImport.payments:type_name -> cadastre.fsm.v1.BankPayment
 	25,  // 172: cadastre.fsm.v1.BillingResume.invoices:type_name -> cadastre.fsm.v1.RecoveredInvoice
 	16,  // 173: cadastre.fsm.v1.RecoveredInvoice.tax:type_name -> cadastre.fsm.v1.BillingTax
-	28,  // 174: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
-	29,  // 175: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
-	40,  // 176: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
-	40,  // 177: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
-	51,  // 178: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
-	53,  // 179: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
-	52,  // 180: cadastre.fsm.v1.ActivityBatch.uptimes:type_name -> cadastre.fsm.v1.Uptime
-	105, // 181: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	59,  // 182: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	57,  // 183: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	29,  // 174: cadastre.fsm.v1.ErasureRepeat.erasure:type_name -> cadastre.fsm.v1.Erasure
+	30,  // 175: cadastre.fsm.v1.Erasure.fields:type_name -> cadastre.fsm.v1.ErasedField
+	41,  // 176: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
+	41,  // 177: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
+	52,  // 178: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
+	54,  // 179: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
+	53,  // 180: cadastre.fsm.v1.ActivityBatch.uptimes:type_name -> cadastre.fsm.v1.Uptime
+	106, // 181: cadastre.fsm.v1.ReportSent.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	60,  // 182: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	58,  // 183: cadastre.fsm.v1.RegistrarCreate.own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
 	17,  // 184: cadastre.fsm.v1.RegistrarUpdate.billing:type_name -> cadastre.fsm.v1.BillingDetails
-	59,  // 185: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	57,  // 186: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
-	102, // 187: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	64,  // 188: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
-	188, // 189: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
-	171, // 190: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	73,  // 191: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
+	60,  // 185: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	58,  // 186: cadastre.fsm.v1.RegistrarUpdate.add_own_certificates:type_name -> cadastre.fsm.v1.PinnedCertificate
+	103, // 187: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	65,  // 188: cadastre.fsm.v1.PersonSet.invitation:type_name -> cadastre.fsm.v1.Invitation
+	189, // 189: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
+	172, // 190: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	74,  // 191: cadastre.fsm.v1.ContactVerify.check:type_name -> cadastre.fsm.v1.CheckReport
 	1,   // 192: cadastre.fsm.v1.MailStep.step:type_name -> cadastre.fsm.v1.MailStep.Step
-	76,  // 193: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
-	156, // 194: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	157, // 195: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
-	147, // 196: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	84,  // 197: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
-	84,  // 198: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	77,  // 193: cadastre.fsm.v1.MailStep.notices:type_name -> cadastre.fsm.v1.NoticeRef
+	157, // 194: cadastre.fsm.v1.PortalHolder.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	158, // 195: cadastre.fsm.v1.PortalHolder.voice:type_name -> cadastre.fsm.v1.Phone
+	148, // 196: cadastre.fsm.v1.PortalHolder.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	85,  // 197: cadastre.fsm.v1.PortalRequest.holder:type_name -> cadastre.fsm.v1.PortalHolder
+	85,  // 198: cadastre.fsm.v1.PortalConfirm.holder:type_name -> cadastre.fsm.v1.PortalHolder
 	2,   // 199: cadastre.fsm.v1.PortalDecide.decision:type_name -> cadastre.fsm.v1.PortalDecide.Decision
-	155, // 200: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
-	144, // 201: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
-	117, // 202: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
-	116, // 203: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
-	115, // 204: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
-	194, // 205: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
-	226, // 206: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
-	127, // 207: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
-	122, // 208: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
-	118, // 209: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
-	114, // 210: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
-	103, // 211: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
-	153, // 212: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
-	154, // 213: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
-	108, // 214: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
-	107, // 215: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
-	250, // 216: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
+	156, // 200: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
+	145, // 201: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
+	118, // 202: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
+	117, // 203: cadastre.fsm.v1.TLDPolicy.promotions:type_name -> cadastre.fsm.v1.Promotion
+	116, // 204: cadastre.fsm.v1.TLDPolicy.drop_fees:type_name -> cadastre.fsm.v1.DropFee
+	195, // 205: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
+	227, // 206: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
+	128, // 207: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
+	123, // 208: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
+	119, // 209: cadastre.fsm.v1.TLDPolicy.automation:type_name -> cadastre.fsm.v1.Automation
+	115, // 210: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
+	104, // 211: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
+	154, // 212: cadastre.fsm.v1.TLDPolicy.records:type_name -> cadastre.fsm.v1.OwnRecord
+	155, // 213: cadastre.fsm.v1.TLDPolicy.parking:type_name -> cadastre.fsm.v1.ParkingPolicy
+	109, // 214: cadastre.fsm.v1.WebhookSet.types:type_name -> cadastre.fsm.v1.EventTypes
+	108, // 215: cadastre.fsm.v1.WebhookSet.after:type_name -> cadastre.fsm.v1.EventPlace
+	251, // 216: cadastre.fsm.v1.WebhookProgress.reports:type_name -> cadastre.fsm.v1.WebhookProgress.Report
 	3,   // 217: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
-	251, // 218: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
-	119, // 219: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	119, // 220: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	124, // 221: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
-	134, // 222: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	134, // 223: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
-	134, // 224: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	132, // 225: cadastre.fsm.v1.NumbersRaise.periods:type_name -> cadastre.fsm.v1.PeriodsHold
-	136, // 226: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
-	144, // 227: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
-	171, // 228: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	172, // 229: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
-	173, // 230: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	156, // 231: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	157, // 232: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	157, // 233: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	159, // 234: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	158, // 235: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	195, // 236: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	209, // 237: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	147, // 238: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	73,  // 239: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	163, // 240: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	157, // 241: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	157, // 242: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	159, // 243: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	158, // 244: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	195, // 245: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	209, // 246: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	209, // 247: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	209, // 248: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	147, // 249: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
-	73,  // 250: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
-	164, // 251: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
-	193, // 252: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	209, // 253: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	193, // 254: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	209, // 255: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	209, // 256: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	209, // 257: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	172, // 258: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
-	170, // 259: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
-	159, // 260: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	171, // 261: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	172, // 262: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
-	178, // 263: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
-	193, // 264: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	209, // 265: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	173, // 266: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	225, // 267: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	227, // 268: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
-	229, // 269: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
-	170, // 270: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	170, // 271: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	159, // 272: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	171, // 273: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	172, // 274: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
-	171, // 275: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	172, // 276: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
-	193, // 277: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	209, // 278: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	209, // 279: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	209, // 280: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	173, // 281: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	178, // 282: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
-	178, // 283: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	181, // 284: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	181, // 285: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
-	181, // 286: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
-	181, // 287: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
-	181, // 288: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
-	188, // 289: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
-	189, // 290: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
-	181, // 291: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
-	171, // 292: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
-	181, // 293: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
-	181, // 294: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	181, // 295: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	196, // 296: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	178, // 297: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	196, // 298: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	208, // 299: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
-	210, // 300: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
-	156, // 301: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	157, // 302: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	157, // 303: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	211, // 304: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
-	211, // 305: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	211, // 306: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	210, // 307: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
-	210, // 308: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
-	163, // 309: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	157, // 310: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	157, // 311: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	181, // 312: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	196, // 313: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	217, // 314: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
-	172, // 315: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
-	219, // 316: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
-	220, // 317: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
-	219, // 318: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
-	221, // 319: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
-	218, // 320: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	218, // 321: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	225, // 322: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	252, // 218: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
+	120, // 219: cadastre.fsm.v1.DelegationWarning.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	120, // 220: cadastre.fsm.v1.DelegationReport.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	125, // 221: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
+	135, // 222: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	135, // 223: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
+	135, // 224: cadastre.fsm.v1.ZoneKeysAdopt.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	133, // 225: cadastre.fsm.v1.NumbersRaise.periods:type_name -> cadastre.fsm.v1.PeriodsHold
+	137, // 226: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
+	145, // 227: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
+	172, // 228: cadastre.fsm.v1.DSFollow.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	173, // 229: cadastre.fsm.v1.DSFollow.keys:type_name -> cadastre.fsm.v1.PublicKey
+	174, // 230: cadastre.fsm.v1.ServersFollow.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	157, // 231: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	158, // 232: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	158, // 233: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	160, // 234: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	159, // 235: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	196, // 236: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	210, // 237: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	148, // 238: cadastre.fsm.v1.ContactCreate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	74,  // 239: cadastre.fsm.v1.ContactCreate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	164, // 240: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	158, // 241: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	158, // 242: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	160, // 243: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	159, // 244: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	196, // 245: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	210, // 246: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	210, // 247: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	210, // 248: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	148, // 249: cadastre.fsm.v1.ContactUpdate.identity:type_name -> cadastre.fsm.v1.IdentityNumber
+	74,  // 250: cadastre.fsm.v1.ContactUpdate.checks:type_name -> cadastre.fsm.v1.CheckReport
+	165, // 251: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
+	194, // 252: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	210, // 253: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	194, // 254: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	210, // 255: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	210, // 256: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	210, // 257: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	173, // 258: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
+	171, // 259: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
+	160, // 260: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	172, // 261: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	173, // 262: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
+	179, // 263: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
+	194, // 264: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	210, // 265: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	174, // 266: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	226, // 267: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	228, // 268: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
+	230, // 269: cadastre.fsm.v1.DomainCreate.signed_mark:type_name -> cadastre.fsm.v1.SignedMark
+	171, // 270: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	171, // 271: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	160, // 272: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	172, // 273: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	173, // 274: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
+	172, // 275: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	173, // 276: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
+	194, // 277: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	210, // 278: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	210, // 279: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	210, // 280: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	174, // 281: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	179, // 282: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
+	179, // 283: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	182, // 284: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	182, // 285: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
+	182, // 286: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
+	182, // 287: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
+	182, // 288: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
+	189, // 289: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
+	190, // 290: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
+	182, // 291: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
+	172, // 292: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
+	182, // 293: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
+	182, // 294: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	182, // 295: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	197, // 296: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	179, // 297: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	197, // 298: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	209, // 299: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
+	211, // 300: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
+	157, // 301: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	158, // 302: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	158, // 303: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	212, // 304: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
+	212, // 305: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	212, // 306: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	211, // 307: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
+	211, // 308: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
+	164, // 309: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	158, // 310: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	158, // 311: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	182, // 312: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	197, // 313: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	218, // 314: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
+	173, // 315: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
+	220, // 316: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
+	221, // 317: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
+	220, // 318: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
+	222, // 319: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
+	219, // 320: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	219, // 321: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	226, // 322: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
 	4,   // 323: cadastre.fsm.v1.TmchLoad.step:type_name -> cadastre.fsm.v1.TmchLoad.Step
-	231, // 324: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
-	105, // 325: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	232, // 324: cadastre.fsm.v1.TmchLoad.put:type_name -> cadastre.fsm.v1.TmchEntry
+	106, // 325: cadastre.fsm.v1.TmchLoad.lease:type_name -> cadastre.fsm.v1.OutboxLease
 	5,   // 326: cadastre.fsm.v1.LordnStep.step:type_name -> cadastre.fsm.v1.LordnStep.Step
-	252, // 327: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
-	105, // 328: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
-	174, // 329: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	228, // 330: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
-	225, // 331: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	175, // 332: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
-	225, // 333: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	243, // 334: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
-	205, // 335: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
-	174, // 336: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	166, // 337: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
-	161, // 338: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
-	56,  // 339: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
-	246, // 340: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
-	247, // 341: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
-	244, // 342: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
-	245, // 343: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
-	249, // 344: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
-	171, // 345: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	107, // 346: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
-	107, // 347: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
-	112, // 348: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
+	253, // 327: cadastre.fsm.v1.LordnStep.results:type_name -> cadastre.fsm.v1.LordnStep.Result
+	106, // 328: cadastre.fsm.v1.LordnStep.lease:type_name -> cadastre.fsm.v1.OutboxLease
+	175, // 329: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	229, // 330: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
+	226, // 331: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	176, // 332: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
+	226, // 333: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	244, // 334: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
+	206, // 335: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
+	175, // 336: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	167, // 337: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
+	162, // 338: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
+	57,  // 339: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
+	247, // 340: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
+	248, // 341: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
+	245, // 342: cadastre.fsm.v1.ImportedObject.checks:type_name -> cadastre.fsm.v1.ImportedCheck
+	246, // 343: cadastre.fsm.v1.ImportedObject.deadline:type_name -> cadastre.fsm.v1.ImportedDeadline
+	250, // 344: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
+	172, // 345: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	108, // 346: cadastre.fsm.v1.WebhookProgress.Report.revision:type_name -> cadastre.fsm.v1.EventPlace
+	108, // 347: cadastre.fsm.v1.WebhookProgress.Report.after:type_name -> cadastre.fsm.v1.EventPlace
+	113, // 348: cadastre.fsm.v1.WebhookProgress.Report.attempts:type_name -> cadastre.fsm.v1.WebhookAttempt
 	349, // [349:349] is the sub-list for method output_type
 	349, // [349:349] is the sub-list for method input_type
 	349, // [349:349] is the sub-list for extension type_name
@@ -24810,28 +24945,28 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_PortalWithdraw)(nil),
 		(*Command_PortalDecide)(nil),
 	}
-	file_fsm_fsmpb_command_proto_msgTypes[53].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[54].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[56].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[71].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[103].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[156].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[55].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[57].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[72].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[104].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[157].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[169].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[181].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[187].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[201].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[207].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[211].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[158].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[170].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[182].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[188].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[202].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[208].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[212].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[233].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[213].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[234].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   247,
+			NumMessages:   248,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
