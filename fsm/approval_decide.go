@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -137,7 +138,8 @@ func (r *applier) requireStillValid(p *registry.Proposal) error {
 	case r.tx.IsRevokedAfter(p.Author, p.At):
 		return refuse(registry.CodeAuthentication, "author", p.Author, "a certificate of its author has been revoked since")
 	case IsOutdated(tx, p):
-		return refuse(registry.CodeConflict, "proposal", fmt.Sprint(p.Number), "the object has changed since the proposal was made: review it and send the command again")
+		return cmp.Or(requireUnchanged(tx, p.Bindings),
+			refuse(registry.CodeConflict, "proposal", fmt.Sprint(p.Number), "the object has changed since the proposal was made: review it and send the command again"))
 	default:
 		return r.commands.requireRoleToDecide(tx, p.Author, p)
 	}

@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 
@@ -114,6 +113,9 @@ func (r *applier) registerApplied(request *registry.PortalRequest, agent registr
 	if !hasHouse || !hasTLD {
 		return "", nil, refuse(registry.CodeParameterPolicy, "name", string(request.Name), "the registry has no house registrar, or does not have the name's TLD")
 	}
+	if err := requireUnchanged(&r.tx.ReadTx, request.Bindings); err != nil {
+		return "", nil, err
+	}
 	defer r.actForHouse(house, agent)()
 	contact, err := r.holderContact(request, request.Holder)
 	if err != nil {
@@ -152,26 +154,16 @@ func (r *applier) completeApplication(request *registry.PortalRequest, c *fsmpb.
 	}
 	r.drop()
 	request.Years, request.PriceMinor, request.Currency = result.GetPeriodYears(), result.GetChargedMinor(), result.GetCurrency()
+	request.Bindings = r.bind(c)
 	return nil
-}
-
-// handoverBasis changes with the name, its registrar, its registrant and that one's address.
-func handoverBasis(tx *store.ReadTx, name registry.DomainName) []byte {
-	d, found := tx.Domain(name)
-	if !found || d.Phase != registry.PhaseNone {
-		return nil
-	}
-	c, found := tx.Contact(d.Registrant)
-	if !found {
-		return nil
-	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s\x00%x", d.ROID, d.Sponsor, c.ROID, c.AddressKey()))
-	return sum[:]
 }
 
 // IsHandoverValid reports whether who offered the name still holds it.
 func IsHandoverValid(tx *store.ReadTx, offer *registry.PortalRequest) bool {
-	return bytes.Equal(offer.Basis, handoverBasis(tx, offer.Name))
+	if len(offer.Bindings) == 0 {
+		return bytes.Equal(offer.Basis, handoverBasis(tx, offer.Name))
+	}
+	return requireUnchanged(tx, offer.Bindings) == nil
 }
 
 // completeHandover replaces an earlier offer of the name. It refuses a name that cannot be changed now.
@@ -193,7 +185,10 @@ func (r *applier) completeHandover(request *registry.PortalRequest, c *fsmpb.Por
 	if earlier := r.tx.HandoverOf(d.Name); earlier != nil {
 		r.tx.DeletePortalRequest(earlier)
 	}
-	request.Contact, request.Basis, request.EndsAt = d.Registrant, handoverBasis(&r.tx.ReadTx, d.Name), r.tx.LeaderNow().Add(registry.HandoverTime)
+	request.Contact, request.Bindings, request.EndsAt = d.Registrant, r.bind(c), r.tx.LeaderNow().Add(registry.HandoverTime)
+	if !r.has(registry.LevelBindings) {
+		request.Basis = handoverBasis(&r.tx.ReadTx, d.Name)
+	}
 	r.tellOfChange(d, registry.SiteChange{Parts: []string{"offer"}, By: d.Registrant})
 	return nil
 }

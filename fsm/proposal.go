@@ -34,8 +34,8 @@ func IsExecuting(tx *store.ReadTx, p *registry.Proposal) bool {
 	return p.State == registry.ProposalRunning && tx.LeaderNow().Before(p.DecidedAt.Add(CallTimeout))
 }
 
-// IsOutdated reports whether the object of a proposal of staff that is not done yet has changed
-// since, so that it cannot be approved.
+// IsOutdated reports whether the object of a proposal of staff that is not done yet, or another that
+// it names, has changed since, so that it cannot be approved.
 func IsOutdated(tx *store.ReadTx, p *registry.Proposal) bool {
 	switch {
 	case !p.IsOpen() || p.IsUnsettled() || p.Group == registry.ApproveRegistration || IsExecuting(tx, p):
@@ -43,7 +43,7 @@ func IsOutdated(tx *store.ReadTx, p *registry.Proposal) bool {
 	case p.Method != "":
 		return versionOfCall(tx, p) != p.Seen
 	default:
-		return baseVersion(tx, proposedCommand(p)) != p.Seen
+		return baseVersion(tx, proposedCommand(p)) != p.Seen || requireUnchanged(tx, p.Bindings) != nil
 	}
 }
 

@@ -42,6 +42,9 @@ func (r *applier) moveProposal(p *registry.Proposal, state registry.ProposalStat
 	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_SYSTEM {
 		p.DecidedBy = ""
 	}
+	if !p.IsOpen() {
+		p.Bindings = nil // their digests are of personal data
+	}
 	forgetPayers(p)
 	r.tx.PutProposal(p)
 }

@@ -48,6 +48,7 @@ func (r *applier) runOrHold(command *fsmpb.Command, known commandRow, rules *reg
 	if !command.GetUrgent() || !slices.Contains(urgentGroups, p.Group) || effects.has(decisionEffects) {
 		r.drop()
 		result, p.State = &fsmpb.Result{Code: uint32(registry.CodeOKPending)}, registry.ProposalWaits
+		p.Bindings = r.bind(kept)
 	}
 	if err := r.addProposal(p); err != nil {
 		return nil, err

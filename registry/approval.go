@@ -123,6 +123,8 @@ type Proposal struct {
 	Method  string
 	// Seen is the version of the object that the author saw, "" where there is none.
 	Seen string
+	// Bindings are the other objects that the command names. They are dropped when the proposal ends.
+	Bindings []Binding
 	// NodeID and TLD say what a call is about, if it is about either.
 	NodeID string
 	TLD    DomainName

@@ -137,7 +137,9 @@ type PortalRequest struct {
 	Holder *Holder
 	// Contact is the one to erase, the registrant who offers a name, or the one that an approval gave the name to.
 	Contact ContactID
-	// Basis is, for a handover, a digest of the name and its registrant, which must not change.
+	// Bindings are the objects that it names. Below LevelBindings, a handover has Basis instead, a
+	// digest of the name and its registrant.
+	Bindings  []Binding
 	Basis     []byte
 	CreatedAt time.Time
 	// EndsAt is when it lapses or is deleted. It is zero while an erasure waits.

@@ -242,6 +242,7 @@ func portalRequestFields(f *fields, r *registry.PortalRequest) {
 	f.time(14, &r.EndsAt)
 	text(f, 15, &r.DecidedBy)
 	text(f, 16, &r.Reason)
+	messages(f, 1300, &r.Bindings, bindingFields)
 }
 
 func policyPortalFields(f *fields, p *registry.TLDPolicy) {

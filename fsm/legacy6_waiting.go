@@ -1,0 +1,26 @@
+package fsm
+
+import (
+	"crypto/sha256"
+	"fmt"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// What waited was bound to a few chosen objects and fields below registry.LevelBindings. These
+// functions serve the old log, and what was waiting when the level was raised.
+
+// handoverBasis changes with the name, its registrar, its registrant and that one's address.
+func handoverBasis(tx *store.ReadTx, name registry.DomainName) []byte {
+	d, found := tx.Domain(name)
+	if !found || d.Phase != registry.PhaseNone {
+		return nil
+	}
+	c, found := tx.Contact(d.Registrant)
+	if !found {
+		return nil
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s\x00%x", d.ROID, d.Sponsor, c.ROID, c.AddressKey()))
+	return sum[:]
+}
