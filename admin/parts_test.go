@@ -173,7 +173,7 @@ func TestEveryCallWithRowsIsKnown(t *testing.T) {
 	for _, m := range adminMethods() {
 		_, isFilled := filledLists()[m.Name()]
 		if _, isSmall := smallLists()[m.Name()]; hasRows(m.Output()) && !isFilled && !isSmall {
-			t.Errorf("%s answers with rows: add it to listMethods and filledLists, or say in smallLists what bounds them", m.Name())
+			t.Errorf("%s answers with rows: set InParts in its row in cluster/calls and add it to filledLists, or say in smallLists what bounds them", m.Name())
 		}
 	}
 }

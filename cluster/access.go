@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/peer"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm"
@@ -22,13 +23,10 @@ type access struct {
 	kinds []identity.Kind
 	// members admits a node only while the replicated state knows it.
 	members bool
-	// role is what an operator needs for a call that does more than a command; 0: none, for one that only reads.
-	role registry.PersonRole
-	// wrapsCall leaves roles to the call that this one makes, which is admitted by itself.
-	wrapsCall bool
 }
 
-// methodAccess is the table of everything that may be called; what is not in it is refused.
+// methodAccess lists everything that may be called; what is not in it is refused. The roles for the
+// calls of the Admin service are in package calls.
 func methodAccess() map[string]access {
 	member := access{kinds: []identity.Kind{identity.KindNode}, members: true}
 	methods := map[string]access{
@@ -68,111 +66,14 @@ func methodAccess() map[string]access {
 		clusterpb.Peer_Probe_FullMethodName:    member,
 		clusterpb.Peer_Reach_FullMethodName:    member,
 	}
-	for _, method := range operatorMethods {
-		methods[method] = access{kinds: []identity.Kind{identity.KindOperator}}
+	for method, row := range calls.All() {
+		kinds := []identity.Kind{identity.KindOperator}
+		if len(row.Access().Registrar) > 0 {
+			kinds = append(kinds, identity.KindRequester)
+		}
+		methods[method] = access{kinds: kinds}
 	}
-	for method := range peopleMethods() {
-		methods[method] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}}
-	}
-	for _, method := range keeperMethods {
-		methods[method] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.KeeperRole}
-	}
-	methods[clusterpb.Admin_ExportContact_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.SupportRole}
-	methods[clusterpb.Admin_PortalRequestShow_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.SupportRole}
-	// The address of a webhook may hold a secret.
-	methods[clusterpb.Admin_Webhooks_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}, role: registry.KeeperRole}
-	methods[clusterpb.Admin_InParts_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}, wrapsCall: true}
 	return methods
-}
-
-// keeperMethods are those by which operators change the cluster itself, its keys and its clock, or take all of its data away.
-var keeperMethods = []string{
-	clusterpb.Admin_CreateToken_FullMethodName,
-	clusterpb.Admin_TransferLeader_FullMethodName,
-	clusterpb.Admin_Remove_FullMethodName,
-	clusterpb.Admin_Backup_FullMethodName,
-	clusterpb.Admin_Check_FullMethodName,
-	clusterpb.Admin_EscrowWrite_FullMethodName,
-	clusterpb.Admin_RaiseLevel_FullMethodName,
-	clusterpb.Admin_ZoneImport_FullMethodName,
-	clusterpb.Admin_SetRole_FullMethodName,
-	clusterpb.Admin_RevokeOperator_FullMethodName,
-	clusterpb.Admin_PutTrust_FullMethodName,
-	clusterpb.Admin_RotateGossip_FullMethodName,
-	clusterpb.Admin_RequestCertificate_FullMethodName,
-	clusterpb.Admin_RenewCertificate_FullMethodName,
-	clusterpb.Admin_InstallCertificate_FullMethodName,
-	clusterpb.Admin_KeyGenerate_FullMethodName,
-	clusterpb.Admin_KeyRoll_FullMethodName,
-	clusterpb.Admin_KeyImport_FullMethodName,
-	clusterpb.Admin_ReportSend_FullMethodName,
-	clusterpb.Admin_ClockConfirm_FullMethodName,
-	clusterpb.Admin_FindPeers_FullMethodName,
-	clusterpb.Admin_MailTest_FullMethodName,
-}
-
-// operatorMethods are the other methods of the Admin service: they read, or send commands, of which each is judged by itself.
-var operatorMethods = []string{
-	clusterpb.Admin_Execute_FullMethodName,
-	clusterpb.Admin_Members_FullMethodName,
-	clusterpb.Admin_Overview_FullMethodName,
-	clusterpb.Admin_GetTLD_FullMethodName,
-	clusterpb.Admin_ListTLDs_FullMethodName,
-	clusterpb.Admin_ListLabels_FullMethodName,
-	clusterpb.Admin_CountMisfits_FullMethodName,
-	clusterpb.Admin_HostUsers_FullMethodName,
-	clusterpb.Admin_GetRegistrar_FullMethodName,
-	clusterpb.Admin_HouseOrder_FullMethodName,
-	clusterpb.Admin_ListRegistrars_FullMethodName,
-	clusterpb.Admin_ClockGet_FullMethodName,
-	clusterpb.Admin_WaitSettled_FullMethodName,
-	clusterpb.Admin_StateHash_FullMethodName,
-	clusterpb.Admin_Ledger_FullMethodName,
-	clusterpb.Admin_Billing_FullMethodName,
-	clusterpb.Admin_ReportShow_FullMethodName,
-	clusterpb.Admin_History_FullMethodName,
-	clusterpb.Admin_Features_FullMethodName,
-	clusterpb.Admin_ZoneSecondaries_FullMethodName,
-	clusterpb.Admin_ZoneStatus_FullMethodName,
-	clusterpb.Admin_EscrowStatus_FullMethodName,
-	clusterpb.Admin_TmchStatus_FullMethodName,
-	clusterpb.Admin_TmchEntries_FullMethodName,
-	clusterpb.Admin_ExplainName_FullMethodName,
-	clusterpb.Admin_TestDelegation_FullMethodName,
-	clusterpb.Admin_ZoneHealth_FullMethodName,
-	clusterpb.Admin_Audit_FullMethodName,
-	clusterpb.Admin_ZoneExport_FullMethodName,
-	clusterpb.Admin_MaintenanceList_FullMethodName,
-	clusterpb.Admin_MaintenanceShow_FullMethodName,
-	clusterpb.Admin_DisclosureGrants_FullMethodName,
-	clusterpb.Admin_Disclosures_FullMethodName,
-	clusterpb.Admin_DataRequests_FullMethodName,
-	clusterpb.Admin_PortalRequests_FullMethodName,
-	clusterpb.Admin_AbuseReports_FullMethodName,
-	clusterpb.Admin_OutboxStatus_FullMethodName,
-	clusterpb.Admin_HeldPeriods_FullMethodName,
-	clusterpb.Admin_MailNotices_FullMethodName,
-	clusterpb.Admin_MailSettings_FullMethodName,
-	clusterpb.Admin_ErasurePlan_FullMethodName,
-	clusterpb.Admin_Erasures_FullMethodName,
-	clusterpb.Admin_Retention_FullMethodName,
-	clusterpb.Admin_AllocationTokens_FullMethodName,
-	clusterpb.Admin_Auctions_FullMethodName,
-	clusterpb.Admin_Applications_FullMethodName,
-	clusterpb.Admin_ListRevoked_FullMethodName,
-	clusterpb.Admin_ListPeople_FullMethodName,
-	clusterpb.Admin_APITokens_FullMethodName,
-	clusterpb.Admin_ConsoleTicket_FullMethodName,
-	clusterpb.Admin_ListProposals_FullMethodName,
-	clusterpb.Admin_ListCases_FullMethodName,
-	clusterpb.Admin_CaseNames_FullMethodName,
-	clusterpb.Admin_DecideProposal_FullMethodName, // judged where it is applied
-	clusterpb.Admin_Trust_FullMethodName,
-	clusterpb.Admin_ReadObject_FullMethodName,
-	clusterpb.Admin_KeyList_FullMethodName,
-	clusterpb.Admin_ListObjects_FullMethodName,
-	clusterpb.Admin_CountDomains_FullMethodName,
-	clusterpb.Admin_Search_FullMethodName, // finds contacts only with the role for that
 }
 
 // callerKey is the context key of the caller's identity.
@@ -234,7 +135,7 @@ func (g *gatekeeper) admitAs(ctx context.Context, id identity.Identity, method s
 	if !ok || id.ClusterID != g.clusterID || !slices.Contains(rule.kinds, id.Kind) {
 		return nil, Refuse(registry.CodeAuthorization, "method", method, "this certificate may not call it")
 	}
-	if rule.wrapsCall {
+	if calls.Of(method).WrapsCall {
 		return ctx, nil
 	}
 	if id.Kind == identity.KindOperator && g.staff != nil {
@@ -242,7 +143,7 @@ func (g *gatekeeper) admitAs(ctx context.Context, id identity.Identity, method s
 		if err != nil {
 			return nil, err
 		}
-		if err := admitStaff(person, id.Name, method, rule.role); err != nil {
+		if err := admitStaff(person, id.Name, method); err != nil {
 			return nil, err
 		}
 		ctx = context.WithValue(ctx, staffKey{}, person)
@@ -283,9 +184,10 @@ func errNoCertificate() error {
 // admittedStream is a stream whose context carries the caller.
 type admittedStream struct {
 	grpc.ServerStream
-	ctx context.Context
+	ctx    context.Context
+	method string
 	// within says whether a request is within what the caller may see.
-	within func(ctx context.Context, request any) error
+	within func(ctx context.Context, method string, request any) error
 }
 
 func (s *admittedStream) Context() context.Context { return s.ctx }

@@ -37,7 +37,7 @@ func TestTableNamesEveryMethodAndNoOther(t *testing.T) {
 	table := methodAccess()
 	for method := range everyMethod() {
 		if _, ok := table[method]; !ok {
-			t.Errorf("%s has no row", method)
+			t.Errorf("%s has no row: add it to cluster/calls/table.go, or for a call between nodes to methodAccess", method)
 		}
 	}
 	if len(table) != len(everyMethod()) {

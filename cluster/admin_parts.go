@@ -12,13 +12,13 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
 )
 
-// No list has to fit one message. A client makes every call of listMethods through InParts, which
-// streams the answer in parts. Callers see none of this: Dial installs the
-// client's side.
+// No list has to fit one message. A client makes every call whose row says so through InParts, which
+// streams the answer in parts. Callers see none of this: Dial installs the client's side.
 
 const (
 	// PartBytes is the size of a part of an answer, and of the rows in a chunk of a stream. It
@@ -28,47 +28,10 @@ const (
 	maxAnswerBytes = 1 << 30
 )
 
-// listMethods are the calls that change nothing and answer with rows.
-var listMethods = []string{
-	clusterpb.Admin_APITokens_FullMethodName,
-	clusterpb.Admin_Audit_FullMethodName,
-	clusterpb.Admin_CaseNames_FullMethodName,
-	clusterpb.Admin_CountDomains_FullMethodName,
-	clusterpb.Admin_DataRequests_FullMethodName,
-	clusterpb.Admin_PortalRequests_FullMethodName,
-	clusterpb.Admin_DisclosureGrants_FullMethodName,
-	clusterpb.Admin_Disclosures_FullMethodName,
-	clusterpb.Admin_ErasurePlan_FullMethodName,
-	clusterpb.Admin_Erasures_FullMethodName,
-	clusterpb.Admin_EscrowStatus_FullMethodName,
-	clusterpb.Admin_Events_FullMethodName,
-	clusterpb.Admin_ExportContact_FullMethodName,
-	clusterpb.Admin_GetTLD_FullMethodName,
-	clusterpb.Admin_HeldPeriods_FullMethodName,
-	clusterpb.Admin_History_FullMethodName, // one version of a TLD can exceed a message
-	clusterpb.Admin_HostUsers_FullMethodName,
-	clusterpb.Admin_KeyList_FullMethodName,
-	clusterpb.Admin_ListCases_FullMethodName,
-	clusterpb.Admin_ListLabels_FullMethodName,
-	clusterpb.Admin_ListPeople_FullMethodName,
-	clusterpb.Admin_ListProposals_FullMethodName,
-	clusterpb.Admin_ListRegistrars_FullMethodName,
-	clusterpb.Admin_ListRevoked_FullMethodName,
-	clusterpb.Admin_ListTLDs_FullMethodName,
-	clusterpb.Admin_MaintenanceList_FullMethodName,
-	clusterpb.Admin_MaintenanceShow_FullMethodName,
-	clusterpb.Admin_Overview_FullMethodName,
-	clusterpb.Admin_TmchStatus_FullMethodName,
-	clusterpb.Admin_Webhooks_FullMethodName,
-	clusterpb.Admin_ReadObject_FullMethodName,
-	clusterpb.Admin_ZoneSecondaries_FullMethodName,
-	clusterpb.Admin_ZoneStatus_FullMethodName,
-}
-
-// InParts makes one of listMethods and streams its answers. The caller is admitted to that call
+// InParts makes a call that lists rows, and streams its answers. The caller is admitted to that call
 // exactly as if it were made directly.
 func (s *AdminService) InParts(req *clusterpb.InPartsRequest, stream grpc.ServerStreamingServer[clusterpb.AnswerPart]) error {
-	if !slices.Contains(listMethods, req.GetMethod()) {
+	if !calls.Of(req.GetMethod()).InParts {
 		return status.Error(codes.Unimplemented, "this call is not answered in parts")
 	}
 	name, parts := path.Base(req.GetMethod()), &partSender{ServerStream: stream, request: req.GetRequest()}
@@ -112,7 +75,7 @@ func (p *partSender) SendMsg(answer any) error {
 
 // callInParts makes a call with one answer through InParts, if it is a list.
 func callInParts(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
-	if !slices.Contains(listMethods, method) {
+	if !calls.Of(method).InParts {
 		return invoke(ctx, method, request, reply, conn, options...)
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -135,7 +98,7 @@ func callInParts(ctx context.Context, method string, request, reply any, conn *g
 
 // streamInParts opens a stream through InParts, if it is a list.
 func streamInParts(ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption) (grpc.ClientStream, error) {
-	if !slices.Contains(listMethods, method) {
+	if !calls.Of(method).InParts {
 		return open(ctx, desc, conn, method, options...)
 	}
 	parts, err := open(ctx, desc, conn, clusterpb.Admin_InParts_FullMethodName, options...)

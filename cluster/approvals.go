@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm"
@@ -35,18 +36,6 @@ func isApproved(ctx context.Context) bool { return ctx.Value(approvedKey{}) != n
 // callEndTimeout bounds the recording of how a call ended; it covers an election.
 const callEndTimeout = 30 * time.Second
 
-// groupsOfCalls are the calls for which a second person can be asked.
-var groupsOfCalls = map[string]registry.ApprovalGroup{
-	clusterpb.Admin_Remove_FullMethodName:         registry.ApproveNodes,
-	clusterpb.Admin_SetRole_FullMethodName:        registry.ApproveNodes,
-	clusterpb.Admin_RevokeOperator_FullMethodName: registry.ApproveNodes,
-	clusterpb.Admin_PutTrust_FullMethodName:       registry.ApproveNodes,
-	clusterpb.Admin_RotateGossip_FullMethodName:   registry.ApproveNodes,
-	clusterpb.Admin_RaiseLevel_FullMethodName:     registry.ApproveNodes,
-	clusterpb.Admin_KeyGenerate_FullMethodName:    registry.ApproveKeys,
-	clusterpb.Admin_KeyRoll_FullMethodName:        registry.ApproveKeys,
-}
-
 // IsUrgent reports whether the caller asks not to wait for a second person.
 func IsUrgent(ctx context.Context) bool {
 	return len(metadata.ValueFromIncomingContext(ctx, UrgentKey)) > 0
@@ -55,10 +44,7 @@ func IsUrgent(ctx context.Context) bool {
 // requireSecond keeps a call for a second person, if one is asked for it, and refuses it for now.
 // An urgent call may go on, and gets the number of its proposal.
 func (s *Server) requireSecond(ctx context.Context, method string, request any) (urgent uint64, err error) {
-	group := groupsOfCalls[method]
-	if roll, is := request.(*clusterpb.KeyRollRequest); is && roll.GetDryRun() {
-		return 0, nil // it only tells what would follow
-	}
+	group := calls.Of(method).Group(request)
 	if group == 0 || isApproved(ctx) {
 		return 0, nil
 	}
@@ -154,12 +140,8 @@ func proposedCall(method string, request any, level uint32) (*fsmpb.CallPropose,
 	data, err := proto.Marshal(message)
 	call := &fsmpb.CallPropose{Method: method, Request: data}
 	if level >= registry.LevelProposalLife {
-		switch about := request.(type) {
-		case interface{ GetNodeId() string }:
-			call.NodeId = about.GetNodeId()
-		case interface{ GetTld() string }:
-			call.Tld = about.GetTld()
-		}
+		subject := calls.Of(method).Subject(request)
+		call.NodeId, call.Tld = subject.NodeID, subject.TLD
 	}
 	return call, err
 }

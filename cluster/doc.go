@@ -4,9 +4,9 @@
 // admin.
 //
 // Everything is denied unless a rule admits it. Who may connect is decided by the identity
-// in the certificate during the handshake; who may call what by a table (access.go); and
-// whether a node is still a member by the replicated state. Membership of the Raft group has
-// one source of truth, the Raft configuration: gossip never changes it.
+// in the certificate during the handshake; who may call what by the tables in access.go and
+// package calls; and whether a node is still a member by the replicated state. Membership of the
+// Raft group has one source of truth, the Raft configuration: gossip never changes it.
 //
 // Start with forward.go.
 package cluster

@@ -48,7 +48,7 @@ func (s *Server) AdmitLocal(ctx context.Context, caller LocalCaller, method stri
 	if err != nil {
 		return err
 	}
-	return s.requireWithin(ctx, request)
+	return s.requireWithin(ctx, method, request)
 }
 
 // localConn is the grpc.ClientConnInterface of a LocalCaller.

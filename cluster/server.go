@@ -241,7 +241,7 @@ func (s *Server) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo,
 		if ctx, err = s.gate.admit(ctx, info.FullMethod); err != nil {
 			return err
 		}
-		if err = s.requireWithin(ctx, req); err != nil {
+		if err = s.requireWithin(ctx, info.FullMethod, req); err != nil {
 			return err
 		}
 		urgent, err := s.requireSecond(ctx, info.FullMethod, req)
@@ -268,7 +268,7 @@ func (s *Server) stream(srv any, ss grpc.ServerStream, info *grpc.StreamServerIn
 		if err != nil {
 			return err
 		}
-		return handler(srv, &admittedStream{ServerStream: ss, ctx: ctx, within: s.requireWithin})
+		return handler(srv, &admittedStream{ServerStream: ss, ctx: ctx, method: info.FullMethod, within: s.requireWithin})
 	}
 	return s.fail(info.FullMethod, answer())
 }

@@ -3,11 +3,9 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -52,137 +50,44 @@ func (s *Server) staff(name string) (person *registry.Person, err error) {
 }
 
 // admitStaff reports whether an operator's roles allow the call.
-func admitStaff(person *registry.Person, name, method string, needs registry.PersonRole) error {
-	switch {
-	case person == nil:
+func admitStaff(person *registry.Person, name, method string) error {
+	if person == nil {
 		return nil
-	case person.ReadsZoneOnly() && method != clusterpb.Admin_Events_FullMethodName && method != clusterpb.Admin_StateHash_FullMethodName:
+	}
+	access := calls.Of(method).Access()
+	switch verdict, needs := access.Judge(person), access.Staff; {
+	case verdict == calls.Admitted:
+		return nil
+	case verdict == calls.NotForZoneRole:
 		return Refuse(registry.CodeAuthorization, "role", name, "the role zone allows only this: cadastre events --zone TLD")
-	case person.Has(registry.AuctionRole) && !slices.Contains(methodsOfAuctions, method):
-		return Refuse(registry.CodeAuthorization, "role", name, "the role auction allows only these: cadastre events, cadastre token auctions, cadastre token create --auction")
-	case needs != 0 && !person.Has(needs):
-		return Refuse(registry.CodeAuthorization, "role", needs.String(), fmt.Sprintf("this needs the role %s, which %s does not have; see: cadastre person list", needs, name))
-	case needs != 0 && len(person.TLDs) > 0:
-		return Refuse(registry.CodeAuthorization, "role", needs.String(), "the roles of "+name+" are for some TLDs only, and this command affects all TLDs")
-	case len(person.TLDs) > 0 && !slices.Contains(methodsOfOneTLD, method):
+	case verdict == calls.NotForAuctionRole:
+		return Refuse(registry.CodeAuthorization, "role", name,
+			"the role auction allows only these: cadastre events, cadastre token auctions, cadastre token create --auction")
+	case verdict == calls.NeedsAllTLDs && needs == registry.ViewerRole:
 		return Refuse(registry.CodeAuthorization, "method", method, name+" sees some TLDs only, and this command is not limited to them")
+	case verdict == calls.NeedsAllTLDs:
+		return Refuse(registry.CodeAuthorization, "role", needs.String(), "the roles of "+name+" are for some TLDs only, and this command affects all TLDs")
 	default:
-		return nil
+		return Refuse(registry.CodeAuthorization, "role", needs.String(),
+			fmt.Sprintf("this needs the role %s, which %s does not have; see: cadastre person list", needs, name))
 	}
 }
 
-// methodsOfAuctions are the calls of those who have the role auction.
-var methodsOfAuctions = []string{
-	clusterpb.Admin_Auctions_FullMethodName,
-	clusterpb.Admin_Events_FullMethodName,  // shows those of auctions
-	clusterpb.Admin_Execute_FullMethodName, // judged where it is applied
-	clusterpb.Admin_StateHash_FullMethodName,
-}
-
-// methodsOfOneTLD are the calls whose requests say which TLD they are about, or that show nothing
-// of any.
-var methodsOfOneTLD = []string{
-	clusterpb.Admin_Execute_FullMethodName, // judged where it is applied
-	clusterpb.Admin_ClockGet_FullMethodName,
-	clusterpb.Admin_HouseOrder_FullMethodName, // judged by the EPP server and where it is applied
-	clusterpb.Admin_Events_FullMethodName,     // shows those of the caller's
-	clusterpb.Admin_ConsoleTicket_FullMethodName,
-	clusterpb.Admin_APITokens_FullMethodName,    // shows the caller's
-	clusterpb.Admin_MailSettings_FullMethodName, // only the caller's
-	clusterpb.Admin_StateHash_FullMethodName,
-	clusterpb.Admin_ListTLDs_FullMethodName, // shows the caller's
-	clusterpb.Admin_Auctions_FullMethodName, // shows the caller's
-	clusterpb.Admin_GetTLD_FullMethodName,
-	clusterpb.Admin_ListLabels_FullMethodName,
-	clusterpb.Admin_CountMisfits_FullMethodName,
-	clusterpb.Admin_ReadObject_FullMethodName,
-	clusterpb.Admin_History_FullMethodName,
-	clusterpb.Admin_Applications_FullMethodName,
-	clusterpb.Admin_ExplainName_FullMethodName,
-	clusterpb.Admin_TestDelegation_FullMethodName,
-	clusterpb.Admin_ZoneHealth_FullMethodName,
-	clusterpb.Admin_ZoneStatus_FullMethodName,
-	clusterpb.Admin_EscrowStatus_FullMethodName,
-	clusterpb.Admin_Overview_FullMethodName,
-	clusterpb.Admin_ZoneExport_FullMethodName,
-	clusterpb.Admin_KeyList_FullMethodName,
-	clusterpb.Admin_ReportShow_FullMethodName, // a statement that names a TLD is refused
-	clusterpb.Admin_ListObjects_FullMethodName,
-	clusterpb.Admin_CountDomains_FullMethodName,
-	clusterpb.Admin_Search_FullMethodName,         // finds what is in the caller's TLDs
-	clusterpb.Admin_DecideProposal_FullMethodName, // judged where it is applied
-	clusterpb.Admin_ListProposals_FullMethodName,  // these three show what stays within the caller's TLDs
-	clusterpb.Admin_ListCases_FullMethodName,
-	clusterpb.Admin_CaseNames_FullMethodName,
-}
-
-// requireWithin refuses a request that reaches beyond the TLDs to which the caller is limited.
-func (s *Server) requireWithin(ctx context.Context, request any) error {
-	if person := CallerPerson(ctx); person != nil {
-		if err := s.requireEnabled(person.Registrar, request); err != nil {
-			return err
-		}
-		return confine(person.Registrar, request)
-	}
-	tlds := CallerTLDs(ctx)
-	if len(tlds) == 0 {
+// requireWithin refuses a request that reaches beyond the registrar or the TLDs to which the caller
+// is limited. Like the console, it keeps out the people of a disabled registrar.
+func (s *Server) requireWithin(ctx context.Context, method string, request any) error {
+	if CallerPerson(ctx) == nil && len(CallerTLDs(ctx)) == 0 {
 		return nil
 	}
-	if r, isRead := request.(*clusterpb.ReadObjectRequest); isRead && r.GetKind() == uint32(registry.KindContact) {
-		return s.requireOwnContact(ctx, registry.ContactID(r.GetName()))
-	}
-	var subject string
-	switch r := request.(type) {
-	case *clusterpb.ExecuteRequest, *clusterpb.HouseOrderRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
-		*clusterpb.AuctionsRequest, *clusterpb.SearchRequest, *clusterpb.APITokensRequest, *clusterpb.EventsRequest, *clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
-		return nil
-	case *clusterpb.MailSettingsRequest:
-		if own := string(registry.StaffRecipient(Caller(ctx).Name)); r.GetRecipient() != own {
-			return Refuse(registry.CodeAuthorization, "recipient", r.GetRecipient(), Caller(ctx).Name+" sees some TLDs only, and so only the settings of "+own)
-		}
-		return nil
-	case interface{ GetTld() string }:
-		subject = r.GetTld()
-	case interface {
-		GetParameters() []*clusterpb.ListParameter
-	}:
-		for _, p := range r.GetParameters() {
-			if p.GetName() == "tld" {
-				subject = p.GetValue()
+	caller, row := CallerRoles(ctx), calls.Of(method)
+	return s.store.View(func(tx *store.ReadTx) error {
+		if caller.Registrar != "" && !row.IsProbe {
+			if registrar, found := tx.Registrar(caller.Registrar); !found || registrar.State == registry.RegistrarDisabled {
+				return Refuse(registry.CodeAuthorization, "registrar", string(caller.Registrar), "the registrar is disabled")
 			}
 		}
-	case interface{ GetName() string }:
-		subject = r.GetName()
-	}
-	home, err := s.tldOf(registry.DomainName(strings.ToLower(strings.TrimSuffix(subject, "."))))
-	if err != nil || slices.Contains(tlds, home) {
-		return err
-	}
-	return Refuse(registry.CodeAuthorization, "tld", subject, Caller(ctx).Name+" sees some TLDs only: name one of them, or something below it")
-}
-
-// requireOwnContact refuses a contact that no name of the caller's TLDs uses. Staff have to see the
-// contacts that they verify.
-func (s *Server) requireOwnContact(ctx context.Context, id registry.ContactID) error {
-	return s.store.View(func(tx *store.ReadTx) error {
-		if isOwn, _ := fsm.ContactReach(tx, id, CallerTLDs(ctx)); isOwn && tx.FeatureLevel() >= registry.LevelRecordedLooks {
-			return nil
-		}
-		return Refuse(registry.CodeAuthorization, "tld", string(id), Caller(ctx).Name+" sees some TLDs only, and no name in them uses this contact")
+		return row.RequireWithin(tx, caller, request)
 	})
-}
-
-// tldOf returns the TLD that the name is or is registered under, "" for none.
-func (s *Server) tldOf(name registry.DomainName) (home registry.DomainName, err error) {
-	err = s.store.View(func(tx *store.ReadTx) error {
-		if _, isTLD := tx.TLD(name); isTLD {
-			home = name
-		} else if tld, found := tx.TLDOf(name); found {
-			home = tld.Name
-		}
-		return nil
-	})
-	return home, err
 }
 
 // RecvMsg receives a request and looks whether it is within what the caller may see.
@@ -190,7 +95,7 @@ func (s *admittedStream) RecvMsg(m any) error {
 	if err := s.ServerStream.RecvMsg(m); err != nil {
 		return err
 	}
-	return s.within(s.ctx, m)
+	return s.within(s.ctx, s.method, m)
 }
 
 // ListPeople lists who has which roles.

@@ -49,7 +49,7 @@ func rules() []rule {
 	})
 	with := func(base []string, more ...string) []string { return slices.Concat(base, more) }
 	operators := with(services, "cluster/clusterpb", "cluster/health", "admin/bankfile", "admin/diagnose", "admin/labellist", "escrow",
-		"query/visible")
+		"query/visible", "cluster/calls")
 	const edge = "services import neither each other nor raftnode or cluster"
 	return []rule{
 		{"internal", nil, "a small library knows nothing of a registry"},
@@ -96,13 +96,17 @@ func rules() []rule {
 		{"whois", services, edge},
 		{"rdap", services, edge},
 		{"cluster/clusterpb", []string{"registry", "fsm/fsmpb"}, "the console uses the messages too, which must not bring Raft along"},
+		{"cluster/calls", with(machine, "cluster/clusterpb"), "the API and the console read the rows too, which must not bring Raft along"},
 		{"cluster/identity", types, "certificates need neither the state nor a connection"},
 		{"cluster/gossip", []string{"registry", "cluster/clusterpb"}, "gossip carries hints and decides nothing"},
 		{"cluster/health", with(services, "cluster/clusterpb"), "the command line and the console judge alike what nodes say"},
 		{"cluster/seed", with(machine, "raftnode", "cluster/clusterpb"), "a copy of the state is made without the server"},
 		{
 			"cluster",
-			[]string{"registry", "store", "fsm", "raftnode", "query/meter", "cluster/clusterpb", "cluster/identity", "cluster/gossip", "cluster/health", "cluster/seed"},
+			[]string{
+				"registry", "store", "fsm", "raftnode", "query/meter",
+				"cluster/calls", "cluster/clusterpb", "cluster/identity", "cluster/gossip", "cluster/health", "cluster/seed",
+			},
 			"calls about registry data belong in admin",
 		},
 		{"admin/diagnose", with(machine, "zone", "registry/policy/document", "cluster/clusterpb", "query/disclose"), "a name has the same explanation on the command line and in the console"},

@@ -1,0 +1,76 @@
+package calls
+
+import (
+	"slices"
+
+	"cadastre/registry"
+)
+
+// Access says who may make a call, or use a route of the HTTP API or the console. The zero value
+// admits nobody.
+type Access struct {
+	// Staff is the role that staff need. All staff have registry.ViewerRole.
+	Staff registry.PersonRole
+	// Scoped also admits staff whose roles are for some TLDs only.
+	Scoped bool
+	// Zone and Auction also admit the outsiders who have only that role.
+	Zone, Auction bool
+	// Registrar has the roles of which a registrar's people need one. A manager has them all.
+	Registrar []registry.PersonRole
+
+	// House marks a route on which staff act for the house registrar, and Public one that needs no
+	// login. Judge leaves both to the front end.
+	House, Public bool
+}
+
+// Technicians are the people who look after a registrar's names.
+func Technicians() []registry.PersonRole {
+	return []registry.PersonRole{registry.TechnicalRole, registry.ManagerRole}
+}
+
+// Accountants are the people who look after a registrar's money.
+func Accountants() []registry.PersonRole {
+	return []registry.PersonRole{registry.BillingRole, registry.ManagerRole}
+}
+
+// Verdict says whether a person is admitted, or why not. Each front end has its own words for it.
+type Verdict uint8
+
+// The verdicts. The zero value is none of them, and so admits nobody.
+const (
+	Admitted Verdict = iota + 1
+	// OnlyForStaff and LacksRegistrarRole refuse one of a registrar's people.
+	OnlyForStaff
+	LacksRegistrarRole
+	// The others refuse a member of staff.
+	OnlyForRegistrars
+	NotForZoneRole
+	NotForAuctionRole
+	LacksStaffRole
+	NeedsAllTLDs
+)
+
+// Judge says whether the person's roles are enough.
+func (a Access) Judge(p *registry.Person) Verdict {
+	isStaff := p.Registrar == ""
+	switch {
+	case !isStaff && len(a.Registrar) == 0:
+		return OnlyForStaff
+	case !isStaff && !slices.ContainsFunc(a.Registrar, p.Has) && !p.Has(registry.ManagerRole):
+		return LacksRegistrarRole
+	case !isStaff:
+		return Admitted
+	case a.Staff == 0:
+		return OnlyForRegistrars
+	case p.ReadsZoneOnly() && !a.Zone:
+		return NotForZoneRole
+	case p.Has(registry.AuctionRole) && !a.Auction:
+		return NotForAuctionRole
+	case a.Staff != registry.ViewerRole && !p.Has(a.Staff) && !p.IsOutsider():
+		return LacksStaffRole
+	case len(p.TLDs) > 0 && !a.Scoped:
+		return NeedsAllTLDs
+	default:
+		return Admitted
+	}
+}
