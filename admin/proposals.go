@@ -56,7 +56,7 @@ func proposalMessage(tx *store.ReadTx, v *visible.View, p *visible.Proposal) *cl
 	shown := &clusterpb.Proposal{
 		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: v.Read(p.Reason),
 		AtMs: cluster.UnixMilli(p.At), Verb: verb, Details: proposalDetails(body, history.ProposedSecrets(p.Proposal)),
-		DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code),
+		DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code), Obstacle: fsm.Obstacle(tx, p.Proposal),
 	}
 	if fsm.HasLapsed(tx, p.Proposal) { // the next tick records it
 		shown.State = uint32(registry.ProposalLapsed)

@@ -21,7 +21,7 @@ import (
 // proposalView is a proposal with how it stands.
 type proposalView struct {
 	*registry.Proposal
-	reason                  string
+	reason, obstacle        string
 	body                    proto.Message
 	title, state, subject   string
 	effects                 []difference
@@ -45,7 +45,7 @@ func (req *request) readProposal() (*proposalView, error) {
 		*view = proposalView{
 			Proposal: p, reason: v.Read(seen.Reason), body: body, title: proposalTitle(verb, body), state: proposalState(tx, p).Text,
 			isUndecided: v.IsUndecided(seen), isOutdated: fsm.IsOutdated(tx, p),
-			isBeingMade: fsm.IsExecuting(tx, p), mayDecide: fsm.MayDecide(tx, req.Name, p),
+			isBeingMade: fsm.IsExecuting(tx, p), mayDecide: fsm.MayDecide(tx, req.Name, p), obstacle: fsm.Obstacle(tx, p),
 		}
 		if view.isUndecided && p.State == registry.ProposalWaits {
 			view.effects = commandEffects(tx, v, body)
@@ -86,6 +86,8 @@ func (p *proposalView) blockingReason(req *request, approves bool) string {
 		return "Somebody else has to decide on it."
 	case approves && p.isOutdated:
 		return "It cannot be approved: look at the record, and propose again."
+	case approves && p.obstacle != "":
+		return "It cannot be approved now: " + p.obstacle + "."
 	case approves && (req.isAuthorOf(p.Proposal) || slices.Contains(p.agreed, req.Name)):
 		return "Somebody else has to approve it."
 	case approves && fsm.IsSender(p.Proposal, req.Name):

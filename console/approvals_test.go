@@ -121,3 +121,20 @@ func TestStoryStaffOfOneTLDRunIt(t *testing.T) {
 		t.Errorf("the names of another's case: %v", err)
 	}
 }
+
+func TestStoryProposalSaysThatItsLabelIsBlocked(t *testing.T) {
+	s := newSite(t, 1)
+	file := filepath.Join(t.TempDir(), "input")
+	must(t, os.WriteFile(file, []byte(strings.Replace(s.run(t, "tld", "show", "example"), "needed_for = []", "needed_for = ['create']", 1)), 0o600))
+	s.run(t, "tld", "apply", "-f", file, "--yes")
+	s.epp(t, "registrar-a", "create", "domain", "best-casino.example", "--registrant", "holder-a")
+	support := s.as(t, "support")
+	support.get("/approvals/1").lacks("cannot be approved")
+	must(t, os.WriteFile(file, []byte("*casino*\n"), 0o600))
+	s.run(t, "reserved", "load", "-f", file, "--tld", "example", "--class", "blocked", "--reason", "order of the regulator")
+	const obstacle = "cannot be approved now: the label is blocked"
+	holdsAll(t, s.run(t, "approval", "show", "1"), obstacle)
+	holdsAll(t, s.run(t, "approval", "show", "1", "--json"), `"obstacle"`)
+	support.get("/approvals/1/approve").is(409).has(obstacle)
+	support.get("/approvals/1").has(obstacle).follow("Refuse").submit("Refuse", "reason", "blocked").has("Refused by support")
+}

@@ -150,6 +150,9 @@ func (r *applier) forgetUnusedCopy(id registry.ContactID) {
 // from then on.
 func (r *applier) keepCopy(id registry.ContactID) {
 	if contact, found := r.tx.Contact(id); found && contact.IsCopy {
+		if r.party == byRegistrar { // its data stay, so the freeze of another TLD is no obstacle
+			defer r.as(byRegistry)()
+		}
 		next := *contact
 		next.IsCopy = false
 		r.putContact(contact, &next)

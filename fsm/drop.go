@@ -24,7 +24,7 @@ const announcedPurgeWork = 19
 // checkName is policy.CheckName for one who takes the name. If the time of its purge has come and no
 // tick has done that yet, it is done first.
 func (r *applier) checkName(request *policy.NameRequest) (registry.IDN, error) {
-	named, err := policy.CheckName(r.tx, request)
+	named, err := r.checkFreeName(request)
 	if policy.ReasonOf(err) != policy.UnavailableRegistered || !r.has(registry.LevelDrops) {
 		return named, err
 	}
@@ -36,7 +36,7 @@ func (r *applier) checkName(request *policy.NameRequest) (registry.IDN, error) {
 	if !r.purgeAsTick(request.TLD, d, at) {
 		return named, refuse(registry.CodeObjectExists, "name", string(d.Name), "many delegations use hosts below the name, and its purge has not finished: try again in a second")
 	}
-	return policy.CheckName(r.tx, request)
+	return r.checkFreeName(request)
 }
 
 // purgeAsTick purges the domain on the registry's own authority, so that neither the rules for

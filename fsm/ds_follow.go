@@ -113,6 +113,9 @@ func (r *applier) dsFollow(c *fsmpb.DSFollow) (*fsmpb.Result, error) {
 	if sameSecurity(old, &next) {
 		return ok(), nil
 	}
+	if err := policy.CheckRemoveDS(r.level, tld, old); err != nil && !next.IsSigned() {
+		return nil, err
+	}
 	if err := r.requireTimely(old, next.CDSSignedAt, old.CDSSignedAt); err != nil {
 		return nil, err
 	}
@@ -132,8 +135,7 @@ func (r *applier) dsFollow(c *fsmpb.DSFollow) (*fsmpb.Result, error) {
 	return ok(), nil
 }
 
-// dsRollback brings back the DS records that an automatic change has just replaced. It restores
-// what was allowed before, so no rule of the policy is asked again.
+// dsRollback brings back the DS records that an automatic change has just replaced.
 func (r *applier) dsRollback(c *fsmpb.DSRollback) (*fsmpb.Result, error) {
 	old, _, _, err := r.followedDomain(c.GetName(), c.GetDigest())
 	if err != nil {
@@ -146,6 +148,9 @@ func (r *applier) dsRollback(c *fsmpb.DSRollback) (*fsmpb.Result, error) {
 	next := *old
 	next.DS, next.Keys, change.IsUndone = change.DS, change.Keys, true
 	r.tx.PutDSChange(change)
+	if r.has(registry.LevelJudgedRollback) {
+		defer r.as(byRollback)()
+	}
 	r.putFollowed(old, &next, registry.CauseDSRolledBack)
 	return ok(), nil
 }

@@ -12,6 +12,8 @@ import (
 
 const allAutomation = `"automation": {"ds": true, "first_ds": true, "csync": true}`
 
+const forbidUpdates = `operator! domain_server_update {"name": "shop.example", "add_statuses": ["serverUpdateProhibited"]}`
+
 // followingWorld has shop.example, delegated with the DS record of key 1, in a TLD with further settings.
 func followingWorld(t *testing.T, settings string) *world {
 	w := newWorld(t)
@@ -158,10 +160,8 @@ func TestWhatStopsAutomation(t *testing.T) {
 		before      []string
 		ds, servers string
 	}{
-		"update locks": {[]string{
-			`reg-a domain_update {"name": "shop.example", "add_statuses": ["clientUpdateProhibited"]}`,
-			`operator! domain_server_update {"name": "shop.example", "add_statuses": ["serverUpdateProhibited"]}`,
-		}, "ok", "ok"},
+		"the client lock": {[]string{`reg-a domain_update {"name": "shop.example", "add_statuses": ["clientUpdateProhibited"]}`}, "ok", "ok"},
+		"the server lock": {[]string{forbidUpdates}, "ok", "protects the name servers"},
 		"a registry lock": {[]string{`operator! domain_lock {"name": "shop.example"}`}, "ok", "protects the name servers"},
 		"a case's lock":   {[]string{inCase, `operator! case_act {"id": "C-1", "lock": true}`}, "ok", "protects the name servers"},
 		"a redirect":      {[]string{inCase, `operator! case_act {"id": "C-1", "redirect": {"names": ["ns1.court.test", "ns2.court.test"]}}`}, "not in the zone", "status prohibits"},
@@ -187,6 +187,53 @@ func TestWhatStopsAutomation(t *testing.T) {
 			w.checkInvariants()
 		})
 	}
+}
+
+func TestZoneCannotUndoALockOfStaff(t *testing.T) {
+	const overriding = `"automation": {"ds": true, "csync": true, "override_locks": true}`
+	registryLock := []string{`operator! domain_lock {"name": "shop.example"}`}
+	caseLock := []string{`operator! case_open {"id": "C-1", "type": "court", "names": ["shop.example"]}`, `operator! case_act {"id": "C-1", "lock": true}`}
+	const staysSigned, keepsServers = "cannot remove its DS records", "protects the name servers"
+	for name, test := range map[string]struct {
+		settings         string
+		lock             []string
+		servers, removal string
+	}{
+		"status":                    {allAutomation, []string{forbidUpdates}, keepsServers, staysSigned},
+		"registry lock":             {allAutomation, registryLock, keepsServers, staysSigned},
+		"case":                      {allAutomation, caseLock, keepsServers, staysSigned},
+		"status, overridden":        {overriding, []string{forbidUpdates}, "ok", "ok"},
+		"registry lock, overridden": {overriding, registryLock, keepsServers, "ok"},
+		"case, overridden":          {overriding, caseLock, keepsServers, "ok"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := followingWorld(t, test.settings)
+			for _, line := range test.lock {
+				w.must(line)
+			}
+			w.expect(w.followServers(1), test.servers)
+			w.expect(w.followKey(2, 1000), "ok") // keys still roll
+			w.expect(w.aboutShop("ds_follow", `, "node": "n1", "signed_at_ms": 2000, "remove_all": true`), test.removal)
+			w.checkInvariants()
+		})
+	}
+}
+
+func TestRollbackIsJudgedLikeTheChange(t *testing.T) {
+	w := followingWorld(t, allAutomation)
+	w.expect(w.aboutShop("ds_follow", `, "node": "n1", "signed_at_ms": 1000, "remove_all": true`), "ok")
+	w.expect(w.followKey(2, 2000), "ok")
+	w.must(`operator tld_put @tld.json {` + allAutomation + `, "approval": {"needed_for": [4], "is_given": true}}`)
+	w.expect(w.aboutShop("ds_rollback", ""), "has to agree")
+
+	// Neither a lock nor require_ds leaves a name with the first DS records that broke it.
+	w.must(`operator tld_put @tld.json {` + allAutomation + `, "approval": {"is_given": true}, "require_ds": true}`)
+	w.must(`operator! domain_lock {"name": "shop.example"}`)
+	w.expect(w.aboutShop("ds_rollback", ""), "ok")
+	if shown := w.run("show dns shop.example"); strings.Contains(shown, " DS ") {
+		t.Errorf("the name has kept its DS records:\n%s", shown)
+	}
+	w.checkInvariants()
 }
 
 func TestServersFollow(t *testing.T) {

@@ -21,9 +21,12 @@ const (
 	byStaff
 	// byImport brings new objects, and completes those that nothing protects.
 	byImport
-	// byAutomation follows what a domain's own zone asks for. It passes the domain's locks, but no
-	// freeze and no manual review.
+	// byAutomation follows what a domain's own zone asks for. It passes no freeze and no manual
+	// review, and the domain's locks only as far as policy.CheckFollowDS and its neighbours allow.
 	byAutomation
+	// byRollback undoes such a change that broke the name, and is judged like it. What comes back need
+	// not meet today's rules on DS records, or the name would stay broken.
+	byRollback
 )
 
 func partyOf(actor *fsmpb.Actor) party {
@@ -44,7 +47,7 @@ func (r *applier) as(p party) (end func()) {
 	return func() { r.party = own }
 }
 
-// change is the old and the new version of a domain, host or contact.
+// change is the old and the new version of a domain, host, contact, organisation or launch application.
 type change interface {
 	effects() effect
 	// validate refuses a new version that nobody may write.
@@ -73,12 +76,17 @@ type reach struct {
 	effectsOn   func(*registry.Domain) effect
 }
 
-// gate is the only function that writes domains, hosts and contacts. It derives the effects of the
+// gate is the only function that writes the objects of registrars. It derives the effects of the
 // change and applies the rules of the acting party to them. A refusal is kept in r.refusal, and run
 // then drops all that the command wrote, so that callers need no error path of their own.
 func (r *applier) gate(c change) {
 	if r.party != byRegistry && r.refusal == nil && r.has(registry.LevelGate) {
-		r.refusal = r.judge(c)
+		if r.refusal = r.judge(c); r.refusal == nil {
+			r.refusal = r.requireUsersUnfrozen(c)
+		}
+	}
+	if r.observe != nil {
+		r.observe(c)
 	}
 	c.write(r.tx)
 }
@@ -88,13 +96,13 @@ func (r *applier) judge(c change) error {
 	if e == 0 {
 		return nil
 	}
-	if err := c.validate(r); err != nil {
+	if err := c.validate(r); err != nil && r.party != byRollback {
 		return err
 	}
 	switch r.party {
 	case byRegistrar:
 		return cmp.Or(r.judgeRegistrar(c.reach(r, e)), r.requireNoSecondPerson(c))
-	case byAutomation:
+	case byAutomation, byRollback:
 		return r.judgeAutomation(c.reach(r, e))
 	case byImport:
 		if reached := c.reach(r, e); reached.domain != nil && !reached.isHarmless {

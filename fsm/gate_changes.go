@@ -8,7 +8,7 @@ import (
 	"cadastre/store"
 )
 
-// The three kinds of changes that pass the gate. Only their write methods call the store's.
+// The changes of domains, hosts and contacts. Only their write methods call the store's.
 
 // putDomain writes a domain. old is nil for a new one, and next is nil for one that is removed.
 func (r *applier) putDomain(old, next *registry.Domain) {
@@ -50,7 +50,7 @@ func (c *domainChange) validate(r *applier) error {
 			return refuse(registry.CodeParameterSyntax, "digest", "", "the digest of the DS record with key tag %d does not have the length of its type", ds.KeyTag)
 		}
 	}
-	return r.requireEligible(c.old, c.next)
+	return cmp.Or(r.requireLabelAllowed(c.old, c.next), r.requireEligible(c.old, c.next))
 }
 
 func signersOf(d *registry.Domain) []registry.DelegationSigner {

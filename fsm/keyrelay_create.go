@@ -27,6 +27,9 @@ func (r *applier) keyrelayCreate(c *fsmpb.KeyrelayCreate) (*fsmpb.Result, error)
 	if domain.Phase != registry.PhaseNone {
 		return nil, refuse(registry.CodeStatusProhibits, "name", c.GetName(), "the domain is being deleted")
 	}
+	if r.has(registry.LevelWholeFreeze) && r.tx.IsFrozen(domain.TLD) { // a relay changes no object, so the gate does not see it
+		return nil, errFrozen(c.GetName())
+	}
 	relay := &registry.KeyRelay{From: r.registrarID()}
 	for _, given := range c.GetKeys() {
 		relayed := registry.RelayedKey{Key: publicKeyFromProto(given.GetKey()), For: given.GetFor()}

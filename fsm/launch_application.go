@@ -34,9 +34,6 @@ func (r *applier) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 	if err := r.completeOffer(o, c.GetDomain()); err != nil {
 		return nil, err
 	}
-	if err := r.requireEligible(nil, o.domain); err != nil { // the gate sees it only when it is allocated
-		return nil, err
-	}
 	id, err := r.newROID(c.GetApplicationRoid(), o.tld.Policy.ROIDSuffix)
 	if err != nil {
 		return nil, err
@@ -57,7 +54,7 @@ func (r *applier) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 	}
 	a.Links = r.linksOf(a, &a.Domain, namedBy(&a.Domain))
 	r.spendToken(o.token, o.domain.Name)
-	r.tx.PutApplication(a)
+	r.putApplication(nil, a)
 	if isSigned {
 		r.tx.PutMarkContent(a.ID, &registry.MarkContent{Name: c.GetMarkName(), Document: c.GetMark()})
 	}
@@ -101,12 +98,9 @@ func (r *applier) launchApplicationUpdate(c *fsmpb.LaunchApplicationUpdate) (*fs
 	if change.AuthInfo != nil {
 		next.Domain.AuthInfo = r.newAuthInfo(change.GetAuthInfo(), tld)
 	}
-	if err := r.requireEligible(&a.Domain, &next.Domain); err != nil {
-		return nil, err
-	}
 	next.Links = r.linksOf(a, &next.Domain, linksInUpdate(change))
 	r.updated(&next.Domain.Provenance)
-	r.tx.PutApplication(&next)
+	r.putApplication(a, &next)
 	return r.accounted(ok(), tld, r.balance(tld)), nil
 }
 
@@ -135,7 +129,7 @@ func (r *applier) launchApplicationDecide(c *fsmpb.LaunchApplicationDecide) (*fs
 		r.releaseRow(a.ReservedRow)
 		next.ReservedRow = 0
 	}
-	r.tx.PutApplication(&next)
+	r.putApplication(a, &next)
 	r.notifyApplication(&next)
 	return result, nil
 }
@@ -184,7 +178,7 @@ func (r *applier) requireStillFree(tld *registry.TLD, a *registry.Application, d
 	if !r.has(registry.LevelApplicationLinks) {
 		return r.requireNoOtherVariant(tld, domain)
 	}
-	named, err := policy.CheckName(r.tx, &policy.NameRequest{
+	named, err := r.checkFreeName(&policy.NameRequest{
 		TLD: tld, Name: domain.Name, Registrar: domain.Sponsor, IDNTable: domain.IDN.Table, OpensReserved: a.OpensReserved, IsApplication: true,
 	})
 	switch policy.ReasonOf(err) {
@@ -256,7 +250,7 @@ func (r *applier) launchApplicationDelete(c *fsmpb.LaunchApplicationDelete) (*fs
 		return nil, err
 	}
 	released := r.releaseRow(a.ReservedRow)
-	r.tx.DeleteApplication(a)
+	r.putApplication(a, nil)
 	result := ok()
 	r.settled(result, tld, -released.AmountMinor, 0)
 	return result, nil

@@ -44,7 +44,7 @@ func (r *applier) orgCreate(c *fsmpb.OrgCreate) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	org.Provenance = r.created(roid)
-	r.tx.PutOrg(nil, org)
+	r.putOrg(nil, org)
 	return r.createdResult(roid), nil
 }
 
@@ -201,7 +201,7 @@ func (r *applier) orgUpdate(c *fsmpb.OrgUpdate) (*fsmpb.Result, error) {
 	setIf(&next.Email, c.Email)
 	setIf(&next.URL, c.Url)
 	r.updated(&next.Provenance)
-	r.tx.PutOrg(old, &next)
+	r.putOrg(old, &next)
 	return ok(), nil
 }
 
@@ -284,7 +284,7 @@ func (r *applier) orgDelete(c *fsmpb.OrgDelete) (*fsmpb.Result, error) {
 	if r.tx.OrgIsLinked(org.ID) {
 		return nil, refuse(registry.CodeAssociationForbids, "id", c.GetId(), "objects are linked to this organisation; it cannot be deleted while linked (RFC 8543 section 4.2.2)")
 	}
-	r.tx.DeleteOrg(org)
+	r.putOrg(org, nil)
 	return ok(), nil
 }
 
@@ -412,7 +412,7 @@ func (r *applier) orgServerUpdate(c *fsmpb.OrgServerUpdate) (*fsmpb.Result, erro
 	next := *old
 	next.Statuses = statuses
 	r.serverUpdated(&next.Provenance)
-	r.tx.PutOrg(old, &next)
+	r.putOrg(old, &next)
 	r.notifyChange(registry.KindOrg, &next.Provenance, string(next.ID), c.GetCase())
 	return ok(), nil
 }

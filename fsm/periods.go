@@ -243,7 +243,7 @@ func (r *applier) postponesContact(c *registry.Contact, due store.Due) bool {
 		r.tx.Park(due)
 		return true
 	}
-	transfer, freezes := *c.Transfer, r.frozenTimes("", c.Transfer.RequestedAt)
+	transfer, freezes := *c.Transfer, r.frozenTimesOfContact(c, c.Transfer.RequestedAt)
 	transfer.ActAt = store.Postpone(policy.AddDays(transfer.RequestedAt, policy.DefaultTransferPendingDays), freezes)
 	if len(freezes) == 0 || !transfer.ActAt.After(due.At) {
 		return false

@@ -248,7 +248,7 @@ func (r *applier) moveOrg(move *store.RegistrarMove, o *registry.Org) bool {
 		}
 	}
 	r.touched(&next.Provenance, r.now)
-	r.tx.PutOrg(o, &next)
+	r.putOrg(o, &next)
 	return true
 }
 
@@ -294,7 +294,7 @@ func (r *applier) moveApplication(move *store.RegistrarMove, a *registry.Applica
 		}
 		next.Links = r.linksOf(a, &next.Domain, namedBy(&next.Domain))
 	}
-	r.tx.PutApplication(&next)
+	r.putApplication(a, &next)
 	if !a.Status.IsFinal() {
 		r.notifyApplication(&next)
 	}

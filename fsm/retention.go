@@ -14,7 +14,7 @@ const tickRetentionLimit = 500
 func (r *applier) forgetApplications() (more bool) {
 	return r.tx.WalkApplications(r.now, tickRetentionLimit, func(a *registry.Application) {
 		if tld, found := r.tx.TLD(a.Domain.TLD); !found || policy.ForgetsApplication(tld, a, r.now) {
-			r.tx.DeleteApplication(a)
+			r.putApplication(a, nil)
 		}
 	})
 }

@@ -72,6 +72,7 @@ func (r *applier) createPending(o *offer, c *fsmpb.DomainCreate) (*fsmpb.Result,
 		return nil, err
 	}
 	pending.Years, pending.DropFeeMinor, pending.ReservedRow = o.years, o.dropFee, r.reserve(o.tld, o.domain, o.years, o.price+o.dropFee)
+	pending.OpensReserved = r.has(registry.LevelLabelsAtGrant) && o.token != nil && o.token.UnlocksReserved
 	o.domain.Pending = pending
 	o.domain.Statuses = o.domain.Statuses.With(registry.StatusPendingCreate)
 	r.spendToken(o.token, o.domain.Name)

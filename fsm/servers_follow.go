@@ -32,7 +32,7 @@ func (r *applier) serversFollow(c *fsmpb.ServersFollow) (*fsmpb.Result, error) {
 	}
 	next := *old
 	next.CSYNCSignedAt = time.UnixMilli(c.GetSignedAtMs()).UTC()
-	if err := policy.CheckFollowServers(tld, sponsor, old); err != nil {
+	if err := policy.CheckFollowServers(r.level, tld, sponsor, old); err != nil {
 		return nil, err
 	}
 	if r.hasServers(old, c.GetServers()) {

@@ -74,6 +74,8 @@ type PendingAction struct {
 	ReservedRow uint64
 	// DropFeeMinor is the part of that price which is a drop fee.
 	DropFeeMinor int64
+	// OpensReserved is set for a create whose allocation token opens reserved labels.
+	OpensReserved bool
 	// Update is, of an update, the command.
 	Update []byte
 	// Links is a digest of the registrant and the name servers that the command names, as they were

@@ -198,6 +198,7 @@ func pendingFields(f *fields, p *registry.PendingAction) {
 	texts(f, 12, &p.ApprovedBy)
 	f.bytes(13, &p.Links)
 	f.signed(1100, &p.DropFeeMinor)
+	f.flag(1101, &p.OpensReserved)
 }
 
 func decodeDomain(value []byte) *registry.Domain {

@@ -67,6 +67,11 @@ func (tx *ReadTx) Freezes() []Freeze {
 // FrozenTimes returns when the TLD was frozen since the given time, in order and without overlaps.
 // A freeze that lasts counts until now.
 func (tx *ReadTx) FrozenTimes(tld registry.DomainName, since, now time.Time) []Freeze {
+	return tx.FrozenTimesOf(func(frozen registry.DomainName) bool { return frozen == tld }, since, now)
+}
+
+// FrozenTimesOf is FrozenTimes for all the TLDs that counts admits together.
+func (tx *ReadTx) FrozenTimesOf(counts func(tld registry.DomainName) bool, since, now time.Time) []Freeze {
 	var times []Freeze
 	for _, f := range tx.Freezes() {
 		if f.Until.IsZero() {
@@ -76,7 +81,7 @@ func (tx *ReadTx) FrozenTimes(tld registry.DomainName, since, now time.Time) []F
 			f.From = since
 		}
 		switch last := len(times) - 1; {
-		case f.TLD != "" && f.TLD != tld, !f.Until.After(f.From):
+		case f.TLD != "" && !counts(f.TLD), !f.Until.After(f.From):
 		case last < 0 || f.From.After(times[last].Until):
 			times = append(times, f)
 		case f.Until.After(times[last].Until):

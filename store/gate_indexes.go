@@ -38,9 +38,13 @@ func (tx *ReadTx) LockedUser(link registry.ObjectLink) (name registry.DomainName
 	return name, found
 }
 
-// EachUser calls fn for the domains that use the contact, or the name server as a host or an
-// attribute, until it returns false.
+// EachUser calls fn for the domains that use the contact, the organisation, or the name server as a
+// host or an attribute, until it returns false.
 func (tx *ReadTx) EachUser(link registry.ObjectLink, fn func(registry.DomainName) bool) {
+	if link.Kind == registry.KindOrg {
+		tx.eachOrgUser(registry.OrgID(link.ID), fn)
+		return
+	}
 	if link.Kind == registry.KindContact {
 		tx.EachContactUser(registry.ContactID(link.ID), "", fn)
 		return

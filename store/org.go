@@ -30,6 +30,18 @@ func (tx *ReadTx) OrgRoleIsLinked(id registry.OrgID, role registry.OrgRoleType) 
 	return tx.anyRow(orgUsePrefix(registry.OrgLink{Role: role, ID: id}))
 }
 
+// eachOrgUser calls fn for the domains that are linked to the organisation, once for each role, until
+// it returns false.
+func (tx *ReadTx) eachOrgUser(id registry.OrgID, fn func(registry.DomainName) bool) {
+	org, more := tx.Org(id)
+	for i := 0; more && i < len(org.Roles); i++ {
+		tx.eachNameIn(orgUseKey(registry.OrgLink{Role: org.Roles[i].Type, ID: id}, registry.KindDomain, ""), "", func(name registry.DomainName) bool {
+			more = fn(name)
+			return more
+		})
+	}
+}
+
 // ContactIsLinked says whether a domain or an organisation names the contact.
 func (tx *ReadTx) ContactIsLinked(id registry.ContactID) bool {
 	return len(tx.ContactUsers(id, 1)) > 0 || tx.ContactIsOfOrg(id)

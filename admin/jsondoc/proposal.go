@@ -20,6 +20,8 @@ type Proposal struct {
 	DecidedAt string `json:"decided_at"`
 	// Cause says why it failed or is void.
 	Cause string `json:"cause,omitempty"`
+	// Obstacle says why an approval would be refused now, if a rule on labels is in its way.
+	Obstacle string `json:"obstacle,omitempty"`
 }
 
 // ProposalOf converts a proposal.
@@ -28,7 +30,7 @@ func ProposalOf(p *clusterpb.Proposal) Proposal {
 	d := Proposal{
 		Number: p.GetNumber(), State: state.String(), Rule: registry.ApprovalGroup(p.GetGroup()).String(), Author: p.GetAuthor(),
 		At: Time(p.GetAtMs()), Reason: p.GetReason(), Verb: p.GetVerb(), Details: p.GetDetails(), DecidedBy: p.GetDecidedBy(), DecidedAt: Time(p.GetDecidedAtMs()),
-		Cause: history.WhyEnded(state, registry.Code(p.GetCode())),
+		Cause: history.WhyEnded(state, registry.Code(p.GetCode())), Obstacle: p.GetObstacle(),
 	}
 	switch state {
 	case registry.ProposalUrgent:

@@ -187,6 +187,7 @@ func (b *books) judge(e *event) {
 	}
 	b.owners(e)
 	b.eligibility(e)
+	b.gate(e)
 	b.delegations(e)
 	b.failing(e)
 	b.mail(e)

@@ -53,6 +53,9 @@ type NameRequest struct {
 	// IsImport is set if the name is registered already, in the registry that it comes from. The
 	// rules of CheckLabelRules are for new names only.
 	IsImport bool
+	// IsTaken is set if the name is kept for the registrar already, as while its registration waits for
+	// staff. Only the rules on its label are asked then.
+	IsTaken bool
 }
 
 // UnavailableReason is the reason why a domain name cannot be registered.
@@ -111,10 +114,10 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	if err := checkOwnName(names, req); err != nil {
 		return hinder(UnavailableReserved, err)
 	}
-	if _, found := names.Domain(req.Name); found && !req.IsAfterDrop {
+	if _, found := names.Domain(req.Name); found && !req.IsAfterDrop && !req.IsTaken {
 		return hinder(UnavailableRegistered, &registry.Error{Code: registry.CodeObjectExists, Field: "name", Value: string(req.Name), Reason: "the name is registered"})
 	}
-	if err := checkNotInCase(names, req); err != nil {
+	if err := checkNotInCase(names, req); err != nil && !req.IsTaken {
 		return registry.IDN{}, err
 	}
 	tld := req.TLD
@@ -132,6 +135,9 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	}
 	if err := CheckReservedVariant(names, names.FeatureLevel(), tld, req.Name, named, req.OpensReserved); err != nil {
 		return registry.IDN{}, err
+	}
+	if req.IsTaken {
+		return named, nil
 	}
 	if _, err := PeriodYears(tld, req.PeriodYears); err != nil {
 		return hinder(UnavailablePeriod, err)

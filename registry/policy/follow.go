@@ -3,7 +3,7 @@ package policy
 import "cadastre/registry"
 
 // CheckFollowDS reports whether the DS records of a domain may follow its CDS and CDNSKEY records.
-// Locks are no obstacle, because a name whose keys roll would stop resolving (RFC 10026).
+// Locks are no obstacle to new records, because a name whose keys roll would stop resolving (RFC 10026).
 func CheckFollowDS(tld *registry.TLD, sponsor *registry.Registrar, d *registry.Domain) error {
 	switch a := &tld.Policy.Automation; {
 	case !a.DS:
@@ -14,8 +14,22 @@ func CheckFollowDS(tld *registry.TLD, sponsor *registry.Registrar, d *registry.D
 	return checkFollow(sponsor, d)
 }
 
+// CheckRemoveDS reports whether a domain that may follow its CDS records can also give up DNSSEC by them.
+func CheckRemoveDS(level uint32, tld *registry.TLD, d *registry.Domain) error {
+	if isLockedAgainstAutomation(level, tld, d) {
+		return refuseFollowing(d, "the registry has locked the name, so its zone cannot remove its DS records")
+	}
+	return nil
+}
+
+// isLockedAgainstAutomation reports whether staff have forbidden updates of the domain, as every lock
+// does, and the TLD does not let its zone pass that.
+func isLockedAgainstAutomation(level uint32, tld *registry.TLD, d *registry.Domain) bool {
+	return level >= registry.LevelLockedAutomation && d.Statuses.Has(registry.StatusServerUpdateProhibited) && !tld.Policy.Automation.OverrideLocks
+}
+
 // CheckFollowServers reports whether the name servers of a domain may follow its CSYNC record.
-func CheckFollowServers(tld *registry.TLD, sponsor *registry.Registrar, d *registry.Domain) error {
+func CheckFollowServers(level uint32, tld *registry.TLD, sponsor *registry.Registrar, d *registry.Domain) error {
 	switch {
 	case !tld.Policy.Automation.CSYNC:
 		return refuseFollowing(d, "the TLD does not update name servers automatically")
@@ -23,6 +37,8 @@ func CheckFollowServers(tld *registry.TLD, sponsor *registry.Registrar, d *regis
 		return refuseFollowing(d, "only a name with DS records can ask for other name servers (RFC 7477 section 2)")
 	case d.IsLockInForce():
 		return refuseFollowing(d, "a registry lock or a case protects the name servers")
+	case isLockedAgainstAutomation(level, tld, d):
+		return refuseFollowing(d, "the status serverUpdateProhibited protects the name servers")
 	}
 	return checkFollow(sponsor, d)
 }

@@ -38,7 +38,7 @@ type Follower struct {
 func (f *Follower) Plan(tx *store.ReadTx, v *Visit) func(context.Context) {
 	sponsor, _ := tx.Registrar(v.Domain.Sponsor)
 	followsDS := policy.CheckFollowDS(v.TLD, sponsor, v.Domain) == nil
-	followsServers := policy.CheckFollowServers(v.TLD, sponsor, v.Domain) == nil
+	followsServers := policy.CheckFollowServers(tx.FeatureLevel(), v.TLD, sponsor, v.Domain) == nil
 	if !followsDS && !followsServers || fsm.CheckMayFollowNow(tx, v.Domain) != nil {
 		return nil
 	}

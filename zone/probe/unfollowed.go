@@ -19,14 +19,15 @@ import (
 // for. There are none unless d is the delegation that the domain has.
 func (p *Prober) unfollowed(ctx context.Context, tld *registry.TLD, d *registry.Delegation) (findings []registry.Finding) {
 	var domain *registry.Domain
-	var dsObstacle, serversObstacle error
+	var dsObstacle, removalObstacle, serversObstacle error
 	_ = p.State.View(func(tx *store.ReadTx) error { // it fails while the state is replaced
 		if present, found := tx.Domain(d.Name); found && describe(zone.DelegationOf(tx, present)) == describe(d) {
 			domain = present
 			sponsor, _ := tx.Registrar(domain.Sponsor)
 			forNow := fsm.CheckMayFollowNow(tx, domain)
 			dsObstacle = cmp.Or(policy.CheckFollowDS(tld, sponsor, domain), forNow)
-			serversObstacle = cmp.Or(policy.CheckFollowServers(tld, sponsor, domain), forNow)
+			removalObstacle = policy.CheckRemoveDS(tx.FeatureLevel(), tld, domain)
+			serversObstacle = cmp.Or(policy.CheckFollowServers(tx.FeatureLevel(), tld, sponsor, domain), forNow)
 		}
 		return nil
 	})
@@ -48,6 +49,9 @@ func (p *Prober) unfollowed(ctx context.Context, tld *registry.TLD, d *registry.
 		wish, err := c.wishedDS(ctx)
 		if wish != nil {
 			err = cmp.Or(fsm.CheckNotReplayed(domain, wish.signedAt, domain.CDSSignedAt), wish.breaksRule(tld), notYet(tld))
+		}
+		if wish != nil && len(wish.ds) == 0 {
+			dsObstacle = cmp.Or(dsObstacle, removalObstacle)
 		}
 		add("CDS or CDNSKEY", err, dsObstacle)
 	}

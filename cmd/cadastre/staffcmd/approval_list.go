@@ -153,6 +153,9 @@ func shownProposalText(d *jsondoc.Proposal) string {
 		text += " (" + d.Cause + ")"
 	}
 	text += fmt.Sprintf("\n  %s %s\n  by %s at %s, because: %s", d.Verb, cli.Printable(d.Details), d.Author, d.At, cli.Printable(d.Reason))
+	if d.Obstacle != "" {
+		text += "\n  it cannot be approved now: " + d.Obstacle
+	}
 	if d.DecidedBy != "" {
 		text += fmt.Sprintf("\n  decided by %s at %s", d.DecidedBy, d.DecidedAt)
 	} else if d.DecidedAt != "" {
