@@ -1,16 +1,18 @@
 package epp
 
 import (
+	"cmp"
 	"context"
 	"net/netip"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/panics"
 	"cadastre/registry"
-	"cadastre/registry/policy"
 	"cadastre/store"
 	"cadastre/zone"
 )
@@ -30,48 +32,72 @@ type DelegationCounts struct {
 	Untested atomic.Uint64
 }
 
-// delegationChange is a delegation before and after a command.
+// delegationChange is a delegation before and after a command, with the outcome of its test.
 type delegationChange struct {
 	old, next *registry.Delegation
 	before    registry.BeforeChange
+
+	test *registry.DelegationTest
+	err  error
+	// failures are all that the test found, and refusing those for which the command is refused.
+	failures, refusing []registry.Finding
 }
 
-// checkDelegation tests the delegation that a command would make, if the TLD's policy says so. It
+// checkDelegation tests the delegations that a command would make, if the TLD's policy says so. It
 // refuses the command, or adds the warning that the registrar gets if the command succeeds. A
 // registry that cannot test does not keep its registrars from working.
 func (c *call) checkDelegation(ctx context.Context, command *fsmpb.Command) error {
-	name := delegationSubject(command)
-	if c.server.cfg.Prober == nil || name == "" || c.policyOf(name).Automation.Before == registry.BeforeOff {
+	if c.server.cfg.Prober == nil || c.standing == nil || !slices.ContainsFunc(c.standing.TLDs, testsBeforeChanges) {
 		return nil
 	}
 	testing, cancel := context.WithTimeout(ctx, delegationTimeout)
 	defer cancel()
-	var change *delegationChange
-	if err := c.view(ctx, func(tx *store.ReadTx) error { change = changeOf(tx, command); return nil }); err != nil || change == nil {
+	var changes []*delegationChange
+	err := c.view(ctx, func(tx *store.ReadTx) error { changes = changesOf(tx, command, c.server.cfg.Now()); return nil })
+	if err != nil || len(changes) == 0 {
 		return err
 	}
-	counts := c.server.cfg.Delegations
-	test, err := c.server.cfg.Prober.Test(testing, change.next)
-	var failures, caused []registry.Finding
-	if err == nil {
-		failures, caused = test.Failures(), change.caused(test)
+	var tests sync.WaitGroup
+	for _, change := range changes {
+		tests.Go(func() { change.runTest(testing, c.server.cfg.Prober) })
 	}
+	tests.Wait()
+	// A host that works for one of its users is not to blame for the failure of another.
+	isRefused := !slices.ContainsFunc(changes, func(change *delegationChange) bool { return len(change.refusing) == 0 })
+	change := changes[max(0, slices.IndexFunc(changes, func(change *delegationChange) bool { return len(change.failures) > 0 }))]
+	name, counts := change.next.Name, c.server.cfg.Delegations
 	switch {
-	case change.before == registry.BeforeRefuse && len(caused) > 0:
+	case isRefused:
 		counts.Refused.Add(1)
-		return refuse(registry.CodeParameterPolicy, "name", name, "the delegation of %s would not work: %s", change.next.Name, registry.FindingsText(firstFindings(caused)))
-	case err != nil || !test.IsComplete():
+		return refuse(registry.CodeParameterPolicy, "name", cmp.Or(command.GetHostUpdate().GetName(), string(name)),
+			"the delegation of %s would not work: %s", name, registry.FindingsText(firstFindings(change.refusing)))
+	case change.err != nil || !change.test.IsComplete():
 		counts.Untested.Add(1)
-		c.server.cfg.Logger.Warn("a command goes ahead without a complete test of its name servers", "domain", change.next.Name, "cause", untestedCause(test, err))
-	case len(failures) > 0:
+		c.server.cfg.Logger.Warn("a command goes ahead without a complete test of its name servers",
+			"domain", name, "cause", untestedCause(change.test, change.err))
+	case len(change.failures) > 0:
 		counts.Warned.Add(1)
 	default:
 		counts.Passed.Add(1)
 	}
-	if len(failures) > 0 {
-		command.DelegationWarning = &fsmpb.DelegationWarning{Name: string(change.next.Name), Findings: fsm.FindingsToProto(firstFindings(failures))}
+	if len(change.failures) > 0 {
+		command.DelegationWarning = &fsmpb.DelegationWarning{Name: string(name), Findings: fsm.FindingsToProto(firstFindings(change.failures))}
 	}
 	return nil
+}
+
+func testsBeforeChanges(tld *registry.TLD) bool {
+	return tld.Policy.Automation.Before != registry.BeforeOff
+}
+
+func (c *delegationChange) runTest(ctx context.Context, p prober) {
+	defer panics.Return(&c.err) // it runs outside the session's goroutine
+	if c.test, c.err = p.Test(ctx, c.next); c.err != nil {
+		return
+	}
+	if c.failures = c.test.Failures(); c.before == registry.BeforeRefuse {
+		c.refusing = c.caused(c.test)
+	}
 }
 
 func untestedCause(test *registry.DelegationTest, err error) string {
@@ -85,52 +111,33 @@ func firstFindings(findings []registry.Finding) []registry.Finding {
 	return findings[:min(len(findings), registry.MaxStoredFindings)]
 }
 
-// delegationSubject returns the name of the domain or host if the command can change a delegation,
-// and otherwise "".
-func delegationSubject(command *fsmpb.Command) string {
-	create, update, host := command.GetDomainCreate(), command.GetDomainUpdate(), command.GetHostUpdate()
-	switch {
-	case len(create.GetNameServers())+len(create.GetHostAttributes()) > 0:
-		return create.GetName()
-	case len(update.GetAddNameServers())+len(update.GetRemoveNameServers())+len(update.GetAddHostAttributes())+len(update.GetRemoveHostAttributes()) > 0,
-		len(update.GetAddDs())+len(update.GetRemoveDs())+len(update.GetAddKeys())+len(update.GetRemoveKeys()) > 0:
-		return update.GetName()
-	case len(host.GetAddAddresses())+len(host.GetRemoveAddresses()) > 0, host.GetNewName() != "":
-		return host.GetName()
-	default:
-		return ""
+// changesOf returns none if there is nothing to test, or if the command will be refused anyway.
+func changesOf(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (changes []*delegationChange) {
+	after, names := fsm.PreviewDelegations(tx, command, now)
+	for _, name := range names {
+		tld, _ := tx.TLD(name.Parent())
+		next, _ := after.Domain(name)
+		change := &delegationChange{old: &registry.Delegation{Name: name}, next: ownDelegation(after, next), before: tld.Policy.Automation.Before}
+		if old, found := tx.Domain(name); found && old.ROID == next.ROID { // a create may purge an earlier registration
+			change.old = ownDelegation(tx, old)
+		}
+		if !change.addsServer() && !change.addsDS() && len(change.next.DS) < len(change.old.DS) {
+			if len(change.next.DS) == 0 {
+				continue // the way out of an outage does not wait
+			}
+			change.before = min(change.before, registry.BeforeWarn)
+		}
+		changes = append(changes, change)
 	}
+	return changes
 }
 
-// changeOf returns nil if there is nothing to test, or if the command will be refused anyway.
-func changeOf(tx *store.ReadTx, command *fsmpb.Command) *delegationChange {
-	preview := fsm.PreviewDelegation(tx, command)
-	if preview == nil || !preview.Next.HasNameServers() {
-		return nil
-	}
-	tld, found := tx.TLDOf(preview.Next.Name)
-	registrar, isKnown := tx.Registrar(registry.RegistrarID(command.GetActor().GetId()))
-	if !found || preview.Next.Name.Parent() != tld.Name || !isKnown || registrar.State != registry.RegistrarActive ||
-		command.GetDomainCreate() != nil && !slices.Contains(registrar.TLDs, tld.Name) {
-		return nil
-	}
-	change := &delegationChange{old: zone.DelegationOf(tx, preview.Old), next: zone.DelegationOf(tx, preview.Next), before: tld.Policy.Automation.Before}
-	for i := range change.next.Servers {
-		if host := preview.Host; host != nil && change.next.Servers[i].Name == host.Name {
-			change.next.Servers[i] = *host
-		}
-	}
-	servers := len(change.next.Servers)
-	if servers > int(tld.Policy.MaxNameServers) && servers > len(change.old.Servers) || len(change.next.DS) > policy.MaxDelegationSignersLimit {
-		return nil
-	}
-	if !change.addsServer() && !change.addsDS() && len(change.next.DS) < len(change.old.DS) {
-		if len(change.next.DS) == 0 {
-			return nil // the way out of an outage does not wait
-		}
-		change.before = min(change.before, registry.BeforeWarn)
-	}
-	return change
+// ownDelegation returns the delegation that the registrar has given a name. A case's servers are not
+// the registrar's to test or to know.
+func ownDelegation(tx *store.ReadTx, d *registry.Domain) *registry.Delegation {
+	own := *d
+	own.Redirect = nil
+	return zone.DelegationOf(tx, &own)
 }
 
 // isNew reports whether the command adds the name server, or gives it the address.

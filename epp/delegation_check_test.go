@@ -3,6 +3,7 @@ package epp
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/netip"
 	"slices"
@@ -16,8 +17,8 @@ import (
 )
 
 // scriptedProber finds what the names say: a server that begins with "lame", or has the address
-// 192.0.2.66, does not serve the domain, and only a DS record with key tag 1 fits. Real servers are
-// in test/dnslab.
+// 192.0.2.66, does not serve the domain, none serves a domain that begins with "broken", and only a DS
+// record with key tag 1 fits. Real servers are in test/dnslab.
 type scriptedProber struct{ tests atomic.Int32 }
 
 func (p *scriptedProber) Test(_ context.Context, d *registry.Delegation) (*registry.DelegationTest, error) {
@@ -35,7 +36,7 @@ func (p *scriptedProber) Test(_ context.Context, d *registry.Delegation) (*regis
 			test.Findings = append(test.Findings, registry.Finding{Fault: registry.FaultNotTested, Server: s.Name})
 			continue
 		}
-		if strings.HasPrefix(string(s.Name), "lame") || addr.String() == "192.0.2.66" {
+		if strings.HasPrefix(string(s.Name), "lame") || strings.HasPrefix(string(d.Name), "broken") || addr.String() == "192.0.2.66" {
 			test.Findings = append(test.Findings, registry.Finding{Fault: registry.FaultNotAuthoritative, Server: s.Name, Address: addr, Got: "<REFUSED>"})
 			continue
 		}
@@ -104,7 +105,7 @@ func TestDelegationIsTestedBeforeAChange(t *testing.T) {
 	step(a, create("off.example", "lame1.test"), "1000", false, "")
 	before(registry.BeforeWarn)
 	step(a, create("shop.example", "one.test lame1.test"), "1000", true, "not_authoritative")
-	step(a, strings.Replace(create("new.example", "lame1.test"), "con-1", "con-9", 1), "2303", true, "") // no warning without success
+	step(a, strings.Replace(create("new.example", "lame1.test"), "con-1", "con-9", 1), "2303", false, "") // it is refused anyway
 
 	before(registry.BeforeRefuse)
 	step(a, create("new.example", "one.test lame1.test"), "2306", true, "not_authoritative")
@@ -136,4 +137,58 @@ func TestDelegationIsTestedBeforeAChange(t *testing.T) {
 		t.Errorf("%d commands count as refused and %d as untested, want 6 and 2", counts.Refused.Load(), counts.Untested.Load())
 	}
 	frames.validate(t)
+}
+
+// TestChangeOfAHostIsTestedForItsUsers changes hosts that do not lie below the names that use them.
+func TestChangeOfAHostIsTestedForItsUsers(t *testing.T) {
+	h, prober := newHarness(t, Limits{}, io.Discard), &scriptedProber{}
+	h.server.cfg.Prober, h.server.cfg.Delegations = prober, &DelegationCounts{}
+	a, b := h.login(t, registrarA, passwordA), h.login(t, registrarB, passwordB)
+	step := func(c *client, body, code string, tests int32) {
+		t.Helper()
+		c.send([]byte(commandFrame(body, 1)))
+		if answer, made := string(c.read()), prober.tests.Swap(0); !strings.Contains(answer, `code="`+code+`"`) || made != tests {
+			t.Fatalf("%s\nwant %s after %d tests, got after %d:\n%s", body, code, tests, made, answer)
+		}
+	}
+	host := func(verb, name, rest string) string {
+		return fmt.Sprintf("<%s><host:%[1]s><host:name>%s</host:name>%s</host:%[1]s></%[1]s>", verb, name, rest)
+	}
+	rename := func(old, next string) string {
+		return host("update", old, "<host:chg><host:name>"+next+"</host:name></host:chg>")
+	}
+	register := func(c *client, contact, server string, names ...string) {
+		for _, name := range names {
+			step(c, "<create><domain:create><domain:name>"+name+"</domain:name><domain:ns><domain:hostObj>"+server+"</domain:hostObj></domain:ns>"+
+				"<domain:registrant>"+contact+"</domain:registrant><domain:authInfo><domain:pw/></domain:authInfo></domain:create></create>", "1000", 0)
+		}
+	}
+	a.want(codeOK, contactFrame("con-1", ""))
+	b.want(codeOK, contactFrame("con-2", ""))
+	for _, name := range []string{"one.test", "many.test", "unused.test"} {
+		step(a, host("create", name, ""), "1000", 0)
+	}
+	register(a, "con-1", "one.test", "hoster.example")
+	register(a, "con-1", "many.test", "broken.example", "c.example", "d.example", "e.example")
+	step(a, host("create", "own.hoster.example", "<host:addr>192.0.2.2</host:addr>"), "1000", 0)
+	step(a, host("create", "lent.hoster.example", "<host:addr>192.0.2.3</host:addr>"), "1000", 0)
+	register(a, "con-1", "own.hoster.example", "shop.example")
+	register(b, "con-2", "lent.hoster.example", "theirs.example")
+	policy := testPolicy("example")
+	policy.Automation = &fsmpb.Automation{Before: uint32(registry.BeforeRefuse)}
+	h.registry.operator(t, &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T", Policy: policy}}})
+
+	const lameAddress = "<host:add><host:addr>192.0.2.66</host:addr></host:add>"
+	step(a, rename("one.test", "lame.test"), "2306", 1)
+	step(a, rename("one.test", "two.test"), "1000", 1) // neither the trial nor the refusal has renamed it
+	step(a, rename("unused.test", "lame1.test"), "1000", 0)
+	step(a, rename("many.test", "lame.test"), "2306", 3)
+	step(a, rename("many.test", "more.test"), "1000", 3) // one broken name does not stop it
+	step(a, host("update", "own.hoster.example", lameAddress), "2306", 1)
+	step(a, host("update", "lent.hoster.example", lameAddress), "1000", 0) // the name is another registrar's
+	step(a, "<delete><domain:delete><domain:name>c.example</domain:name></domain:delete></delete>", "1000", 0)
+	a.send(eppxml.AppendCommand(nil, &eppxml.Command{Body: &eppxml.Poll{Op: eppxml.PollRequest}}))
+	if message := string(a.read()); !strings.Contains(message, "broken.example") || !strings.Contains(message, `faults="not_authoritative"`) {
+		t.Errorf("want a warning about broken.example:\n%s", message)
+	}
 }

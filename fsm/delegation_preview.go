@@ -2,96 +2,103 @@ package fsm
 
 import (
 	"slices"
+	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
-// Preview is what a registrar's command would make of a delegation, so that it can be tested before
-// the command is proposed. It is no part of Apply, and judges nothing.
-type Preview struct {
-	// Old has nothing but the name if the command registers it. Of Next, only the name servers and DS
-	// records count.
-	Old, Next *registry.Domain
-	// Host is, for the update of a host, that name server of Next as it would be.
-	Host *registry.HostAttribute
+// A registrar's command is tried before it is proposed, so that the delegations which it would make
+// can be tested. The gate says which names it affects. This is no part of Apply.
+
+// maxPreviewed bounds the users of a host that stand for all of them in a test. One would let a
+// single broken name keep its provider from changing the host.
+const maxPreviewed = 3
+
+// testedEffects are those that give a name a delegation which it did not have.
+const testedEffects = effectCreate | effectDelegation | effectDS
+
+// PreviewDelegations tries a registrar's command at the leader's time now, as if staff had agreed to
+// it. It returns the state afterwards, which is good for as long as tx is, and the registrar's names
+// whose delegation changes and is to be tested. That is the name of the command, or the one above its
+// host, and otherwise some users of the host. There are none if the command would be refused.
+func PreviewDelegations(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (after *store.ReadTx, names []registry.DomainName) {
+	trial := tx.Trial()
+	r := &applier{
+		commands: allCommands, tx: trial, now: advanceClock(trial, now.UnixMilli()), level: trial.FeatureLevel(), effects: &Effects{},
+		actor: command.GetActor(), party: partyOf(command.GetActor()), isApproved: true,
+	}
+	var affected affectedNames
+	r.observe = func(c change) { affected.add(r, c) }
+	if _, err := r.apply(command); err != nil || affected.effects.has(effectEnd) { // a deletion is never held up
+		return nil, nil
+	}
+	return &trial.ReadTx, affected.toTest(r)
 }
 
-// PreviewDelegation returns nil if the command is not about a delegation, or is bound to be refused
-// because an object is missing, exists already or is another registrar's. The update of a host is
-// about the domain above it, if that is delegated to it.
-func PreviewDelegation(tx *store.ReadTx, command *fsmpb.Command) *Preview {
-	registrar := registry.RegistrarID(command.GetActor().GetId())
-	if c := command.GetHostUpdate(); c != nil {
-		return previewHost(tx, registrar, c)
+// affectedNames gathers what passes the gate during one command.
+type affectedNames struct {
+	effects effect
+	// subject is the domain of the first change, or the one above its host. It may be "".
+	subject registry.DomainName
+	// names are those whose delegation changes. One may be listed twice.
+	names []registry.DomainName
+}
+
+func (a *affectedNames) add(r *applier, c change) {
+	e := c.effects()
+	if r.party != byRegistrar || e == 0 {
+		return
 	}
-	var old *registry.Domain
-	c := command.GetDomainUpdate()
-	if create := command.GetDomainCreate(); create != nil {
-		if old = (&registry.Domain{Name: registry.DomainName(create.GetName())}); tx.HasDomain(old.Name) {
-			return nil
+	reached := c.reach(r, e)
+	if a.effects == 0 && reached.domain != nil {
+		a.subject = reached.domain.Name
+	}
+	a.effects |= e
+	if reached.domain != nil && reached.effects.has(testedEffects) {
+		a.names = append(a.names, reached.domain.Name)
+	}
+	if reached.userEffects.has(testedEffects) && !e.has(effectEnd) {
+		users, _ := r.usersOf(reached.links)
+		a.names = append(a.names, users...)
+	}
+}
+
+// toTest chooses among the names by the state after the command. Of the users of a host it takes
+// those that are in the zone, from the TLDs with the strictest setting.
+func (a *affectedNames) toTest(r *applier) (names []registry.DomainName) {
+	if slices.Contains(a.names, a.subject) {
+		if _, before := r.testOf(a.subject); before != registry.BeforeOff {
+			return []registry.DomainName{a.subject}
 		}
-		c = &fsmpb.DomainUpdate{AddNameServers: create.GetNameServers(), AddHostAttributes: create.GetHostAttributes(), AddDs: create.GetDs(), AddKeys: create.GetKeys()}
-	} else if old, _ = tx.Domain(registry.DomainName(c.GetName())); old == nil || old.Sponsor != registrar {
-		return nil
 	}
-	own := *old
-	own.Redirect = nil // a case's servers are not the registrar's to test or to know
-	next := previewSecurity(&own, c)
-	next.NameServers = slices.DeleteFunc(slices.Clone(own.NameServers), func(name registry.DomainName) bool { return slices.Contains(c.GetRemoveNameServers(), string(name)) })
-	next.HostAttributes = slices.DeleteFunc(slices.Clone(own.HostAttributes), func(a registry.HostAttribute) bool {
-		return slices.Contains(c.GetRemoveHostAttributes(), string(a.Name))
-	})
-	for _, name := range c.GetAddNameServers() {
-		if _, found := tx.Host(registry.DomainName(name)); !found || slices.Contains(next.NameServers, registry.DomainName(name)) {
-			return nil
+	strictest := registry.BeforeWarn
+	for _, name := range a.names[:min(len(a.names), maxAffectedRead)] {
+		d, before := r.testOf(name)
+		if before < strictest || !d.IsTestable() || slices.Contains(names, name) {
+			continue
 		}
-		next.NameServers = append(next.NameServers, registry.DomainName(name))
+		if before > strictest {
+			strictest, names = before, nil
+		}
+		if len(names) < maxPreviewed {
+			names = append(names, name)
+		}
 	}
-	for _, a := range c.GetAddHostAttributes() {
-		next.HostAttributes = append(next.HostAttributes, registry.HostAttribute{Name: registry.DomainName(a.GetName()), Addresses: addressesFromProto(a.GetAddresses())})
-	}
-	return &Preview{Old: &own, Next: next}
+	return names
 }
 
-func previewSecurity(old *registry.Domain, c *fsmpb.DomainUpdate) *registry.Domain {
-	next := *old
-	next.DS = slices.DeleteFunc(slices.Clone(old.DS), func(have registry.DelegationSigner) bool {
-		return c.GetRemoveAllDs() || slices.ContainsFunc(c.GetRemoveDs(), func(ds *fsmpb.DelegationSigner) bool { return have.SameAs(new(delegationSignerFromProto(ds))) })
-	})
-	next.Keys = slices.DeleteFunc(slices.Clone(old.Keys), func(have registry.PublicKey) bool {
-		return c.GetRemoveAllDs() || slices.ContainsFunc(c.GetRemoveKeys(), func(key *fsmpb.PublicKey) bool { return have.SameAs(new(publicKeyFromProto(key))) })
-	})
-	for _, ds := range c.GetAddDs() {
-		next.DS = append(next.DS, delegationSignerFromProto(ds))
+// testOf returns a domain, and what its TLD does before a change. Nothing is tested for a name without
+// name servers, or for that of another registrar, of which the sender is to learn nothing.
+func (r *applier) testOf(name registry.DomainName) (*registry.Domain, registry.BeforeChange) {
+	tld, found := r.tx.TLD(name.Parent())
+	if !found || tld.Policy.Automation.Before == registry.BeforeOff {
+		return nil, registry.BeforeOff
 	}
-	for _, key := range c.GetAddKeys() {
-		next.Keys = append(next.Keys, publicKeyFromProto(key))
+	d, found := r.tx.Domain(name)
+	if !found || d.Sponsor != r.registrarID() || !d.HasNameServers() {
+		return nil, registry.BeforeOff
 	}
-	return &next
-}
-
-func previewHost(tx *store.ReadTx, registrar registry.RegistrarID, c *fsmpb.HostUpdate) *Preview {
-	host, found := tx.Host(registry.DomainName(c.GetName()))
-	if !found || host.Superordinate == "" {
-		return nil
-	}
-	old, found := tx.Domain(host.Superordinate)
-	if !found || old.Sponsor != registrar || !slices.Contains(old.NameServers, host.Name) {
-		return nil
-	}
-	addresses, err := changeAddresses(host.Addresses, addressesFromProto(c.GetAddAddresses()), addressesFromProto(c.GetRemoveAddresses()))
-	if err != nil {
-		return nil
-	}
-	own := *old
-	own.Redirect = nil
-	next, server := own, &registry.HostAttribute{Name: host.Name, Addresses: addresses}
-	if c.GetNewName() != "" {
-		server.Name = registry.DomainName(c.GetNewName())
-	}
-	next.NameServers = slices.Clone(own.NameServers)
-	next.NameServers[slices.Index(next.NameServers, host.Name)] = server.Name
-	return &Preview{Old: &own, Next: &next, Host: server}
+	return d, tld.Policy.Automation.Before
 }

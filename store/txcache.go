@@ -47,6 +47,9 @@ func isMissed(t table) bool {
 type txCache struct {
 	retired RetentionCounts
 
+	// view, if it is set, is the state that a trial starts from. Such a cache has no objects.
+	view *ReadTx
+
 	db      source
 	hot     hotRows
 	dirty   *dirtyNames
@@ -170,6 +173,9 @@ func (m *txCache) getCommitted(k []byte) ([]byte, bool) {
 
 // read asks for the row as committed.
 func (m *txCache) read(k []byte) ([]byte, bool) {
+	if m.view != nil {
+		return m.view.getBase(k)
+	}
 	isKept, version := isCached(table(k[0])), m.objects.version.Load()
 	if isKept {
 		if value := m.objects.get(k, version); value != nil {
@@ -229,7 +235,7 @@ func (m *txCache) put(w *stagedWrite) {
 				return
 			}
 			row.isNew, row.hashed = !found, found
-			if row.isNew && isFiltered(table(w.key[0])) {
+			if row.isNew && isFiltered(table(w.key[0])) && m.view == nil {
 				m.filter.add(w.key)
 			}
 		}

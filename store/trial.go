@@ -1,0 +1,13 @@
+package store
+
+// Trial returns a transaction that starts from the state of a view and is never committed, so that a
+// command can be tried without the log. Its writes are seen only through it, and it shares nothing
+// that it changes with the store. It is good for as long as the view is, and for one goroutine.
+func (tx *ReadTx) Trial() *Tx {
+	cache := newTxCache(tx.source, newDirtyNames(), &keyFilter{}, nil) // a filter that is not full excludes no key
+	cache.view, cache.work, cache.tlds = tx, &workCounters{}, tx.TLDs()
+	trial := newTx(tx.source, StateHash{}, cache, &requestIndex{})
+	index, term := tx.Applied()
+	trial.BeginEntry(index+1, term)
+	return trial
+}
