@@ -21,6 +21,7 @@ func (s *Service) ErasurePlan(ctx context.Context, req *clusterpb.ErasurePlanReq
 		for _, p := range plan {
 			out.Contacts = append(out.Contacts, &clusterpb.PlannedErasure{
 				Id: string(p.ID), Roid: string(p.ROID), Sponsor: string(p.Sponsor), IsDeleted: p.IsDeleted, Stays: p.Stays,
+				Extent: string(p.Extent), Summary: p.Summary(),
 			})
 		}
 		out.LastNumber, out.UnrelatedQuotes = tx.CountErasures(), fsm.CountUnrelatedQuotes(tx, plan)

@@ -69,29 +69,32 @@ type ErasedContact struct {
 	ID      string `json:"id"`
 	ROID    string `json:"roid"`
 	Sponsor string `json:"sponsor"`
-	Erased  string `json:"erased" enum:"all,former"`
+	Erased  string `json:"erased" enum:"all,former,some,none" doc:"A related contact loses some or none of its versions if it was or is another person's."`
+	Summary string `json:"summary" doc:"The same in words."`
 }
 
 type planErasureInput struct {
 	erasurePath
-	Former bool `query:"former" doc:"Keep the contact, and erase only the values that it no longer has."`
+	Former bool     `query:"former" doc:"Keep the contact, and erase only the values that it no longer has."`
+	Keep   []string `query:"keep" doc:"Ids or ROIDs of copies and originals to leave as they are."`
 }
 
 func planErasure(c *call, in *planErasureInput) (*ErasurePlan, error) {
-	plan, err := c.admin().ErasurePlan(c.ctx, &clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former}})
+	plan, err := c.admin().ErasurePlan(c.ctx, &clusterpb.ErasurePlanRequest{Erase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}})
 	return &ErasurePlan{UnrelatedQuotes: plan.GetUnrelatedQuotes(), Contacts: converted(plan.GetContacts(), func(p *clusterpb.PlannedErasure) ErasedContact {
-		return ErasedContact{ID: p.GetId(), ROID: p.GetRoid(), Sponsor: p.GetSponsor(), Erased: map[bool]string{true: "former", false: "all"}[p.GetStays()]}
+		return ErasedContact{ID: p.GetId(), ROID: p.GetRoid(), Sponsor: p.GetSponsor(), Erased: p.GetExtent(), Summary: p.GetSummary()}
 	})}, err
 }
 
 type eraseContactInput struct {
 	erasurePath
-	Former bool `json:"former,omitempty" doc:"Keep the contact, and erase only the values that it no longer has."`
+	Former bool     `json:"former,omitempty" doc:"Keep the contact, and erase only the values that it no longer has."`
+	Keep   []string `json:"keep,omitempty" doc:"Ids or ROIDs of copies and originals to leave as they are."`
 	reasoned
 }
 
 func eraseContact(c *call, in *eraseContactInput) (*Outcome, error) {
-	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_ContactErase{ContactErase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former}}})
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_ContactErase{ContactErase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}}})
 }
 
 func listErasures(c *call, in *paging) (*Page[jsondoc.Erasure], error) {

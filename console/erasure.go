@@ -108,8 +108,13 @@ func erasureRow(r *store.ErasureRecord) row {
 		fields = append(fields, string(f.Field))
 	}
 	what := cell{Text: "Former values: " + strings.Join(fields, ", "), Value: strings.Join(fields, " ")}
-	if r.IsWhole() {
+	switch {
+	case r.Kind != registry.ErasureOfContact:
+		what = cell{Text: "The " + r.About(), Value: r.About()}
+	case r.IsWhole():
 		what.Text = "All personal data"
+	case r.IsOfSomeVersions():
+		what.Text = "One person's versions: " + strings.Join(fields, ", ")
 	}
 	done := cell{Text: "Under way", Class: "st wait", Blank: true}
 	if !r.DoneAt.IsZero() {
@@ -127,10 +132,11 @@ func eraseContact(req *request) (*change, error) {
 			{Name: "what", Label: "What to erase", Kind: fieldSelect, Options: []option{
 				{"all", "All personal data, and delete the contact"}, {"former", "Only former values, and keep the contact"},
 			}},
+			{Name: "keep", Label: "Related contacts to leave out", Hint: "Ids or ROIDs from the preview, with spaces between them.", Mono: true},
 		},
 		Plan: func() (p *plan, err error) {
 			err = req.view(func(tx *store.ReadTx) error {
-				erase := &fsmpb.ContactErase{Id: req.value("contact"), Former: req.value("what") == "former"}
+				erase := &fsmpb.ContactErase{Id: req.value("contact"), Former: req.value("what") == "former", Keep: strings.Fields(req.value("keep"))}
 				planned, err := fsm.PlanErasure(tx, erase)
 				if err != nil {
 					return err
@@ -153,6 +159,9 @@ func (req *request) planErasure(erase *fsmpb.ContactErase, planned []fsm.Planned
 	if erase.GetFormer() {
 		flags = []string{"--former"}
 	}
+	for _, kept := range erase.GetKeep() {
+		flags = append(flags, "--keep="+kept)
+	}
 	p := &plan{
 		Button: "Erase for good", Done: "The erasure has begun. The data leaves the files of all nodes within a week.", Dangerous: true,
 		Warnings: []string{"Nobody can undo this, not even by restoring a backup."},
@@ -162,11 +171,9 @@ func (req *request) planErasure(erase *fsmpb.ContactErase, planned []fsm.Planned
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactErase{ContactErase: erase}}},
 	}
 	for _, c := range planned {
-		change := difference{Subject: fmt.Sprintf("Contact %s (%s)", c.ID, c.ROID), Before: "Deleted, with its history", After: "All versions erased"}
-		if c.IsDeleted {
-			change.Before, change.After = "Held by "+string(c.Sponsor), "Deleted, and all versions erased"
-		} else if c.Stays {
-			change.Before, change.After = "Held by "+string(c.Sponsor), "Keeps its present values; former ones erased"
+		change := difference{Subject: fmt.Sprintf("Contact %s (%s)", c.ID, c.ROID), Before: "Deleted, with its history", After: "Erased: " + c.Summary()}
+		if c.IsDeleted || c.Stays {
+			change.Before = "Held by " + string(c.Sponsor)
 		}
 		p.Rows = append(p.Rows, change)
 	}

@@ -18,7 +18,7 @@ func TestStoryErasure(t *testing.T) {
 	support.get("/contacts/leaving").follow("Erase personal data").submit("Show what changes").has("meadow.example uses the contact")
 	s.epp(t, "registrar-a", "update", "domain", "meadow.example", "--registrant", "holder-a")
 	s.as(t, "auditor").get("/erasures/new").is(http.StatusForbidden)
-	support.get("/contacts/leaving").follow("Erase personal data").submit("Show what changes").has("Deleted, and all versions erased").
+	support.get("/contacts/leaving").follow("Erase personal data").submit("Show what changes").has("Erased: all versions; it is deleted").
 		submit("Erase for good", "reason", "Ida Markedname asked").has("The erasure has begun")
 	eventually(t, "the erasure is done", func() bool {
 		return !strings.Contains(support.get("/erasures").has("All personal data").Text, "Under way")

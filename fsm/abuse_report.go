@@ -112,10 +112,7 @@ func (r *applier) abuseReportErase(c *fsmpb.AbuseReportErase) (*fsmpb.Result, er
 	case r.tx.IsAbuseCaseOpen(old):
 		return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the report is evidence in the case %s: close that first", old.CaseID)
 	}
-	next := *old
-	next.Details, next.Reporter = registry.ErasedText, registry.ErasedText
-	r.tx.PutAbuseReport(old, &next)
-	r.tx.NoteErased(r.now)
+	r.tx.EraseRecord(&registry.Erasure{Kind: registry.ErasureOfAbuseReport, Subject: old.ID, At: later(r.now, old.ReceivedAt)}, r.actor.GetId())
 	return ok(), nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"encoding/hex"
 	"math"
 	"slices"
-	"time"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -22,12 +21,19 @@ type PlannedErasure struct {
 	ID      registry.ContactID
 	ROID    registry.ROID
 	Sponsor registry.RegistrarID
+	Extent  ErasureExtent
 	// IsDeleted is set if the contact still exists and is deleted, and Stays if it keeps its present
 	// values. If neither is, it was deleted before.
 	IsDeleted, Stays bool
-	// fields is what is erased of a contact that is not deleted now.
-	fields []registry.ErasedField
+	// isKept is set if staff have left it out.
+	isKept bool
+	// ownVersions counts those among the versions of a related contact that describe the person.
+	ownVersions, versions int
+	// erasures lack their time, and have untilDeletion for the place of a deletion that is to come.
+	erasures []registry.Erasure
 }
+
+const untilDeletion = math.MaxUint64
 
 // PlanErasure returns what the command would do, first to the contact that it names and then to its
 // copies and originals, or why it would be refused.
@@ -49,21 +55,34 @@ func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) ([]PlannedErasure, err
 	if !isComplete {
 		return nil, refusal(registry.CodeParameterPolicy, "the contact has more than %d copies, which is more than one erasure covers: set a retention period instead", len(related))
 	}
+	kept, err := contactsToKeep(tx, related, c.GetKeep())
+	if err != nil {
+		return nil, err
+	}
 	var plan []PlannedErasure
+	person := personOf(tx, named)
 	for _, roid := range append([]registry.ROID{named}, related...) {
 		if tx.IsErased(roid) {
 			continue
 		}
 		planned, obstacle := planErasureOf(tx, roid, c.GetFormer())
-		if obstacle != "" && roid == named {
+		switch {
+		case roid == named && obstacle != "":
 			return nil, refusal(registry.CodeAssociationForbids, "%s; to erase only its former values, use --former", obstacle)
+		case slices.Contains(kept, roid):
+			planned.isKept = true
+			planned.leaveAlone()
+		case roid != named && tx.FeatureLevel() >= registry.LevelOwnVersions:
+			if err := planned.limitTo(tx, person); err != nil {
+				return nil, err
+			}
 		}
-		if name, isHeld := tx.NameInOpenCase(planned.ID); isHeld {
+		if name, isHeld := tx.NameInOpenCase(roid); isHeld && planned.Extent != ErasesNone {
 			return nil, refusal(registry.CodeStatusProhibits, "%s uses or used the contact %s and is in an open case: close the case first", name, planned.ID)
 		}
 		plan = append(plan, planned)
 	}
-	if !slices.ContainsFunc(plan, func(p PlannedErasure) bool { return p.IsDeleted || len(p.fields) > 0 }) {
+	if !slices.ContainsFunc(plan, func(p PlannedErasure) bool { return len(p.erasures) > 0 }) {
 		return nil, refusal(registry.CodeParameterPolicy, "there is nothing to erase: the contact has no former values, or is erased already")
 	}
 	return plan, nil
@@ -74,10 +93,7 @@ func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) ([]PlannedErasure, err
 func CountUnrelatedQuotes(tx *store.ReadTx, plan []PlannedErasure) uint64 {
 	var erasures []registry.Erasure
 	for _, planned := range plan {
-		if planned.IsDeleted {
-			planned.fields = []registry.ErasedField{{Field: registry.AllFields, Before: registry.LogPlace{Index: math.MaxUint64}}}
-		}
-		erasures = append(erasures, registry.Erasure{ROID: planned.ROID, Fields: planned.fields})
+		erasures = append(erasures, planned.erasures...)
 	}
 	return tx.CountUnrelatedQuotes(erasures, redactProposal)
 }
@@ -110,7 +126,7 @@ func contactToErase(tx *store.ReadTx, c *fsmpb.ContactErase) (registry.ROID, err
 // planErasureOf also returns what keeps the contact from being deleted, if it was to be.
 func planErasureOf(tx *store.ReadTx, roid registry.ROID, onlyFormer bool) (planned PlannedErasure, obstacle string) {
 	last := tx.LastVersionOf(roid)
-	planned = PlannedErasure{ID: registry.ContactID(last.Key), ROID: roid}
+	planned = PlannedErasure{ID: registry.ContactID(last.Key), ROID: roid, Extent: ErasesAll}
 	if !last.Deleted {
 		contact := last.Contact()
 		if !onlyFormer {
@@ -119,8 +135,15 @@ func planErasureOf(tx *store.ReadTx, roid registry.ROID, onlyFormer bool) (plann
 		planned.Sponsor, planned.Stays = contact.Sponsor, onlyFormer || obstacle != ""
 		planned.IsDeleted = !planned.Stays
 	}
+	fields := []registry.ErasedField{{Field: registry.AllFields, Before: registry.LogPlace{Index: untilDeletion}}}
 	if !planned.IsDeleted {
-		planned.fields = tx.FormerFields(roid, last)
+		fields = tx.FormerFields(roid, last)
+	}
+	if len(fields) > 0 {
+		planned.erasures = []registry.Erasure{{ROID: roid, Fields: fields}}
+	}
+	if planned.Stays {
+		planned.Extent = ErasesFormer
 	}
 	return planned, obstacle
 }
@@ -154,12 +177,19 @@ func (r *applier) contactErase(c *fsmpb.ContactErase) (*fsmpb.Result, error) {
 	for _, planned := range plan {
 		if contact, found := r.tx.Contact(planned.ID); found && planned.IsDeleted {
 			r.deleteContactFor(contact, registry.CauseErased)
-			planned.fields = []registry.ErasedField{{Field: registry.AllFields, Before: r.tx.Place()}}
 		}
-		if len(planned.fields) > 0 {
-			r.tx.BeginErasure(&registry.Erasure{ROID: planned.ROID, At: r.now, Fields: planned.fields}, r.actor.GetId())
+		for _, e := range planned.erasures {
+			if e.At = r.now; e.Fields[0].Before.Index == untilDeletion {
+				e.Fields[0].Before = r.tx.Place()
+			}
+			r.tx.BeginErasure(&e, r.actor.GetId())
+			if e.IsOfSomeVersions() {
+				r.eraseRequestsOfVersions(&e)
+			}
 		}
-		r.eraseRequestsOf(planned.ROID)
+		if planned.Extent == ErasesAll || planned.Extent == ErasesFormer {
+			r.eraseRequestsOf(planned.ROID)
+		}
 	}
 	result := ok()
 	result.Roid = string(plan[0].ROID)
@@ -168,6 +198,10 @@ func (r *applier) contactErase(c *fsmpb.ContactErase) (*fsmpb.Result, error) {
 
 func (k *checker) contactErase(c *fsmpb.ContactErase) {
 	k.require(c.GetId() != "" && len(c.GetId()) <= maxTextChars && isLine(c.GetId()), "id", c.GetId(), "name a contact by its id or its ROID")
+	k.count("keep", len(c.GetKeep()), store.MaxRelatedContacts)
+	for _, kept := range c.GetKeep() {
+		k.require(len(kept) <= maxTextChars && isLine(kept), "keep", kept, "name a contact by its id or its ROID")
+	}
 	k.require(k.reason != "", "reason", "", "say why the data are erased")
 }
 
@@ -175,51 +209,6 @@ func (k *checker) contactErase(c *fsmpb.ContactErase) {
 func (r *applier) deleteContactFor(c *registry.Contact, cause registry.ChangeCause) {
 	r.putContact(c, nil)
 	r.notifyState(c.Sponsor, registry.KindContact, c.ROID, string(c.ID), registry.Change{State: registry.ChangeBefore, Operation: registry.ChangeDelete, Cause: cause})
-}
-
-// erasureRepeat does again what a backup does not know of. The contact may still be in use in this
-// state, or have the erased values as its present ones. It then gets placeholders, and its registrar
-// is asked for the data. Cases are no obstacle, since they were none when it was ordered.
-func (r *applier) erasureRepeat(c *fsmpb.ErasureRepeat) (*fsmpb.Result, error) {
-	if c.GetErasure() == nil {
-		r.tx.CarryOnFormerUses()
-		r.carryOnErasures()
-		result := ok()
-		result.MoreDue = r.tx.IsErasing()
-		return result, nil
-	}
-	e := ErasureFromProto(c.GetErasure())
-	r.tx.AvoidROID(e.ROID)
-	if last := r.tx.SubjectOf(e); last != nil && !last.Deleted {
-		contact, fields := last.Contact(), e.FieldsAt(last.Place())
-		switch {
-		case slices.Contains(fields, registry.AllFields) && obstacleToDeletion(&r.tx.ReadTx, contact) == "":
-			r.deleteContactFor(contact, registry.CauseErased)
-		case contact.HasValuesIn(fields...):
-			next := contact.Without(fields...)
-			r.serverUpdated(&next.Provenance)
-			r.writeContact(contact, next) // the person is the same, so its checks stay
-			r.notifyState(next.Sponsor, registry.KindContact, next.ROID, string(next.ID),
-				registry.Change{State: registry.ChangeAfter, Operation: registry.ChangeUpdate, Cause: registry.CauseErasedAgain})
-		}
-	}
-	r.eraseRequestsOf(e.ROID)
-	r.tx.BeginErasure(e, r.actor.GetId())
-	r.tx.NoteErased(time.Time{})
-	return ok(), nil
-}
-
-func (k *checker) erasureRepeat(c *fsmpb.ErasureRepeat) {
-	e := c.GetErasure()
-	if e == nil {
-		return
-	}
-	known := append(registry.PersonalFields(), registry.AllFields)
-	k.require(e.GetRoid() != "" && len(e.GetRoid()) <= maxTextChars && isLine(e.GetRoid()), "roid", e.GetRoid(), "an erasure names a contact by its ROID")
-	k.count("fields", len(e.GetFields()), len(known))
-	for _, f := range e.GetFields() {
-		k.require(slices.Contains(known, registry.PersonalField(f.GetField())), "field", f.GetField(), "this program knows no such field of a contact: use the program that wrote the list")
-	}
 }
 
 // carryOnErasures does a step of the erasures that are under way.
@@ -273,24 +262,4 @@ func redactMessage(m protoreflect.Message, r *store.Redaction) {
 			m.Set(field, protoreflect.ValueOfString(text))
 		}
 	}
-}
-
-// ErasureToProto returns an erasure as commands and calls carry it.
-func ErasureToProto(e *registry.Erasure) *fsmpb.Erasure {
-	out := &fsmpb.Erasure{Roid: string(e.ROID), AtMs: e.At.UnixMilli()}
-	for _, f := range e.Fields {
-		out.Fields = append(out.Fields, &fsmpb.ErasedField{Field: string(f.Field), Index: f.Before.Index, InEntry: f.Before.InEntry})
-	}
-	return out
-}
-
-// ErasureFromProto is the inverse of ErasureToProto.
-func ErasureFromProto(e *fsmpb.Erasure) *registry.Erasure {
-	out := &registry.Erasure{ROID: registry.ROID(e.GetRoid()), At: time.UnixMilli(e.GetAtMs()).UTC()}
-	for _, f := range e.GetFields() {
-		out.Fields = append(out.Fields, registry.ErasedField{
-			Field: registry.PersonalField(f.GetField()), Before: registry.LogPlace{Index: f.GetIndex(), InEntry: f.GetInEntry()},
-		})
-	}
-	return out
 }

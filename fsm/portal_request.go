@@ -154,7 +154,7 @@ func (r *applier) portalDecide(c *fsmpb.PortalDecide) (*fsmpb.Result, error) {
 	case !found:
 		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "there is no such request; see: cadastre portal list --all")
 	case c.GetDecision() == fsmpb.PortalDecide_ERASE:
-		r.tx.DeletePortalRequest(request)
+		r.tx.EraseRecord(&registry.Erasure{Kind: registry.ErasureOfPortalRequest, Subject: request.ID, At: later(r.now, request.CreatedAt)}, r.actor.GetId())
 		return ok(), nil
 	case request.State != registry.RequestWaiting:
 		return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the request is %s, and does not wait for staff", request.State)
@@ -217,6 +217,27 @@ func (r *applier) eraseRequestsOf(roid registry.ROID) {
 				r.tx.DeletePortalRequest(request)
 			case asksForErasure:
 				r.endPortalRequest(request, registry.RequestApproved, request.Contact)
+			}
+		}
+	}
+}
+
+// eraseRequestsOfVersions is eraseRequestsOf for a contact that has been other people's too. Their
+// requests stay, and so does all that waits for staff, since it may be theirs.
+func (r *applier) eraseRequestsOfVersions(e *registry.Erasure) {
+	var erased, kept []registry.AddressKey
+	versions, _ := latestVersions(&r.tx.ReadTx, e.ROID) // the plan has refused a contact with more
+	for _, v := range versions {
+		if address := v.contact.AddressKey(); v.contact.Without(e.FieldsAt(v.place)...).AddressKey() == address {
+			kept = append(kept, address)
+		} else if !slices.Contains(erased, address) {
+			erased = append(erased, address)
+		}
+	}
+	for _, address := range erased {
+		for _, request := range r.tx.PortalRequestsOf(address) {
+			if request.State != registry.RequestWaiting && !slices.Contains(kept, address) {
+				r.tx.DeletePortalRequest(request)
 			}
 		}
 	}

@@ -84,7 +84,7 @@ func UnusedUntil(tx *store.ReadTx, c *registry.Contact, period registry.Retentio
 	if end = period.End(later(since, tx.LastUse(c.ID))); end.After(horizon) {
 		return end, false
 	}
-	_, isHeld := tx.NameInOpenCase(c.ID)
+	_, isHeld := tx.NameInOpenCase(c.ROID)
 	return end, !isHeld
 }
 

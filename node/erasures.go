@@ -94,7 +94,7 @@ func (t *takeover) repeatErasures(ctx context.Context) (repeated int, err error)
 	}
 	for i := 0; err == nil && i < len(missing); i++ {
 		if err = repeat(fsm.ErasureToProto(&missing[i])); err != nil {
-			err = fmt.Errorf("repeat the erasure of %s: %w", missing[i].ROID, err)
+			err = fmt.Errorf("repeat the erasure of %s: %w", missing[i].About(), err)
 		}
 	}
 	isErasing := len(missing) > 0

@@ -65,6 +65,11 @@ func erasureFields(f *fields, e *registry.Erasure) {
 		text(f, 1, &field.Field)
 		message(f, 2, &field.Before, true, placeFields)
 	})
+	number(f, 4, &e.From.Index)
+	number(f, 5, &e.From.InEntry)
+	text(f, 6, &e.Kind)
+	text(f, 7, &e.Subject)
+	number(f, 8, &e.Note)
 }
 
 func erasureRecordFields(f *fields, r *ErasureRecord) {
@@ -173,7 +178,7 @@ func (tx *Tx) BeginErasure(e *registry.Erasure, by string) {
 		}
 	}
 	tx.set(tableErasure.key().uint(record.Number), writeRow(record, erasureRecordFields))
-	tx.putErasureJob(&erasureJob{Erasure: *e, number: record.Number, ordered: record.ordered})
+	tx.putErasureJob(&erasureJob{Erasure: *e, number: record.Number, ordered: record.ordered, from: e.From})
 }
 
 // Place returns where the present command stands in the log.
@@ -290,9 +295,15 @@ func (tx *ReadTx) hasContactNamed(name string, except []string) (found bool) {
 }
 
 // EachFailedErasure calls fn for each finished erasure that has left a value in a version of its
-// contact. It calls next for each row that it reads, and stops when that returns false.
+// contact, or in its record. It calls next for each row that it reads, and stops when that returns false.
 func (tx *ReadTx) EachFailedErasure(next func() bool, fn func(*ErasureRecord)) {
 	tx.EachErasure(0, func(record *ErasureRecord) bool {
+		if record.Kind != registry.ErasureOfContact {
+			if tx.findToErase(&record.Erasure) != nil {
+				fn(record)
+			}
+			return next()
+		}
 		hasFailed := false
 		tx.History(record.ROID, func(v *Version) bool {
 			hasFailed = v.Kind == registry.KindContact && v.Place().Precedes(record.ordered) && v.Contact().HasValuesIn(record.FieldsAt(v.Place())...)

@@ -1,6 +1,10 @@
 package store
 
-import "cadastre/registry"
+import (
+	"slices"
+
+	"cadastre/registry"
+)
 
 // previewBudget bounds the rows that a preview reads: about a second's worth.
 const previewBudget = 300_000
@@ -21,7 +25,7 @@ func (tx *ReadTx) CountUnrelatedQuotes(erasures []registry.Erasure, proposals Re
 			budget -= 1 + values.Len()/termsPerCost
 			return budget > previewBudget/2
 		})
-		if s.holdsID && e.IsWhole() {
+		if s.holdsID && slices.Contains(e.FieldsAt(tx.LastVersionOf(e.ROID).Place()), registry.AllFields) {
 			deleted = append(deleted, s.id.Key())
 		} else if present, found := tx.Contact(s.id); found && s.holdsID {
 			values.Remove(present)

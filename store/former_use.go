@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
@@ -19,8 +18,8 @@ const (
 	tableReasonOf    table = 0x75 // subject in lower case, entry whose row in tableChanges has a reason
 )
 
-// maxRelatedContacts is far above how often a holder changes registrars.
-const maxRelatedContacts = 200
+// MaxRelatedContacts is far above how often a holder changes registrars.
+const MaxRelatedContacts = 200
 
 // FormerUse is a domain, organisation or application that named a contact id.
 type FormerUse struct {
@@ -166,7 +165,7 @@ func (tx *ReadTx) RelatedContacts(roid registry.ROID) (related []registry.ROID, 
 	for i := 0; i < len(all) && isComplete; i++ {
 		tx.scan(tableContactCopy.key().str(string(all[i])), nil, func(rest, _ []byte) bool {
 			if other := registry.ROID(rest); !slices.Contains(all, other) {
-				if isComplete = len(all) <= maxRelatedContacts; isComplete {
+				if isComplete = len(all) <= MaxRelatedContacts; isComplete {
 					all = append(all, other)
 				}
 			}
@@ -187,39 +186,4 @@ func (tx *ReadTx) OpenApplicationOf(id registry.ContactID) (open *registry.Appli
 		return !found
 	})
 	return open, found
-}
-
-// NameInOpenCase returns a name in an open case that uses or used the contact id.
-func (tx *ReadTx) NameInOpenCase(id registry.ContactID) (registry.DomainName, bool) {
-	if !tx.HasOpenCases() {
-		return "", false
-	}
-	return tx.nameOfContactIn(tableNameCase.key(), id)
-}
-
-// nameOfContactIn returns a name that follows the prefix in a key and uses or used the contact id.
-func (tx *ReadTx) nameOfContactIn(names key, id registry.ContactID) (registry.DomainName, bool) {
-	for _, users := range []key{tableContactUse.key().str(id.Key()), formerUsePrefix(id, registry.KindDomain)} {
-		// Each list skips to the next name of the other, so that the shorter one bounds the work.
-		name, found := tx.firstNameFrom(users, "")
-		for other := ""; found; name, found = tx.firstNameFrom(users, other) {
-			if other, found = tx.firstNameFrom(names, name); !found {
-				break
-			}
-			if other == name {
-				return registry.DomainName(name), true
-			}
-		}
-	}
-	return "", false
-}
-
-// firstNameFrom returns the first name that follows the prefix in a key, from the given one on.
-func (tx *ReadTx) firstNameFrom(prefix key, from string) (name string, found bool) {
-	tx.scan(prefix, slices.Clone(prefix).tail(from), func(rest, _ []byte) bool {
-		head, _, _ := bytes.Cut(rest, []byte{separator})
-		name, found = string(head), true
-		return false
-	})
-	return name, found
 }

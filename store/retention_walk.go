@@ -184,7 +184,7 @@ func (tx *ReadTx) oldVersion(roid registry.ROID, period registry.RetentionPeriod
 		return seen < maxComparedVersions
 	})
 	if old != nil {
-		if _, isHeld := tx.NameInOpenCase(registry.ContactID(old.Key)); isHeld {
+		if _, isHeld := tx.NameInOpenCase(roid); isHeld {
 			return nil, seen
 		}
 	}

@@ -1,25 +1,45 @@
 package jsondoc
 
 import (
+	"cmp"
+
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 )
 
 // Erasure is an erasure that staff has ordered.
 type Erasure struct {
-	Number uint64   `json:"number"`
-	ROID   string   `json:"roid"`
-	Fields []string `json:"fields"`
-	By     string   `json:"by"`
-	At     string   `json:"at"`
-	DoneAt string   `json:"done_at,omitempty"`
+	Number       uint64   `json:"number"`
+	Kind         string   `json:"kind" doc:"What was erased: contact, abuse_report, portal_request, note or reason."`
+	ROID         string   `json:"roid" doc:"Of a contact."`
+	Fields       []string `json:"fields" doc:"Of a contact."`
+	SomeVersions bool     `json:"some_versions,omitempty" doc:"The contact has versions of other people, which stay."`
+	Subject      string   `json:"subject,omitempty" doc:"The reference of a report or a request, what a note is about, or the ROID of the object with the reason."`
+	Note         uint64   `json:"note,omitempty" doc:"The number of a note."`
+	By           string   `json:"by"`
+	At           string   `json:"at"`
+	DoneAt       string   `json:"done_at,omitempty"`
 }
 
 // ErasureOf converts the record of an erasure.
 func ErasureOf(r *clusterpb.ErasureRecord) Erasure {
-	e := Erasure{Number: r.GetNumber(), ROID: r.GetErasure().GetRoid(), By: r.GetBy(), At: Time(r.GetErasure().GetAtMs()), DoneAt: Time(r.GetDoneAtMs())}
-	for _, f := range fsm.ErasureFromProto(r.GetErasure()).Fields {
+	erasure := fsm.ErasureFromProto(r.GetErasure())
+	e := Erasure{
+		Number: r.GetNumber(), Kind: cmp.Or(string(erasure.Kind), "contact"), ROID: string(erasure.ROID), Fields: []string{},
+		SomeVersions: erasure.IsOfSomeVersions(), Subject: erasure.Subject, Note: erasure.Note,
+		By: r.GetBy(), At: Time(r.GetErasure().GetAtMs()), DoneAt: Time(r.GetDoneAtMs()),
+	}
+	for _, f := range erasure.Fields {
 		e.Fields = append(e.Fields, string(f.Field))
 	}
 	return e
+}
+
+// ErasureExtent returns how much of a contact an erasure removes. A node of an earlier release says
+// only whether the contact stays.
+func ErasureExtent(p *clusterpb.PlannedErasure) string {
+	if p.GetExtent() == "" && p.GetStays() {
+		return string(fsm.ErasesFormer)
+	}
+	return cmp.Or(p.GetExtent(), string(fsm.ErasesAll))
 }

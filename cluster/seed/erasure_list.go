@@ -46,13 +46,13 @@ func ReadErasureList(path, clusterID string) ([]registry.Erasure, error) {
 
 // MissingErasures returns those of wanted that are not among have, each once.
 func MissingErasures(have, wanted []registry.Erasure) (missing []registry.Erasure) {
-	known := map[registry.ROID][]registry.Erasure{}
+	known := map[string][]registry.Erasure{}
 	for _, e := range have {
-		known[e.ROID] = append(known[e.ROID], e)
+		known[e.About()] = append(known[e.About()], e)
 	}
 	for _, e := range wanted {
-		if !slices.ContainsFunc(known[e.ROID], func(other registry.Erasure) bool { return e.Equal(&other) }) {
-			known[e.ROID], missing = append(known[e.ROID], e), append(missing, e)
+		if !slices.ContainsFunc(known[e.About()], func(other registry.Erasure) bool { return e.Equal(&other) }) {
+			known[e.About()], missing = append(known[e.About()], e), append(missing, e)
 		}
 	}
 	return missing

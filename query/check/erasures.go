@@ -6,12 +6,12 @@ import (
 	"cadastre/store"
 )
 
-// erasures checks that no version has a value which a finished erasure was to remove.
+// erasures checks that nothing is left which a finished erasure was to remove.
 func (c *checker) erasures() {
 	c.tx.EachFailedErasure(c.next, func(record *store.ErasureRecord) {
 		c.found(Problem{
-			Kind: UnerasedData, Object: "contact " + string(record.ROID),
-			Message: fmt.Sprintf("erasure %d is done, but a version still has personal data that it was to remove", record.Number), Fix: fixDamage,
+			Kind: UnerasedData, Object: record.About(),
+			Message: fmt.Sprintf("erasure %d is done, but some of the data that it was to remove is still there", record.Number), Fix: fixDamage,
 		})
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
 )
@@ -26,7 +27,7 @@ const erasurePoll = 200 * time.Millisecond
 type erasedContact struct {
 	ID     string `json:"id"`
 	ROID   string `json:"roid"`
-	Erased string `json:"erased"` // "all" or "former"
+	Erased string `json:"erased"` // a fsm.ErasureExtent
 }
 
 func newContactEraseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -41,6 +42,9 @@ func newContactEraseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Long: `Deletes a contact that nothing uses, and removes its personal data from all its versions, from its
 copies, and from the notes, reasons, reports and messages that quote it. Who changed what and when
 remains. With --former the contact stays, and only the values that it no longer has are erased.
+
+A copy or an original that has been another person's too loses only this person's versions. With
+--keep it loses nothing.
 
 ID is the contact's id or its ROID. The command shows what it will do and asks first. An open case
 about a name that uses or used the contact prevents it. The data leaves the files of all nodes
@@ -78,6 +82,7 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	cmd.Flags().BoolVar(&erase.Former, "former", false, "keep the contact, and erase only its former values")
+	cmd.Flags().StringArrayVar(&erase.Keep, "keep", nil, "id or ROID of a copy or an original to leave as it is (repeatable)")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	return cmd
 }
@@ -85,13 +90,7 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 func erasurePlanText(plan *clusterpb.ErasurePlanResponse) string {
 	rows := [][]string{{"CONTACT", "ROID", "REGISTRAR", "ERASURE"}}
 	for _, c := range plan.GetContacts() {
-		what := "all versions; it was deleted before"
-		if c.GetIsDeleted() {
-			what = "all versions; it is deleted"
-		} else if c.GetStays() {
-			what = "former values only; it keeps its present ones"
-		}
-		rows = append(rows, []string{cli.Printable(c.GetId()), c.GetRoid(), c.GetSponsor(), what})
+		rows = append(rows, []string{cli.Printable(c.GetId()), c.GetRoid(), c.GetSponsor(), cmp.Or(c.GetSummary(), jsondoc.ErasureExtent(c))})
 	}
 	text := cli.FormatTable(rows)
 	if count := plan.GetUnrelatedQuotes(); count > 0 {
@@ -117,7 +116,7 @@ func awaitErasures(ctx context.Context, client *cli.Client, after uint64) bool {
 func printErasure(a *cli.App, plan *clusterpb.ErasurePlanResponse, index uint64, isDone bool) error {
 	var contacts []erasedContact
 	for _, c := range plan.GetContacts() {
-		contacts = append(contacts, erasedContact{ID: c.GetId(), ROID: c.GetRoid(), Erased: map[bool]string{true: "former", false: "all"}[c.GetStays()]})
+		contacts = append(contacts, erasedContact{ID: c.GetId(), ROID: c.GetRoid(), Erased: jsondoc.ErasureExtent(c)})
 	}
 	text := "Erased. The data leaves the files of all nodes within a week."
 	if !isDone {
@@ -131,8 +130,8 @@ func newContactErasuresCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command 
 	cmd := &cobra.Command{
 		Use:   "erasures",
 		Short: "List the erasures that staff has ordered",
-		Long: `Lists each erasure with the contact's ROID, the fields, who ordered it and when it was done. The
-list holds no personal data of contacts.
+		Long: `Lists each erasure of a contact, an abuse report, a request on the site, a note or a reason, with
+who ordered it and when it was done. The list holds references, and none of the erased data.
 
 With --save it is also written to a directory of backups, where "cadastre restore" finds it and
 repeats the erasures that a backup does not have. Nodes that save backups do this by themselves.`,
@@ -165,11 +164,15 @@ func erasureRows(records []*clusterpb.ErasureRecord) (rows []jsondoc.Erasure, te
 	if len(records) == 0 {
 		return []jsondoc.Erasure{}, "Staff has not ordered any erasure."
 	}
-	table := [][]string{{"NUMBER", "ROID", "FIELDS", "BY", "ORDERED", "DONE"}}
+	table := [][]string{{"NUMBER", "OF", "FIELDS", "BY", "ORDERED", "DONE"}}
 	for _, r := range records {
 		row := jsondoc.ErasureOf(r)
 		rows = append(rows, row)
-		table = append(table, []string{strconv.FormatUint(row.Number, 10), row.ROID, strings.Join(row.Fields, ","), row.By, row.At, cmp.Or(row.DoneAt, "under way")})
+		about, fields := cli.Printable(fsm.ErasureFromProto(r.GetErasure()).About()), strings.Join(row.Fields, ",")
+		if row.SomeVersions {
+			fields += " (some versions)"
+		}
+		table = append(table, []string{strconv.FormatUint(row.Number, 10), about, fields, row.By, row.At, cmp.Or(row.DoneAt, "under way")})
 	}
 	return rows, cli.FormatTable(table)
 }

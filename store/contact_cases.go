@@ -1,0 +1,89 @@
+package store
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"cadastre/registry"
+)
+
+// A name passes from one registration to the next, and an id from one contact to the next. Cases and
+// notes have only the name, so their time has to tell which registration they are about.
+
+// NameInOpenCase returns a name in an open case whose latest registration uses or used the contact.
+// A name cannot be registered again while it is in a case.
+func (tx *ReadTx) NameInOpenCase(contact registry.ROID) (registry.DomainName, bool) {
+	if !tx.HasOpenCases() {
+		return "", false
+	}
+	last := tx.LastVersionOf(contact)
+	if last == nil {
+		return "", false
+	}
+	return tx.findNameOfContact(tableNameCase.key(), registry.ContactID(last.Key), func(name string) bool {
+		return tx.FeatureLevel() < registry.LevelOwnRegistration || tx.wasNameOfContact(name, contact, time.Time{})
+	})
+}
+
+// nameOfContactIn returns a name that follows the prefix in a key and uses or used the contact id.
+func (tx *ReadTx) nameOfContactIn(names key, id registry.ContactID) (registry.DomainName, bool) {
+	return tx.findNameOfContact(names, id, func(string) bool { return true })
+}
+
+// findNameOfContact returns the first name that counts among those that follow the prefix in a key
+// and use or used the contact id.
+func (tx *ReadTx) findNameOfContact(names key, id registry.ContactID, counts func(name string) bool) (registry.DomainName, bool) {
+	for _, users := range []key{tableContactUse.key().str(id.Key()), formerUsePrefix(id, registry.KindDomain)} {
+		// Each list skips to the next name of the other, so that the shorter one bounds the work.
+		name, found := tx.firstNameFrom(users, "")
+		for other := ""; found; name, found = tx.firstNameFrom(users, other) {
+			if other, found = tx.firstNameFrom(names, name); !found {
+				break
+			}
+			if other != name {
+				continue
+			}
+			if counts(name) {
+				return registry.DomainName(name), true
+			}
+			other += "\x01" // behind all keys of this name
+		}
+	}
+	return "", false
+}
+
+// firstNameFrom returns the first name that follows the prefix in a key, from the given one on.
+func (tx *ReadTx) firstNameFrom(prefix key, from string) (name string, found bool) {
+	tx.scan(prefix, slices.Clone(prefix).tail(from), func(rest, _ []byte) bool {
+		head, _, _ := bytes.Cut(rest, []byte{separator})
+		name, found = string(head), true
+		return false
+	})
+	return name, found
+}
+
+// wasNameOfContact reports whether the contact was used by the registration that the name had at the
+// time, or by one after it. The zero time stands for now.
+func (tx *ReadTx) wasNameOfContact(name string, contact registry.ROID, at time.Time) bool {
+	created, last := tx.FirstVersionOf(contact), tx.LastVersionOf(contact)
+	id := registry.ContactID(created.Key)
+	if !last.Deleted && tx.has(tableContactUse.key().str(id.Key()).tail(name)) {
+		return true
+	}
+	for _, registration := range slices.Backward(tx.ROIDsOf(registry.KindDomain, name)) {
+		began := tx.FirstVersionOf(registration)
+		if began == nil {
+			continue
+		}
+		until, isUser := tx.get(formerUsePrefix(id, registry.KindDomain).str(name).tail(string(registration)))
+		isOfLaterContact := last.Deleted && last.Place().Precedes(began.Place())
+		if isUser && !isOfLaterContact && !decodeTime("former use of a contact", until).Before(created.At) {
+			return true
+		}
+		if at.IsZero() || !began.At.After(at) {
+			break
+		}
+	}
+	return false
+}
