@@ -3487,7 +3487,9 @@ type ErasureRecord struct {
 	Erasure *fsmpb.Erasure         `protobuf:"bytes,2,opt,name=erasure,proto3" json:"erasure,omitempty"`
 	By      string                 `protobuf:"bytes,3,opt,name=by,proto3" json:"by,omitempty"`
 	// 0 while it is under way.
-	DoneAtMs      int64 `protobuf:"varint,4,opt,name=done_at_ms,json=doneAtMs,proto3" json:"done_at_ms,omitempty"`
+	DoneAtMs int64 `protobuf:"varint,4,opt,name=done_at_ms,json=doneAtMs,proto3" json:"done_at_ms,omitempty"`
+	// The records that still quote the contact, such as "case C-1" or "invoice 2027-17".
+	Left          []string `protobuf:"bytes,5,rep,name=left,proto3" json:"left,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3548,6 +3550,13 @@ func (x *ErasureRecord) GetDoneAtMs() int64 {
 		return x.DoneAtMs
 	}
 	return 0
+}
+
+func (x *ErasureRecord) GetLeft() []string {
+	if x != nil {
+		return x.Left
+	}
+	return nil
 }
 
 type RetentionRequest struct {
@@ -20616,13 +20625,14 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x10ErasuresResponse\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12>\n" +
-	"\berasures\x18\x02 \x03(\v2\".cadastre.cluster.v1.ErasureRecordR\berasures\"\x89\x01\n" +
+	"\berasures\x18\x02 \x03(\v2\".cadastre.cluster.v1.ErasureRecordR\berasures\"\x9d\x01\n" +
 	"\rErasureRecord\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x122\n" +
 	"\aerasure\x18\x02 \x01(\v2\x18.cadastre.fsm.v1.ErasureR\aerasure\x12\x0e\n" +
 	"\x02by\x18\x03 \x01(\tR\x02by\x12\x1c\n" +
 	"\n" +
-	"done_at_ms\x18\x04 \x01(\x03R\bdoneAtMs\"J\n" +
+	"done_at_ms\x18\x04 \x01(\x03R\bdoneAtMs\x12\x12\n" +
+	"\x04left\x18\x05 \x03(\tR\x04left\"J\n" +
 	"\x10RetentionRequest\x126\n" +
 	"\adry_run\x18\x01 \x01(\v2\x1d.cadastre.fsm.v1.RetentionSetR\x06dryRun\"\xf0\x01\n" +
 	"\x11RetentionResponse\x127\n" +
