@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -16,7 +17,7 @@ import (
 
 func apiTokenRoutes() []route {
 	return []route{
-		{Path: "/api-tokens", Access: everybody(), List: apiTokenList},
+		{Path: "/api-tokens", Access: calls.AccessTo(clusterpb.Admin_APITokens_FullMethodName), List: apiTokenList},
 		{Path: "/api-tokens/new", Access: everybody(), Change: createAPIToken},
 		{Path: "/api-tokens/revoke", Access: everybody(), Change: revokeAPIToken},
 		{Path: "/api-tokens/resume", Access: access{Staff: registry.KeeperRole}, Change: resumeAPITokens},

@@ -9,6 +9,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/cluster/calls"
+	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
@@ -21,12 +23,12 @@ import (
 const maxCountedProposals = 200
 
 func approvalRoutes() []route {
-	staff := access{Staff: registry.ViewerRole, Scoped: true}
+	readers, deciders := calls.AccessTo(clusterpb.Admin_ListProposals_FullMethodName), calls.AccessTo(clusterpb.Admin_DecideProposal_FullMethodName)
 	return []route{
-		{Path: "/approvals", Access: staff, List: listProposals},
-		{Path: "/approvals/{number}", Access: staff, Page: showProposal},
-		{Path: "/approvals/{number}/approve", Access: staff, Change: decidingProposal(true)},
-		{Path: "/approvals/{number}/refuse", Access: staff, Change: decidingProposal(false)},
+		{Path: "/approvals", Access: readers, List: listProposals},
+		{Path: "/approvals/{number}", Access: readers, Page: showProposal},
+		{Path: "/approvals/{number}/approve", Access: deciders, Change: decidingProposal(true)},
+		{Path: "/approvals/{number}/refuse", Access: deciders, Change: decidingProposal(false)},
 	}
 }
 

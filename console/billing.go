@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/streams"
@@ -27,7 +28,7 @@ func billingRoutes() []route {
 	staff, finance, money := access{Staff: registry.ViewerRole}, access{Staff: registry.FinanceRole}, forAccountants(registry.ViewerRole)
 	return []route{
 		{Path: "/billing", Access: staff, List: listClosedMonths},
-		{Path: "/billing/export", Access: staff, Page: downloadExport},
+		{Path: "/billing/export", Access: calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), Page: downloadExport},
 		{Path: "/billing/invoices", Access: staff, List: listAllInvoices},
 		{Path: "/billing/unpaid", Access: staff, List: listUnpaid},
 		{Path: "/billing/incomplete", Access: staff, List: listIncomplete},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/admin/diagnose"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
@@ -22,11 +23,9 @@ const (
 )
 
 func delegationRoutes() []route {
-	names := forTechnicians(registry.ViewerRole)
-	names.Scoped = true
 	return []route{
-		{Path: failingPath, Access: names, List: failingDelegations},
-		{Path: delegationTestPath, Access: names, Page: showDelegationTest, Post: runDelegationTest},
+		{Path: failingPath, Access: calls.AccessTo(clusterpb.Admin_ZoneHealth_FullMethodName), List: failingDelegations},
+		{Path: delegationTestPath, Access: calls.AccessTo(clusterpb.Admin_TestDelegation_FullMethodName), Page: showDelegationTest, Post: runDelegationTest},
 	}
 }
 

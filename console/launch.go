@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/cluster/calls"
+	"cadastre/cluster/clusterpb"
 	"cadastre/epp/eppxml"
 	"cadastre/fsm"
 	"cadastre/registry"
@@ -29,7 +31,7 @@ func launchRoutes() []route {
 	listed.Registrar = []registry.PersonRole{registry.TechnicalRole}
 	return []route{
 		{Path: "/launch", Access: listed, List: listApplications},
-		{Path: "/clearinghouse", Access: access{Staff: registry.ViewerRole}, List: listClearinghouse},
+		{Path: "/clearinghouse", Access: calls.AccessTo(clusterpb.Admin_TmchStatus_FullMethodName), List: listClearinghouse},
 		{Path: "/launch/{name}", Access: staffOfTLD(registry.ViewerRole), Page: showCompetitors},
 		{Path: "/launch/decide/{verb}", Access: staffOfTLD(registry.PolicyRole), Change: decideApplications},
 	}

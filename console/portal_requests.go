@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -22,7 +23,7 @@ func portalRequestRoutes() []route {
 	support := access{Staff: registry.SupportRole}
 	return []route{
 		{Path: portalRequestsPath, Access: access{Staff: registry.ViewerRole}, List: listPortalRequests},
-		{Path: portalRequestsPath + "/{id}/show", Access: support, Change: showPortalRequest},
+		{Path: portalRequestsPath + "/{id}/show", Access: calls.AccessTo(clusterpb.Admin_PortalRequestShow_FullMethodName), Change: showPortalRequest},
 		{Path: portalRequestsPath + "/{id}/approve", Access: support, Change: approvePortalRequest},
 		{Path: portalRequestsPath + "/{id}/refuse", Access: support, Change: refusePortalRequest},
 		{Path: portalRequestsPath + "/{id}/erase", Access: support, Change: erasePortalRequest},

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -39,12 +40,12 @@ type EPPSender struct {
 // forTechnicians and forAccountants admit those people of a registrar, and staff with the role, if
 // one is given. An account reaches over all TLDs.
 func forTechnicians(staff registry.PersonRole) access {
-	return access{Staff: staff, Registrar: []registry.PersonRole{registry.TechnicalRole}}
+	return access{Staff: staff, Registrar: calls.Technicians()}
 }
 
 // forOrders admits a registrar's technicians, and staff who act for the house registrar.
 func forOrders() access {
-	return access{Staff: registry.SupportRole, Scoped: true, House: true, Registrar: []registry.PersonRole{registry.TechnicalRole}}
+	return access{Staff: registry.SupportRole, Scoped: true, House: true, Registrar: calls.Technicians()}
 }
 
 // ordersFor reports whether the viewer may give orders for the registrar.
@@ -61,7 +62,7 @@ func (req *request) orderLinks(r *registry.Registrar, links ...link) []link {
 }
 
 func forAccountants(staff registry.PersonRole) access {
-	return access{Staff: staff, Registrar: []registry.PersonRole{registry.BillingRole}}
+	return access{Staff: staff, Registrar: calls.Accountants()}
 }
 
 func registrarRoutes() []route {
@@ -82,7 +83,7 @@ func registrarRoutes() []route {
 		{Path: one + "/pay-in", Access: money, Page: accountPayIn},
 		{Path: one + "/ledger", Access: money, List: ofAccount(accountLedger)},
 		{Path: one + "/statements", Access: money, List: ofAccount(accountMonths)},
-		{Path: one + "/statements/{month}", Access: money, Page: accountStatement},
+		{Path: one + "/statements/{month}", Access: calls.AccessTo(clusterpb.Admin_ReportShow_FullMethodName).ForAllTLDs(), Page: accountStatement},
 		{Path: one + "/prices", Access: all, List: ofRegistrar(accountPrices)},
 		{Path: one + "/promotions", Access: all, List: ofRegistrar(accountPromotions)},
 		{Path: one + "/renewals", Access: all, List: ofAccount(accountRenewals)},

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"cadastre/cluster/calls"
+	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/registry"
 	"cadastre/store"
@@ -17,8 +19,8 @@ func reportRoutes() []route {
 		{Path: "/reports/{tld}/deposits", Access: reads, List: listDeposits},
 		{Path: "/reports/{tld}/deposits/send", Access: staffOfTLD(registry.KeeperRole), Change: resendDeposit},
 		{Path: "/reports/{tld}/months", Access: reads, List: listMonthlyReports},
-		{Path: "/reports/{tld}/months/file.csv", Access: reads, Page: downloadMonthlyReport},
-		{Path: "/reports/{tld}/months/send", Access: access{Staff: registry.KeeperRole}, Change: sendMonthlyReport},
+		{Path: "/reports/{tld}/months/file.csv", Access: calls.AccessTo(clusterpb.Admin_ReportShow_FullMethodName).ForStaff(), Page: downloadMonthlyReport},
+		{Path: "/reports/{tld}/months/send", Access: calls.AccessTo(clusterpb.Admin_ReportSend_FullMethodName), Change: sendMonthlyReport},
 		{Path: "/reports/{tld}/service-levels", Access: reads, List: listServiceLevels},
 	}
 }

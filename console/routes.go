@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/cluster/calls"
 	"cadastre/registry"
 )
 
@@ -24,22 +25,10 @@ type route struct {
 	Change func(*request) (*change, error)
 }
 
-// access lists the roles that may open a route; the zero value admits nobody. Commands are judged
-// again where they are applied.
-type access struct {
-	// Staff is the role that staff need. All staff have registry.ViewerRole.
-	Staff registry.PersonRole
-	// Scoped also admits those whose roles are for some TLDs only: the page keeps to
-	// viewer.seesTLD.
-	Scoped bool
-	// House admits staff only while there is a house registrar, for which they then act.
-	House bool
-	// Registrar has the roles of which a registrar's people need one, where a manager has all: the
-	// page keeps to viewer.seesRegistrar.
-	Registrar []registry.PersonRole
-	// Public needs no login.
-	Public bool
-}
+// access says who may open a route. A page that admits staff of some TLDs keeps to viewer.seesTLD,
+// and one that admits a registrar's people to viewer.seesRegistrar. Admin calls and commands are
+// judged again where they are carried out.
+type access = calls.Access
 
 // everybody admits all who are logged in.
 func everybody() access {
@@ -62,41 +51,42 @@ func routes() []route {
 	)
 }
 
-func (a *access) admits(w *viewer) bool {
+// admits keeps outsiders out of the console, also where they may make the call behind a page.
+func admits(a access, w *viewer) bool {
 	switch {
 	case a.Public:
 		return true
-	case w == nil:
+	case w == nil || w.IsOutsider():
 		return false
-	case w.isStaff():
-		return a.Staff != 0 && w.has(a.Staff) && (a.Scoped || len(w.TLDs) == 0) && (!a.House || w.house != "")
 	default:
-		return slices.ContainsFunc(a.Registrar, w.has)
+		return a.Judge(&w.Person) == calls.Admitted && !lacksHouse(a, w)
 	}
 }
 
-// refusal names the role that a viewer lacks.
-func (a *access) refusal(w *viewer) error {
-	switch {
-	case w.isStaff() && a.Staff == 0:
-		return forbidden("This page is for the people of registrars")
-	case w.isStaff() && a.House && w.house == "":
-		return forbidden("This page is for the people of registrars, and for staff once the registry has a house registrar")
-	case w.isStaff() && !w.has(a.Staff):
-		return forbidden("This needs the " + a.Staff.String() + " role")
-	case w.isStaff():
-		return forbidden("Your roles are for some TLDs only, and this page is about all of them")
-	case len(a.Registrar) > 0:
-		return forbidden("This needs the " + a.Registrar[0].String() + " role")
-	default:
+func lacksHouse(a access, w *viewer) bool { return a.House && w.isStaff() && w.house == "" }
+
+// accessRefusal names the role that a viewer lacks.
+func accessRefusal(a access, w *viewer) error {
+	switch verdict := a.Judge(&w.Person); {
+	case verdict == calls.OnlyForStaff:
 		return forbidden("This page is for the registry's staff")
+	case verdict == calls.LacksRegistrarRole:
+		return forbidden("This needs the " + a.Registrar[0].String() + " role")
+	case verdict == calls.OnlyForRegistrars:
+		return forbidden("This page is for the people of registrars")
+	case lacksHouse(a, w):
+		return forbidden("This page is for the people of registrars, and for staff once the registry has a house registrar")
+	case verdict == calls.NeedsAllTLDs:
+		return forbidden("Your roles are for some TLDs only, and this page is about all of them")
+	default:
+		return forbidden("This needs the " + a.Staff.String() + " role")
 	}
 }
 
 // admit refuses a visit that the route is not for.
 func (req *request) admit(r *route) error {
-	if !r.Access.admits(req.viewer) {
-		return r.Access.refusal(req.viewer)
+	if !admits(r.Access, req.viewer) {
+		return accessRefusal(r.Access, req.viewer)
 	}
 	if id := req.path("registrar"); id != "" && !req.seesRegistrar(registry.RegistrarID(id)) {
 		return notFound("There is no such registrar")
@@ -120,7 +110,7 @@ func (s *Server) routeOf(address string) *route {
 // may reports whether the viewer's roles allow the page at the address.
 func (req *request) may(address string) bool {
 	r := req.server.routeOf(address)
-	return r != nil && r.Access.admits(req.viewer)
+	return r != nil && admits(r.Access, req.viewer)
 }
 
 // pathTo joins segments, which may hold any text, to an address: pathTo("contacts", id).

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/registry"
@@ -17,8 +18,8 @@ import (
 
 func zoneKeyRoutes() []route {
 	return []route{
-		{Path: "/tlds/{tld}/keys", Access: staffOfTLD(registry.ViewerRole), Page: showZoneKeys},
-		{Path: "/tlds/{tld}/keys/roll", Access: access{Staff: registry.KeeperRole}, Change: rollZoneKey},
+		{Path: "/tlds/{tld}/keys", Access: calls.AccessTo(clusterpb.Admin_Overview_FullMethodName), Page: showZoneKeys},
+		{Path: "/tlds/{tld}/keys/roll", Access: calls.AccessTo(clusterpb.Admin_KeyRoll_FullMethodName), Change: rollZoneKey},
 		{Path: "/tlds/{tld}/keys/{key}/seen", Access: staffOfTLD(registry.KeeperRole), Change: changeZoneKey("The parent has the record of", planDSSeen)},
 		{Path: "/tlds/{tld}/keys/{key}/retire", Access: staffOfTLD(registry.KeeperRole), Change: changeZoneKey("Give up", planKeyRetirement)},
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/cluster/calls"
+	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
@@ -18,7 +20,7 @@ func verificationRoutes() []route {
 	support := access{Staff: registry.SupportRole, Scoped: true}
 	return []route{
 		{Path: "/verification", Access: recordKinds[0].readers(), List: listDeadlines},
-		{Path: "/contacts/{name}/export", Access: access{Staff: registry.SupportRole}, Change: exportContact},
+		{Path: "/contacts/{name}/export", Access: calls.AccessTo(clusterpb.Admin_ExportContact_FullMethodName), Change: exportContact},
 		{Path: "/contacts/{name}/verify", Access: support, Change: checking(verifyContact)},
 		{Path: "/contacts/{name}/request-verification", Access: support, Change: checking(requestVerification)},
 		{Path: "/contacts/{name}/withdraw-verification", Access: support, Change: checking(withdrawVerification)},

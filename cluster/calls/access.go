@@ -23,6 +23,21 @@ type Access struct {
 	House, Public bool
 }
 
+// AccessTo returns the access of a route that makes the call, by the full name of its method.
+func AccessTo(method string) Access { return Of(method).Access() }
+
+// ForStaff narrows the access for a route that has nothing for a registrar's people.
+func (a Access) ForStaff() Access {
+	a.Registrar = nil
+	return a
+}
+
+// ForAllTLDs narrows the access for a route that is about all TLDs.
+func (a Access) ForAllTLDs() Access {
+	a.Scoped = false
+	return a
+}
+
 // Technicians are the people who look after a registrar's names.
 func Technicians() []registry.PersonRole {
 	return []registry.PersonRole{registry.TechnicalRole, registry.ManagerRole}
