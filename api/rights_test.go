@@ -140,6 +140,7 @@ func rightsOfOutbox() []right {
 		{"POST /v1/portal-requests/K7M2QX9ABC/refuse", `{"reason": "test"}`, "portal refuse K7M2QX9ABC --reason test", ""},
 		{"POST /v1/portal-requests/K7M2QX9ABC/erase", `{"reason": "test"}`, "portal erase K7M2QX9ABC", ""},
 		{"GET /v1/mail/notices", "", "mail list", ""},
+		{"GET /v1/work", "", "status", ""},
 		{"GET /v1/periods", "", "periods status", "/periods"},
 		{"POST /v1/periods/resume", `{"reason": "test"}`, "periods resume --reason test", ""},
 		{"GET /v1/registrars/registrar-a/mail", "", "mail show registrar:registrar-a", ""},

@@ -19,7 +19,7 @@ func routes() []route {
 		domainOrderRoutes(), hostOrderRoutes(), contactOrderRoutes(), transferRoutes(),
 		caseRoutes(), abuseRoutes(),
 		billingRoutes(), bankRoutes(), promotionRoutes(),
-		mailRoutes(), portalRoutes(), periodRoutes(),
+		mailRoutes(), portalRoutes(), periodRoutes(), workRoutes(),
 		eventRoutes(), webhookRoutes(),
 	)
 }

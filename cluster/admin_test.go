@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"testing"
 	"time"
 
@@ -42,6 +43,27 @@ func TestMembersShowsAllSources(t *testing.T) {
 		}
 		if n2.Reachable || n2.Gossip != "dead" || n2.EppAddress != "192.0.2.1:700" || (n2.Problem != "") == local {
 			t.Errorf("n2, local %v: %v", local, n2)
+		}
+	}
+}
+
+func TestMembersTellsOfPendingWork(t *testing.T) {
+	c := startFakeCluster(t, "n1", "n1")
+	for _, isPending := range []bool{true, false} {
+		err := c.nodes["n1"].server.store.Update(func(tx *store.Tx) error {
+			if tx.PutTask(store.TaskParking, "example", ""); !isPending {
+				tx.EndTask(store.TaskParking, "example")
+			}
+			tx.Keep()
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := operatorOf(t, c, "n1").Members(clustertest.Context(t), &clusterpb.MembersRequest{})
+		isParking := func(w *clusterpb.PendingWork) bool { return w.GetJob() == "parking" && w.GetTitle() != "" }
+		if err != nil || slices.ContainsFunc(got.GetPendingWork(), isParking) != isPending {
+			t.Errorf("parking is pending: %t, but the node tells of %v, %v", isPending, got.GetPendingWork(), err)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -19,12 +20,15 @@ const (
 )
 
 // Members lists the nodes of the state and of the Raft configuration, with what gossip and
-// the nodes themselves say. It needs no leader.
+// the nodes themselves say, and what the registry is still working on. It needs no leader.
 func (s *AdminService) Members(ctx context.Context, req *clusterpb.MembersRequest) (*clusterpb.MembersResponse, error) {
 	leaderID, _ := s.raft.Leader()
 	out := &clusterpb.MembersResponse{ClusterId: s.creds.ClusterID(), AnsweredBy: s.nodeID, LeaderId: leaderID}
 	var err error
 	if out.Members, err = s.KnownMembers(leaderID); err != nil {
+		return nil, err
+	}
+	if out.PendingWork, err = s.pendingWork(); err != nil {
 		return nil, err
 	}
 	told := askEach(out.Members, func(m *clusterpb.Member) *clusterpb.StatusResponse { // nil: no answer
@@ -43,6 +47,16 @@ func (s *AdminService) Members(ctx context.Context, req *clusterpb.MembersReques
 	noteClones(out, leader.GetRefusedClones())
 	noteAddresses(out, told)
 	return out, nil
+}
+
+func (s *Server) pendingWork() (all []*clusterpb.PendingWork, err error) {
+	err = s.store.View(func(tx *store.ReadTx) error {
+		for _, w := range fsm.PendingWork(tx) {
+			all = append(all, &clusterpb.PendingWork{Job: w.Job, Title: w.Title})
+		}
+		return nil
+	})
+	return all, err
 }
 
 // noteAddresses says which members tell others a wrong address, and whether others reach the leader, which all need.

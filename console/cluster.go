@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -18,17 +20,17 @@ import (
 const inStepEntries = 1000
 
 func clusterRoutes() []route {
-	staff, keeper := access{Staff: registry.ViewerRole}, access{Staff: registry.KeeperRole}
+	staff, renewers := calls.AccessTo(clusterpb.Admin_Overview_FullMethodName).ForAllTLDs(), calls.AccessTo(clusterpb.Admin_RenewCertificate_FullMethodName)
 	return []route{
 		{Path: "/cluster", Access: staff, Page: showCluster},
 		{Path: "/cluster/figures", Access: staff, List: listStats},
 		{Path: "/cluster/events", Access: staff, List: listClusterEvents},
 		{Path: "/cluster/nodes/{node}", Access: staff, Page: showNode},
-		{Path: "/cluster/nodes/{node}/request", Access: keeper, Page: sendRenewalRequest},
-		{Path: "/cluster/nodes/{node}/certificate", Access: keeper, Change: renewNodeCertificate},
-		{Path: "/cluster/check", Access: keeper, Page: showCheck, Post: runCheck},
-		{Path: "/cluster/leader", Access: keeper, Change: moveLeadership},
-		{Path: "/cluster/admit", Access: keeper, Change: admitNode},
+		{Path: "/cluster/nodes/{node}/request", Access: renewers, Page: sendRenewalRequest},
+		{Path: "/cluster/nodes/{node}/certificate", Access: renewers, Change: renewNodeCertificate},
+		{Path: "/cluster/check", Access: calls.AccessTo(clusterpb.Admin_Check_FullMethodName), Page: showCheck, Post: runCheck},
+		{Path: "/cluster/leader", Access: calls.AccessTo(clusterpb.Admin_TransferLeader_FullMethodName), Change: moveLeadership},
+		{Path: "/cluster/admit", Access: calls.AccessTo(clusterpb.Admin_CreateToken_FullMethodName), Change: admitNode},
 	}
 }
 
@@ -74,6 +76,7 @@ type clusterPage struct {
 	HasOwnClock bool
 	Plots       []hourPlot
 	Events      []clusterEvent
+	WorkingOn   []fsm.Work
 }
 
 func showCluster(req *request) error {
@@ -91,7 +94,7 @@ func showCluster(req *request) error {
 	var waiting []task
 	err = req.view(func(tx *store.ReadTx) error {
 		page.Zones, page.Duties = c.zoneTable(tx), jobTable(req, tx, c)
-		page.HasOwnClock = tx.ClockMode() != registry.ClockSystem
+		page.HasOwnClock, page.WorkingOn = tx.ClockMode() != registry.ClockSystem, fsm.PendingWork(tx)
 		page.Unconfirmed, waiting = proposalTasks(tx, req.visibleIn(tx))
 		return nil
 	})

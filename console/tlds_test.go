@@ -56,7 +56,7 @@ func TestPagesOfOperations(t *testing.T) {
 func TestLoneNodeIsTheHeadline(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1, "--clock", time.Now().UTC().Format(time.RFC3339))
-	s.as(t, "auditor").get("/cluster").is(200).has("This node is alone")
+	s.as(t, "auditor").get("/cluster").is(200).has("This node is alone", "Still working on")
 }
 
 // testCheckPage checks what the tests before it have made.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/cmd/cadastre/cli"
@@ -24,7 +25,7 @@ func NewOverviewCommand(a *cli.App) *cobra.Command {
 		Long: `Shows the nodes with their disks, certificates and backups, the zones with their keys and
 secondaries, and how many voters the cluster can lose. Problems come first, the most urgent on top,
 each with the command that fixes it. Your own certificate is among them from 30 days before it
-expires.
+expires. At the end comes what the registry is still working on, such as an index after an upgrade.
 
 Exits with status 0 if all is well, 3 if something needs attention, 4 if it is urgent, and 1 if no
 node answers.`,
@@ -92,6 +93,8 @@ type overview struct {
 	Nodes   []nodeOverview   `json:"nodes"`
 	Zones   []zoneOverview   `json:"zones"`
 	Escrow  string           `json:"escrow,omitempty"`
+	// WorkingOn needs no attention, and so does not count for Status.
+	WorkingOn []jsondoc.PendingWork `json:"working_on"`
 
 	votersUp int
 }
@@ -142,7 +145,7 @@ func newOverview(g *health.Reading, now time.Time) *overview {
 		}
 		out.Nodes = append(out.Nodes, n)
 	}
-	out.CanLose, out.Escrow = g.CanLose(), g.EscrowLine()
+	out.CanLose, out.Escrow, out.WorkingOn = g.CanLose(), g.EscrowLine(), jsondoc.PendingWorkOf(g.Members)
 	for _, z := range g.Zones {
 		out.Zones = append(out.Zones, newZoneOverview(g, z, now))
 	}
@@ -226,6 +229,12 @@ func (o *overview) text() string {
 	}
 	if o.Escrow != "" {
 		text += "\nEscrow: " + o.Escrow + ".\n"
+	}
+	if len(o.WorkingOn) > 0 {
+		text += "\nStill working on:\n"
+	}
+	for _, w := range o.WorkingOn {
+		text += "  " + w.Description + "\n"
 	}
 	return text
 }

@@ -1,6 +1,7 @@
 package clustercmd
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +13,24 @@ import (
 	"cadastre/cluster/health"
 	"cadastre/registry"
 )
+
+func TestStatusShowsPendingWork(t *testing.T) {
+	members := &clusterpb.MembersResponse{LeaderId: "n1"}
+	idle := newOverview(&health.Reading{Members: members}, time.Now())
+	members.PendingWork = []*clusterpb.PendingWork{{Job: "erasures", Title: "erasing personal data"}}
+	busy := newOverview(&health.Reading{Members: members}, time.Now())
+	if strings.Contains(idle.text(), "Still working") || !strings.HasSuffix(busy.text(), "Still working on:\n  erasing personal data\n") {
+		t.Errorf("without work the text is\n%s\nand with work\n%s", idle.text(), busy.text())
+	}
+	for want, out := range map[string]*overview{`"working_on":[]`: idle, `"working_on":[{"job":"erasures","description":"erasing personal data"}]`: busy} {
+		if got, err := json.Marshal(out); err != nil || !strings.Contains(string(got), want) {
+			t.Errorf("the JSON lacks %s: %s, %v", want, got, err)
+		}
+	}
+	if len(busy.ToDo) != len(idle.ToDo) {
+		t.Errorf("pending work has become a finding: %v", busy.ToDo)
+	}
+}
 
 // TestFindings: each trouble is told with its urgency, and a well cluster has none.
 func TestFindings(t *testing.T) {
