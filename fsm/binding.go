@@ -9,7 +9,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -57,7 +59,7 @@ func requireUnchanged(tx *store.ReadTx, bindings []registry.Binding) error {
 		case !found && !b.Covers.Has(registry.PartExistence):
 			continue
 		case !found:
-			what = "is gone"
+			what = "has been deleted"
 		case p.ROID != b.ROID:
 			what = "has been deleted and created again"
 		case !bytes.Equal(b.Digest, digestOf(tx, b)):
@@ -69,9 +71,22 @@ func requireUnchanged(tx *store.ReadTx, bindings []registry.Binding) error {
 		if above, isInside := nameAbove(tx, registry.DomainName(b.ID)); isInside && b.Kind == registry.KindDomain {
 			name = string(above)
 		}
-		return refuse(registry.CodeConflict, b.Kind.String(), b.ID, "it names the %s %s, which %s since: review that and send the command again", b.Kind, name, what)
+		return refuse(registry.CodeConflict, b.Kind.String(), b.ID,
+			"the %s %s, which it names, %s since it began to wait, so the command must be sent again", b.Kind, name, what)
 	}
 	return nil
+}
+
+// requireStillAllowed judges the period and the content of a registration that has waited as those of
+// a new one. It writes nothing. The gate judges the label and the registrant when the name is granted.
+func (r *applier) requireStillAllowed(tld *registry.TLD, registrar registry.RegistrarID, c *fsmpb.DomainCreate, years uint32) error {
+	if _, err := policy.PeriodYears(tld, years); err != nil {
+		return err
+	}
+	behalf := r.behalf
+	defer func() { r.behalf = behalf }()
+	r.behalf = registrar
+	return r.fillDomainLinks(tld, &registry.Domain{Name: registry.DomainName(c.GetName()), TLD: tld.Name}, c)
 }
 
 // objectsOf returns the objects behind one reference, and which of their parts count.
@@ -106,15 +121,16 @@ func objectsOf(tx *store.ReadTx, named reference) []registry.Binding {
 		bindings := one(registry.KindTLD, string(name.Parent()), 0)
 		if d, found := tx.Domain(name); found {
 			ofHolder := partsOfContact(tx, d.Registrant, true)&^registry.PartCode | registry.PartSponsor | registry.PartMailAddress
-			return slices.Concat(bindings, one(registry.KindDomain, named.name, registry.PartSponsor|registry.PartHolder), one(registry.KindContact, d.Registrant.Key(), ofHolder))
+			bindings = append(bindings, one(registry.KindDomain, named.name, registry.PartSponsor|registry.PartHolder)...)
+			return append(bindings, one(registry.KindContact, d.Registrant.Key(), ofHolder)...)
 		}
 		return bindings
 	}
 	return nil
 }
 
-// partsOfContact returns who a registrant is, as keepsIdentity has it. Under the rule "names" it adds
-// all that one member of staff cannot change of a contact of the house registrar that is in use.
+// partsOfContact returns who a registrant is; a missing kind may be filled in. Under the rule "names"
+// it adds all that one member of staff cannot change of a contact of the house registrar that is in use.
 func partsOfContact(tx *store.ReadTx, id registry.ContactID, isRegistrant bool) (parts registry.ObjectParts) {
 	c, found := tx.Contact(id)
 	if !found {
@@ -129,10 +145,7 @@ func partsOfContact(tx *store.ReadTx, id registry.ContactID, isRegistrant bool) 
 	if c.Kind != "" {
 		parts |= registry.PartKind
 	}
-	if !c.Identity.IsZero() {
-		parts |= registry.PartNumber
-	}
-	return parts | registry.PartNames
+	return parts | registry.PartNames | registry.PartNumber
 }
 
 // provenanceOf returns the past of the object that has the name of the link today.

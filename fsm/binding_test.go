@@ -98,3 +98,46 @@ func TestProposalsShareAHostThatTheFirstCreates(t *testing.T) {
 	s.approve(2)
 	want(s, "the second proposal", s.proposal(2).State, registry.ProposalApproved)
 }
+
+func TestReviewedRegistrationIsJudgedAgain(t *testing.T) {
+	for meanwhile, state := range map[string]registry.ProposalState{
+		`operator tld_put @tld.json {"min_name_servers": 3, ` + reviewsCreates + `}`:             registry.ProposalFailed,
+		`operator tld_put @tld.json {"min_period_years": 2, ` + reviewsCreates + `}`:             registry.ProposalFailed,
+		`operator tld_put @tld.json {"max_contacts": 3, ` + reviewsCreates + `}`:                 registry.ProposalApproved,
+		`reg-a contact_update {"id": "c-one", "email": "corrected@mail.test", "kind": "person"}`: registry.ProposalApproved,
+	} {
+		t.Run(meanwhile, func(t *testing.T) {
+			s := newScenario(t, reviewsCreates)
+			before := s.balance("reg-a")
+			s.register("wish.example")
+			s.must(meanwhile)
+			s.approve(1)
+			want(s, "the request", s.proposal(1).State, state)
+			want(s, "the price is given back", s.balance("reg-a") == before, state == registry.ProposalFailed)
+		})
+	}
+}
+
+func TestWhatWaitedAtLevel6IsStillBound(t *testing.T) {
+	for isSwapped, states := range map[bool][2]registry.ProposalState{
+		false: {registry.ProposalApproved, registry.ProposalApproved},
+		true:  {registry.ProposalFailed, registry.ProposalVoid},
+	} {
+		s := scenario{newWorldAt(t, registry.Level6)}
+		s.setPolicy(`"approval": {"needed_for": [3]}`)
+		s.do(`operator registrar_create {"id": "reg-a", "roid": "RA", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`)
+		s.doAll([]string{"reg-a contact_create @contact.json", contactNamed("reg-a", "c-new", "Bert Buyer")})
+		s.do(`reg-a domain_create {"name": "one.example", "registrant": "c-one"}`)
+		s.do(`reg-a domain_create {"name": "two.example", "registrant": "c-one"}`)
+		s.setRule(registry.ApproveNames)
+		s.expect(answerWaits, `reg-a domain_update {"name": "one.example", "registrant": "c-new"}`)
+		s.expect(answerWaits, `operator! domain_server_set {"name": "two.example", "registrant": "c-new"}`)
+		s.do(`operator feature_level_raise {"level": %d}`, registry.MaxFeatureLevel)
+		if isSwapped {
+			s.doAll([]string{`reg-a contact_delete {"id": "c-new"}`, contactNamed("reg-a", "c-new", "Bert Buyer")})
+		}
+		s.approve(1)
+		s.approve(2)
+		want(s, "the request and the proposal", [2]registry.ProposalState{s.proposal(1).State, s.proposal(2).State}, states)
+	}
+}

@@ -27,6 +27,7 @@ const (
 	effectHold                            // it leaves the zone, or is kept out of it by the registry
 	effectUnlock                          // a lock or hold of the registry goes
 	effectRedirect                        // a case points it to other name servers
+	effectLogin                           // other addresses can log in for it on the site for registrants
 
 	// updateEffects are those that a lock against updates forbids.
 	updateEffects = effectRestore | effectDelegation | effectDS | effectRegistrant | effectTransferCode | effectClientHold | effectDetails
@@ -71,6 +72,7 @@ func domainEffects(old, next *registry.Domain) effect {
 		when(!sameSecurity(old, next), effectDS) |
 		when(old.Registrant.Key() != next.Registrant.Key(), effectRegistrant) |
 		when(!sameDetails(old, next), effectDetails) |
+		when(!slices.Equal(old.Contacts, next.Contacts), effectLogin) |
 		when(old.HasRegistryLock && !next.HasRegistryLock, effectUnlock) |
 		when(next.Redirect != nil && !sameRedirect(old.Redirect, next.Redirect), effectRedirect) |
 		when(old.Redirect != nil && next.Redirect == nil, effectUnlock)
@@ -106,6 +108,7 @@ func contactEffects(old, next *registry.Contact) effect {
 	return statusEffects(registry.KindContact, old.Statuses, next.Statuses) |
 		codeEffects(old.AuthInfo, next.AuthInfo) |
 		when(!keepsIdentity(old, next), effectRegistrant) |
+		when(old.MailAddress() != next.MailAddress() && old.AddressKey() != next.AddressKey(), effectLogin) |
 		when(!hasSameData(old, next) || !slices.Equal(old.Orgs, next.Orgs), effectDetails)
 }
 

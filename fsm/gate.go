@@ -82,7 +82,7 @@ type reach struct {
 func (r *applier) gate(c change) {
 	if r.party != byRegistry && r.refusal == nil && r.has(registry.LevelGate) {
 		if r.refusal = r.judge(c); r.refusal == nil {
-			r.refusal = r.requireUsersUnfrozen(c)
+			r.refusal = cmp.Or(r.judgeSecondPerson(c), r.requireUsersUnfrozen(c))
 		}
 	}
 	if r.observe != nil {
@@ -101,7 +101,7 @@ func (r *applier) judge(c change) error {
 	}
 	switch r.party {
 	case byRegistrar:
-		return cmp.Or(r.judgeRegistrar(c.reach(r, e)), r.requireNoSecondPerson(c))
+		return r.judgeRegistrar(c.reach(r, e))
 	case byAutomation, byRollback:
 		return r.judgeAutomation(c.reach(r, e))
 	case byImport:
@@ -109,7 +109,7 @@ func (r *applier) judge(c change) error {
 			return checkImportMayChange(&r.tx.ReadTx, reached.domain)
 		}
 	default:
-		r.staffEffects |= e // second_person.go asks for them once the command is done
+		// Staff pass these rules, and meet those of judgeSecondPerson.
 	}
 	return nil
 }

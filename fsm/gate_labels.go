@@ -29,11 +29,14 @@ func (r *applier) requireLabelAllowed(old, next *registry.Domain) error {
 	return checkLabel(&r.tx.ReadTx, next, old != nil && opensReserved(&r.tx.ReadTx, old.Pending))
 }
 
-// Obstacle returns why the approval of a proposal would be refused now, if a rule on labels is in its
-// way, and otherwise "".
+// Obstacle returns why a request under review cannot be approved now, if a rule on labels is in its
+// way or an object that it names has changed, and otherwise "".
 func Obstacle(tx *store.ReadTx, p *registry.Proposal) string {
 	if p.Group != registry.ApproveRegistration || !p.IsOpen() {
 		return ""
+	}
+	if refused, is := errors.AsType[*registry.Error](requireUnchanged(tx, p.Bindings)); is {
+		return refused.Reason
 	}
 	d, found := tx.Domain(registry.DomainName(proposedCommand(p).GetDomainCreate().GetName()))
 	if !found || d.Pending == nil || d.Pending.Proposal != p.Number {

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"slices"
 	"time"
 
 	"cadastre/fsm/fsmpb"
@@ -52,7 +51,7 @@ func (r *applier) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 	for _, code := range c.GetCodes() {
 		a.Codes = append(a.Codes, registry.LaunchCode{Code: code.GetCode(), ValidatorID: code.GetValidatorId(), Mark: code.GetMark()})
 	}
-	a.Links = r.linksOf(a, &a.Domain, namedBy(&a.Domain))
+	a.Links = r.linksOf(a, &a.Domain, createOf(&a.Domain))
 	r.spendToken(o.token, o.domain.Name)
 	r.putApplication(nil, a)
 	if isSigned {
@@ -98,7 +97,7 @@ func (r *applier) launchApplicationUpdate(c *fsmpb.LaunchApplicationUpdate) (*fs
 	if change.AuthInfo != nil {
 		next.Domain.AuthInfo = r.newAuthInfo(change.GetAuthInfo(), tld)
 	}
-	next.Links = r.linksOf(a, &next.Domain, linksInUpdate(change))
+	next.Links = r.linksOf(a, &next.Domain, change)
 	r.updated(&next.Domain.Provenance)
 	r.putApplication(a, &next)
 	return r.accounted(ok(), tld, r.balance(tld)), nil
@@ -192,52 +191,6 @@ func (r *applier) requireStillFree(tld *registry.TLD, a *registry.Application, d
 	}
 }
 
-// requireLinksOf says whether the contacts and hosts that an application names are still
-// there, not others of their names, the contacts with its sponsor, and whether its host attributes are still possible:
-// else the delegation might point to a name that somebody registers next (RFC 9874).
-func (r *applier) requireLinksOf(tld *registry.TLD, a *registry.Application, d *registry.Domain) error {
-	contacts := []registry.ContactID{}
-	if d.Registrant != "" {
-		contacts = append(contacts, d.Registrant)
-	}
-	for _, link := range d.Contacts {
-		contacts = append(contacts, link.ID)
-	}
-	for _, id := range contacts {
-		contact, found := r.tx.Contact(id)
-		if !found || contact.Sponsor != d.Sponsor || !r.isSameObject(a, registry.ObjectLink{Kind: registry.KindContact, ID: id.Key()}, &contact.Provenance) {
-			return refuse(registry.CodeAssociationForbids, "contact", string(id), "the applicant no longer has the contact that the application names; it must change the application")
-		}
-	}
-	for _, name := range d.NameServers {
-		host, found := r.tx.Host(name)
-		if !found || !r.isSameObject(a, registry.ObjectLink{Kind: registry.KindHost, ID: string(name)}, &host.Provenance) {
-			return refuse(registry.CodeAssociationForbids, "ns", string(name), "the host that the application names is gone; the applicant must change the application")
-		}
-	}
-	for i := range d.HostAttributes {
-		if err := r.checkHostAttribute(tld, d, &d.HostAttributes[i]); err != nil {
-			return refuse(registry.CodeAssociationForbids, "hostAttr", string(d.HostAttributes[i].Name), "the name server that the application names is no longer possible: %v; the applicant must change the application", err)
-		}
-	}
-	for _, server := range d.NameServerNames() {
-		known, isKnown := linkAbove(a, server)
-		if above, found := r.registrationAbove(d, server); found && isKnown && above.ROID != known.ROID {
-			return refuse(registry.CodeAssociationForbids, "ns", string(server), "%s has been registered again since the applicant chose this name server; the applicant must remove it from the application, and may then add it again", above.Name)
-		}
-	}
-	for _, link := range d.Orgs {
-		org, found := r.tx.Org(link.ID)
-		if found {
-			_, found = org.Role(link.Role)
-		}
-		if !found || org.Sponsor != d.Sponsor || org.Statuses.Has(registry.StatusTerminated) || !r.isSameObject(a, registry.ObjectLink{Kind: registry.KindOrg, ID: link.ID.Key()}, &org.Provenance) {
-			return refuse(registry.CodeAssociationForbids, orgExtField, string(link.ID), "the organisation that the application names is gone, is terminated or has its role no more; the applicant must change the application")
-		}
-	}
-	return nil
-}
-
 // launchApplicationDelete withdraws an application that is not decided (RFC 8334 section
 // 3.5) and gives the price back.
 func (r *applier) launchApplicationDelete(c *fsmpb.LaunchApplicationDelete) (*fsmpb.Result, error) {
@@ -254,129 +207,4 @@ func (r *applier) launchApplicationDelete(c *fsmpb.LaunchApplicationDelete) (*fs
 	result := ok()
 	r.settled(result, tld, -released.AmountMinor, 0)
 	return result, nil
-}
-
-// An application holds nothing of what it names: contacts, hosts and organisations can be deleted meanwhile, and be made
-// anew, also by somebody else. From registry.LevelApplicationLinks on it keeps which objects were meant.
-
-// linksOf returns the objects that the wish of an application names by now. The given ones are
-// those that have the names today; the others stay what they were.
-func (r *applier) linksOf(a *registry.Application, wish *registry.Domain, input []registry.ObjectLink) []registry.ObjectLink {
-	if !r.has(registry.LevelApplicationLinks) {
-		return nil
-	}
-	links := namedBy(wish)
-	for i := range links {
-		link := &links[i]
-		if link.Kind == registry.KindContact && slices.Contains(input, *link) {
-			r.keepCopy(registry.ContactID(link.ID))
-		}
-		if p, found := r.provenanceOf(*link); found && (slices.Contains(input, *link) || r.isSameObject(a, *link, p)) {
-			link.ROID = p.ROID
-		}
-	}
-	if r.has(registry.LevelGate) {
-		links = append(links, r.linksAbove(a, wish)...)
-	}
-	return links
-}
-
-// linksAbove returns the registrations above the name servers of an application, as they were when
-// the applicant chose each. The ID of such a link is the name of the server.
-func (r *applier) linksAbove(a *registry.Application, wish *registry.Domain) (links []registry.ObjectLink) {
-	for _, server := range wish.NameServerNames() {
-		if known, found := linkAbove(a, server); found {
-			links = append(links, known)
-		} else if above, found := r.registrationAbove(wish, server); found {
-			links = append(links, registry.ObjectLink{Kind: registry.KindDomain, ID: string(server), ROID: above.ROID})
-		}
-	}
-	return links
-}
-
-func linkAbove(a *registry.Application, server registry.DomainName) (registry.ObjectLink, bool) {
-	for _, link := range a.Links {
-		if link.Kind == registry.KindDomain && link.ID == string(server) {
-			return link, true
-		}
-	}
-	return registry.ObjectLink{}, false
-}
-
-// registrationAbove returns the other domain of this registry below which a name server of d is.
-func (r *applier) registrationAbove(d *registry.Domain, server registry.DomainName) (*registry.Domain, bool) {
-	if isInOrBelow(server, d.Name) {
-		return nil, false
-	}
-	return domainAbove(&r.tx.ReadTx, server)
-}
-
-// namedBy returns what a domain names, without ROIDs.
-func namedBy(d *registry.Domain) []registry.ObjectLink {
-	var links []registry.ObjectLink
-	add := func(kind registry.ObjectKind, id string) {
-		if link := (registry.ObjectLink{Kind: kind, ID: id}); id != "" && !slices.Contains(links, link) {
-			links = append(links, link)
-		}
-	}
-	add(registry.KindContact, d.Registrant.Key())
-	for _, contact := range d.Contacts {
-		add(registry.KindContact, contact.ID.Key())
-	}
-	for _, host := range d.NameServers {
-		add(registry.KindHost, string(host))
-	}
-	for _, org := range d.Orgs {
-		add(registry.KindOrg, org.ID.Key())
-	}
-	return links
-}
-
-// linksInUpdate returns the objects that an update names.
-func linksInUpdate(c *fsmpb.DomainUpdate) []registry.ObjectLink {
-	d := registry.Domain{Registrant: registry.ContactID(c.GetRegistrant())}
-	for _, contact := range c.GetAddContacts() {
-		d.Contacts = append(d.Contacts, registry.DomainContact{ID: registry.ContactID(contact.GetId())})
-	}
-	for _, host := range c.GetAddNameServers() {
-		d.NameServers = append(d.NameServers, registry.DomainName(host))
-	}
-	for _, org := range slices.Concat(c.GetAddOrgs(), c.GetChangeOrgs()) {
-		d.Orgs = append(d.Orgs, registry.OrgLink{ID: registry.OrgID(org.GetId())})
-	}
-	return namedBy(&d)
-}
-
-// provenanceOf returns the past of the object that has the name of the link today.
-func (r *applier) provenanceOf(link registry.ObjectLink) (*registry.Provenance, bool) {
-	switch link.Kind {
-	case registry.KindContact:
-		if contact, found := r.tx.Contact(registry.ContactID(link.ID)); found {
-			return &contact.Provenance, true
-		}
-	case registry.KindHost:
-		if host, found := r.tx.SharedHost(registry.DomainName(link.ID)); found {
-			return &host.Provenance, true
-		}
-	case registry.KindOrg:
-		if org, found := r.tx.Org(registry.OrgID(link.ID)); found {
-			return &org.Provenance, true
-		}
-	}
-	return nil, false
-}
-
-// isSameObject reports whether an object is the one that the application names, and not another
-// that has taken over its name. Of an application from below registry.LevelApplicationLinks only
-// the time can tell.
-func (r *applier) isSameObject(a *registry.Application, link registry.ObjectLink, p *registry.Provenance) bool {
-	if !r.has(registry.LevelApplicationLinks) {
-		return true
-	}
-	for _, known := range a.Links {
-		if known.Kind == link.Kind && known.ID == link.ID {
-			return known.ROID == p.ROID
-		}
-	}
-	return !p.CreatedAt.After(a.Domain.CreatedAt) || !p.CreatedAt.After(a.Domain.UpdatedAt)
 }

@@ -115,7 +115,7 @@ func checkGlueMayChange(tx *store.ReadTx, have, next *registry.Domain) error {
 func checkOnePersonMayCorrect(tx *store.ReadTx, tld *registry.TLD, have, next *registry.Domain) error {
 	unmoved := *next
 	unmoved.Sponsor = have.Sponsor // the effect of a transfer would hide the others
-	effects, rules := domainEffects(have, &unmoved), tx.ApprovalRules()
+	effects, rules := domainEffects(have, &unmoved)|parkingEffects(tx, have, next), tx.ApprovalRules()
 	if registrant, found := tx.Contact(next.Registrant); found && have.Registrant.Key() != next.Registrant.Key() { // its checks can bring or end a hold
 		wasHeld, isHeld := have.Verification.Holds(), policy.DeadlineOf(tld, next.Verification, registrant.Checks, tx.Now()).Holds()
 		effects |= when(wasHeld && !isHeld, effectUnlock) | when(isHeld && !wasHeld, effectHold)

@@ -43,7 +43,7 @@ func IsOutdated(tx *store.ReadTx, p *registry.Proposal) bool {
 	case p.Method != "":
 		return versionOfCall(tx, p) != p.Seen
 	default:
-		return baseVersion(tx, proposedCommand(p)) != p.Seen || requireUnchanged(tx, p.Bindings) != nil
+		return !isKeptVersion(tx, p) || requireUnchanged(tx, p.Bindings) != nil
 	}
 }
 

@@ -102,7 +102,7 @@ func (r *applier) beginProposalLife() {
 			return true
 		}
 		if command := proposedCommand(p); versionAtLevel5(tx, command) == p.Seen {
-			p.Seen = baseVersion(tx, command)
+			p.Seen, p.Bindings = versionToKeep(tx, command), r.bind(command)
 			r.tx.PutProposal(p)
 		}
 		return true

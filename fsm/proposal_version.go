@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -54,28 +53,9 @@ func baseVersion(tx *store.ReadTx, command *fsmpb.Command) string {
 		if roid != "" && isPureDeposit(command.GetRegistrarUpdate()) {
 			return string(roid)
 		}
-		return lastVersionOf(tx, roid) + identitiesNamedBy(tx, command)
+		return lastVersionOf(tx, roid)
 	}
 	return versionInTLD(tx, command)
-}
-
-// identitiesNamedBy returns the ROIDs of the registrant that a command sets and of the domains
-// above the name servers that it sets, each after a space. Their names can pass to somebody else
-// while the command waits.
-func identitiesNamedBy(tx *store.ReadTx, command *fsmpb.Command) string {
-	set := command.GetDomainServerSet()
-	var roids strings.Builder
-	if id := set.GetRegistrant(); id != "" {
-		if c, found := tx.Contact(registry.ContactID(id)); found {
-			roids.WriteString(" " + string(c.ROID))
-		}
-	}
-	for _, server := range slices.Concat(set.GetNameServers().GetNames(), command.GetCaseAct().GetRedirect().GetNames()) {
-		if above, found := domainAbove(tx, registry.DomainName(server)); found {
-			roids.WriteString(" " + string(above.ROID))
-		}
-	}
-	return roids.String()
 }
 
 // isPureDeposit reports whether the update only books money. That depends on who the registrar is,

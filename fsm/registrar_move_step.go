@@ -292,7 +292,7 @@ func (r *applier) moveApplication(move *store.RegistrarMove, a *registry.Applica
 		if a.ReservedRow != 0 {
 			next.ReservedRow = r.reserveInstead(r.releaseRow(a.ReservedRow), move.To)
 		}
-		next.Links = r.linksOf(a, &next.Domain, namedBy(&next.Domain))
+		next.Links = r.linksOf(a, &next.Domain, createOf(&next.Domain))
 	}
 	r.putApplication(a, &next)
 	if !a.Status.IsFinal() {

@@ -2,8 +2,6 @@ package fsm
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"slices"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -39,15 +37,19 @@ func (r *applier) pend(tld *registry.TLD, need registry.StaffNeed, command *fsmp
 			return nil, err
 		}
 	}
+	p.Bindings = r.bind(command)
 	if err := r.addProposal(p); err != nil {
 		return nil, err
 	}
 	at := r.tx.At()
-	return &registry.PendingAction{
-		Links: r.digestOfLinks(command),
-		Need:  need, Proposal: p.Number, EndsAt: policy.AddDays(r.now, cmp.Or(tld.Policy.Approval.Days, defaultStaffDays)),
+	pending := &registry.PendingAction{
+		Need: need, Proposal: p.Number, EndsAt: policy.AddDays(r.now, cmp.Or(tld.Policy.Approval.Days, defaultStaffDays)),
 		Action: registry.Action{CLTRID: r.clTRID, Term: at.Term, Index: at.Index, InEntry: at.InEntry},
-	}, nil
+	}
+	if !r.has(registry.LevelBindings) {
+		pending.Links = r.digestOfLinks(command)
+	}
+	return pending, nil
 }
 
 // staffNeedOf returns for which part of an update staff is asked, 0 for none. A registrar that
@@ -59,7 +61,7 @@ func (r *applier) staffNeedOf(tld *registry.TLD, old, next *registry.Domain, set
 	c := &domainChange{old: old, next: next}
 	reached := c.reach(r, c.effects())
 	found := r.reviewOf(&reached)
-	if found.need == 0 && (found.isOverLimit || r.orderNeedsSecondPerson(c)) {
+	if found.need == 0 && (found.isOverLimit || r.orderNeedsSecondPerson(&domainChange{old: old, next: r.withComingDeadline(tld, old, next)})) {
 		return registry.NeedDelegation
 	}
 	return found.need
@@ -149,37 +151,6 @@ func (r *applier) holdTransfer(tld *registry.TLD, d *registry.Domain, counts boo
 
 // waitsOnlyForStaff reports whether nothing but the consent of staff is missing for a transfer.
 func waitsOnlyForStaff(d *registry.Domain) bool { return d.Pending != nil && d.Pending.IsDue }
-
-// digestOfLinks sums up who and where the registrant and the name servers are that a request names.
-// No domain uses them yet, so nothing else keeps them from changing after staff has looked.
-func (r *applier) digestOfLinks(command *fsmpb.Command) []byte {
-	if !r.has(registry.LevelRequestLife) || r.party == byImport {
-		return nil
-	}
-	create, update := command.GetDomainCreate(), command.GetDomainUpdate()
-	sum := sha256.New()
-	if c, found := r.tx.Contact(registry.ContactID(cmp.Or(create.GetRegistrant(), update.GetRegistrant()))); found {
-		sum.Write([]byte(c.ROID))
-		sum.Write([]byte(string(c.Kind) + c.Identity.Key()))
-		for _, postal := range c.Postal {
-			sum.Write([]byte("\x00" + postal.Name + "\x00" + postal.Organization))
-		}
-	}
-	for _, name := range slices.Concat(create.GetNameServers(), update.GetAddNameServers()) {
-		if host, found := r.tx.Host(registry.DomainName(name)); found {
-			sum.Write([]byte("\x00" + host.ROID))
-			for _, address := range host.Addresses {
-				sum.Write(address.AsSlice())
-			}
-		}
-	}
-	for _, attribute := range update.GetAddHostAttributes() { // those of a create leave it when their domain is purged
-		if above, found := domainAbove(&r.tx.ReadTx, registry.DomainName(attribute.GetName())); found {
-			sum.Write([]byte("\x00" + above.ROID))
-		}
-	}
-	return sum.Sum(nil)
-}
 
 // extendReview keeps a registration waiting that staff cannot approve while it is locked. Its term
 // begins only with the approval.

@@ -54,7 +54,7 @@ func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 	}
 	voices = append(voices, r.actor.GetId())
 	if uint32(len(voices)) >= max(1, tld.Policy.Approval.People) {
-		r.grantRequest(tld, d, proposedCommand(p))
+		r.grantRequest(tld, d, p)
 		return true, nil
 	}
 	pending := *d.Pending
@@ -67,10 +67,10 @@ func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 
 // grantRequest does what the registrar asked for, in its name, or ends the request if that has
 // become impossible.
-func (r *applier) grantRequest(tld *registry.TLD, d *registry.Domain, request *fsmpb.Command) {
+func (r *applier) grantRequest(tld *registry.TLD, d *registry.Domain, p *registry.Proposal) {
 	end := r.as(byRegistrar)
 	r.behalf, r.isApproved = d.Sponsor, true
-	err := r.requireStillEntitled(d, request)
+	err := cmp.Or(r.requireStillEntitled(d, proposedCommand(p)), r.requireAsRequested(tld, d, p))
 	if err == nil {
 		switch d.Pending.Need {
 		case registry.NeedCreate:
@@ -118,6 +118,16 @@ func (r *applier) requireStillEntitled(d *registry.Domain, request *fsmpb.Comman
 	default:
 		return r.requireActiveRegistrar(fromRegistrar)
 	}
+}
+
+// requireAsRequested refuses a request whose objects have changed, and a registration that its
+// registrar could not ask for today. grantUpdate judges an update again. A request that was imported,
+// or made below registry.LevelBindings, has no bindings.
+func (r *applier) requireAsRequested(tld *registry.TLD, d *registry.Domain, p *registry.Proposal) error {
+	if err := requireUnchanged(&r.tx.ReadTx, p.Bindings); err != nil || len(p.Bindings) == 0 || d.Pending.Need != registry.NeedCreate {
+		return err
+	}
+	return r.requireStillAllowed(tld, d.Sponsor, proposedCommand(p).GetDomainCreate(), d.Pending.Years)
 }
 
 func (r *applier) grantCreate(tld *registry.TLD, d *registry.Domain) {

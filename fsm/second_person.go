@@ -28,7 +28,7 @@ func (r *applier) runOrHold(command *fsmpb.Command, known commandRow, rules *reg
 	if !r.has(registry.LevelGate) && r.widensHold(command.GetCaseOpen()) {
 		groups = []registry.ApprovalGroup{registry.ApproveHold}
 	}
-	seen := baseVersion(&r.tx.ReadTx, command)
+	seen := versionToKeep(&r.tx.ReadTx, command)
 	result, err := r.run(known)
 	if err != nil {
 		return nil, err

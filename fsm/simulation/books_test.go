@@ -170,6 +170,7 @@ func (b *books) judge(e *event) {
 	b.rights(e)
 	b.approvals(e)
 	b.secondPerson(e)
+	b.waiting(e)
 	b.abuseReports(e)
 	for i := range e.touched {
 		t := &e.touched[i]

@@ -1,0 +1,142 @@
+package fsm
+
+import (
+	"slices"
+
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// The two-person rules follow the effects of what staff do, whether they act as the registry or give
+// an order for the house registrar. groupsOfEffects names the rules for both. A command of the
+// registry is held as a whole once it is done (second_person.go). An order that updates a name waits
+// like one under manual review, and any other order cannot wait and is refused.
+
+const (
+	// accessEffects let somebody else take a name. Only a registrar's commands are meant to have them.
+	accessEffects = effectTransferCode | effectLogin
+	// routineEffects are those of orders that take nothing from a holder.
+	routineEffects = effectTerm | effectRestore
+)
+
+// judgeSecondPerson notes the effects of a command of staff, and refuses an order that would need a
+// second person.
+func (r *applier) judgeSecondPerson(c change) error {
+	if r.party == byStaff {
+		r.staffEffects |= c.effects() | r.effectsInState(c)
+	}
+	if r.party != byRegistrar || !r.orderNeedsSecondPerson(c) {
+		return nil
+	}
+	instead := "create another host or contact, and update the names"
+	switch c := c.(type) {
+	case *domainChange:
+		instead = "decide it as the registry, for example with: cadastre domain delete"
+	case *contactChange:
+		if r.effectsInState(c) != 0 {
+			instead = "record the check as the registry, with: cadastre contact verify"
+		}
+	}
+	return refuse(registry.CodeStatusProhibits, "name", "", "this takes a second person, and such an order cannot wait for one: %s", instead)
+}
+
+// orderNeedsSecondPerson reports whether the change is an order of staff, and comes under a rule.
+func (r *applier) orderNeedsSecondPerson(c change) bool {
+	if r.actor.GetStaff() == "" || r.isApproved {
+		return false
+	}
+	if !r.has(registry.LevelOrdersAtGate) {
+		return r.orderNeededSecondPersonAtLevel6(c)
+	}
+	return r.isOrderHeldFor(r.effectsOfOrder(c))
+}
+
+// isOrderHeldFor reports whether a rule is on that is for one of the effects of an order.
+func (r *applier) isOrderHeldFor(e effect) bool {
+	rules := r.tx.ApprovalRules()
+	return slices.ContainsFunc(groupsOfEffects(e&^routineEffects), rules.Asks) || e.has(accessEffects) && rules.Asks(registry.ApproveNames)
+}
+
+// effectsOfOrder returns what a change does to the names that somebody holds already.
+func (r *applier) effectsOfOrder(c change) effect {
+	e := c.effects()
+	if e == 0 {
+		return r.effectsInState(c)
+	}
+	switch reached := c.reach(r, e); {
+	case e.has(effectSponsor): // a transfer has the holder's code
+		return 0
+	case !reached.isIndirect && reached.domain != nil && isUngranted(reached.domain):
+		return 0
+	case !reached.isIndirect:
+	case slices.ContainsFunc(reached.links, r.hasUser):
+		e |= reached.userEffects
+	default:
+		e = 0
+	}
+	return e | r.effectsInState(c)
+}
+
+func (r *applier) hasUser(link registry.ObjectLink) (found bool) {
+	r.tx.EachUser(link, func(registry.DomainName) bool {
+		found = true
+		return false
+	})
+	return found
+}
+
+// effectsInState returns the effects that the two versions of an object do not show by themselves: a
+// parked name leaves the DNS, or a request for a check of a registrant is settled. They are apart
+// from the others because no lock is to stop them.
+func (r *applier) effectsInState(c change) effect {
+	if !r.has(registry.LevelOrdersAtGate) {
+		return 0
+	}
+	switch c := c.(type) {
+	case *domainChange:
+		if c.old != nil {
+			endsDeadline := c.old.Verification != nil && c.next != nil && c.next.Verification == nil
+			return when(endsDeadline, effectUnlock) | parkingEffects(&r.tx.ReadTx, c.old, c.next)
+		}
+	case *contactChange:
+		if c.old != nil && c.next != nil && !slices.Equal(c.old.Checks, c.next.Checks) {
+			return when(slices.ContainsFunc(DueFields(&r.tx.ReadTx, c.old), func(field registry.CheckedField) bool {
+				check := c.next.Checks.Of(field)
+				return check.State == registry.CheckVerified && check != c.old.Checks.Of(field)
+			}), effectUnlock)
+		}
+	}
+	return 0
+}
+
+// parkingEffects returns effectHold if a parked name stops resolving. next is nil for one that is removed.
+func parkingEffects(tx *store.ReadTx, old, next *registry.Domain) effect {
+	if tx.FeatureLevel() < registry.LevelOrdersAtGate || next != nil && (next.IsParkable() || next.IsDelegated()) {
+		return 0
+	}
+	tld, found := tx.TLD(old.TLD)
+	return when(found && policy.IsParked(tld, old), effectHold)
+}
+
+// withComingDeadline returns the next version of a domain with the deadline and the hold that its
+// new registrant is going to bring, so that an order can wait for what the gate would refuse. Unlike
+// followRegistrant, it writes nothing.
+func (r *applier) withComingDeadline(tld *registry.TLD, old, next *registry.Domain) *registry.Domain {
+	if r.actor.GetStaff() == "" || !r.has(registry.LevelOrdersAtGate) || old.Registrant.Key() == next.Registrant.Key() {
+		return next
+	}
+	registrant, found := r.tx.Contact(next.Registrant)
+	if !found {
+		return next
+	}
+	coming, asked := *next, *registrant
+	if former, found := r.tx.Contact(old.Registrant); !found || !hasSameData(former, registrant) {
+		coming.Verification = pastWithdrawals(next.Verification, registrant.Checks, r.now)
+		r.requestChecks(&asked, policy.FieldsToVerify(tld, registrant), "")
+	}
+	if coming.Verification = r.deadlineWith(&coming, asked.Checks); coming.Verification.Holds() {
+		coming.SetStatuses(coming.OwnStatuses(), coming.CaseStatuses.With(registry.StatusServerHold))
+	}
+	return &coming
+}
