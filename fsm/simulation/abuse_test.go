@@ -15,7 +15,11 @@ func abuseGenerators() []generator {
 	support := byStaff(registry.SupportRole)
 	return []generator{
 		{"abuse_report_add", "cases", 2, support, func(g *dice) proto.Message {
-			return &fsmpb.AbuseReportAdd{Name: string(pick(g, g.names...)), Category: pick(g, registry.AbuseCategories()...), Details: "a false shop", Reporter: "b@example.net"}
+			c := &fsmpb.AbuseReportAdd{Name: string(pick(g, g.names...)), Category: pick(g, registry.AbuseCategories()...), Reporter: "b@example.net"}
+			if c.Details = g.aboutAnybody("a false shop"); g.features[personsFeature] {
+				c.Reporter = g.newPerson().email("e")
+			}
+			return c
 		}},
 		{"abuse_report_decide", "cases", 2, support, func(g *dice) proto.Message {
 			return &fsmpb.AbuseReportDecide{Id: g.abuseReport(false), Decision: pick(g, registry.AbuseDecisions()...)}

@@ -52,6 +52,8 @@ type breach struct {
 	rule string
 	text string
 	step int
+	// isInEnding is set if it occurred in the commands that follow the last step.
+	isInEnding bool
 }
 
 func (b breach) kind() [2]string { return [2]string{b.name, b.rule} }
@@ -59,7 +61,7 @@ func (b breach) kind() [2]string { return [2]string{b.name, b.rule} }
 func (b breach) String() string { return b.name + ": " + b.text }
 
 // isOfWholeState reports whether no single command is to blame.
-func (b breach) isOfWholeState() bool { return !strings.Contains(b.name, " by ") }
+func (b breach) isOfWholeState() bool { return b.isInEnding || !strings.Contains(b.name, " by ") }
 
 // books are what registrars and auditors could have written down themselves: what was asked for,
 // agreed to and paid. They follow from the commands and policies, never from how those are applied.
@@ -87,6 +89,14 @@ type books struct {
 	// proposedFor has the cases as they were when a proposal was made.
 	proposedFor map[uint64]*state
 
+	contacts   []*knownContact
+	persons    map[person]*knownPerson
+	reporters  map[string]person // by the reference of the abuse report
+	lastErased *knownContact
+	// everNamed has the keys of the contacts that the latest registration of a name has used.
+	everNamed map[registry.DomainName][]string
+
+	isEnding bool
 	step     int
 	breaches []breach // the first of each kind
 }
@@ -128,7 +138,7 @@ func newBooks() *books {
 		changes: map[registry.RegistrarID][]counted{}, secret: map[string]bool{}, senders: map[string]sender{},
 		changedAt: map[object]uint64{}, proposedAt: map[uint64]uint64{}, revokedAt: map[string]uint64{},
 		proposedFor: map[uint64]*state{}, toldOfFailing: map[registry.ROID]time.Time{},
-		dropped: newDropBooks(),
+		dropped: newDropBooks(), persons: map[person]*knownPerson{}, reporters: map[string]person{}, everNamed: map[registry.DomainName][]string{},
 	}
 	for _, row := range generators() {
 		b.senders[row.verb] = row.from
@@ -142,7 +152,7 @@ func (b *books) fail(broken invariant, cause, format string, args ...any) {
 	if cause != "" {
 		name += " by " + cause
 	}
-	if found := (breach{name: name, rule: format, step: b.step}); b.find(found) == nil {
+	if found := (breach{name: name, rule: format, step: b.step, isInEnding: b.isEnding}); b.find(found) == nil {
 		found.text = fmt.Sprintf(format, args...)
 		b.breaches = append(b.breaches, found)
 	}
@@ -172,6 +182,9 @@ func (b *books) judge(e *event) {
 	b.secondPerson(e)
 	b.waiting(e)
 	b.abuseReports(e)
+	b.followPersons(e)
+	b.followUses(e)
+	b.findings(e)
 	for i := range e.touched {
 		t := &e.touched[i]
 		if b.importedPeriods(e, t); b.corrects(e, t) {

@@ -137,6 +137,7 @@ func (b *books) secrets(e *event) {
 	for _, m := range e.messages {
 		if m.Change != nil {
 			id, _ := strings.CutPrefix(m.Change.Reason, reasonOfCase(""))
+			id, _, _ = strings.Cut(id, ",") // it may go on to quote a person
 			b.require(e, !b.secret[id] && !b.secret[m.Change.Case.ID], secrets, "%s is told about %s: %+v", m.Registrar, m.Key, *m.Change)
 		}
 	}

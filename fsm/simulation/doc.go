@@ -14,6 +14,9 @@
 //   - At the end of a world, after 1000 steps: also the whole ledger, the state hash, the history,
 //     and a full deposit of each TLD. A registry that is rebuilt from these must give the same answers
 //     to check, info and DNS.
+//   - After that, from level 6 on: a backup is restored and its erasures are repeated, all cases are
+//     closed, and every living name is renewed, transferred and corrected (possible_test.go).
+//   - After a refusal: that the state is unchanged, and that the reason is true (refusals_test.go).
 //   - With -thorough, in TestEveryCommandStrictly, and to find the command at which a failure
 //     begins: `cadastre check` after every command.
 //
@@ -26,5 +29,8 @@
 //	go test ./fsm/simulation -run TestSimulation -level 5 -breaches locks -commands 50000
 //
 // A new command needs a row in a table of generators, and a new setting a line in policyChanges.
-// The worlds are too small for bounds that take thousands of objects.
+//
+// In every second world, contacts are persons whose values have a marker, and free text quotes them.
+// The bytes of the store are searched for the markers before and after erasures (persons_test.go).
+// In half of the worlds, the bounds on the work of one command or tick are lowered to 2 or 3.
 package simulation

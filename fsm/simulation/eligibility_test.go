@@ -132,7 +132,7 @@ func (s *state) namesBeside(d *registry.Domain) (count uint32) {
 	return count
 }
 
-// eligibility sees that new names, new registrants and requests for transfers meet all rules of the
+// eligibility sees that new names and new registrants meet all rules of the
 // TLD, and that nothing but a policy or an import has a name break a further one.
 func (b *books) eligibility(e *event) {
 	if len(e.domains)+len(e.contacts) == 0 || e.isImport() || e.does == "tld_put" {
@@ -145,7 +145,8 @@ func (b *books) eligibility(e *event) {
 		}
 		isSameSponsor := old != nil && old.Sponsor == d.Sponsor
 		isNewHolder := old == nil || isSameSponsor && !strings.EqualFold(string(old.Registrant), string(d.Registrant)) && e.verb != "tick" && !strings.HasPrefix(e.does, "contact_")
-		mustMeetAll := isNewHolder || isAskedFor(d) && !isAskedFor(old)
+		isExempt := allowed(e.tx.FeatureLevel() >= registry.LevelOlderNamesTransfer, "staff/eligibility", "A request for a transfer | Nothing")
+		mustMeetAll := isNewHolder || isAskedFor(d) && !isAskedFor(old) && !isExempt
 		for _, rule := range e.is.unmet(d) {
 			isTolerated := old != nil && (!mustMeetAll || rule == "DNSSEC" || rule == "tech" && e.does == "domain_server_set") && slices.Contains(e.was.unmet(old), rule) ||
 				rule == "DNSSEC" && e.verb == "ds_rollback" // followed sees that the name gets back what it had

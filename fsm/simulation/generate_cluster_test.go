@@ -40,7 +40,7 @@ func clusterGenerators() []generator {
 			return &fsmpb.ReportSent{Tld: g.tld(), MonthMs: g.month(), Kind: uint32(registry.ReportActivity), Sha256: g.sum(2)}
 		}},
 		{"disclosure_grant", "records", 1, keeper, func(g *dice) proto.Message {
-			return &fsmpb.DisclosureGrant{Id: g.grantID(), Requester: "police", Purpose: "inquiries", CertificateSha256: g.sum(9), ExpiresAtMs: g.inDays(300)}
+			return &fsmpb.DisclosureGrant{Id: g.grantID(), Requester: "police", Purpose: g.aboutAnybody("inquiries"), CertificateSha256: g.sum(9), ExpiresAtMs: g.inDays(300)}
 		}},
 		{"disclosure_revoke", "records", 1, keeper, func(g *dice) proto.Message { return &fsmpb.DisclosureRevoke{Id: g.grantID()} }},
 		{"disclosure_record", "records", 1, byCluster(), func(g *dice) proto.Message {

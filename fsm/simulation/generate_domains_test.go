@@ -292,7 +292,8 @@ func (g *dice) restoreRequest() proto.Message {
 func (g *dice) restoreReport() proto.Message {
 	return about(g.own(func(d *registry.Domain) bool { return d.Phase == registry.PhasePendingRestore }), func(name string) proto.Message {
 		return &fsmpb.DomainRestoreReport{
-			Name: name, PreData: "a", PostData: "b", Reason: "c", Statements: []string{"d"}, DeletedAtMs: g.inDays(-1), RestoredAtMs: g.inDays(0),
+			Name: name, PreData: quoting("a", g.contact(g.domains.get(name).Registrant)), PostData: "b",
+			Reason: "c", Statements: []string{"d"}, DeletedAtMs: g.inDays(-1), RestoredAtMs: g.inDays(0),
 		}
 	})
 }

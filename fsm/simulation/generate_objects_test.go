@@ -143,7 +143,12 @@ func (g *dice) ownContact(isAskedFor bool) *registry.Contact {
 func (g *dice) contactID() string { return fmt.Sprint("con-", g.IntN(8)) }
 
 func (g *dice) newContact() *fsmpb.ContactCreate {
-	return &fsmpb.ContactCreate{Email: g.email(), Postal: []*fsmpb.PostalInfo{{Type: "int", Name: "A", Street: []string{"S"}, City: "B", CountryCode: "CH"}}}
+	c := &fsmpb.ContactCreate{Email: g.email(), Postal: []*fsmpb.PostalInfo{{Type: "int", Name: "A", Street: []string{"S"}, City: "B", CountryCode: "CH"}}}
+	if g.features[personsFeature] {
+		p := g.newPerson()
+		c.Email, c.Postal[0].Name, c.Postal[0].Street = p.email("e"), p.name("a"), p.street()
+	}
+	return c
 }
 
 // contactCreate gives each registrar one or two contacts, so that names share them.
@@ -167,12 +172,14 @@ func (g *dice) contactUpdate() proto.Message {
 	if c.RemoveStatuses = texts(withPrefix(old.Statuses, "client")); len(c.RemoveStatuses) > 0 {
 		return c
 	}
-	switch g.IntN(8) {
-	case 0:
+	switch n := g.IntN(8); {
+	case n == 0:
 		c.AddStatuses = []string{pick(g, "clientUpdateProhibited", "clientTransferProhibited")}
-	case 1, 2:
+	case n <= 3 && g.features[personsFeature]:
+		return g.personUpdate()
+	case n <= 2:
 		c.Email = new(g.email())
-	case 3:
+	case n == 3:
 		c.Postal = []*fsmpb.PostalInfoChange{{Type: "int", Name: new(pick(g, "A", "B", "C"))}}
 	default:
 		c.AuthInfo = g.secret()

@@ -126,6 +126,10 @@ func (g *dice) firstPolicy(tld registry.DomainName) *registry.TLDPolicy {
 			change(g, tld, p)
 		}
 	}
+	if g.features[personsFeature] && !g.oneIn(3) {
+		p.DataModel, p.ContactsAtTransfer = registry.DataModelThick, registry.ContactsCopied
+		changeVerification(g, tld, p)
+	}
 	return p
 }
 

@@ -178,7 +178,7 @@ func (g *dice) caseOpen() proto.Message {
 	c := &fsmpb.CaseOpen{Id: g.caseID(), Secret: g.oneIn(3), Check: g.oneIn(20), Names: some(g, 3, string(pick(g, g.names...)))}
 	if len(g.cases.rows) < 1+g.IntN(3) {
 		c.Id, c.Type = g.unique("C-"), pick(g, registry.CaseUDRP, registry.CaseURS, registry.CaseDispute, registry.CaseCourt, registry.CaseAbuse)
-		g.reason = reasonOfCase(c.Id)
+		g.reason = g.aboutAnybody(reasonOfCase(c.Id))
 	} else {
 		c.Secret = g.oneIn(10)
 	}

@@ -34,7 +34,7 @@ type generator struct {
 
 // generators has a row for every command of the log.
 func generators() []generator {
-	return slices.Concat(probeGenerators(), followGenerators(), trademarkGenerators(), domainGenerators(), objectGenerators(), staffGenerators(), peopleGenerators(), policyGenerators(), eligibilityGenerators(), verificationGenerators(), abuseGenerators(), mailGenerators(), portalGenerators(), onboardingGenerators(), webhookGenerators(), clusterGenerators(), erasureGenerators(), billingGenerators(), bankGenerators(), zoneGenerators())
+	return slices.Concat(probeGenerators(), followGenerators(), trademarkGenerators(), domainGenerators(), objectGenerators(), staffGenerators(), peopleGenerators(), policyGenerators(), eligibilityGenerators(), verificationGenerators(), abuseGenerators(), mailGenerators(), portalGenerators(), onboardingGenerators(), webhookGenerators(), clusterGenerators(), erasureGenerators(), billingGenerators(), bankGenerators(), zoneGenerators(), personGenerators())
 }
 
 func byRegistrar() sender { return sender{kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR} }
@@ -115,6 +115,8 @@ type dice struct {
 	planned []*fsmpb.Command
 	// following are the verbs that are generated next, each from the state that the last has left.
 	following []string
+	// persons counts those made so far, and bound is for the first step.
+	persons, bound int
 
 	// Of the command that is being made: who sends it, if the generator has chosen, and why.
 	actor  *fsmpb.Actor
@@ -124,7 +126,15 @@ type dice struct {
 
 func newDice(w *world, level uint32, levels *fsm.Levels, seed, number uint64) *dice {
 	g := &dice{Rand: rand.New(rand.NewPCG(seed, number)), state: w.is, w: w, level: level, levels: levels, features: map[string]bool{}, names: allNames()}
-	factors := map[string]int{"": 1}
+	factors := map[string]int{"": 1, personsFeature: 0}
+	if level >= registry.LevelVerification {
+		g.bound = []int{0, 0, 2, 2, 0, 3}[number%6]
+		if number%2 == 1 {
+			for feature, factor := range map[string]int{personsFeature: 1, "verification": 1, "erasure": 1, "review": 1, "records": 3, "cases": 2} {
+				factors[feature], g.features[feature] = factor, true
+			}
+		}
+	}
 	for _, row := range generators() {
 		if _, isChosen := factors[row.feature]; !isChosen {
 			factors[row.feature] = pick(g, 0, 1, 1, 3)
@@ -244,7 +254,7 @@ func (g *dice) nextCommand() *fsmpb.Command {
 		}
 		c := command(g.actorFor(row), body, row.verb)
 		if row.from.kind == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
-			c.Reason, c.Urgent = g.reason, g.oneIn(4)
+			c.Reason, c.Urgent = g.reasonFor(c), g.oneIn(4)
 		}
 		if g.level == registry.MaxFeatureLevel || g.levels.Required(c) <= g.level && (g.level >= registry.LevelOfflineActor || c.GetActor().GetKind() != byOffline().kind) {
 			return c

@@ -8,7 +8,7 @@ import (
 	"cadastre/registry"
 )
 
-// knownFault is a wrong rule of feature level 5, which stays as it was released.
+// knownFault is a wrong rule of an earlier feature level, which stays as it was released.
 type knownFault struct {
 	what string
 	// breach matches what the simulation says of it.
@@ -56,8 +56,11 @@ const mostWorlds = 400
 // TestFindsTheFaultsOfLevel5 keeps the simulation from going blind. It looks into the worlds in
 // which the faults showed before and, since any change of a generator gives other worlds, then into
 // others.
-func TestFindsTheFaultsOfLevel5(t *testing.T) {
-	r, missing := newRun(1, registry.Level5), faultsOfLevel5()
+func TestFindsTheFaultsOfLevel5(t *testing.T) { findFaults(t, registry.Level5, faultsOfLevel5()) }
+
+func findFaults(t *testing.T, level uint32, faults []knownFault) {
+	t.Helper()
+	r, missing := newRun(1, level), slices.Clone(faults)
 	r.goesOn = true
 	var worlds []uint64
 	for _, fault := range missing {
@@ -74,7 +77,7 @@ func TestFindsTheFaultsOfLevel5(t *testing.T) {
 		missing = slices.DeleteFunc(missing, func(fault knownFault) bool {
 			pattern := regexp.MustCompile(fault.breach)
 			isFound := slices.ContainsFunc(breaches, func(b breach) bool { return pattern.MatchString(b.String()) })
-			if isFound && i >= len(faultsOfLevel5()) {
+			if isFound && i >= len(faults) {
 				t.Logf("write down world %d for: %s", number, fault.what)
 			}
 			return isFound

@@ -93,6 +93,9 @@ func (r *run) world(number uint64, steps int, kept *keptlog.History) (script, []
 	w.survive(func() {
 		for g.number = 0; g.number < steps && (r.goesOn || len(w.books.breaches) == 0); g.number++ {
 			s := &step{number: g.number, at: g.nextTime(), settles: g.number > 0 && g.oneIn(20)}
+			if g.number == 0 && kept == nil { // a kept log is played again with the usual bounds
+				s.bound = g.bound
+			}
 			played = append(played, s)
 			w.prepare(s)
 			if (g.number+1)%checkEvery != 0 {

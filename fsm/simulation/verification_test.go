@@ -20,7 +20,7 @@ func verificationGenerators() []generator {
 			return &fsmpb.ContactVerificationRequest{Id: string(g.ownContact(false).ID), Fields: some(g, 2, "name", "email"), Withdraw: g.oneIn(5)}
 		}},
 		{"data_request_add", "records", 1, support, func(g *dice) proto.Message {
-			return &fsmpb.DataRequestAdd{Id: pick(g, "R-1", "R-2", "R-3"), Requester: "police", Subject: string(pick(g, g.names...)), Purpose: "an inquiry"}
+			return &fsmpb.DataRequestAdd{Id: pick(g, "R-1", "R-2", "R-3"), Requester: "police", Subject: string(pick(g, g.names...)), Purpose: g.aboutAnybody("an inquiry")}
 		}},
 		{"data_request_answer", "records", 1, support, func(g *dice) proto.Message {
 			return &fsmpb.DataRequestAnswer{Id: pick(g, "R-1", "R-2", "R-3"), Granted: g.oneIn(2)}
@@ -62,6 +62,7 @@ func (b *books) deadlines(e *event, t *touch) {
 		was = t.old.Verification
 	}
 	d, is := t.next, t.next.Verification
+	b.whileStaffDecide(e, t)
 	switch {
 	case was != nil && is == nil:
 		answered := func(id registry.ContactID) bool {
@@ -79,6 +80,7 @@ func (b *books) deadlines(e *event, t *touch) {
 			"takes a request back, but not for names that the contact gets later")
 		b.require(e, !is.HoldAt.Before(was.HoldAt) && (is.RequestedAt.Equal(was.RequestedAt) || needsNewerCheck), deadlines, "the deadline of %s was moved", d.Name)
 	case is != nil:
+		b.whyDeadline(e, t)
 		isTold := e.by != "" || slices.ContainsFunc(e.messages, func(m *registry.PollMessage) bool {
 			return m.ROID == d.ROID && m.Change != nil && m.Change.Deadline != nil
 		})

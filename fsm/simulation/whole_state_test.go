@@ -47,6 +47,7 @@ func (w *world) checkEverything() {
 		}
 	})
 	w.checkRebuilt()
+	w.checkEnding()
 }
 
 // checkHistory compares the store with the copy that was made by following the history.

@@ -40,6 +40,8 @@ type step struct {
 	// proposed is, of a command that names a proposal, the entry of the log that made it. Its
 	// number changes when steps are left out.
 	proposed uint64
+	// bound, in the first step, lowers the bounds on the work of one command or tick.
+	bound int
 }
 
 // world is a state machine, and the invariants that watch it.
@@ -63,6 +65,9 @@ type world struct {
 	watch func(*event)
 	kept  *keptlog.History
 	jobs  dayJobs
+	log   []fsm.Entry
+	// isUnwatched is set where the books lack the past, so that they judge nothing.
+	isUnwatched bool
 }
 
 func must[T any](value T, err error) T {
@@ -96,6 +101,9 @@ func (w *world) hasLevel(level uint32) (has bool) {
 // prepare does what comes before the command of the step.
 func (w *world) prepare(s *step) {
 	w.index, w.books.step = max(w.index, uint64(s.number)*entriesOfStep), s.number
+	if s.bound != 0 {
+		w.machine.MaxBound = s.bound
+	}
 	if s.at.After(w.now) {
 		w.passDays(s.at)
 	} else if s.settles {
@@ -116,6 +124,9 @@ func (w *world) play(s *step) *fsmpb.Result {
 	}
 	if s.proposed != 0 {
 		c = withProposal(c, uint64(slices.Index(w.proposed, s.proposed)+1))
+	}
+	if len(w.books.persons) > 0 && s.number%4 != 0 && w.isErasure(c) { // the other erasures meet further commands
+		return w.eraseAlone(c)
 	}
 	return w.send(c)
 }
@@ -160,15 +171,25 @@ func (w *world) settle() bool {
 			return false
 		}
 		isDue, before := false, closed
-		if w.view(func(tx *store.ReadTx) { isDue, closed = fsm.HasWork(tx), tx.Books().Closed }); !isDue {
+		if w.view(func(tx *store.ReadTx) { isDue, closed = hasOwnWork(tx), tx.Books().Closed }); !isDue {
+			w.books.atRest(w.is)
 			return true
 		}
 		if before != 0 && closed > before && !closed.End().After(w.now) {
 			left = maxTicks
 		}
 	}
-	w.books.fail(ticks, "tick", "work is due for ever")
+	w.view(func(tx *store.ReadTx) { w.books.fail(ticks, "tick", "work is due for ever: %v", fsm.PendingWork(tx)) })
 	return false
+}
+
+// hasOwnWork reports whether ticks have work that does not wait for the publisher, as a change of
+// parking does after each of its steps.
+func hasOwnWork(tx *store.ReadTx) bool {
+	if _, isParking := tx.FirstTask(store.TaskParking); !isParking {
+		return fsm.HasWork(tx)
+	}
+	return slices.ContainsFunc(fsm.PendingWork(tx), func(work fsm.Work) bool { return work.Job != "parking" })
 }
 
 func succeeded(result *fsmpb.Result) bool { return registry.Code(result.GetCode()).IsSuccess() }
@@ -181,8 +202,14 @@ func (w *world) send(c *fsmpb.Command) *fsmpb.Result {
 	}
 	data := must(proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: []*fsmpb.Command{c}}))
 	w.index++
-	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
-	e.result = results[0][0]
+	w.log = append(w.log, fsm.Entry{Index: w.index, Term: 1, Data: data})
+	results, _ := w.machine.Apply(w.log[len(w.log)-1:])
+	if e.result = results[0][0]; w.isUnwatched {
+		return e.result
+	}
+	if !succeeded(e.result) {
+		w.books.refused(e)
+	}
 	w.ended.count(e.verb, e.result)
 	w.view(func(tx *store.ReadTx) {
 		hash := tx.StateHash()

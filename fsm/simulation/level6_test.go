@@ -1,0 +1,20 @@
+package simulation_test
+
+import (
+	"testing"
+
+	"cadastre/registry"
+)
+
+func faultsOfLevel6() []knownFault {
+	return []knownFault{
+		{"a transfer takes a contact that has an open request", `^deadlines by .* nobody has asked`, 25},
+		{"a name is lost or held while staff decide", `^deadlines by tick: .* waits for staff`, 9},
+		{"a registrar verifies a value that staff found wrong", `^wrong values`, 25},
+		{"an erasure takes another person's data", `^bystanders`, 35},
+		{"the case of a later registration stops an erasure", `^reasons .* is in an open case`, 23},
+	}
+}
+
+// TestFindsTheFaultsOfLevel6 is TestFindsTheFaultsOfLevel5 for the next level.
+func TestFindsTheFaultsOfLevel6(t *testing.T) { findFaults(t, registry.Level6, faultsOfLevel6()) }
