@@ -48,7 +48,7 @@ func (s *Service) Erasures(ctx context.Context, req *clusterpb.ErasuresRequest) 
 		out.ClusterId = tx.ClusterID()
 		tx.EachErasure(req.GetAfter(), func(r *store.ErasureRecord) bool {
 			out.Erasures = append(out.Erasures, &clusterpb.ErasureRecord{
-				Number: r.Number, Erasure: fsm.ErasureToProto(&r.Erasure), By: r.By, DoneAtMs: cluster.UnixMilli(r.DoneAt),
+				Number: r.Number, Erasure: fsm.ErasureToProto(&r.Erasure), By: r.By, DoneAtMs: cluster.UnixMilli(r.DoneAt), Left: tx.LeftOf(r.ROID),
 			})
 			return true
 		})

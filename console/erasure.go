@@ -88,21 +88,21 @@ func listErasures(req *request) (*list, error) {
 		Head:  head{Title: "Erasure", Subtitle: "What is kept: " + strings.Join(kept, "; ") + ".", Actions: []link{first, {Text: "Change the retention periods", URL: erasuresPath + "/retention"}}},
 		Empty: "Staff has not ordered any erasure.", First: first,
 		Columns: []column{{Name: "number", Label: "Number", Right: true}, {Name: "roid", Label: "Contact"}, {Name: "fields", Label: "What"},
-			{Name: "by", Label: "By"}, {Name: "at", Label: "Ordered"}, {Name: "done_at", Label: "Done"}},
+			{Name: "by", Label: "By"}, {Name: "at", Label: "Ordered"}, {Name: "done_at", Label: "Done"}, {Name: "left", Label: "Left in"}},
 		Each: func(after string, yield func(row) bool) error {
 			number, err := strconv.ParseUint(cmp.Or(after, "0"), 10, 63)
 			if err != nil {
 				return invalid("after", "The address names no place in this list")
 			}
 			return req.view(func(tx *store.ReadTx) error {
-				tx.EachErasure(number, func(r *store.ErasureRecord) bool { return yield(erasureRow(r)) })
+				tx.EachErasure(number, func(r *store.ErasureRecord) bool { return yield(erasureRow(r, tx.LeftOf(r.ROID))) })
 				return nil
 			})
 		},
 	}, nil
 }
 
-func erasureRow(r *store.ErasureRecord) row {
+func erasureRow(r *store.ErasureRecord, left []string) row {
 	var fields []string
 	for _, f := range r.Fields {
 		fields = append(fields, string(f.Field))
@@ -121,7 +121,8 @@ func erasureRow(r *store.ErasureRecord) row {
 		done = minuteCell(r.DoneAt)
 	}
 	number := strconv.FormatUint(r.Number, 10)
-	return row{Cursor: number, Cells: []cell{{Text: number}, {Text: string(r.ROID), Class: "m"}, what, {Text: r.By}, minuteCell(r.At), done}}
+	cells := []cell{{Text: number}, {Text: string(r.ROID), Class: "m"}, what, {Text: r.By}, minuteCell(r.At), done, {Text: strings.Join(left, ", ")}}
+	return row{Cursor: number, Cells: cells}
 }
 
 func eraseContact(req *request) (*change, error) {
@@ -166,6 +167,7 @@ func (req *request) planErasure(erase *fsmpb.ContactErase, planned []fsm.Planned
 		Button: "Erase for good", Done: "The erasure has begun. The data leaves the files of all nodes within a week.", Dangerous: true,
 		Warnings: []string{"Nobody can undo this, not even by restoring a backup."},
 		Notes: []string{"The values are also removed from the notes, reasons, reports and messages that quote them. Who changed what and when remains.",
+			"Open cases, issued invoices and waiting bank payments keep their texts, and the list of erasures names them. Closing a case erases its texts.",
 			"The registrar of a contact that is deleted gets a message, without your name and reason."},
 		Lines:    []string{req.lineAbout([]string{"contact", "erase"}, flags, erase.GetId())},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactErase{ContactErase: erase}}},

@@ -230,7 +230,7 @@ func redactProposal(p *registry.Proposal, r *store.Redaction) (subject string) {
 	return commandSubject(command)
 }
 
-// redactMessage redacts the reasons, transaction ids, marks and references to evidence anywhere in a message.
+// redactMessage redacts the free texts, transaction ids, marks and references to evidence anywhere in a message.
 func redactMessage(m protoreflect.Message, r *store.Redaction) {
 	fields := m.Descriptor().Fields()
 	for i := range fields.Len() {
@@ -256,10 +256,22 @@ func redactMessage(m protoreflect.Message, r *store.Redaction) {
 			if r.Document(&digest); digest == nil {
 				m.Clear(field)
 			}
-		case field.Name() == "reason", field.Name() == "cltrid", field.Name() == "reference":
+		case isFreeText(field.Name(), r):
 			text := m.Get(field).String()
 			r.Words(&text)
 			m.Set(field, protoreflect.ValueOfString(text))
 		}
+	}
+}
+
+// isFreeText reports whether the fields of commands that have this name may quote a person.
+func isFreeText(name protoreflect.Name, r *store.Redaction) bool {
+	switch name {
+	case "reason", "cltrid", "reference":
+		return true
+	case "text", "payer", "purpose":
+		return r.HasLevel(registry.LevelAllTexts)
+	default:
+		return false
 	}
 }

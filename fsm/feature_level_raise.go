@@ -42,6 +42,9 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 	if !r.has(registry.LevelRemovedNames) && c.GetLevel() >= registry.LevelRemovedNames {
 		r.tx.BeginRemovedNames()
 	}
+	if !r.has(registry.LevelAllTexts) && c.GetLevel() >= registry.LevelAllTexts {
+		r.tx.BeginLedgerTexts()
+	}
 	beginsRegistrarIndex := !r.has(registry.LevelRegistrarIndex) && c.GetLevel() >= registry.LevelRegistrarIndex
 	beginsAwaitedChecks := !r.has(registry.LevelLargeHolders) && c.GetLevel() >= registry.LevelLargeHolders
 	r.party = byRegistry

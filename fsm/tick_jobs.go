@@ -119,6 +119,15 @@ var tickJobs = []job{
 		since: registry.LevelErasure, tasks: tasks(store.TaskErase), run: step((*applier).carryOnErasures),
 	},
 	{
+		name: "kept_texts", title: "erasing the personal data that a closed case had kept",
+		since: registry.LevelKeptTexts, tasks: tasks(store.TaskKeptTexts),
+		run: func(t *ticking) { t.tx.CarryOnKeptTexts(tickErasureBudget, redactProposal) },
+	},
+	{
+		name: "ledger_text_index", title: "indexing the reasons in the ledger for erasures after an upgrade",
+		since: registry.LevelAllTexts, tasks: tasks(store.TaskLedgerTexts), run: storeStep((*store.Tx).CarryOnLedgerTexts),
+	},
+	{
 		name: "retention", title: "looking for data whose retention period is over",
 		since: registry.LevelErasure, tasks: tasks(store.TaskRetention), pending: (*store.ReadTx).IsRetentionDue,
 		run: step((*applier).carryOnRetention),

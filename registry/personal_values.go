@@ -18,24 +18,25 @@ const (
 
 // PersonalValues finds the personal data of a contact in free text, whatever the case of its
 // letters. The zero value finds nothing.
-type PersonalValues struct{ terms []personalTerm }
+type PersonalValues struct{ terms []PersonalTerm }
 
-type personalTerm struct {
-	text string // in lower case
-	// identifies is the field of a term that alone says whom a text is about. It is empty for the
+// PersonalTerm is one value, or a part of one, that is looked for.
+type PersonalTerm struct {
+	Text string // in lower case
+	// Identifies is the field of a term that alone says whom a text is about. It is empty for the
 	// others, such as a city or a first name.
-	identifies PersonalField
+	Identifies PersonalField
 }
 
 // termsOf returns the values of the fields, and the parts of them that people quote: each word of a
 // name, and a telephone number without its country code.
-func termsOf(c *Contact, fields []PersonalField) (terms []personalTerm) {
+func termsOf(c *Contact, fields []PersonalField) (terms []PersonalTerm) {
 	add := func(text string, identifies PersonalField) {
 		if len(text) < minEmbeddedTermBytes {
 			identifies = ""
 		}
 		if len(text) >= minTermBytes && text != ErasedText {
-			terms = append(terms, personalTerm{text: unicode15.Lower(text), identifies: identifies})
+			terms = append(terms, PersonalTerm{Text: unicode15.Lower(text), Identifies: identifies})
 		}
 	}
 	for _, f := range personalFields {
@@ -91,18 +92,30 @@ func (p *PersonalValues) Add(c *Contact, fields ...PersonalField) {
 // Remove has the values of the contact no longer found.
 func (p *PersonalValues) Remove(c *Contact) {
 	for _, kept := range termsOf(c, []PersonalField{AllFields}) {
-		p.terms = slices.DeleteFunc(p.terms, func(t personalTerm) bool { return t.text == kept.text })
+		p.terms = slices.DeleteFunc(p.terms, func(t PersonalTerm) bool { return t.Text == kept.Text })
 	}
 }
 
 // ShareNames has the names for which isShared reports true no longer say whom a text is about.
 func (p *PersonalValues) ShareNames(isShared func(name string) bool) {
 	for i := range p.terms {
-		if term := &p.terms[i]; term.identifies == fieldName && isShared(term.text) {
-			term.identifies = ""
+		if term := &p.terms[i]; term.Identifies == fieldName && isShared(term.Text) {
+			term.Identifies = ""
 		}
 	}
 }
+
+// TermsIn returns the terms that Redact would remove from any of the texts.
+func (p *PersonalValues) TermsIn(texts []string) []PersonalTerm {
+	return slices.DeleteFunc(slices.Clone(p.terms), func(t PersonalTerm) bool {
+		return !slices.ContainsFunc(texts, func(text string) bool {
+			return t.find(unicode15.Lower(text), 0, len(t.Text) >= minEmbeddedTermBytes) >= 0
+		})
+	})
+}
+
+// ValuesOfTerms returns values that find the terms of TermsIn again.
+func ValuesOfTerms(terms []PersonalTerm) *PersonalValues { return &PersonalValues{terms: terms} }
 
 // Len returns how many terms are looked for.
 func (p *PersonalValues) Len() int { return len(p.terms) }
@@ -111,24 +124,24 @@ func (p *PersonalValues) Len() int { return len(p.terms) }
 // an e-mail address, a telephone number or an identity number.
 func (p *PersonalValues) Identify(text string) bool {
 	lower := unicode15.Lower(text)
-	return slices.ContainsFunc(p.terms, func(t personalTerm) bool {
-		if t.identifies == "" {
+	return slices.ContainsFunc(p.terms, func(t PersonalTerm) bool {
+		if t.Identifies == "" {
 			return false
 		}
 		// A number may follow its country code at once, but a longer name or address is another's.
-		isNumber := t.identifies == fieldVoice || t.identifies == fieldFax || t.identifies == fieldIdentity
+		isNumber := t.Identifies == fieldVoice || t.Identifies == fieldFax || t.Identifies == fieldIdentity
 		return t.find(lower, 0, isNumber) >= 0
 	})
 }
 
 // find returns the first position of the term from the given one on, or -1.
-func (t *personalTerm) find(lower string, from int, mayBeEmbedded bool) int {
+func (t *PersonalTerm) find(lower string, from int, mayBeEmbedded bool) int {
 	for ; ; from++ {
-		found := strings.Index(lower[from:], t.text)
+		found := strings.Index(lower[from:], t.Text)
 		if found < 0 {
 			return -1
 		}
-		if from += found; mayBeEmbedded || !isInsideWord(lower, from) && !isInsideWord(lower, from+len(t.text)) {
+		if from += found; mayBeEmbedded || !isInsideWord(lower, from) && !isInsideWord(lower, from+len(t.Text)) {
 			return from
 		}
 	}
@@ -162,12 +175,12 @@ func (p *PersonalValues) Redact(text string) string {
 // cover returns which bytes of a text in lower case belong to a term, nil if none does.
 func (p *PersonalValues) cover(lower string) (covered []bool) {
 	for _, term := range p.terms {
-		mayBeEmbedded := len(term.text) >= minEmbeddedTermBytes
+		mayBeEmbedded := len(term.Text) >= minEmbeddedTermBytes
 		for from := term.find(lower, 0, mayBeEmbedded); from >= 0; from = term.find(lower, from+1, mayBeEmbedded) {
 			if covered == nil {
 				covered = make([]bool, len(lower))
 			}
-			for i := from; i < from+len(term.text); i++ {
+			for i := from; i < from+len(term.Text); i++ {
 				covered[i] = true
 			}
 		}

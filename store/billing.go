@@ -159,6 +159,7 @@ func (tx *ReadTx) rowNumber(k key) (uint64, bool) {
 
 // indexLedgerRow records what may be booked only once.
 func (tx *Tx) indexLedgerRow(r *LedgerRow) {
+	tx.indexLedgerText(r)
 	if r.Reference != "" {
 		tx.set(tableBookedReference.key().tail(r.Reference), uintRow(r.Number))
 	}

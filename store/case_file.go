@@ -58,6 +58,7 @@ func (tx *Tx) PutCaseFile(c *CaseFile) {
 		by := int64(1)
 		if wasOpen {
 			by = -1
+			tx.beginKeptTexts(c.ID)
 		}
 		tx.count(tableMeta.key().tail(metaOpenCases), by)
 	}

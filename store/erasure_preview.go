@@ -38,7 +38,7 @@ func (tx *ReadTx) CountUnrelatedQuotes(erasures []registry.Erasure, proposals Re
 	s := searches[0]
 	s.values, s.isWide = values, true
 	s.report = eachOnce(func(q *Quote) bool {
-		isUnrelated := !q.isRelated() && !tx.isInOpenCase(q.Subject)
+		isUnrelated := !q.isRelated() && (s.level >= registry.LevelKeptTexts || !tx.isInOpenCase(q.Subject))
 		for _, other := range searches[1:] {
 			isUnrelated = isUnrelated && !other.about(q.Subject)()
 		}

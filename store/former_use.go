@@ -141,10 +141,12 @@ func (tx *Tx) setLater(k key, at time.Time) {
 	}
 }
 
-// noteReasons indexes the changes of an entry that have a reason and no version.
+// noteReasons indexes the changes of an entry that have a reason and no version, and the proposals
+// with the transaction id of a registrar.
 func (tx *Tx) noteReasons(index uint64, changes []Change) {
 	for i := range changes {
-		if c := &changes[i]; c.Reason != "" && tx.indexesFormerUses() {
+		c := &changes[i]
+		if c.Reason != "" && tx.indexesFormerUses() || c.Proposal != 0 && c.CLTRID != "" && tx.FeatureLevel() >= registry.LevelAllTexts {
 			tx.set(tableReasonOf.key().str(unicode15.Lower(c.Key)).uint(index), nil)
 		}
 	}

@@ -21,6 +21,9 @@ const (
 	QuoteProposal      QuoteKind = "proposal"
 	QuoteCase          QuoteKind = "case"
 	QuoteDisclosure    QuoteKind = "disclosure"
+	QuoteGrant         QuoteKind = "grant"
+	QuoteBooking       QuoteKind = "booking"
+	QuoteBankPayment   QuoteKind = "bank_payment"
 )
 
 // Quote is a record whose free text holds personal data of a contact, or a note about the contact.
@@ -40,7 +43,11 @@ type Quote struct {
 type Redaction struct {
 	values *registry.PersonalValues
 	texts  []string
+	level  uint32
 }
+
+// HasLevel reports whether the cluster has the feature level from which on some text is redacted.
+func (r *Redaction) HasLevel(level uint32) bool { return r.level >= level }
 
 // Words replaces each personal value in a text.
 func (r *Redaction) Words(text *string) {
@@ -89,7 +96,10 @@ type search struct {
 	// isWide adds the cases and textTables, which are read from end to end.
 	isWide bool
 	// isWhole has the notes about the contact count whatever they say.
-	isWhole   bool
+	isWhole bool
+	// closed is set in the search for what a case has kept.
+	closed    *closedCase
+	level     uint32
 	proposals RedactProposal
 	// Either write or report is set.
 	write  *Tx
@@ -100,7 +110,7 @@ type search struct {
 // newSearch returns a search for the contact, still without values. Its id is empty if there never
 // was such a contact.
 func (tx *ReadTx) newSearch(roid registry.ROID, proposals RedactProposal, budget *int) *search {
-	s := &search{tx: tx, roid: roid, values: &registry.PersonalValues{}, proposals: proposals, budget: budget}
+	s := &search{tx: tx, roid: roid, values: &registry.PersonalValues{}, level: tx.FeatureLevel(), proposals: proposals, budget: budget}
 	if first := tx.FirstVersionOf(roid); first != nil && first.Kind == registry.KindContact {
 		present, found := tx.Contact(registry.ContactID(first.Key))
 		s.id, s.since, s.holdsID = registry.ContactID(first.Key), first.At, found && present.ROID == roid
@@ -221,9 +231,7 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 	case stage == stageCases && s.isWide:
 		first(tableCase.key(), func(rest, value []byte) []searchPart { return s.partsOfCase(decodeCase(string(rest), value)) })
 	case stage == stageTables && s.isWide && from == "":
-		for _, t := range textTables {
-			parts, found = append(parts, s.rows(t.table.key(), func(k key, value []byte) { t.search(s, k, value) })), true
-		}
+		parts, found = s.partsOfTables(), true
 	}
 	return at, parts, found
 }
@@ -270,7 +278,8 @@ func (s *search) partsOfCase(file *CaseFile) []searchPart {
 	isRelated := s.aboutCase(file)
 	// An open case about other names keeps its records. One about the contact's own names has not
 	// prevented the erasure, so it was closed then and a restore has brought it back.
-	if s.write != nil && file.ClosedAt.IsZero() && !isRelated() {
+	// From registry.LevelKeptTexts on, takes notes what is kept.
+	if s.write != nil && s.level < registry.LevelKeptTexts && file.ClosedAt.IsZero() && !isRelated() {
 		return nil
 	}
 	return append(s.partsOfVersions(CaseROID(file.ID), isRelated), once(func() { s.caseFile(file, isRelated) }))
@@ -303,17 +312,24 @@ func (s *search) rows(prefix key, fn func(k key, value []byte)) searchPart {
 	}
 }
 
-func (s *search) redaction() *Redaction { return &Redaction{values: s.values} }
+func (s *search) redaction() *Redaction { return &Redaction{values: s.values, level: s.level} }
 
 // takes reports whether the caller is to write the redacted record. It counts if it is related to
 // the contact. In a wide search it also counts if it says by itself whom it is about, but then an open
-// case keeps it as it is.
+// case keeps it as it is until it closes.
 func (s *search) takes(r *Redaction, q Quote, isRelated func() bool) bool {
-	if len(r.texts) == 0 {
+	if len(r.texts) == 0 || s.closed != nil && !s.closed.covers(s.tx, &q) {
 		return false
 	}
-	isIdentified := s.isWide && slices.ContainsFunc(r.texts, s.values.Identify) && (s.write == nil || !s.tx.isInOpenCase(q.Subject))
-	if !isIdentified && !isRelated() {
+	isIdentified := s.isWide && slices.ContainsFunc(r.texts, s.values.Identify)
+	caseID, isKept := "", false
+	if isIdentified && s.write != nil {
+		caseID, isKept = s.tx.caseThatKeeps(q.Subject)
+	}
+	if (!isIdentified || isKept) && !isRelated() {
+		if caseID != "" {
+			s.keepFor(caseID, r.texts)
+		}
 		return false
 	}
 	if s.write == nil {
@@ -351,6 +367,9 @@ func (s *search) about(subject string) func() bool {
 			wasUser(registry.KindDomain) || wasUser(registry.KindApplication) || wasUser(registry.KindOrg)
 	}
 }
+
+// neverRelated takes the place of about for the records that are never about a contact or its names.
+func neverRelated() bool { return false }
 
 // namesOtherThanContact reports whether an object of another kind has or had the name. Notes and
 // reasons are kept by name, and a registrar can give a contact any id.

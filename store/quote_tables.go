@@ -8,19 +8,42 @@ import (
 
 // textTables are the tables with free text that no index leads to from a contact. An erasure that
 // staff orders reads all of their rows. A search in progress stores its place in this list, so new
-// tables go at the end.
+// tables go at the end. testdata/personal_data.txt says which fields are free text, and a test
+// requires that a search reaches each of them.
 var textTables = []struct {
 	table  table
 	search func(s *search, k key, value []byte)
+	since  uint32
 }{
-	{tableNote, (*search).note},
-	{tablePollMessage, (*search).message},
-	{tableProposal, (*search).proposal},
-	{tableDisclosure, (*search).disclosure},
-	{tableDataRequest, (*search).dataRequest},
-	{tableReasonOf, (*search).indexedReasons},
-	{tableMarkContent, (*search).markContent},
-	{tableAbuseReport, (*search).abuseReport},
+	{tableNote, (*search).note, 0},
+	{tablePollMessage, (*search).message, 0},
+	{tableProposal, (*search).proposal, 0},
+	{tableDisclosure, (*search).disclosure, 0},
+	{tableDataRequest, (*search).dataRequest, 0},
+	{tableReasonOf, (*search).indexedReasons, 0},
+	{tableMarkContent, (*search).markContent, 0},
+	{tableAbuseReport, (*search).abuseReport, 0},
+	{tableGrant, (*search).grant, registry.LevelAllTexts},
+	{tableRoleChange, (*search).roleChange, registry.LevelAllTexts},
+	{tableRegistrarMove, (*search).registrarMove, registry.LevelAllTexts},
+	{tablePortalRequest, (*search).portalRequest, registry.LevelAllTexts},
+	{tableInvoice, (*search).creditNote, registry.LevelAllTexts},
+	{tableBankWaiting, (*search).waitingPayment, registry.LevelAllTexts},
+	{tablePostings, (*search).postings, registry.LevelAllTexts},
+	{tableLedgerText, (*search).indexedPostings, registry.LevelAllTexts},
+}
+
+func (s *search) partsOfTables() (parts []searchPart) {
+	for _, t := range textTables {
+		switch {
+		case s.level < t.since:
+		case t.table == tablePostings: // too long to be read whole
+			parts = append(parts, s.unindexedPostings)
+		default:
+			parts = append(parts, s.rows(t.table.key(), func(k key, value []byte) { t.search(s, k, value) }))
+		}
+	}
+	return parts
 }
 
 func (s *search) note(k key, value []byte) {
@@ -98,6 +121,42 @@ func (s *search) disclosure(k key, value []byte) {
 	}
 }
 
+func (s *search) grant(k key, value []byte) {
+	grant, r := decodeGrant(value), s.redaction()
+	r.Words(&grant.Purpose)
+	r.Words(&grant.Reason)
+	r.Words(&grant.RevokedFor)
+	if s.takes(r, Quote{Kind: QuoteGrant, Subject: grant.ID, At: grant.CreatedAt, By: grant.CreatedBy}, neverRelated) {
+		s.write.set(k, writeRow(grant, grantFields))
+	}
+}
+
+func (s *search) roleChange(k key, value []byte) {
+	change, r := readValue("roles", value, roleChangeFields), s.redaction()
+	r.Words(&change.Reason)
+	if s.takes(r, Quote{Kind: QuoteReason, Subject: change.Name, At: change.At, By: change.By}, neverRelated) {
+		s.write.set(k, writeRow(&change, roleChangeFields))
+	}
+}
+
+func (s *search) registrarMove(k key, value []byte) {
+	move, r := decodeMove(registry.RegistrarID(k[1:]), value), s.redaction()
+	r.Words(&move.Cause.Reason)
+	if s.takes(r, Quote{Kind: QuoteReason, Subject: string(move.From), At: s.tx.Now(), By: move.Cause.Actor}, neverRelated) {
+		s.write.set(k, writeRow(move, moveFields))
+	}
+}
+
+// portalRequest covers the reason for a refusal. The person's own requests are deleted as a whole.
+func (s *search) portalRequest(k key, value []byte) {
+	request, r := readValue("request on the site", value, portalRequestFields), s.redaction()
+	r.Words(&request.Reason)
+	name := string(request.Name)
+	if s.takes(r, Quote{Kind: QuoteReason, Subject: name, At: request.CreatedAt, By: request.DecidedBy}, s.about(name)) {
+		s.write.set(k, writeRow(&request, portalRequestFields))
+	}
+}
+
 func (s *search) indexedReasons(k key, _ []byte) { s.reasons(decodeUint("reason", k[len(k)-8:])) }
 
 // reasons covers what an entry recorded beside its versions, such as the decision on a proposal.
@@ -106,6 +165,9 @@ func (s *search) reasons(index uint64) {
 	*s.budget -= costScan + len(entry.changes)
 	for i := range entry.changes {
 		c, r := entry.changes[i], s.redaction()
+		if r.HasLevel(registry.LevelAllTexts) {
+			r.Whole(&c.CLTRID)
+		}
 		if r.Words(&c.Reason); len(r.texts) == 0 {
 			continue
 		}
@@ -235,8 +297,16 @@ func (r *Redaction) report(report *registry.RestoreReport) {
 func (r *Redaction) application(a *registry.Application) {
 	r.Whole(&a.Action.CLTRID)
 	r.notices(&a.Domain)
+	r.waitingCommand(&a.Domain)
 	for i := range a.Codes {
 		r.Document(&a.Codes[i].Mark)
+	}
+}
+
+// waitingCommand covers the transaction id of a command that waits for staff.
+func (r *Redaction) waitingCommand(d *registry.Domain) {
+	if d.Pending != nil && r.HasLevel(registry.LevelAllTexts) {
+		r.Whole(&d.Pending.Action.CLTRID)
 	}
 }
 

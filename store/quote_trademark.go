@@ -50,7 +50,8 @@ func (r *Redaction) notices(d *registry.Domain) {
 	}
 }
 
-// noticesOf redacts the notices of a registered domain. Its versions are searched apart from that.
+// noticesOf redacts the notices and the waiting command of a registered domain. Its
+// versions are searched apart from that.
 func (s *search) noticesOf(name string, roid registry.ROID) {
 	d, found := s.tx.Domain(registry.DomainName(name))
 	if !found || d.ROID != roid {
@@ -58,6 +59,7 @@ func (s *search) noticesOf(name string, roid registry.ROID) {
 	}
 	r := s.redaction()
 	r.notices(d)
+	r.waitingCommand(d)
 	if s.takes(r, Quote{Kind: QuoteApplication, Subject: name, At: d.CreatedAt, By: string(d.Sponsor)}, func() bool { return true }) {
 		s.write.set(tableDomain.key().tail(name), encodeDomain(d))
 	}

@@ -19,6 +19,7 @@ type Erasure struct {
 	By           string   `json:"by"`
 	At           string   `json:"at"`
 	DoneAt       string   `json:"done_at,omitempty"`
+	Left         []string `json:"left,omitempty" doc:"The open cases, invoices and waiting bank payments that still quote the contact."`
 }
 
 // ErasureOf converts the record of an erasure.
@@ -27,7 +28,7 @@ func ErasureOf(r *clusterpb.ErasureRecord) Erasure {
 	e := Erasure{
 		Number: r.GetNumber(), Kind: cmp.Or(string(erasure.Kind), "contact"), ROID: string(erasure.ROID), Fields: []string{},
 		SomeVersions: erasure.IsOfSomeVersions(), Subject: erasure.Subject, Note: erasure.Note,
-		By: r.GetBy(), At: Time(r.GetErasure().GetAtMs()), DoneAt: Time(r.GetDoneAtMs()),
+		By: r.GetBy(), At: Time(r.GetErasure().GetAtMs()), DoneAt: Time(r.GetDoneAtMs()), Left: r.GetLeft(),
 	}
 	for _, f := range erasure.Fields {
 		e.Fields = append(e.Fields, string(f.Field))

@@ -76,7 +76,8 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 				if err != nil {
 					return err
 				}
-				return printErasure(a, plan, result.GetIndex(), awaitErasures(ctx, client, plan.GetLastNumber()))
+				left, isDone := awaitErasures(ctx, client, plan)
+				return printErasure(a, plan, result.GetIndex(), left, isDone)
 			})
 		},
 	}
@@ -99,30 +100,48 @@ func erasurePlanText(plan *clusterpb.ErasurePlanResponse) string {
 	return text
 }
 
-// awaitErasures reports whether the erasures after the number have finished before ctx ends. They go
-// on either way.
-func awaitErasures(ctx context.Context, client *cli.Client, after uint64) bool {
+// awaitErasures reports whether the erasures of the plan have finished before ctx ends, and what they
+// have left. They go on either way.
+func awaitErasures(ctx context.Context, client *cli.Client, plan *clusterpb.ErasurePlanResponse) (left []string, isDone bool) {
 	for {
-		listed, err := client.Erasures(ctx, &clusterpb.ErasuresRequest{After: after})
+		listed, err := client.Erasures(ctx, &clusterpb.ErasuresRequest{After: plan.GetLastNumber()})
 		if err == nil && !slices.ContainsFunc(listed.GetErasures(), func(r *clusterpb.ErasureRecord) bool { return r.GetDoneAtMs() == 0 }) {
-			return true
+			return leftByErasures(plan, listed.GetErasures()), true
 		}
 		if errors.Join(err, pause.For(ctx, erasurePoll)) != nil {
-			return false
+			return []string{}, false
 		}
 	}
 }
 
-func printErasure(a *cli.App, plan *clusterpb.ErasurePlanResponse, index uint64, isDone bool) error {
+// leftByErasures passes over the erasures that somebody else has ordered meanwhile.
+func leftByErasures(plan *clusterpb.ErasurePlanResponse, records []*clusterpb.ErasureRecord) []string {
+	left := []string{}
+	for _, r := range records {
+		if slices.ContainsFunc(plan.GetContacts(), func(c *clusterpb.PlannedErasure) bool { return c.GetRoid() == r.GetErasure().GetRoid() }) {
+			left = append(left, r.GetLeft()...)
+		}
+	}
+	slices.Sort(left)
+	return slices.Compact(left)
+}
+
+func printErasure(a *cli.App, plan *clusterpb.ErasurePlanResponse, index uint64, left []string, isDone bool) error {
 	var contacts []erasedContact
 	for _, c := range plan.GetContacts() {
 		contacts = append(contacts, erasedContact{ID: c.GetId(), ROID: c.GetRoid(), Erased: jsondoc.ErasureExtent(c)})
 	}
 	text := "Erased. The data leaves the files of all nodes within a week."
+	if len(left) > 0 {
+		text = "Erased, except for what is quoted in: " + cli.Printable(strings.Join(left, ", ")) + ".\n" +
+			"The texts of a case are erased when it closes, and those of a bank payment when it is assigned or dismissed. An invoice never changes.\n" +
+			"The erased data leaves the files of all nodes within a week."
+	}
 	if !isDone {
 		text = "The erasure has begun and continues by itself. To see when it is done: cadastre contact erasures"
 	}
-	return a.PrintResult(map[string]any{"contacts": contacts, "unrelated_quotes": plan.GetUnrelatedQuotes(), "done": isDone, "raft_index": index}, erasurePlanText(plan)+"\n"+text)
+	document := map[string]any{"contacts": contacts, "unrelated_quotes": plan.GetUnrelatedQuotes(), "done": isDone, "left": left, "raft_index": index}
+	return a.PrintResult(document, erasurePlanText(plan)+"\n"+text)
 }
 
 func newContactErasuresCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -164,7 +183,7 @@ func erasureRows(records []*clusterpb.ErasureRecord) (rows []jsondoc.Erasure, te
 	if len(records) == 0 {
 		return []jsondoc.Erasure{}, "Staff has not ordered any erasure."
 	}
-	table := [][]string{{"NUMBER", "OF", "FIELDS", "BY", "ORDERED", "DONE"}}
+	table := [][]string{{"NUMBER", "OF", "FIELDS", "BY", "ORDERED", "DONE", "LEFT IN"}}
 	for _, r := range records {
 		row := jsondoc.ErasureOf(r)
 		rows = append(rows, row)
@@ -172,7 +191,8 @@ func erasureRows(records []*clusterpb.ErasureRecord) (rows []jsondoc.Erasure, te
 		if row.SomeVersions {
 			fields += " (some versions)"
 		}
-		table = append(table, []string{strconv.FormatUint(row.Number, 10), about, fields, row.By, row.At, cmp.Or(row.DoneAt, "under way")})
+		left := cli.Printable(cmp.Or(strings.Join(row.Left, ", "), "-"))
+		table = append(table, []string{strconv.FormatUint(row.Number, 10), about, fields, row.By, row.At, cmp.Or(row.DoneAt, "under way"), left})
 	}
 	return rows, cli.FormatTable(table)
 }

@@ -1,0 +1,149 @@
+package store
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
+)
+
+// An open case keeps its texts from an erasure. The erasure destroys the versions whose values would
+// find those texts again, so it notes the values that they quote, and no others. When the case
+// closes, ticks search for these values and then delete the note.
+
+// tableKeptValues holds nothing that the records of the case do not hold as well.
+const tableKeptValues table = 0x7e // open case, ROID of an erased contact → keptValues
+
+// TaskKeptTexts erases what a closed case has kept. Its subject is the case, its cursor a keptTextsJob.
+const TaskKeptTexts TaskKind = 119
+
+// keptValues are the values of one erased contact that the texts of one case quote.
+type keptValues struct {
+	terms []registry.PersonalTerm
+	// until is when the erasure last passed over such a text.
+	until time.Time
+}
+
+func keptValuesFields(f *fields, kept *keptValues) {
+	messages(f, 1, &kept.terms, func(f *fields, term *registry.PersonalTerm) {
+		text(f, 1, &term.Text)
+		text(f, 2, &term.Identifies)
+	})
+	f.time(2, &kept.until)
+}
+
+type keptTextsJob struct {
+	// closedIn is the entry that closed the case, and contact the one that is being searched for.
+	closedIn uint64
+	contact  registry.ROID
+	search   searchProgress
+}
+
+func keptTextsJobFields(f *fields, job *keptTextsJob) {
+	number(f, 1, &job.closedIn)
+	text(f, 2, &job.contact)
+	number(f, 3, &job.search.stage)
+	text(f, 4, &job.search.subject)
+	number(f, 5, &job.search.part)
+	text(f, 6, &job.search.row)
+}
+
+// closedCase limits a search to what a case may have kept.
+type closedCase struct {
+	id    string
+	until time.Time
+}
+
+// covers reports whether a record belongs to the case or was there at the erasure, as those of a name
+// that has left the case were. Other records may be about the person's later dealings.
+func (c *closedCase) covers(tx *ReadTx, q *Quote) bool {
+	return !q.At.After(c.until) || q.Subject == c.id || tx.HasCaseName(c.id, registry.DomainName(unicode15.Lower(q.Subject)))
+}
+
+// caseThatKeeps reports whether the subject of a record is an open case or one of its names. Below
+// registry.LevelKeptTexts it does not say which case.
+func (tx *ReadTx) caseThatKeeps(subject string) (id string, isKept bool) {
+	if tx.FeatureLevel() < registry.LevelKeptTexts {
+		return "", tx.isInOpenCase(subject)
+	}
+	if file, found := tx.CaseFile(subject); found && file.ClosedAt.IsZero() {
+		return file.ID, true
+	}
+	for _, file := range tx.CasesOf(registry.DomainName(unicode15.Lower(subject))) {
+		if file.ClosedAt.IsZero() { // the names of a closed case leave it over several ticks
+			return file.ID, true
+		}
+	}
+	return "", false
+}
+
+// keepFor notes the values in texts that stay as they are until the case closes.
+func (s *search) keepFor(caseID string, texts []string) {
+	k := tableKeptValues.key().str(caseID).tail(string(s.roid))
+	value, _ := s.tx.get(k)
+	kept, until := readValue("kept values", value, keptValuesFields), s.tx.Now()
+	if s.closed != nil {
+		until = s.closed.until
+	}
+	if until.After(kept.until) {
+		kept.until = until
+	}
+	for _, term := range s.values.TermsIn(texts) {
+		if !slices.Contains(kept.terms, term) {
+			kept.terms = append(kept.terms, term)
+		}
+	}
+	*s.budget -= costWrite
+	s.write.set(k, writeRow(&kept, keptValuesFields))
+	s.leave(LeftInCase, caseID)
+}
+
+// beginKeptTexts has ticks erase what a case that closes now has kept.
+func (tx *Tx) beginKeptTexts(caseID string) {
+	if tx.anyRow(tableKeptValues.key().str(caseID)) {
+		tx.PutTask(TaskKeptTexts, caseID, string(writeRow(&keptTextsJob{closedIn: tx.at.Index}, keptTextsJobFields)))
+	}
+}
+
+// CarryOnKeptTexts does about as much of that work as reading budget rows.
+func (tx *Tx) CarryOnKeptTexts(budget int, proposals RedactProposal) {
+	task, found := tx.FirstTask(TaskKeptTexts)
+	if !found {
+		return
+	}
+	job := readValue("erasure of kept texts", []byte(task.Cursor), keptTextsJobFields)
+	if job.closedIn == tx.at.Index {
+		return // the reason for the closing is not written yet
+	}
+	for budget > 0 {
+		contact, kept := tx.firstKeptValues(task.Subject)
+		if contact == "" {
+			tx.EndTask(TaskKeptTexts, task.Subject)
+			return
+		}
+		if contact != job.contact {
+			job.contact, job.search = contact, searchProgress{stage: stageCases}
+		}
+		s := tx.newSearch(contact, proposals, &budget)
+		s.write, s.values, s.isWide, s.closed = tx, registry.ValuesOfTerms(kept.terms), true, &closedCase{id: task.Subject, until: kept.until}
+		if present, exists := tx.Contact(s.id); exists && s.holdsID {
+			s.values.Remove(present)
+		}
+		if s.run(&job.search) {
+			tx.del(tableKeptValues.key().str(task.Subject).tail(string(contact)))
+			tx.del(leftKey(contact, LeftInCase, task.Subject))
+			tx.NoteErased(tx.Now())
+		}
+	}
+	tx.PutTask(TaskKeptTexts, task.Subject, string(writeRow(&job, keptTextsJobFields)))
+}
+
+// firstKeptValues returns the first contact whose values the case has kept, "" if there is none.
+func (tx *ReadTx) firstKeptValues(caseID string) (contact registry.ROID, kept keptValues) {
+	tx.scan(tableKeptValues.key().str(caseID), nil, func(rest, value []byte) bool {
+		contact, kept = registry.ROID(rest), readValue("kept values", value, keptValuesFields)
+		return false
+	})
+	return contact, kept
+}

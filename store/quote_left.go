@@ -1,0 +1,58 @@
+package store
+
+import (
+	"strconv"
+
+	"cadastre/registry"
+)
+
+// tableLeft says where erasures have had to leave personal data.
+const tableLeft table = 0x7f // ROID of an erased contact, LeftKind, id
+
+// LeftKind is a kind of record that keeps its texts from an erasure. The values are stored.
+type LeftKind string
+
+// The kinds.
+const (
+	// LeftInCase lasts until the case closes.
+	LeftInCase LeftKind = "case"
+	// LeftInPayment lasts until staff assign or dismiss the payment.
+	LeftInPayment LeftKind = "bank payment"
+	// LeftInInvoice lasts, because an issued invoice or credit note never changes.
+	LeftInInvoice LeftKind = "invoice"
+)
+
+// maxLeftListed keeps the list of erasures short. A last entry says that there are more.
+const maxLeftListed = 20
+
+func leftKey(contact registry.ROID, kind LeftKind, id string) key {
+	return tableLeft.key().str(string(contact)).str(string(kind)).tail(id)
+}
+
+func (s *search) leave(kind LeftKind, id string) { s.write.set(leftKey(s.roid, kind, id), nil) }
+
+// LeftOf names the records that still quote an erased contact, such as "case C-1". It does not give
+// the id of a secret case.
+func (tx *ReadTx) LeftOf(contact registry.ROID) (left []string) {
+	tx.scan(tableLeft.key().str(string(contact)), nil, func(rest, _ []byte) bool {
+		kind, id := cutKey("what an erasure has left", rest)
+		name := kind + " " + id
+		switch LeftKind(kind) {
+		case LeftInCase:
+			if file, found := tx.CaseFile(id); found && file.IsSecret {
+				name = "a secret case"
+			}
+		case LeftInPayment:
+			if number, _ := strconv.ParseUint(id, 10, 64); !tx.IsBankPaymentQueued(number) {
+				return true
+			}
+		case LeftInInvoice:
+		}
+		if len(left) == maxLeftListed {
+			name = "more"
+		}
+		left = append(left, name)
+		return len(left) <= maxLeftListed
+	})
+	return left
+}
