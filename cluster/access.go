@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/x509"
 	"slices"
-	"strings"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -191,36 +190,6 @@ type admittedStream struct {
 }
 
 func (s *admittedStream) Context() context.Context { return s.ctx }
-
-// mayPropose says whether a node may have the leader commit the command: what registrars
-// and operators do, joining, and what is on record of disclosed data. Ticks and publications come from the leader's own process
-// only: a replica holds no keys and must not be able to publish a zone.
-func mayPropose(command *fsmpb.Command) error {
-	switch kind := command.GetActor().GetKind(); kind {
-	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
-		return nil
-	case fsmpb.ActorKind_ACTOR_KIND_SYSTEM:
-		if command.GetOutboxLease() != nil || command.GetWebhookProgress() != nil {
-			return nil
-		}
-		if command.GetTmchLoad() != nil || command.GetLordnStep() != nil || command.GetReportSent().GetLease() != nil {
-			return nil
-		}
-		if command.GetAbuseReportAdd() != nil || command.GetMailStep() != nil || command.GetMailConfirm() != nil || command.GetRegistrarTestPass() != nil {
-			return nil
-		}
-		if strings.HasPrefix(fsm.Verb(command), "portal_") { // Apply refuses the one that is for staff
-			return nil
-		}
-		if command.GetDsFollow() != nil || command.GetDsRollback() != nil || command.GetServersFollow() != nil { // from a prober
-			return nil
-		}
-		if command.GetNodeJoin() != nil || command.GetDisclosureRecord() != nil || command.GetEscrowStep() != nil || command.GetDelegationReport() != nil || concernsLogins(command) {
-			return nil
-		}
-	}
-	return Refuse(registry.CodeAuthorization, "command", "", "this command is not accepted from another node")
-}
 
 // CheckExecutable reports whether an operator may have the command done by Execute. The others have
 // calls of their own, or are not an operator's.

@@ -57,9 +57,3 @@ func (s *AdminService) ConsoleTicket(ctx context.Context, _ *clusterpb.ConsoleTi
 	}
 	return &clusterpb.ConsoleTicketResponse{Ticket: ticket, BaseUrl: s.consoleURL, Name: open.GetName()}, fsm.ResultError(result)
 }
-
-// concernsLogins reports whether it is one of the commands by which every node's console keeps its
-// sessions.
-func concernsLogins(command *fsmpb.Command) bool {
-	return command.GetSessionOpen() != nil || command.GetSessionUse() != nil || command.GetLoginRefuse() != nil
-}

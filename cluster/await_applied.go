@@ -7,6 +7,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
+	"cadastre/fsm"
 )
 
 // A follower gets the leader's answer to a command before it learns of the commit. Much is read from
@@ -59,8 +60,7 @@ func isBatch(request any) bool {
 	case *clusterpb.ZoneImportRequest:
 		return true
 	case *clusterpb.ExecuteRequest:
-		c := r.GetCommand()
-		return c.GetTmchLoad() != nil || c.GetPremiumLoad() != nil || c.GetPremiumRemove() != nil || c.GetReservedLoad() != nil || c.GetReservedRemove() != nil
+		return fsm.TraitsOf(r.GetCommand()).Has(fsm.ComesInBatches)
 	default:
 		return false
 	}

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -34,12 +33,9 @@ func (s *peerService) Propose(ctx context.Context, req *clusterpb.ProposeRequest
 	if len(commands) > maxForwardedCommands {
 		return nil, Refuse(registry.CodeParameterRange, "commands", fmt.Sprint(len(commands)), "too many commands in one call")
 	}
-	if err := requireOwnSteps(Caller(ctx).Name, commands); err != nil {
-		return nil, err
-	}
 	waits := make([]func(context.Context) (*fsmpb.Result, error), len(commands))
 	for i, command := range commands {
-		waits[i] = s.submitForwarded(command)
+		waits[i] = s.submitForwarded(Caller(ctx).Name, command)
 	}
 	outcomes := make([]*clusterpb.ProposeOutcome, len(commands))
 	for i, wait := range waits {
@@ -52,12 +48,12 @@ func (s *peerService) Propose(ctx context.Context, req *clusterpb.ProposeRequest
 	return &clusterpb.ProposeResponse{Outcomes: outcomes}, nil
 }
 
-func (s *peerService) submitForwarded(command *fsmpb.Command) (wait func(ctx context.Context) (*fsmpb.Result, error)) {
+func (s *peerService) submitForwarded(nodeID string, command *fsmpb.Command) (wait func(ctx context.Context) (*fsmpb.Result, error)) {
 	var err error
 	if command.GetRequestId() == nil {
 		err = Refuse(registry.CodeParameterMissing, "request_id", "", "a forwarded command needs its request id")
 	} else {
-		err = mayPropose(command)
+		err = fsm.CheckForwarded(nodeID, command)
 	}
 	if err == nil && command.GetCreatesPerSecond() > 0 && s.raft.IsLeader() {
 		err = s.forwarder.countCreate(command)
@@ -205,28 +201,6 @@ func (s *Server) statusAbout(nodeID string) (*clusterpb.StatusResponse, error) {
 		return nil
 	})
 	return resp, err
-}
-
-// requireOwnSteps refuses what a node says of deposits or delegations in the name of another.
-func requireOwnSteps(nodeID string, commands []*fsmpb.Command) error {
-	for _, command := range commands {
-		if nodes := command.GetDelegationReport().GetNodes(); len(nodes) > 0 && nodes[0] != nodeID {
-			return Refuse(registry.CodeAuthorization, "node", nodes[0], "a node can speak for itself only")
-		}
-		if follow := command.GetDsFollow(); follow != nil && follow.GetNode() != nodeID {
-			return Refuse(registry.CodeAuthorization, "node", follow.GetNode(), "a node can speak for itself only")
-		}
-		if node := command.GetOutboxLease().GetNode() + command.GetWebhookProgress().GetNode(); node != "" && node != nodeID {
-			return Refuse(registry.CodeAuthorization, "node", node, "a node can speak for itself only")
-		}
-		if lease := cmp.Or(command.GetTmchLoad().GetLease(), command.GetLordnStep().GetLease(), command.GetReportSent().GetLease()); lease != nil && lease.GetNode() != nodeID {
-			return Refuse(registry.CodeAuthorization, "node", lease.GetNode(), "a node can speak for itself only")
-		}
-		if step := command.GetEscrowStep(); step != nil && step.GetNode() != nodeID {
-			return Refuse(registry.CodeAuthorization, "node", step.GetNode(), "a node can speak for itself only")
-		}
-	}
-	return nil
 }
 
 // LastHour returns this node's statistics and events.

@@ -1,22 +1,45 @@
 package console
 
 import (
-	"slices"
 	"testing"
+
+	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
 
-func TestEveryCommandHasWords(t *testing.T) {
-	words, commands := newActionNames(), (&fsmpb.Command{}).ProtoReflect().Descriptor().Oneofs().ByName("body").Fields()
-	for i := range commands.Len() {
-		verb := string(commands.Get(i).Name())
-		isWorded := func(kind registry.ObjectKind) bool {
-			return words[verb] != "" || words.of(verb, kind) != keyText(verb)
+func TestActionNames(t *testing.T) {
+	for _, tt := range []struct {
+		verb string
+		kind registry.ObjectKind
+		want string
+	}{
+		{"domain_delete", registry.KindDomain, "Deleted"},
+		{"domain_delete", registry.KindHost, "Domain: Deleted"},
+		{"registrar_move", registry.KindDomain, "Moved with its registrar's names"},
+		{"node_join", 0, "Node joined"},
+		{"not_known", 0, "Not known"},
+	} {
+		if got := actionName(tt.verb, tt.kind); got != tt.want {
+			t.Errorf("%s on %v is called %q, want %q", tt.verb, tt.kind, got, tt.want)
 		}
-		if !slices.ContainsFunc(auditedKinds, isWorded) {
-			t.Errorf("the audit log would show %s as it is: give it words in newDeedWords", verb)
+	}
+}
+
+func TestProposalTitles(t *testing.T) {
+	for _, tt := range []struct {
+		verb string
+		body proto.Message
+		want string
+	}{
+		{"billing_book", &fsmpb.BillingBook{Registrar: "acme"}, "Book money for acme"},
+		{"contact_erase", &fsmpb.ContactErase{Id: "cust-1"}, "Erase the personal data of cust-1"},
+		{"retention_set", &fsmpb.RetentionSet{UnusedContacts: "1y"}, "Set the retention periods"},
+		{"host_server_update", &fsmpb.HostServerUpdate{Name: "ns.a.example"}, "Change the locks of ns.a.example"},
+	} {
+		if got := proposalTitle("", tt.verb, tt.body); got != tt.want {
+			t.Errorf("%s is proposed as %q, want %q", tt.verb, got, tt.want)
 		}
 	}
 }

@@ -43,7 +43,7 @@ func (req *request) readProposal() (*proposalView, error) {
 		p := seen.Proposal
 		verb, body := v.Proposed(seen)
 		*view = proposalView{
-			Proposal: p, reason: v.Read(seen.Reason), body: body, title: proposalTitle(verb, body), state: proposalState(tx, p).Text,
+			Proposal: p, reason: v.Read(seen.Reason), body: body, title: proposalTitle(p.Method, verb, body), state: proposalState(tx, p).Text,
 			isUndecided: v.IsUndecided(seen), isOutdated: fsm.IsOutdated(tx, p),
 			isBeingMade: fsm.IsExecuting(tx, p), mayDecide: fsm.MayDecide(tx, req.Name, p), obstacle: fsm.Obstacle(tx, p),
 		}

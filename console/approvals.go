@@ -123,7 +123,7 @@ func (req *request) eachProposal(after string, yield func(row) bool) error {
 			verb, body := p.Outline()
 			number := fmt.Sprint(p.Number)
 			return yield(row{Cursor: number, Cells: []cell{
-				{Text: number}, {Text: proposalTitle(verb, body), URL: proposalAddress(p.Number)}, {Text: p.Author}, minuteCell(p.At),
+				{Text: number}, {Text: proposalTitle(p.Method, verb, body), URL: proposalAddress(p.Number)}, {Text: p.Author}, minuteCell(p.At),
 				{Text: v.Read(p.Reason)}, proposalState(tx, p.Proposal), {Text: p.DecidedBy}, minuteCell(p.DecidedAt),
 			}})
 		})
@@ -135,25 +135,15 @@ func minuteCell(at time.Time) cell {
 	return cell{Text: formatMinute(at), Value: formatISO(at), Class: "nw"}
 }
 
-func proposalTitle(verb string, body proto.Message) string {
-	actions := map[string]string{
-		"domain_create": "Register", "domain_update": "Change", "domain_transfer_request": "Transfer", "domain_server_transfer": "Transfer", "domain_server_delete": "Delete",
-		"domain_server_set": "Change", "domain_unlock": "Lift the registry lock of", "case_act": "Take an action in case", "case_close": "Close case",
-		"domain_server_restore": "Restore", "domain_server_renew": "Renew", "case_release": "Release names or undo an action in case",
-		"tld_put": "Set the policy of", "tld_remove": "Remove the TLD", "person_set": "Set the roles of", "person_remove": "Remove the person",
-		"registrar_create": "Admit the registrar", "registrar_update": "Change the account of", "registrar_move": "Move the names of",
-		"premium_load": "Set premium prices in", "premium_remove": "Remove premium names of", "reserved_load": "Reserve names in", "reserved_remove": "Release reserved names of",
-		"approval_rules": "Set the rules for approvals", "remove": "Remove the node", "setrole": "Change the role of node", "revokeoperator": "Revoke certificates of",
-		"puttrust": "Change the trusted CAs", "rotategossip": "Replace the gossip key", "raiselevel": "Raise the feature level", "keyroll": "Roll a key of",
-		"keygenerate": "Create a standby key for",
+// proposalTitle says what a proposal asks for. The method is empty unless it is that of a call.
+func proposalTitle(method, verb string, body proto.Message) string {
+	if method != "" {
+		return cmp.Or(calls.Of(method).Title(body), keyText(verb))
 	}
 	if addsHold(body) {
 		return "Take " + subjectIn(body) + " out of the DNS"
 	}
-	if strings.HasSuffix(verb, "_server_update") {
-		actions[verb] = "Change the locks of"
-	}
-	return strings.TrimSpace(cmp.Or(actions[verb], keyText(verb)) + " " + subjectIn(body))
+	return strings.TrimSpace(cmp.Or(fsm.Describe(verb).Request, keyText(verb)) + " " + subjectIn(body))
 }
 
 func addsHold(body proto.Message) bool {

@@ -122,7 +122,7 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 	cursor := func(p history.Place) string { return fmt.Sprintf("%d.%d", p.Index, p.Count) }
 	search := strings.ToLower(req.value("q"))
 	return req.view(func(tx *store.ReadTx) error {
-		a := &auditReader{v: req, tx: tx, actions: newActionNames()}
+		a := &auditReader{v: req, tx: tx}
 		view := req.visibleIn(tx)
 		stop, err := q.Each(req.ctx, tx, func(c *store.Change, place history.Place) bool {
 			if !a.sees(c, q.Actor != "") {
@@ -151,9 +151,8 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 
 // auditReader words the changes that one view of the state has.
 type auditReader struct {
-	v       *request
-	tx      *store.ReadTx
-	actions actionNames
+	v  *request
+	tx *store.ReadTx
 	// registrar is the last change of a registrar that was read.
 	registrar *registrarStep
 }
@@ -168,18 +167,18 @@ func (a *auditReader) actionCell(c *store.Change) cell {
 		return cell{Text: fmt.Sprint("Recorded the outcome of proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
 	case c.Proposal != 0:
 		return cell{Text: fmt.Sprint("Made proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
-	case !a.v.isStaff() && strings.HasPrefix(verb, "case_"):
+	case !a.v.isStaff() && fsm.Describe(verb).Kind == registry.KindCase:
 		return cell{Text: "Changed"}
 	case step != nil:
 		return cell{Text: step.action()}
 	case c.Kind == registry.KindCase:
-		return cell{Text: a.actions.ofCase(a.tx, c.ROID, c.Content)}
+		return cell{Text: caseStepName(a.tx, c.ROID, c.Content)}
 	case c.Kind == registry.KindRegistrar && !c.Deleted:
-		return cell{Text: cmp.Or(a.registrarStepOf(c).action(), a.actions.of(verb, c.Kind))}
+		return cell{Text: cmp.Or(a.registrarStepOf(c).action(), actionName(verb, c.Kind))}
 	case verb == "case_act" && c.Kind == registry.KindDomain && !c.Deleted:
-		return cell{Text: cmp.Or(caseAction(a.tx, c.Content, c.ROID), a.actions.of(verb, c.Kind))}
+		return cell{Text: cmp.Or(caseAction(a.tx, c.Content, c.ROID), actionName(verb, c.Kind))}
 	default:
-		return cell{Text: cmp.Or(automaticAction(a.tx, c), a.actions.of(verb, c.Kind))}
+		return cell{Text: cmp.Or(automaticAction(a.tx, c), actionName(verb, c.Kind))}
 	}
 }
 
@@ -206,13 +205,9 @@ func (a *auditReader) sees(c *store.Change, isActorRequested bool) bool {
 		return isInformed && (isOwn || c.Employer == w.Registrar)
 	case !c.Deleted && w.seesRecord(newRecord(c.Content)):
 		return true
-	case c.IsFirst || c.Kind == 0 || !c.Deleted && !mayChangeSponsor(fsm.CauseVerb(&c.Cause)):
+	case c.IsFirst || c.Kind == 0 || !c.Deleted && !describeCause(&c.Cause).Has(fsm.MayChangeSponsor):
 		return false
 	default:
 		return w.seesRecord(newRecord(history.Before(a.tx, c.ROID, c.Index, c.InEntry)))
 	}
-}
-
-func mayChangeSponsor(verb string) bool {
-	return strings.Contains(verb, "transfer") || verb == "tick" || verb == "registrar_move"
 }

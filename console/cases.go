@@ -163,10 +163,10 @@ func showCase(req *request) error {
 		for _, name := range v.CaseNames(c, "", maxUsersListed) {
 			names.Rows = append(names.Rows, caseNameRow(tx, name))
 		}
-		steps, actions := table{Label: "Steps", Columns: []column{{Label: "When"}, {Label: "Who"}, {Label: "What"}, {Label: "Afterwards"}, {Label: "Why"}}}, newActionNames()
+		steps := table{Label: "Steps", Columns: []column{{Label: "When"}, {Label: "Who"}, {Label: "What"}, {Label: "Afterwards"}, {Label: "Why"}}}
 		for step, after := range v.CaseSteps(c) {
 			steps.Rows = append(steps.Rows, row{Cells: []cell{
-				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: actions.ofCase(tx, c.ROID(), step)},
+				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: caseStepName(tx, c.ROID(), step)},
 				{Text: caseMeasures(after)}, {Text: v.Read(v.ReasonOf(step))},
 			}})
 			if len(steps.Rows) == maxMomentsListed {

@@ -8,6 +8,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
+	"cadastre/fsm"
 )
 
 const (
@@ -75,15 +76,7 @@ func eventMessage(e *clusterpb.Event) string {
 	case clusterpb.Event_FLOOD:
 		return "Too many queries: " + formatCount(e.GetCount()) + " queries a second were rate-limited."
 	}
-	text := cmp.Or(map[string]string{
-		"premium_load": "Prices of # premium names of @ were set", "premium_remove": "Premium names of @: # removed",
-		"reserved_load": "Reserved names of @: # added", "reserved_remove": "Reserved names of @: # removed",
-		"tld_put": "The policy of @ was set", "tld_remove": "The TLD @ was removed", "zone_key_add": "A key was made for @",
-		"zone_hold": "Publication of the zone @ was paused: too many names were about to leave it", "zone_release": "Publication of the zone @ was resumed",
-		"node_join": "@ joined", "node_remove": "@ was removed", "node_role": "The role of @ was changed",
-		"leader_transfer": "Leadership was handed to @", "node_certificate": "The certificate of @ was renewed",
-		"approval_decide": "Proposal @ was approved", "maintenance_create": "Maintenance was announced", "feature_level_raise": "The feature level was raised",
-	}[e.GetVerb()], "@ was changed")
+	text := cmp.Or(fsm.Describe(e.GetVerb()).Event, "@ was changed")
 	text = strings.NewReplacer("@", e.GetAbout(), "#", formatCount(e.GetCount())).Replace(text)
 	if e.GetOther() != "" {
 		text += " by " + e.GetOther()

@@ -64,7 +64,7 @@ func commandEffects(tx *store.ReadTx, v *visible.View, body proto.Message) []dif
 	return fieldDifferences(presentFields(tx, body), body)
 }
 
-// subjectIn returns the name or id that a message begins with, "" if it begins with none.
+// subjectIn returns the name or id of what a command or request is about, "" for nothing.
 func subjectIn(body proto.Message) string { return history.SubjectOf(body) }
 
 func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, body proto.Message) (rows []difference) {

@@ -102,9 +102,12 @@ func (p *recordPage) momentOf(v *store.Version, message string) moment {
 func (p *recordPage) beginning(r *record, isFirst bool) moment {
 	m := p.momentOf(r.Version, "Came to "+sponsorName(p.tx, r.Sponsor)+".")
 	if isFirst {
-		m.Message = newActionNames().of(r.Kind.String()+"_create", r.Kind) + "."
+		m.Message = "Created."
 	}
-	if strings.Contains(fsm.CauseVerb(&r.Cause), "import") {
+	if isFirst && r.Kind == registry.KindDomain {
+		m.Message = "Registered."
+	}
+	if describeCause(&r.Cause).Has(fsm.IsImport) {
 		m.Message = "Imported."
 	}
 	p.addMoney(&m, r.Version)
@@ -153,8 +156,8 @@ const detailsChanged = "Details changed"
 // tells of a case, which may be secret.
 func changeText(old, r *record, changed []string) string {
 	verb := fsm.CauseVerb(&r.Cause)
-	if strings.HasPrefix(verb, r.Kind.String()+"_") && !strings.HasSuffix(verb, "_update") && !strings.HasSuffix(verb, "_set") && len(changed) > 0 {
-		return newActionNames().of(verb, r.Kind)
+	if d := fsm.Describe(verb); d.Kind == r.Kind && !d.Has(fsm.IsEdit) && len(changed) > 0 {
+		return d.Title
 	}
 	switch a, b := old.Domain, r.Domain; {
 	case old.Sponsor != r.Sponsor:

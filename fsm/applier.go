@@ -12,9 +12,8 @@ import (
 
 // applier applies one command.
 type applier struct {
-	commands commandTable
-	tx       *store.Tx
-	now      time.Time // registry time
+	tx  *store.Tx
+	now time.Time // registry time
 	// level is the cluster's feature level.
 	level  uint32
 	actor  *fsmpb.Actor
@@ -65,7 +64,7 @@ func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
 	if len(command.ProtoReflect().GetUnknown()) > 0 || command.GetBody() == nil {
 		panic(&Halt{Index: r.tx.At().Index, Reason: "it holds a command that this program does not know"})
 	}
-	known := r.commands.rowOf(command)
+	known := rowOf(command)
 	if err := known.validate(command, r.tx.FeatureLevel()); err != nil {
 		return nil, err
 	}
@@ -86,7 +85,7 @@ func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
 
 // run does what a command says, unless it or the gate refuses.
 func (r *applier) run(known commandRow) (*fsmpb.Result, error) {
-	result, err := known.apply(r, known.body)
+	result, err := known.rules.apply(r, known.body)
 	if err == nil {
 		err = r.refusal
 	}

@@ -49,7 +49,7 @@ func (r *applier) approvalDecide(c *fsmpb.ApprovalDecide) (*fsmpb.Result, error)
 func (r *applier) requireDecidable(p *registry.Proposal, c *fsmpb.ApprovalDecide) error {
 	tx, number, isAuthor := &r.tx.ReadTx, fmt.Sprint(p.Number), IsAuthor(p, r.actor.GetId())
 	if !isAuthor {
-		if err := r.commands.requireRoleToDecide(tx, r.actor.GetId(), p); err != nil {
+		if err := requireRoleToDecide(tx, r.actor.GetId(), p); err != nil {
 			return err
 		}
 	}
@@ -73,7 +73,7 @@ func (r *applier) requireDecidable(p *registry.Proposal, c *fsmpb.ApprovalDecide
 }
 
 // requireRoleToDecide refuses an operator who could not have made the proposal.
-func (t commandTable) requireRoleToDecide(tx *store.ReadTx, operator string, p *registry.Proposal) error {
+func requireRoleToDecide(tx *store.ReadTx, operator string, p *registry.Proposal) error {
 	if p.Method != "" {
 		person, found := tx.StaffPerson(operator)
 		switch {
@@ -88,12 +88,12 @@ func (t commandTable) requireRoleToDecide(tx *store.ReadTx, operator string, p *
 	if p.Group == registry.ApproveRegistration {
 		return requireRoleOf(tx, operator, command, forSupport)
 	}
-	return requireRoleOf(tx, operator, command, t.rowOf(command).from)
+	return requireRoleOf(tx, operator, command, rowOf(command).from)
 }
 
 // mayStillDecide reports whether the earlier consent of an operator to the proposal still counts.
 func (r *applier) mayStillDecide(operator string, p *registry.Proposal) bool {
-	return !r.tx.IsRevokedAfter(operator, p.At) && r.commands.requireRoleToDecide(&r.tx.ReadTx, operator, p) == nil
+	return !r.tx.IsRevokedAfter(operator, p.At) && requireRoleToDecide(&r.tx.ReadTx, operator, p) == nil
 }
 
 // reviewRegistration takes one decision of staff about a registrar's change.
@@ -141,7 +141,7 @@ func (r *applier) requireStillValid(p *registry.Proposal) error {
 		return cmp.Or(requireUnchanged(tx, p.Bindings),
 			refuse(registry.CodeConflict, "proposal", fmt.Sprint(p.Number), "the object has changed since the proposal was made: review it and send the command again"))
 	default:
-		return r.commands.requireRoleToDecide(tx, p.Author, p)
+		return requireRoleToDecide(tx, p.Author, p)
 	}
 }
 
@@ -158,7 +158,7 @@ func (r *applier) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
 	defer func() { r.actor, r.reason, r.behalf, r.isApproved = approver, reason, "", false }()
 	r.actor, r.reason = command.GetActor(), command.GetReason()
 	r.isApproved = r.tx.FeatureLevel() >= registry.LevelProposalLife
-	known := r.commands.rowOf(command)
+	known := rowOf(command)
 	if err := r.admit(command, known.from); err != nil { // the author's rights count when it takes effect
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"fmt"
-	"slices"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -33,22 +32,9 @@ func (r *applier) isHoldInForce(p *registry.Proposal) (isInForce, isKnown bool) 
 	if p.Method != "" || p.Group != registry.ApproveHold {
 		return false, false
 	}
-	switch c := proposedCommand(p).GetBody().(type) {
-	case *fsmpb.Command_DomainServerUpdate:
-		d, found := r.tx.Domain(registry.DomainName(c.DomainServerUpdate.GetName()))
-		return found && Concerns(p, d.ROID) && d.OwnStatuses().Has(registry.StatusServerHold), true
-	case *fsmpb.Command_ContactVerificationRequest, *fsmpb.Command_ContactVerify:
-		contact, found := r.tx.Contact(registry.ContactID(commandSubject(proposedCommand(p))))
-		return found && Concerns(p, contact.ROID) && slices.ContainsFunc(contact.Checks, registry.ContactCheck.IsOpen), true
-	case *fsmpb.Command_CaseAct:
-		file, found := r.tx.CaseFile(c.CaseAct.GetId())
-		return found && file.ClosedAt.IsZero() && (c.CaseAct.GetHold() && file.Holds || c.CaseAct.GetRedirect() != nil && file.Redirect != nil), true
-	case *fsmpb.Command_CaseOpen:
-		file, found := r.tx.CaseFile(c.CaseOpen.GetId())
-		isInCase := func(name string) bool { return r.tx.HasCaseName(file.ID, registry.DomainName(name)) }
-		return found && file.ClosedAt.IsZero() && (file.Holds || file.Redirect != nil) && slices.ContainsFunc(c.CaseOpen.GetNames(), isInCase), true
-	}
-	return false, false
+	command := proposedCommand(p)
+	holds := rowOf(command).second.holds
+	return holds != nil && holds(r, p, command), holds != nil
 }
 
 // endUndoneProposals ends the refused holds that have been lifted. It looks at the oldest unsettled

@@ -77,7 +77,7 @@ func (r *applier) requireActiveRegistrar(from senders) error {
 
 // MayExecute says whether an operator's tool may send the command as it is. The others have calls of their own, or are not
 // an operator's.
-func MayExecute(command *fsmpb.Command) bool { return allCommands.rowOf(command).from&viaExecute != 0 }
+func MayExecute(command *fsmpb.Command) bool { return rowOf(command).from&viaExecute != 0 }
 
 func (r *applier) registrarID() registry.RegistrarID {
 	if r.behalf != "" {

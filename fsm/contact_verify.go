@@ -207,15 +207,14 @@ func ContactReach(tx *store.ReadTx, id registry.ContactID, tlds []registry.Domai
 }
 
 // checkStaysWithin reports whether staff whose roles are limited to the TLDs may send a command
-// about the checks of a contact. What starts or withdraws a deadline must reach no name
-// elsewhere. isKnown is false for other commands.
-func checkStaysWithin(tx *store.ReadTx, tlds []registry.DomainName, command *fsmpb.Command) (stays, isKnown bool) {
-	needsAll := command.GetContactVerificationRequest() != nil || command.GetContactVerify().GetCheck().GetFailed()
-	if !needsAll && command.GetContactVerify() == nil || tx.FeatureLevel() < registry.LevelVerification {
-		return false, false
+// about the checks of a contact. What starts or withdraws a deadline must reach no name elsewhere.
+func checkStaysWithin(tx *store.ReadTx, _ string, tlds []registry.DomainName, command *fsmpb.Command) bool {
+	if tx.FeatureLevel() < registry.LevelVerification {
+		return false
 	}
+	needsAll := command.GetContactVerificationRequest() != nil || command.GetContactVerify().GetCheck().GetFailed()
 	isAny, isAll := ContactReach(tx, registry.ContactID(commandSubject(command)), tlds)
-	return isAll || isAny && !needsAll, true
+	return isAll || isAny && !needsAll
 }
 
 func (k *checker) contactVerify(c *fsmpb.ContactVerify) {

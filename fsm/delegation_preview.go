@@ -26,7 +26,7 @@ const testedEffects = effectCreate | effectDelegation | effectDS
 func PreviewDelegations(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (after *store.ReadTx, names []registry.DomainName) {
 	trial := tx.Trial()
 	r := &applier{
-		commands: allCommands, tx: trial, now: advanceClock(trial, now.UnixMilli()), level: trial.FeatureLevel(), effects: &Effects{},
+		tx: trial, now: advanceClock(trial, now.UnixMilli()), level: trial.FeatureLevel(), effects: &Effects{},
 		actor: command.GetActor(), party: partyOf(command.GetActor()), isApproved: true,
 	}
 	var affected affectedNames

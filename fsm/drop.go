@@ -51,7 +51,7 @@ func (r *applier) purgeAsTick(tld *registry.TLD, d *registry.Domain, at time.Tim
 	cause := store.Cause{ActorKind: uint32(actor.GetKind()), Actor: actor.GetId()}
 	causeVerb(&cause, &fsmpb.Command{Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}, r.level)
 	defer r.actAs(&cause)()
-	tick := &applier{commands: r.commands, tx: r.tx, now: r.now, level: r.level, effects: r.effects, actor: actor, party: byRegistry}
+	tick := &applier{tx: r.tx, now: r.now, level: r.level, effects: r.effects, actor: actor, party: byRegistry}
 	for range purgeStepsOfCreate {
 		if tick.endPendingDelete(tld, d, at); !r.tx.HasDomain(d.Name) {
 			return true

@@ -112,7 +112,7 @@ func (r *applier) requireThawed(command *fsmpb.Command, from senders) error {
 	}
 	tld, _ := r.tldOfCommand(command)
 	if slices.Contains(frozen, "") || tld != "" && slices.Contains(frozen, tld) {
-		return errFrozen(commandSubject(command))
+		return errFrozen(storedSubject(&r.tx.ReadTx, command))
 	}
 	return nil
 }

@@ -42,7 +42,7 @@ func (r *applier) requireAgent(actor *fsmpb.Actor, command *fsmpb.Command) error
 	switch {
 	case !found || !house.House:
 		return refuse(registry.CodeAuthorization, "clID", actor.GetId(), "only the house registrar takes orders from staff and registrants")
-	case r.commands.rowOf(command).from&fromRegistrar == 0 || command.GetRegistrarPassword() != nil:
+	case rowOf(command).from&fromRegistrar == 0 || TraitsOf(command).Has(isNoHouseOrder):
 		return refuse(registry.CodeAuthorization, "command", Verb(command), "this command is not an order for the house registrar")
 	case actor.GetStaff() == "":
 		return r.requireContactMay(house, registry.ContactID(actor.GetContact()), command)
@@ -65,7 +65,7 @@ func (r *applier) requireStaffMay(house *registry.Registrar, name string, comman
 	tld, isAboutOne := r.tldOfCommand(command)
 	switch {
 	case isAboutOne && !isOutside(tld) && command.GetHostUpdate().GetNewName() == "":
-	case !isAboutOne && (command.GetContactCreate() != nil || command.GetHostCreate() != nil || command.GetAuthInfoFailure() != nil):
+	case !isAboutOne && TraitsOf(command).Has(isNeededInEveryTLD):
 	case isAboutOne && isOutside(tld), slices.ContainsFunc(house.TLDs, isOutside):
 		return refuse(registry.CodeAuthorization, "tld", string(tld), "the roles of %s are for %s only, but this command affects more than that", name, joinTLDs(person.TLDs))
 	}

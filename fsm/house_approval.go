@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
 
@@ -22,14 +21,4 @@ func (r *applier) requireOtherReviewer(p *registry.Proposal) error {
 		}
 	}
 	return err
-}
-
-// accessGroups returns the rules for a command that lets its sender act as a registrar: as the house
-// registrar's staff, or with a certificate that needs no CA.
-func accessGroups(command *fsmpb.Command) []registry.ApprovalGroup {
-	create, update := command.GetRegistrarCreate(), command.GetRegistrarUpdate()
-	if update.GetHouse() || len(create.GetOwnCertificates())+len(update.GetAddOwnCertificates()) > 0 {
-		return []registry.ApprovalGroup{registry.ApprovePeople, registry.ApproveNames}
-	}
-	return nil
 }

@@ -65,29 +65,6 @@ func (r *applier) requireContactMay(house *registry.Registrar, id registry.Conta
 }
 
 func (r *applier) contactMay(house *registry.Registrar, id registry.ContactID, command *fsmpb.Command) bool {
-	has := func(rank contactRank, name registry.DomainName) bool {
-		d, found := r.tx.Domain(name)
-		return found && d.Sponsor == house.ID && rankOf(d, id) >= rank
-	}
-	subject := registry.DomainName(commandSubject(command))
-	switch c := command.GetBody().(type) {
-	case *fsmpb.Command_DomainUpdate:
-		return has(rankForUpdate(c.DomainUpdate), subject)
-	case *fsmpb.Command_DomainDelete:
-		return has(rankRegistrant, subject)
-	case *fsmpb.Command_HostCreate:
-		above, isInside := nameAbove(&r.tx.ReadTx, subject)
-		return !isInside || has(rankTechnical, above)
-	case *fsmpb.Command_HostUpdate, *fsmpb.Command_HostDelete:
-		update := command.GetHostUpdate()
-		above, isInside := nameAbove(&r.tx.ReadTx, subject)
-		return isInside && has(rankTechnical, above) && update.GetNewName() == "" && len(update.GetAddStatuses())+len(update.GetRemoveStatuses()) == 0
-	case *fsmpb.Command_ContactCreate:
-		return len(c.ContactCreate.GetChecks()) == 0
-	case *fsmpb.Command_ContactUpdate:
-		update := c.ContactUpdate
-		return registry.ContactID(update.GetId()).Key() == id.Key() && len(update.GetAddStatuses())+len(update.GetRemoveStatuses())+len(update.GetChecks()) == 0
-	default:
-		return false
-	}
+	may := rowOf(command).site.may
+	return may != nil && may(siteUser{tx: &r.tx.ReadTx, house: house.ID, id: id}, command)
 }

@@ -25,7 +25,7 @@ func (r *applier) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	case p.State == registry.ProposalWaits && p.Group != registry.ApproveRegistration && !r.tx.LeaderNow().Before(lapsesAt):
 		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "the proposal expired at %s: send the command again", lapsesAt.Format(time.RFC3339))
 	}
-	if err := r.commands.requireRoleToDecide(&r.tx.ReadTx, r.actor.GetId(), p); err != nil {
+	if err := requireRoleToDecide(&r.tx.ReadTx, r.actor.GetId(), p); err != nil {
 		return nil, err
 	}
 	result := ok()
@@ -61,7 +61,7 @@ func versionAtLevel5(tx *store.ReadTx, command *fsmpb.Command) string {
 	case *fsmpb.Command_DomainServerUpdate, *fsmpb.Command_DomainServerTransfer, *fsmpb.Command_DomainServerDelete, *fsmpb.Command_DomainServerSet,
 		*fsmpb.Command_HostServerUpdate, *fsmpb.Command_ContactServerUpdate, *fsmpb.Command_OrgServerUpdate, *fsmpb.Command_RegistrarUpdate,
 		*fsmpb.Command_RegistrarMove, *fsmpb.Command_CaseAct, *fsmpb.Command_TldPut, *fsmpb.Command_TldRemove:
-		if roid, _ := roidOfSubject(tx, command); roid != "" {
+		if roid := roidOfSubject(tx, command); roid != "" {
 			return lastVersionOf(tx, roid)
 		}
 	}

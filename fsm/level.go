@@ -74,7 +74,7 @@ func commandDescriptor(data []byte) (protoreflect.MessageDescriptor, error) {
 
 // Required returns the lowest level at which the command may be in the log.
 func (l *Levels) Required(command *fsmpb.Command) uint32 {
-	since := allCommands.rowOf(command).since
+	since := rowOf(command).since
 	if hasPatterns(command) {
 		since = max(since, registry.LevelLabelPatterns)
 	}

@@ -185,7 +185,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 	at := tx.At()
 	level := tx.FeatureLevel()
 	r := &applier{
-		commands: allCommands, tx: tx, now: now, level: level, effects: effects,
+		tx: tx, now: now, level: level, effects: effects,
 		actor: command.GetActor(), party: partyOf(command.GetActor()), reason: command.GetReason(), clTRID: command.GetCltrid(),
 	}
 	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: personOrAgent(r.actor), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}

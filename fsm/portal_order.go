@@ -63,7 +63,7 @@ func HousePrice(tx *store.ReadTx, tld *registry.TLD, house registry.RegistrarID,
 // order applies a command of the acting registrar as a part of the present one.
 func (r *applier) order(command *fsmpb.Command) (*fsmpb.Result, error) {
 	command.Actor = &fsmpb.Actor{Kind: r.actor.GetKind(), Id: r.actor.GetId()}
-	known := r.commands.rowOf(command)
+	known := rowOf(command)
 	if err := known.validate(command, r.level); err != nil {
 		return nil, err
 	}
@@ -224,7 +224,7 @@ func (r *applier) acceptHandover(offer *registry.PortalRequest, holder *fsmpb.Po
 
 // runForContact applies a contact's order, and tells the registrants of the names that it changes.
 func (r *applier) runForContact(command *fsmpb.Command, known commandRow) (*fsmpb.Result, error) {
-	names, parts := changedByContact(&r.tx.ReadTx, command)
+	names, parts := known.site.changedBy(&r.tx.ReadTx, command)
 	var before []*registry.Domain
 	for _, name := range names {
 		if d, found := r.tx.Domain(name); found && IsOnPortal(&r.tx.ReadTx, name) {
@@ -240,24 +240,6 @@ func (r *applier) runForContact(command *fsmpb.Command, known commandRow) (*fsmp
 		r.tellOfChange(d, registry.SiteChange{Parts: parts, By: registry.ContactID(r.actor.GetContact()), IsPending: isPending})
 	}
 	return result, nil
-}
-
-// changedByContact returns the names that an order changes, and the parts of them.
-func changedByContact(tx *store.ReadTx, command *fsmpb.Command) (names []registry.DomainName, parts []string) {
-	subject := registry.DomainName(commandSubject(command))
-	switch c := command.GetBody().(type) {
-	case *fsmpb.Command_DomainUpdate:
-		return []registry.DomainName{subject}, updatedParts(c.DomainUpdate)
-	case *fsmpb.Command_DomainDelete:
-		return []registry.DomainName{subject}, []string{"deleted"}
-	case *fsmpb.Command_HostCreate, *fsmpb.Command_HostUpdate, *fsmpb.Command_HostDelete:
-		if above, isInside := nameAbove(tx, subject); isInside {
-			return []registry.DomainName{above}, []string{"addresses"}
-		}
-	case *fsmpb.Command_ContactUpdate:
-		return tx.ContactUsers(registry.ContactID(subject), MaxNoticesOfStep), []string{"details"}
-	}
-	return nil, nil
 }
 
 func updatedParts(c *fsmpb.DomainUpdate) (parts []string) {

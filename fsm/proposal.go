@@ -74,7 +74,7 @@ func SeesProposal(tx *store.ReadTx, operator string, tlds []registry.DomainName,
 
 // MayDecide reports whether the roles of an operator allow a decision on the proposal.
 func MayDecide(tx *store.ReadTx, operator string, p *registry.Proposal) bool {
-	return allCommands.requireRoleToDecide(tx, operator, p) == nil
+	return requireRoleToDecide(tx, operator, p) == nil
 }
 
 // DecisionError returns why a proposal that was approved has not taken effect, nil if it has or
@@ -104,7 +104,7 @@ func RolesToDecide(p *registry.Proposal) []registry.PersonRole {
 		return []registry.PersonRole{p.Group.Role()}
 	}
 	command := proposedCommand(p)
-	return rolesFor(command, allCommands.rowOf(command).from)
+	return rolesFor(command, rowOf(command).from)
 }
 
 // Concerns reports whether a proposal was made for some version of the object.

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
-
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -22,88 +20,20 @@ func baseVersion(tx *store.ReadTx, command *fsmpb.Command) string {
 	if tx.FeatureLevel() < registry.LevelProposalLife {
 		return versionAtLevel5(tx, command)
 	}
-	if version := billingVersion(tx, command); version != "" {
-		return version
+	if version := rowOf(command).second.version; version != nil {
+		return version(tx, command)
 	}
-	subject := commandSubject(command)
-	switch c := command.GetBody().(type) {
-	case *fsmpb.Command_PersonSet:
-		return tx.PersonDigest(registry.RegistrarID(c.PersonSet.GetRegistrar()), subject)
-	case *fsmpb.Command_PersonRemove:
-		return tx.PersonDigest(registry.RegistrarID(c.PersonRemove.GetRegistrar()), subject)
-	case *fsmpb.Command_ApiTokenCreate:
-		return tx.PersonDigest(registry.RegistrarID(c.ApiTokenCreate.GetRegistrar()), subject)
-	case *fsmpb.Command_ApprovalRules:
-		return tx.ApprovalRulesDigest()
-	case *fsmpb.Command_TmchAuthority:
-		return versionOfAuthority(tx)
-	case *fsmpb.Command_RetentionSet:
-		return versionOfRetention(tx)
-	case *fsmpb.Command_ContactErase:
-		roid, _ := contactToErase(tx, c.ContactErase) // none is a version too
-		return lastVersionOf(tx, roid)
-	case *fsmpb.Command_CaseOpen:
-		return versionOfMeasures(tx, subject)
-	case *fsmpb.Command_CaseRelease:
-		if release := c.CaseRelease; !release.GetLock() && !release.GetHold() && !release.GetRedirect() {
-			return versionOfMeasures(tx, subject)
-		}
-	}
-	if roid, hasHistory := roidOfSubject(tx, command); hasHistory {
-		if roid != "" && isPureDeposit(command.GetRegistrarUpdate()) {
-			return string(roid)
-		}
-		return lastVersionOf(tx, roid)
-	}
-	return versionInTLD(tx, command)
+	return ""
 }
 
-// isPureDeposit reports whether the update only books money. That depends on who the registrar is,
-// and on nothing else about it.
-func isPureDeposit(c *fsmpb.RegistrarUpdate) bool {
-	return c.GetDepositMinor() != 0 && proto.Equal(c, &fsmpb.RegistrarUpdate{Id: c.GetId(), DepositMinor: c.DepositMinor, DepositReference: c.GetDepositReference(), AccountCurrency: c.GetAccountCurrency()})
+// versionOfSubject changes with every change of the object that a command is about.
+func versionOfSubject(tx *store.ReadTx, command *fsmpb.Command) string {
+	return lastVersionOf(tx, roidOfSubject(tx, command))
 }
 
-// roidOfSubject returns the object that a command names, "" if there is none of the name. It
-// reports false if the command is not about one object that has a history.
-func roidOfSubject(tx *store.ReadTx, command *fsmpb.Command) (roid registry.ROID, hasHistory bool) {
-	name := commandSubject(command)
-	if strings.HasSuffix(Verb(command), "_import") {
-		return "", false
-	}
-	switch kind, _, _ := strings.Cut(Verb(command), "_"); kind {
-	case "domain":
-		if d, found := tx.Domain(registry.DomainName(name)); found {
-			roid = d.ROID
-		}
-	case "host":
-		if h, found := tx.Host(registry.DomainName(name)); found {
-			roid = h.ROID
-		}
-	case "contact":
-		if c, found := tx.Contact(registry.ContactID(name)); found {
-			roid = c.ROID
-		}
-	case "org":
-		if o, found := tx.Org(registry.OrgID(name)); found {
-			roid = o.ROID
-		}
-	case "registrar":
-		if g, found := tx.Registrar(registry.RegistrarID(name)); found {
-			roid = g.ROID
-		}
-	case "tld":
-		if t, found := tx.TLD(registry.DomainName(name)); found {
-			roid = t.ROID
-		}
-	case "case": // or it would reach names and measures that came while it waited
-		roid = store.CaseROID(name)
-	case "launch":
-		roid = registry.ROID(command.GetLaunchApplicationDecide().GetApplicationId())
-	default:
-		return "", false
-	}
-	return roid, true
+// whole is the version of a command about something that the registry has once.
+func whole(version func(*store.ReadTx) string) func(*store.ReadTx, *fsmpb.Command) string {
+	return func(tx *store.ReadTx, _ *fsmpb.Command) string { return version(tx) }
 }
 
 func lastVersionOf(tx *store.ReadTx, roid registry.ROID) string {
@@ -116,44 +46,6 @@ func lastVersionOf(tx *store.ReadTx, roid registry.ROID) string {
 		return false
 	})
 	return version
-}
-
-// versionOfMeasures leaves out the names of the case: a long list of them comes in several
-// proposals, which must not make each other void.
-func versionOfMeasures(tx *store.ReadTx, id string) string {
-	file, found := tx.CaseFile(id)
-	if !found {
-		return noObject
-	}
-	var redirectedAtMs int64
-	if file.Redirect != nil {
-		redirectedAtMs = file.Redirect.At.UnixMilli()
-	}
-	return fmt.Sprintf("%s %t %t %t %t %d", store.CaseROID(id), file.ClosedAt.IsZero(), file.Locks, file.Holds, file.Renews, redirectedAtMs)
-}
-
-// versionInTLD is for commands about the lists or keys of a TLD. A part of a list depends on its
-// own labels only.
-func versionInTLD(tx *store.ReadTx, command *fsmpb.Command) string {
-	tld, _ := tldOf(tx, command)
-	switch c := command.GetBody().(type) {
-	case *fsmpb.Command_PremiumLoad:
-		var labels []string
-		for _, name := range c.PremiumLoad.GetNames() {
-			labels = append(labels, name.GetLabel())
-		}
-		return identityOfTLD(tx, tld) + tx.PremiumDigest(tld, labels)
-	case *fsmpb.Command_PremiumRemove:
-		return identityOfTLD(tx, tld) + tx.PremiumDigest(tld, c.PremiumRemove.GetLabels())
-	case *fsmpb.Command_ReservedLoad:
-		return identityOfTLD(tx, tld) + tx.ReservedDigest(tld, c.ReservedLoad.GetLabels())
-	case *fsmpb.Command_ReservedRemove:
-		return identityOfTLD(tx, tld) + tx.ReservedDigest(tld, c.ReservedRemove.GetLabels())
-	}
-	if strings.HasPrefix(Verb(command), "zone_") {
-		return versionOfKeys(tx, tld)
-	}
-	return ""
 }
 
 // identityOfTLD tells a TLD from a later one of the same name.

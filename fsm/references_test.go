@@ -118,7 +118,7 @@ func commandsThatCanWait(t *testing.T) (messages []protoreflect.MessageDescripto
 		for i := range bodies.Len() {
 			command := &fsmpb.Command{}
 			command.ProtoReflect().Set(bodies.Get(i), command.ProtoReflect().NewField(bodies.Get(i)))
-			from := allCommands.rowOf(command).from
+			from := rowOf(command).from
 			if from&fromRegistrar != 0 || from&fromOperatorCall != 0 && baseVersion(&tx.ReadTx, command) != "" || command.GetPortalRequest() != nil {
 				messages = append(messages, bodies.Get(i).Message())
 			}

@@ -20,47 +20,50 @@ const (
 	newPersonWait = 7 * 24 * time.Hour
 )
 
-// requirePersonOfRegistrar reports whether one of a registrar's people may send the command.
+// requirePersonOfRegistrar refuses a command that this one of a registrar's people may not send.
 func (r *applier) requirePersonOfRegistrar(command *fsmpb.Command, from senders) error {
 	person, found := r.tx.Person(r.registrarID(), r.actor.GetPerson())
 	if !found {
 		return refuse(registry.CodeAuthorization, "person", r.actor.GetPerson(), "the registrar has no such person")
 	}
-	isManager, registrar := person.Has(registry.ManagerRole), string(r.registrarID())
-	switch c := command.GetBody().(type) {
-	case *fsmpb.Command_DomainUnlock:
-		if keepsNames(person) {
-			return nil
-		}
-	case *fsmpb.Command_LoginEnd, *fsmpb.Command_PasskeyAdd, *fsmpb.Command_ApiTokenCreate, *fsmpb.Command_ApiTokenRevoke: // all have their own
-		return nil
-	case *fsmpb.Command_PersonSet:
-		if isManager && c.PersonSet.GetRegistrar() == registrar {
-			return nil
-		}
-	case *fsmpb.Command_PersonRemove:
-		if isManager && c.PersonRemove.GetRegistrar() == registrar {
-			return nil
-		}
-	case *fsmpb.Command_RegistrarUpdate:
-		if c.RegistrarUpdate.GetId() == registrar && maySetOwn(person, c.RegistrarUpdate) {
-			return nil
-		}
-	case *fsmpb.Command_WebhookSet, *fsmpb.Command_WebhookRemove, *fsmpb.Command_WebhookTest:
-		if keepsNames(person) && isOwnWebhookCommand(command, registrar) {
-			return nil
-		}
-	case *fsmpb.Command_MailSet:
-		if isManager && registry.Recipient(c.MailSet.GetRecipient()) == registry.RegistrarRecipient(r.registrarID()) {
-			return nil
-		}
-	case *fsmpb.Command_RegistrarPassword: // for who knows the old one
-	default:
-		if from&fromRegistrar != 0 && keepsNames(person) {
-			return nil
-		}
+	isAllowed := from&fromRegistrar != 0 && keepsNames(person)
+	if may := rowOf(command).person; may != nil {
+		isAllowed = may(r.registrarID(), person, command)
 	}
-	return refuse(registry.CodeAuthorization, "role", person.Name, "the roles of %s do not allow this", person.Name)
+	if !isAllowed {
+		return refuse(registry.CodeAuthorization, "role", person.Name, "the roles of %s do not allow this", person.Name)
+	}
+	return nil
+}
+
+// The answers that rows give to the question which of a registrar's people may send a command.
+
+func everyPerson(registry.RegistrarID, *registry.Person, *fsmpb.Command) bool { return true }
+
+func noPerson(registry.RegistrarID, *registry.Person, *fsmpb.Command) bool { return false }
+
+func keeperOfNames(_ registry.RegistrarID, p *registry.Person, _ *fsmpb.Command) bool {
+	return keepsNames(p)
+}
+
+// ofRegistrar is the body of a command about something that may belong to a registrar.
+type ofRegistrar interface{ GetRegistrar() string }
+
+func ownKeeperOfNames[C ofRegistrar](registrar registry.RegistrarID, p *registry.Person, command *fsmpb.Command) bool {
+	return keepsNames(p) && bodyOf[C](command).GetRegistrar() == string(registrar)
+}
+
+func ownManager[C ofRegistrar](registrar registry.RegistrarID, p *registry.Person, command *fsmpb.Command) bool {
+	return p.Has(registry.ManagerRole) && bodyOf[C](command).GetRegistrar() == string(registrar)
+}
+
+func maySetOwnMail(registrar registry.RegistrarID, p *registry.Person, command *fsmpb.Command) bool {
+	return p.Has(registry.ManagerRole) && registry.Recipient(command.GetMailSet().GetRecipient()) == registry.RegistrarRecipient(registrar)
+}
+
+func maySetOwnAccount(registrar registry.RegistrarID, p *registry.Person, command *fsmpb.Command) bool {
+	c := command.GetRegistrarUpdate()
+	return c.GetId() == string(registrar) && maySetOwn(p, c)
 }
 
 func keepsNames(p *registry.Person) bool {

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/reflect/protoreflect"
-
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -54,22 +52,8 @@ func requireRoleOf(tx *store.ReadTx, operator string, command *fsmpb.Command, fr
 
 // staysWithin reports whether all that an operator's command reaches lies in the TLDs.
 func staysWithin(tx *store.ReadTx, operator string, tlds []registry.DomainName, command *fsmpb.Command) bool {
-	if stays, isKnown := checkStaysWithin(tx, tlds, command); isKnown {
-		return stays
-	}
-	if tx.FeatureLevel() >= registry.LevelOwnTLD {
-		switch subject := commandSubject(command); {
-		case command.GetNoteAdd() != nil:
-			tld, found := tx.TLDOf(registry.DomainName(subject))
-			return slices.Contains(tlds, registry.DomainName(subject)) || found && slices.Contains(tlds, tld.Name)
-		case strings.HasPrefix(Verb(command), "case_"):
-			isOutside := func(name string) bool {
-				tld, found := tx.TLDOf(registry.DomainName(name))
-				return found && !slices.Contains(tlds, tld.Name)
-			}
-			file, found := tx.CaseFile(subject)
-			return (!found || SeesCase(tx, operator, tlds, file)) && !slices.ContainsFunc(command.GetCaseOpen().GetNames(), isOutside)
-		}
+	if within := rowOf(command).within; within != nil {
+		return within(tx, operator, tlds, command)
 	}
 	tld, isAboutOne := tldOf(tx, command)
 	return isAboutOne && slices.Contains(tlds, tld)
@@ -98,17 +82,8 @@ func joinTLDs(tlds []registry.DomainName) string {
 
 // rolesFor returns the roles that an operator needs to send the command.
 func rolesFor(command *fsmpb.Command, from senders) []registry.PersonRole {
-	switch c := command.GetBody().(type) {
-	case *fsmpb.Command_RegistrarCreate:
-		if c.RegistrarCreate.GetOpeningDepositMinor() != 0 || c.RegistrarCreate.GetCreditLimitMinor() != 0 || c.RegistrarCreate.GetHouse() {
-			return []registry.PersonRole{registry.PolicyRole, registry.FinanceRole}
-		}
-	case *fsmpb.Command_RegistrarUpdate:
-		return rolesForUpdate(c.RegistrarUpdate)
-	case *fsmpb.Command_DomainServerSet:
-		if c.DomainServerSet.PriceClass != nil { // prices are a matter of policy
-			return []registry.PersonRole{registry.SupportRole, registry.PolicyRole}
-		}
+	if roles := rowOf(command).roles; roles != nil {
+		return roles(command)
 	}
 	switch {
 	case from&forAnyStaff != 0:
@@ -124,64 +99,8 @@ func rolesFor(command *fsmpb.Command, from senders) []registry.PersonRole {
 	}
 }
 
-// rolesForUpdate returns the roles that an update requires: those for a registrar's money differ
-// from those for the rest.
-func rolesForUpdate(c *fsmpb.RegistrarUpdate) []registry.PersonRole {
-	var roles []registry.PersonRole
-	money, rest := false, false
-	c.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
-		switch field.Name() {
-		case "id":
-		case "deposit_minor", "credit_limit_minor", "low_balance_minor", "deposit_reference", "add_currencies", "account_currency", "billing":
-			money = true
-		case "house": // its credit has no limit
-			money, rest = true, true
-		default:
-			rest = true
-		}
-		return true
-	})
-	if rest || !money {
-		roles = append(roles, registry.PolicyRole)
-	}
-	if money {
-		roles = append(roles, registry.FinanceRole)
-	}
-	return roles
-}
-
 // tldOfCommand returns the one TLD to which a command reaches, false if it reaches further: what
 // belongs to no TLD belongs to all.
 func (r *applier) tldOfCommand(command *fsmpb.Command) (registry.DomainName, bool) {
 	return tldOf(&r.tx.ReadTx, command)
-}
-
-func tldOf(tx *store.ReadTx, command *fsmpb.Command) (registry.DomainName, bool) {
-	switch c := command.GetBody().(type) {
-	case *fsmpb.Command_TldPut:
-		return registry.DomainName(c.TldPut.GetName()), true
-	case *fsmpb.Command_AllocationTokenCreate:
-		if create := c.AllocationTokenCreate; create.GetAuction() {
-			return registry.DomainName(create.GetName()).Parent(), true
-		}
-	case *fsmpb.Command_LaunchApplicationDecide:
-		if a, found := tx.Application(c.LaunchApplicationDecide.GetApplicationId()); found {
-			return a.Domain.TLD, true
-		}
-		return "", false
-	}
-	message := command.ProtoReflect()
-	body := message.Get(message.WhichOneof(message.Descriptor().Oneofs().ByName("body"))).Message()
-	if field := body.Descriptor().Fields().ByName("tld"); field != nil && field.Kind() == protoreflect.StringKind {
-		tld := registry.DomainName(body.Get(field).String())
-		return tld, tld != ""
-	}
-	if !strings.HasPrefix(Verb(command), "domain_") && !strings.HasPrefix(Verb(command), "host_") {
-		return "", false
-	}
-	tld, found := tx.TLDOf(registry.DomainName(commandSubject(command)))
-	if !found {
-		return "", false
-	}
-	return tld.Name, true
 }

@@ -1,8 +1,6 @@
 package fsm
 
 import (
-	"strings"
-
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm/fsmpb"
@@ -31,7 +29,7 @@ func secretCaseOf(tx *store.ReadTx, command *fsmpb.Command) string {
 		return ""
 	}
 	id := citedCase(command).GetId()
-	if strings.HasPrefix(Verb(command), "case_") {
+	if rowOf(command).subject.kind == registry.KindCase {
 		id = commandSubject(command)
 	}
 	if id == "" {
@@ -65,7 +63,7 @@ func (r *applier) requireCitedCase(command *fsmpb.Command) error {
 	case !file.ClosedAt.IsZero():
 		return refuse(registry.CodeStatusProhibits, "case", file.ID,
 			"the secret case is closed: cite an open one, or none, and the registrar is told of the change and its reason")
-	case strings.HasPrefix(Verb(command), "domain_") && !r.tx.HasCaseName(file.ID, registry.DomainName(name)):
+	case rowOf(command).subject.kind == registry.KindDomain && !r.tx.HasCaseName(file.ID, registry.DomainName(name)):
 		return refuse(registry.CodeStatusProhibits, "case", file.ID,
 			"%s is not in the secret case: add it with \"cadastre case open\", or cite no case, and the registrar is told of the change and its reason", name)
 	}

@@ -101,7 +101,7 @@ func (k *checker) authInfo(a *fsmpb.AuthInfo) {
 // Validate checks the shape of a command: everything that can be said without the state.
 // The edges call it before they propose, Apply calls it again.
 func Validate(command *fsmpb.Command) error {
-	return allCommands.rowOf(command).validate(command, registry.MaxFeatureLevel)
+	return rowOf(command).validate(command, registry.MaxFeatureLevel)
 }
 
 func (row commandRow) validate(command *fsmpb.Command, level uint32) error {
@@ -113,8 +113,8 @@ func (row commandRow) validate(command *fsmpb.Command, level uint32) error {
 	k.require(max(len(id.GetOriginNode()), len(id.GetViaNode())) <= 64, "request_id", "", "a node id has at most 64 characters")
 	k.agent(command.GetActor())
 	k.delegationWarning(command.GetDelegationWarning())
-	if row.check != nil {
-		row.check(k, row.body)
+	if row.rules.check != nil {
+		row.rules.check(k, row.body)
 	}
 	return k.err
 }

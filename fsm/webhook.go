@@ -58,11 +58,6 @@ func (k *checker) webhookProgress(c *fsmpb.WebhookProgress) {
 	}
 }
 
-// isOwnWebhookCommand reports whether the command is about a webhook of the registrar.
-func isOwnWebhookCommand(command *fsmpb.Command, registrar string) bool {
-	return cmp.Or(command.GetWebhookSet().GetRegistrar(), command.GetWebhookRemove().GetRegistrar(), command.GetWebhookTest().GetRegistrar()) == registrar
-}
-
 func (r *applier) requireWebhook(registrar, name string) (*registry.Webhook, error) {
 	w, found := r.tx.Webhook(registry.RegistrarID(registrar), name)
 	if !found {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -68,14 +69,7 @@ func (a *admission) admit(command *fsmpb.Command, committed uint64) error {
 func (n *Node) SetOthersLow(low bool) { n.admission.othersLow.Store(low) }
 
 // isSystemCommand says whether the cluster needs the command to keep going.
-func isSystemCommand(command *fsmpb.Command) bool {
-	switch command.GetBody().(type) {
-	case *fsmpb.Command_Tick, *fsmpb.Command_ZonePublish, *fsmpb.Command_NodeRemove:
-		return true
-	default:
-		return false
-	}
-}
+func isSystemCommand(command *fsmpb.Command) bool { return fsm.TraitsOf(command).Has(fsm.IsVital) }
 
 // Refusals returns how many commands this node has turned away as a leader, by reason.
 func (n *Node) Refusals() map[RefusalReason]uint64 {

@@ -38,3 +38,6 @@ func CheckFeatureLevel(level uint32) error {
 
 // LevelDepartures is that from which on each zone counts the names that leave it, by cause.
 const LevelDepartures uint32 = 7
+
+// LevelStatedSubjects takes the subject of a command from its row, and not from its first field.
+const LevelStatedSubjects uint32 = 7

@@ -2,7 +2,6 @@ package health
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -23,7 +22,7 @@ func (r *Recorder) Applied(command *fsmpb.Command, at time.Time) {
 	case *fsmpb.Command_ZonePublish:
 		r.publish(body.ZonePublish, at)
 	default:
-		if subject, count, is := registryAction(command); is {
+		if subject, count, is := fsm.EventOf(command); is {
 			e := &clusterpb.Event{AtMs: at.UnixMilli(), Kind: clusterpb.Event_DEED, Verb: fsm.Verb(command), About: subject, Count: uint64(count)}
 			if command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
 				e.Other = command.GetActor().GetId()
@@ -58,46 +57,5 @@ func (r *Recorder) publish(c *fsmpb.ZonePublish, at time.Time) {
 		f.Probes++
 		f.ProbeMicroseconds += uint64(time.Since(r.probeAt).Microseconds())
 		r.probe = ""
-	}
-}
-
-// registryAction picks the commands that change how the registry as a whole behaves. What is done
-// to single objects is in the audit log.
-func registryAction(command *fsmpb.Command) (subject string, count int, is bool) {
-	switch c := command.GetBody().(type) {
-	case *fsmpb.Command_PremiumLoad:
-		return c.PremiumLoad.GetTld(), len(c.PremiumLoad.GetNames()), true
-	case *fsmpb.Command_PremiumRemove:
-		return c.PremiumRemove.GetTld(), len(c.PremiumRemove.GetLabels()), true
-	case *fsmpb.Command_ReservedLoad:
-		return c.ReservedLoad.GetTld(), len(c.ReservedLoad.GetLabels()), true
-	case *fsmpb.Command_ReservedRemove:
-		return c.ReservedRemove.GetTld(), len(c.ReservedRemove.GetLabels()), true
-	case *fsmpb.Command_NodeJoin:
-		return c.NodeJoin.GetNode().GetId(), 0, true
-	case *fsmpb.Command_ApprovalDecide:
-		return strconv.FormatUint(c.ApprovalDecide.GetNumber(), 10), 0, c.ApprovalDecide.GetApprove()
-	case *fsmpb.Command_TldPut:
-		return c.TldPut.GetName(), 0, true
-	case *fsmpb.Command_TldRemove:
-		return c.TldRemove.GetTld(), 0, true
-	case *fsmpb.Command_ZoneHold:
-		return c.ZoneHold.GetTld(), 0, true
-	case *fsmpb.Command_ZoneRelease:
-		return c.ZoneRelease.GetTld(), 0, true
-	case *fsmpb.Command_ZoneKeyAdd:
-		return c.ZoneKeyAdd.GetTld(), 0, true
-	case *fsmpb.Command_NodeRemove:
-		return c.NodeRemove.GetNodeId(), 0, true
-	case *fsmpb.Command_NodeRole:
-		return c.NodeRole.GetNodeId(), 0, true
-	case *fsmpb.Command_LeaderTransfer:
-		return c.LeaderTransfer.GetId(), 0, true
-	case *fsmpb.Command_NodeCertificate:
-		return c.NodeCertificate.GetId(), 0, true
-	case *fsmpb.Command_MaintenanceCreate, *fsmpb.Command_FeatureLevelRaise:
-		return "", 0, true
-	default:
-		return "", 0, false
 	}
 }

@@ -24,7 +24,7 @@ type fact struct {
 // isImport reports whether the change brings data from another registry. The payments in a bank's
 // file are news, although its command is called an import too.
 func isImport(c *store.Change) bool {
-	return slices.Contains([]string{"object_import", "domain_import", "host_import", "zone_key_import"}, fsm.CauseVerb(&c.Cause))
+	return fsm.Describe(fsm.CauseVerb(&c.Cause)).Has(fsm.IsImport)
 }
 
 func isByStaff(c *store.Change) bool {

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -59,10 +60,14 @@ func (t *Texts) Show(tx *store.ReadTx, kind registry.ObjectKind, subject, text s
 	return text
 }
 
-// SubjectOf returns the name or id that a command begins with, "" if it begins with none.
+// SubjectOf returns the name or id of what the body of a command is about, "" for nothing. For the request
+// of a call, which is only shown, that is its first field.
 func SubjectOf(body proto.Message) string {
 	if body == nil {
 		return ""
+	}
+	if subject, isCommand := fsm.SubjectOf(body); isCommand {
+		return subject
 	}
 	if fields := body.ProtoReflect().Descriptor().Fields(); fields.Len() > 0 && !fields.Get(0).IsList() {
 		subject, _ := body.ProtoReflect().Get(fields.Get(0)).Interface().(string)

@@ -113,7 +113,7 @@ func (v *View) seesReason(c *store.Cause) bool {
 		return v.isStaff() && fsm.SeesSecret(v.tx, v.person.Name, v.person.TLDs, c.SecretCase)
 	}
 	isOwn := fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && c.Actor == string(v.person.Registrar)
-	return isOwn || c.SecretCase == "" && strings.Contains(fsm.CauseVerb(c), "_server_")
+	return isOwn || c.SecretCase == "" && fsm.Describe(fsm.CauseVerb(c)).Has(fsm.TellsReason)
 }
 
 // isToldOfCase reports whether a registrar got the reason of a case's action in a message. Older
