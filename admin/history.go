@@ -70,7 +70,7 @@ func (h *sentHistory) addNotes(name string) {
 	for _, note := range h.view.NotesOf(name, maxShownNotes) {
 		h.addMessage(&clusterpb.ObjectVersion{
 			Name: name, AtMs: cluster.UnixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By,
-			Reason: h.view.Read(note.Text),
+			Reason: h.view.Read(note.Text), Note: note.Number,
 		})
 	}
 }

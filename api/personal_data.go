@@ -4,6 +4,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/orders"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -19,6 +20,8 @@ func personalDataRoutes() []route {
 		handle("GET /v1/contacts/{id}/erasure", "planErasure", "Show what erasing a contact would do", readers, planErasure),
 		handle("POST /v1/contacts/{id}/erasure", "eraseContact", "Erase the personal data of a contact for good", access{staff: registry.SupportRole}, eraseContact).
 			explained("The erasure goes on by itself; the list of erasures says when it is done."),
+		handle("POST /v1/erasures", "eraseText", "Erase one note, or the reason of one change, for good", access{staff: registry.SupportRole}, eraseText).
+			explained("The history of the object has the number of each note, and the ROID and svTRID of each change."),
 		handle("GET /v1/erasures", "listErasures", "List the erasures that staff has ordered, the oldest first", readers, listErasures),
 	}
 }
@@ -95,6 +98,24 @@ type eraseContactInput struct {
 
 func eraseContact(c *call, in *eraseContactInput) (*Outcome, error) {
 	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_ContactErase{ContactErase: &fsmpb.ContactErase{Id: in.ID, Former: in.Former, Keep: in.Keep}}})
+}
+
+type eraseTextInput struct {
+	Subject string `json:"subject" max:"255" example:"meadow.example" doc:"For a note, the name that its entry in the history has. For a reason, the object's ROID."`
+	Note    uint64 `json:"note,omitempty" doc:"The number of the note."`
+	SvTRID  string `json:"svtrid,omitempty" max:"64" doc:"The change whose reason is erased."`
+	reasoned
+}
+
+func eraseText(c *call, in *eraseTextInput) (_ *Outcome, err error) {
+	erase := &fsmpb.TextErase{Subject: in.Subject}
+	if in.SvTRID != "" {
+		if erase, err = fsm.ReasonErase(in.Subject, in.SvTRID); err != nil {
+			return nil, err
+		}
+	}
+	erase.Note = in.Note
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_TextErase{TextErase: erase}})
 }
 
 func listErasures(c *call, in *paging) (*Page[jsondoc.Erasure], error) {

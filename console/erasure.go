@@ -19,6 +19,7 @@ func erasureRoutes() []route {
 	return []route{
 		{Path: erasuresPath, Access: access{Staff: registry.ViewerRole}, List: listErasures},
 		{Path: erasuresPath + "/new", Access: access{Staff: registry.SupportRole}, Change: eraseContact},
+		{Path: eraseTextPath, Access: access{Staff: registry.SupportRole}, Change: eraseText},
 		{Path: erasuresPath + "/retention", Access: access{Staff: registry.PolicyRole}, Change: changeRetention},
 	}
 }
@@ -85,7 +86,9 @@ func listErasures(req *request) (*list, error) {
 	}
 	first := link{Text: "Erase a contact", URL: erasuresPath + "/new", Main: true}
 	return &list{
-		Head:  head{Title: "Erasure", Subtitle: "What is kept: " + strings.Join(kept, "; ") + ".", Actions: []link{first, {Text: "Change the retention periods", URL: erasuresPath + "/retention"}}},
+		Head: head{Title: "Erasure", Subtitle: "What is kept: " + strings.Join(kept, "; ") + ".", Actions: []link{
+			first, {Text: "Erase a note or a reason", URL: eraseTextPath}, {Text: "Change the retention periods", URL: erasuresPath + "/retention"},
+		}},
 		Empty: "Staff has not ordered any erasure.", First: first,
 		Columns: []column{{Name: "number", Label: "Number", Right: true}, {Name: "roid", Label: "Contact"}, {Name: "fields", Label: "What"},
 			{Name: "by", Label: "By"}, {Name: "at", Label: "Ordered"}, {Name: "done_at", Label: "Done"}, {Name: "left", Label: "Left in"}},

@@ -33,6 +33,12 @@ func TestStoryErasure(t *testing.T) {
 		}
 	}
 
+	s.run(t, "note", "add", "meadow.example", "the holder is ill")
+	support.get("/domains/meadow.example").follow("Erase the note").has("the holder is ill").submit("Erase for good", "reason", "asked").has("The text is erased")
+	if strings.Contains(support.get("/domains/meadow.example").Text, "the holder is ill") {
+		t.Error("the erased note is still shown")
+	}
+
 	s.run(t, "clock", "advance", "400d")
 	s.epp(t, "registrar-a", "update", "contact", "holder-a", "--email", "new@mail.invalid")
 	form := s.as(t, "policy").get("/erasures").has("for ever").follow("Change the retention periods")

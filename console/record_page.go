@@ -321,8 +321,19 @@ func (p *recordPage) addNotes() {
 	}
 	notes := append(p.view().NotesOf(p.r.Key, maxNotesRead), p.view().NotesOf(string(p.r.ROID), maxNotesRead)...)
 	slices.SortStableFunc(notes, func(a, b visible.Note) int { return a.At.Compare(b.At) })
+	mayErase := len(notes) > 0 && p.v.may(eraseTextPath)
+	if mayErase {
+		all.Columns = append(all.Columns, column{Label: "Action", Right: true})
+		for i := range all.Rows {
+			all.Rows[i].Cells = append(all.Rows[i].Cells, cell{})
+		}
+	}
 	for _, n := range slices.Backward(notes[max(0, len(notes)-maxNotesListed):]) {
-		all.Rows = append(all.Rows, row{Cells: []cell{{Text: formatMinute(n.At), Class: "soft nw"}, {Text: p.read(n.Text), Class: "brk"}, {Text: n.By, Class: "nw"}}})
+		cells := []cell{{Text: formatMinute(n.At), Class: "soft nw"}, {Text: p.read(n.Text), Class: "brk"}, {Text: n.By, Class: "nw"}}
+		if mayErase {
+			cells = append(cells, cell{Text: "Erase the note", URL: eraseNoteAddress(&n), Class: "nw"})
+		}
+		all.Rows = append(all.Rows, row{Cells: cells})
 	}
 	section := recordSection{Title: "Cases and notes", Text: phrase{{Text: "None. Only staff see notes."}}}
 	if len(all.Rows) > 0 {

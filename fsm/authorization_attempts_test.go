@@ -90,6 +90,7 @@ func operatorAttempts() []attempt {
 		{"retention_set", "the cluster", rightOperator, `{"history": "7y"}`},
 		{"erasure_repeat", "a restored state", rightOffline, `{}`},
 		{"freeze", "a TLD", rightOperator, `{"tld": "example", "on": true}`},
+		{"text_erase", "a note", rightOperator, `{"subject": "plain.example", "note": 1}`},
 		{"note_add", "a domain", rightOperator, `{"name": "plain.example", "text": "x"}`},
 		{"contact_verification_request", "a contact", rightOperator, `{"id": "c-free"}`},
 		{"data_request_add", "a request", rightOperator, `{"id": "R-1", "requester": "police", "subject": "c-free", "purpose": "an inquiry"}`},

@@ -158,6 +158,7 @@ func court(t *testing.T, before string) *world {
 	steps = append(steps, "operator"+tokenCommand("operator", "older"))
 	steps = append(steps, "system session_open "+sessionJSON("operator", "token", registry.LoginByCertificate, "certificate", ""))
 	steps = append(steps, "operator tld_put @tld.json {"+allAutomation+"}", `system ds_follow {"name": "user.example", "digest": "USERDIGEST", "node": "n1", "ds": `+dsOfKey(1)+`}`)
+	steps = append(steps, `operator note_add {"name": "plain.example", "text": "called"}`)
 	steps = append(steps, keySteps()...)
 	steps = append(steps, webhookSteps()...)
 	steps = append(steps, `operator billing_settings {"no_invoices": true}`)

@@ -151,6 +151,7 @@ func newSucceededWorld(t *testing.T) *world {
 	w := newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`)
 	w.must(`reg-a domain_create {"name": "shop.example", "registrant": "jane"}`)
 	w.must(`reg-a domain_delete {"name": "shop.example"}`)
+	w.addNote("shop.example", "she has left Mrkcity")
 	w.passDays(100)
 	w.must(`operator! case_open {"id": "C-0", "type": "court", "names": ["shop.example"]}`)
 	w.requireRefusal(`operator! contact_erase {"id": "jane"}`, "open case") // hers is still the latest registration
@@ -163,8 +164,11 @@ func newSucceededWorld(t *testing.T) *world {
 
 func TestCaseOfALaterRegistrationStopsNoErasure(t *testing.T) {
 	w := newSucceededWorld(t)
+	w.passDays(1)
+	w.addNote("shop.example", "the new holder lives in Mrkcity too")
 	w.erase("jane")
-	w.requireNoRowWith("mrklast")
+	w.requireNoRowWith("mrklast", "she has left mrkcity")
+	w.requireRowWith("against the holder in mrkcity", "lives in mrkcity too")
 	w.requireSound()
 }
 

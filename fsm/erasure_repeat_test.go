@@ -44,6 +44,19 @@ func erasureScenarios() []erasureScenario {
 				"holder": {"postal": {"type": "int", "name": "Secretword", "city": "Bern", "country_code": "CH"}}}`)
 			return `{"id": "K7M2QX9ABC", "decision": "ERASE"}`
 		}},
+		{kind: registry.ErasureOfNote, verb: "text_erase", write: func(w *world) string {
+			w.addNote("one.example", "Secretword is ill")
+			return `{"subject": "one.example", "note": 1}`
+		}},
+		{kind: registry.ErasureOfReason, verb: "text_erase", write: func(w *world) string {
+			result := w.because("Secretword is ill", "operator", "domain_server_update", `{"name": "one.example", "add_statuses": ["serverHold"]}`)
+			var queue registry.PollQueue
+			w.view(func(tx *store.ReadTx) { queue = tx.PollQueue("reg-a") })
+			for i := range queue.Count { // the registrar's message has the reason too
+				w.must(fmt.Sprintf(`reg-a poll_ack {"sequence": %d}`, queue.Head+i))
+			}
+			return w.reasonToErase(result)
+		}},
 	}
 }
 

@@ -51,6 +51,12 @@ var privacyCommands = map[protoreflect.Name]commandRow{
 		second:  secondPerson{request: "Erase the personal data of", groups: always(registry.ApproveNames), version: versionOfErasure},
 		rules:   rulesOf((*checker).contactErase, (*applier).contactErase),
 	},
+	"text_erase": {
+		title: "Note or reason erased", since: 7, from: fromOperator | forSupport,
+		subject: named((*fsmpb.TextErase).GetSubject),
+		second:  secondPerson{request: "Erase a note or reason about", groups: always(registry.ApproveNames), version: versionOfText},
+		rules:   rulesOf((*checker).textErase, (*applier).textErase),
+	},
 	"erasure_repeat": {
 		title: "Erasure repeated after a restore", since: 6, from: fromOffline,
 		subject: noSubject(),

@@ -18,7 +18,7 @@ const subjectFields = `
 	APITokenCreate.name,registrar PersonSet.name,registrar PersonRemove.name,registrar AuthInfoFailure.roid
 	RegistrarCreate.id,roid RegistrarUpdate.id RegistrarMove.id BillingBook.registrar BillingDecide.registrar RecoveredInvoice.registrar
 	TLDPut.name,roid TLDRemove.tld PremiumLoad.tld PremiumName.label PremiumRemove.tld,labels ReservedLoad.tld,labels ReservedRemove.tld,labels
-	ZoneRelease.tld ZoneSerialRaise.tld ZoneKeyAdd.tld,id,replaces ZoneKeyImport.tld ImportedKey.id ZoneKeyDSSeen.tld,id ZoneKeyRetire.tld,id ZoneDSGone.tld
+	ZoneSerialRaise.tld ZoneKeyImport.tld ImportedKey.id ZoneKeyDSSeen.tld,id ZoneKeyRetire.tld,id ZoneDSGone.tld
 	LaunchApplicationCreate.application_roid LaunchApplicationUpdate.application_id LaunchApplicationDelete.application_id,name
 	LaunchApplicationDecide.application_id PortalRequest.id,contact
 	DomainCreate.roid DomainUpdate.name DomainDelete.name DomainRenew.name DomainRestoreRequest.name DomainRestoreReport.name KeyrelayCreate.name
@@ -26,8 +26,8 @@ const subjectFields = `
 	DomainServerUpdate.name DomainServerTransfer.name DomainServerDelete.name DomainServerSet.name DomainServerRestore.name DomainServerRenew.name
 	CaseOpen.id CaseAct.id CaseRelease.id CaseClose.id
 	HostCreate.roid HostUpdate.name HostDelete.name HostServerUpdate.name
-	ContactCreate.id,roid ContactUpdate.id ContactDelete.id ContactServerUpdate.id ContactErase.id ContactDisclose.id
-	ContactVerify.id ContactVerificationRequest.id
+	ContactCreate.id,roid ContactUpdate.id ContactDelete.id ContactServerUpdate.id ContactErase.id
+	ContactVerify.id ContactVerificationRequest.id TextErase.subject
 	ContactTransferRequest.id ContactTransferApprove.id ContactTransferReject.id ContactTransferCancel.id
 	OrgCreate.id,roid OrgUpdate.id OrgDelete.id OrgServerUpdate.id`
 

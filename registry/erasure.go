@@ -29,6 +29,8 @@ const (
 	ErasureOfContact       ErasureKind = ""
 	ErasureOfAbuseReport   ErasureKind = "abuse_report"
 	ErasureOfPortalRequest ErasureKind = "portal_request"
+	ErasureOfNote          ErasureKind = "note"
+	ErasureOfReason        ErasureKind = "reason"
 )
 
 // Erasure says which fields leave which versions of a contact, or which other record is erased. It
@@ -62,6 +64,8 @@ func (e *Erasure) About() string {
 		return "contact " + string(e.ROID)
 	case e.Note != 0:
 		return fmt.Sprintf("note %d about %s", e.Note, e.Subject)
+	case e.Kind == ErasureOfReason:
+		return fmt.Sprintf("reason for the change of %s in entry %d", e.Subject, e.From.Index)
 	default:
 		return strings.ReplaceAll(string(e.Kind), "_", " ") + " " + e.Subject
 	}

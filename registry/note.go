@@ -8,4 +8,6 @@ type Note struct {
 	By   string
 	At   time.Time
 	Text string
+	// Number tells the notes apart. It is set when they are read.
+	Number uint64
 }

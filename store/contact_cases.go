@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 // A name passes from one registration to the next, and an id from one contact to the next. Cases and
@@ -26,9 +27,29 @@ func (tx *ReadTx) NameInOpenCase(contact registry.ROID) (registry.DomainName, bo
 	})
 }
 
-// nameOfContactIn returns a name that follows the prefix in a key and uses or used the contact id.
-func (tx *ReadTx) nameOfContactIn(names key, id registry.ContactID) (registry.DomainName, bool) {
-	return tx.findNameOfContact(names, id, func(string) bool { return true })
+// aboutCase is about for the names of a case.
+func (s *search) aboutCase(file *CaseFile) func() bool {
+	return func() bool {
+		*s.budget -= 4 * costScan
+		_, found := s.tx.findNameOfContact(tableCaseName.key().str(file.ID), s.id, func(name string) bool {
+			return s.level < registry.LevelOwnRegistration || s.tx.wasNameOfContact(name, s.roid, file.ClosedAt)
+		})
+		return found
+	}
+}
+
+// isOfLaterRegistration reports whether a record is about a name that had gone from the contact to
+// another registration when the record was made.
+func (s *search) isOfLaterRegistration(q *Quote) bool {
+	if s.level < registry.LevelOwnRegistration {
+		return false
+	}
+	*s.budget -= 2 * costScan
+	name, at := unicode15.Lower(q.Subject), q.At
+	if began := s.tx.FirstVersionOf(registry.ROID(q.Subject)); began != nil && began.Kind == registry.KindDomain {
+		name, at = began.Key, began.At.Add(time.Millisecond)
+	}
+	return s.tx.anyRow(formerUsePrefix(s.id, registry.KindDomain).str(name)) && !s.tx.wasNameOfContact(name, s.roid, at)
 }
 
 // findNameOfContact returns the first name that counts among those that follow the prefix in a key
@@ -81,7 +102,7 @@ func (tx *ReadTx) wasNameOfContact(name string, contact registry.ROID, at time.T
 		if isUser && !isOfLaterContact && !decodeTime("former use of a contact", until).Before(created.At) {
 			return true
 		}
-		if at.IsZero() || !began.At.After(at) {
+		if at.IsZero() || began.At.Before(at) {
 			break
 		}
 	}

@@ -12,6 +12,8 @@ var recordErasers = []struct {
 }{
 	{registry.ErasureOfAbuseReport, findAbuseReport},
 	{registry.ErasureOfPortalRequest, findPortalRequest},
+	{registry.ErasureOfNote, findNote},
+	{registry.ErasureOfReason, findReason},
 }
 
 // RecordErasureKinds lists the kinds that EraseRecord takes.

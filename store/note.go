@@ -11,8 +11,8 @@ const counterNotes = "notes"
 // the oldest first.
 func (tx *ReadTx) NotesOf(name string, limit int) []registry.Note {
 	var notes []registry.Note
-	tx.scan(tableNote.key().str(name), nil, func(_, value []byte) bool {
-		note := registry.Note{Name: name}
+	tx.scan(tableNote.key().str(name), nil, func(rest, value []byte) bool {
+		note := registry.Note{Name: name, Number: decodeUint("note", rest)}
 		readRow("note", value, &note, noteFields)
 		notes = append(notes, note)
 		return len(notes) < limit

@@ -265,15 +265,6 @@ func (s *search) partsOfVersions(roid registry.ROID, isRelated func() bool) []se
 	}
 }
 
-// aboutCase is about for the names of a case.
-func (s *search) aboutCase(file *CaseFile) func() bool {
-	return func() bool {
-		*s.budget -= 4 * costScan
-		_, found := s.tx.nameOfContactIn(tableCaseName.key().str(file.ID), s.id)
-		return found
-	}
-}
-
 func (s *search) partsOfCase(file *CaseFile) []searchPart {
 	isRelated := s.aboutCase(file)
 	// An open case about other names keeps its records. One about the contact's own names has not
@@ -317,10 +308,11 @@ func (s *search) redaction() *Redaction { return &Redaction{values: s.values, le
 // takes reports whether the caller is to write the redacted record. It counts if it is related to
 // the contact. In a wide search it also counts if it says by itself whom it is about, but then an open
 // case keeps it as it is until it closes.
-func (s *search) takes(r *Redaction, q Quote, isRelated func() bool) bool {
+func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 	if len(r.texts) == 0 || s.closed != nil && !s.closed.covers(s.tx, &q) {
 		return false
 	}
+	isRelated := func() bool { return isAbout() && !s.isOfLaterRegistration(&q) }
 	isIdentified := s.isWide && slices.ContainsFunc(r.texts, s.values.Identify)
 	caseID, isKept := "", false
 	if isIdentified && s.write != nil {

@@ -25,6 +25,7 @@ type Version struct {
 	Approver  string `json:"approver"`
 	Deleted   bool   `json:"deleted"`
 	Facts     []Fact `json:"facts"`
+	Note      uint64 `json:"note,omitempty" doc:"The number of a note."`
 }
 
 // Fact is one thing that holds for an object.
@@ -38,7 +39,7 @@ func VersionOf(v *clusterpb.ObjectVersion) Version {
 	d := Version{
 		Kind: registry.ObjectKind(v.GetKind()).String(), Name: v.GetName(), ROID: v.GetRoid(), At: Time(v.GetAtMs()), Verb: v.GetVerb(),
 		Actor: v.GetActor(), Person: v.GetPerson(), SvTRID: fmt.Sprintf("%d-%d-%d", v.GetTerm(), v.GetIndex(), v.GetInEntry()), ClTRID: v.GetCltrid(),
-		Reason: v.GetReason(), Approver: v.GetApprover(), Deleted: v.GetDeleted(), Facts: []Fact{},
+		Reason: v.GetReason(), Approver: v.GetApprover(), Deleted: v.GetDeleted(), Facts: []Fact{}, Note: v.GetNote(),
 	}
 	d.ActorKind = strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(v.GetActorKind()).String(), "ACTOR_KIND_"))
 	for _, f := range v.GetFacts() {

@@ -19,12 +19,33 @@ func erasureGenerators() []generator {
 			contact := g.ownContact(false)
 			return &fsmpb.ContactErase{Id: pick(g, string(contact.ID), string(contact.ROID)), Former: g.oneIn(3)}
 		}},
+		{"text_erase", "erasure", 2, byStaff(registry.SupportRole), (*dice).textErase},
 		{"erasure_repeat", "erasure", 1, byOffline(), (*dice).erasureRepeat},
 		{"retention_set", "erasure", 2, byStaff(registry.PolicyRole), func(g *dice) proto.Message {
 			period := func() string { return pick(g, "", "off", "2d", "40d", "1y") }
 			return &fsmpb.RetentionSet{UnusedContacts: period(), History: period(), DisclosureLog: period(), Messages: period()}
 		}},
 	}
+}
+
+// textErase erases a note about a name, or the reason for one of its changes.
+func (g *dice) textErase() proto.Message {
+	name := string(pick(g, g.names...))
+	texts := []*fsmpb.TextErase{{Subject: name, Note: 1}}
+	g.w.view(func(tx *store.ReadTx) {
+		for _, note := range tx.NotesOf(name, 10) {
+			texts = append(texts, &fsmpb.TextErase{Subject: name, Note: note.Number})
+		}
+		for _, roid := range tx.ROIDsOf(registry.KindDomain, name) {
+			tx.History(roid, func(v *store.Version) bool {
+				if v.Reason != "" {
+					texts = append(texts, &fsmpb.TextErase{Subject: string(roid), Index: v.Index, InEntry: v.InEntry})
+				}
+				return true
+			})
+		}
+	})
+	return pick(g, texts...)
 }
 
 // erasureRepeat repeats the erasure of an unused contact. One of a used contact changes the holder

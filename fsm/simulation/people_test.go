@@ -234,7 +234,7 @@ func groupOfCommand(e *event) registry.ApprovalGroup {
 	switch {
 	case e.isBilling() && minor == 0 && c.GetBillingImport() == nil, c.GetRegistrarUpdate().GetBilling() != nil:
 		return registry.ApproveMoney
-	case e.does == "registrar_move" && !c.GetRegistrarMove().GetCheck(), e.does == "host_return", e.does == "contact_erase":
+	case e.does == "registrar_move" && !c.GetRegistrarMove().GetCheck(), e.does == "host_return", e.does == "contact_erase", e.does == "text_erase":
 		return registry.ApproveNames
 	case e.does == "tld_put", e.does == "tld_remove", e.does == "retention_set":
 		return registry.ApproveTLD

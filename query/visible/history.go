@@ -76,6 +76,15 @@ func (v *View) ReasonOf(version *store.Version) Text {
 	return textAbout(version.Kind, version.Key, reasonIn(&version.Cause))
 }
 
+// ReasonAt is ReasonOf for the version that the command at a place of the log made of an object, if it made one.
+func (v *View) ReasonAt(roid registry.ROID, place registry.LogPlace) (Text, bool) {
+	version := v.tx.VersionMadeAt(roid, place)
+	if version == nil {
+		return Text{}, false
+	}
+	return v.ReasonOf(version), true
+}
+
 // ReasonOfChange returns the reason that came with the command of an entry of the audit log.
 func (v *View) ReasonOfChange(c *store.Change) Text { return v.textOfChange(c, c.Reason) }
 
@@ -137,6 +146,9 @@ type Note struct {
 	By   string
 	At   time.Time
 	Text Text
+	// Name is what it was written about, and Number tells it from the other notes.
+	Name   string
+	Number uint64
 }
 
 // NotesOf returns up to limit notes on a name, an id or a ROID, the oldest first. Only staff see any.
@@ -149,7 +161,7 @@ func (v *View) NotesOf(name string, limit int) (notes []Note) {
 		kind, subject = last.Kind, last.Key
 	}
 	for _, n := range v.tx.NotesOf(name, limit) {
-		notes = append(notes, Note{By: n.By, At: n.At, Text: textAbout(kind, subject, n.Text)})
+		notes = append(notes, Note{Name: name, Number: n.Number, By: n.By, At: n.At, Text: textAbout(kind, subject, n.Text)})
 	}
 	return notes
 }

@@ -72,7 +72,7 @@ func NewNoteCommand(a *cli.App) *cobra.Command {
 		Example: "  cadastre note add example.example 'called the registrant'",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(&cobra.Command{
+	cmd.AddCommand(newNoteEraseCommand(a, flags), &cobra.Command{
 		Use:     "add NAME TEXT",
 		Short:   "Add a note",
 		Long:    "Adds a note about a name, an id or a ROID. Only an erasure of personal data can change it.",

@@ -116,7 +116,7 @@ func historyText(versions []jsondoc.Version) string {
 	for i := range versions {
 		v := &versions[i]
 		if v.ROID == "" {
-			fmt.Fprintf(&b, "\nnote of %s by %s: %s\n", v.At, cli.Printable(v.Actor), cli.Printable(v.Reason))
+			fmt.Fprintf(&b, "\nnote of %s by %s: %s  (number %d)\n", v.At, cli.Printable(v.Actor), cli.Printable(v.Reason), v.Note)
 			continue
 		}
 		if v.ROID != roid {

@@ -1,0 +1,63 @@
+package console
+
+import (
+	"strconv"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
+	"cadastre/registry"
+)
+
+const eraseTextPath = erasuresPath + "/text"
+
+// eraseNoteAddress leads from a note to its erasure.
+func eraseNoteAddress(n *visible.Note) string {
+	return withQuery(eraseTextPath, "name", n.Name, "which", strconv.FormatUint(n.Number, 10), "preview", "1")
+}
+
+func eraseText(req *request) (*change, error) {
+	return &change{
+		Head: head{Title: "Erase a note or a reason", Crumbs: erasureCrumbs()}, Back: erasuresPath,
+		Fields: []field{
+			{Name: "name", Label: "About", Hint: "The name, id or ROID whose history has the text.", Required: true, Mono: true},
+			{Name: "which", Label: "Note or change", Hint: "The number of the note, or the svTRID of the change, such as 2-1534-0.", Required: true, Mono: true},
+		},
+		Plan: func() (p *plan, err error) {
+			name, which := req.value("name"), req.value("which")
+			err = req.readVisible(func(v *visible.View) error {
+				erase, text, err := findText(v, name, which)
+				if err != nil {
+					return err
+				}
+				p = &plan{
+					Button: "Erase for good", Done: "The text is erased. It leaves the files of all nodes within a week.", Dangerous: true,
+					Rows:     []difference{{Subject: name, Before: v.Read(text), After: registry.ErasedText}},
+					Warnings: []string{"Nobody can undo this, not even by restoring a backup."},
+					Notes:    []string{"Who wrote the text, and when, remains."},
+					Lines:    []string{req.lineAbout([]string{"note", "erase"}, nil, name, which)},
+					Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TextErase{TextErase: erase}}},
+				}
+				return nil
+			})
+			return p, err
+		},
+	}, nil
+}
+
+// findText finds a note by its number, or a reason by the svTRID of its change.
+func findText(v *visible.View, name, which string) (*fsmpb.TextErase, visible.Text, error) {
+	for _, n := range v.NotesOf(name, maxNotesRead) {
+		if strconv.FormatUint(n.Number, 10) == which {
+			return &fsmpb.TextErase{Subject: name, Note: n.Number}, n.Text, nil
+		}
+	}
+	for _, o := range v.Objects(name) {
+		if erase, err := fsm.ReasonErase(string(o.ROID), which); err == nil {
+			if text, found := v.ReasonAt(o.ROID, registry.LogPlace{Index: erase.GetIndex(), InEntry: erase.GetInEntry()}); found {
+				return erase, text, nil
+			}
+		}
+	}
+	return nil, visible.Text{}, invalid("which", "This is neither the number of a note about "+name+" nor the svTRID of one of its changes")
+}

@@ -1,0 +1,83 @@
+package fsm_test
+
+import (
+	"fmt"
+	"testing"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// reasonToErase returns the body of the command that erases the reason which a result's command gave for one.example.
+func (w *world) reasonToErase(result *fsmpb.Result) string {
+	var roid registry.ROID
+	w.view(func(tx *store.ReadTx) { roid = tx.ROIDsOf(registry.KindDomain, "one.example")[0] })
+	return fmt.Sprintf(`{"subject": %q, "index": %d, "in_entry": %d}`, roid, result.GetIndex(), result.GetPosition())
+}
+
+func TestEraseOneNote(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.addNote("one.example", "she is ill")
+	w.addNote("one.example", "she has paid")
+	const erase = ` text_erase {"subject": "one.example", "note": 1}`
+	w.requireRefusal("operator"+erase, "say why")
+	w.requireRefusal("reg-a!"+erase, "may not send")
+	w.requireRefusal(`operator! text_erase {"subject": "one.example"}`, "either")
+	w.requireRefusal(`operator! text_erase {"subject": "other.example", "note": 1}`, "no such note")
+	w.must(`operator! case_open {"id": "C-1", "type": "udrp", "names": ["one.example"]}`)
+	w.requireRefusal("operator!"+erase, "evidence in the case C-1")
+	w.must(`operator! case_close {"id": "C-1"}`)
+	w.must(`operator approval_rules {"groups": [3]}`)
+	proposal := w.because("asked", "operator", "text_erase", `{"subject": "one.example", "note": 1}`).GetProposal()
+	w.requireRowWith("she is ill")
+	w.must(fmt.Sprintf(`as-ann approval_decide {"number": %d, "approve": true}`, proposal))
+	w.requireNoRowWith("she is ill")
+	w.requireRowWith("she has paid")
+	w.must(`operator approval_rules {}`)
+	w.requireRefusal("operator!"+erase, "erased already")
+	w.requireSound()
+}
+
+func TestStaffOfOneTLDEraseNoText(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.addNote("one.example", "she is ill")
+	w.must(fmt.Sprintf(`operator person_set {"name": "sue", "roles": [%d], "tlds": ["example"]}`, registry.SupportRole))
+	w.requireRefusal(`as-sue! text_erase {"subject": "one.example", "note": 1}`, "affects more than that")
+}
+
+func TestEraseTheReasonOfACase(t *testing.T) {
+	w := verifyingWorld(t, "")
+	opened := w.because("she is ill", "operator", "case_open", `{"id": "C-1", "type": "udrp", "names": ["one.example"]}`)
+	w.because("by order", "operator", "case_act", `{"id": "C-1", "lock": true}`)
+	erase := fmt.Sprintf(`operator! text_erase {"subject": "case/C-1", "index": %d}`, opened.GetIndex())
+	w.requireRefusal(erase, "evidence in the case C-1")
+	w.must(`operator! case_close {"id": "C-1"}`)
+	w.must(erase)
+	w.requireNoRowWith("she is ill")
+	w.requireRowWith("by order")
+	w.requireSound()
+}
+
+func TestRepeatedErasureLeavesALaterNoteOfTheNumber(t *testing.T) {
+	lost, restored := verifyingWorld(t, ""), verifyingWorld(t, "")
+	lost.addNote("one.example", "she is ill")
+	lost.must(`operator! text_erase {"subject": "one.example", "note": 1}`)
+	restored.passDays(1)
+	restored.addNote("one.example", "she has paid")
+	restored.repeatErasuresOf(lost)
+	restored.requireRowWith("she has paid")
+	restored.requireSound()
+}
+
+func TestReasonEraseReadsAnSvTRID(t *testing.T) {
+	if c, err := fsm.ReasonErase("D1-EX", "2-1534-7"); err != nil || c.GetIndex() != 1534 || c.GetInEntry() != 7 {
+		t.Errorf("%v, %v", c, err)
+	}
+	for _, wrong := range []string{"", "17", "2-1534", "2-1534-7x"} {
+		if _, err := fsm.ReasonErase("D1-EX", wrong); err == nil {
+			t.Errorf("%q is taken for an svTRID", wrong)
+		}
+	}
+}
