@@ -12,7 +12,9 @@ func faultsOfLevel6() []knownFault {
 		{"a name is lost or held while staff decide", `^deadlines by tick: .* waits for staff`, 9},
 		{"a registrar verifies a value that staff found wrong", `^wrong values`, 25},
 		{"an erasure takes another person's data", `^bystanders`, 35},
+		{"what an open case kept stays after its end", `^erased and all cases closed: .*(a note|because of)`, 7},
 		{"the case of a later registration stops an erasure", `^reasons .* is in an open case`, 23},
+		{"a grant keeps an erased person", `^erased.* table 0xb0 `, 1},
 	}
 }
 

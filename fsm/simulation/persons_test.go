@@ -37,8 +37,8 @@ type knownPerson struct {
 	entered int
 	// erasedAt is the entry of the log from which on the person has to be gone, 0 if there is none.
 	erasedAt uint64
-	// keptBy are the cases that were open then.
-	keptBy []string
+	// hadCases is set if a case was open then.
+	hadCases bool
 	// mayBeThinned is set if a retention period may have taken some of the person's values.
 	mayBeThinned bool
 }
@@ -122,7 +122,7 @@ func (b *books) enterErasure(e *event, c *fsmpb.ContactErase) {
 			continue
 		}
 		if isReached && known.erasedAt == 0 {
-			known.erasedAt, known.keptBy = e.result.GetIndex(), e.is.cases.keys
+			known.erasedAt, known.hadCases = e.result.GetIndex(), len(e.is.cases.rows) > 0
 		}
 	}
 }
@@ -183,10 +183,10 @@ func expandBlock(block []byte) (text []byte) {
 func (w *world) checkErased(found mentions, s *state, when string) {
 	for _, p := range slices.Sorted(maps.Keys(found)) {
 		known := w.books.persons[p]
-		if known == nil || known.erasedAt == 0 || len(known.contacts) > 0 { // grants and cases still keep the persons of contacts
+		if known == nil || known.erasedAt == 0 {
 			continue
 		}
-		isKept := slices.ContainsFunc(known.keptBy, func(id string) bool { return s.cases.get(id) != nil })
+		isKept := known.hadCases && len(s.cases.rows) > 0 // a case that closes may leave a name to another
 		if !allowed(isKept, "concepts/personal-data", "What is about an open case or one of its names") {
 			for _, m := range found[p] {
 				w.books.fail(erased+invariant(when), "",
