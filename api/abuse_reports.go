@@ -2,13 +2,14 @@ package api
 
 import (
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
 
 func abuseRoutes() []route {
-	readers, support := access{staff: registry.ViewerRole}, access{staff: registry.SupportRole}
+	readers, support := calls.AccessTo(clusterpb.Admin_AbuseReports_FullMethodName), access{Staff: registry.SupportRole}
 	return []route{
 		handle("GET /v1/abuse-reports", "listAbuseReports", "List abuse reports, the oldest first", readers, listAbuseReports),
 		handle("POST /v1/abuse-reports", "addAbuseReport", "Report the abuse of a name", support, addAbuseReport).created().

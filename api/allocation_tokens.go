@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/streams"
@@ -17,11 +18,13 @@ import (
 
 func allocationTokenRoutes() []route {
 	return []route{
-		handle("GET /v1/allocation-tokens", "listAllocationTokens", "List allocation tokens", access{staff: registry.ViewerRole}, listAllocationTokens),
-		handle("POST /v1/allocation-tokens", "createAllocationToken", "Create an allocation token (RFC 8495)", access{staff: registry.PolicyRole, scoped: true, auction: true}, createAllocationToken).
+		handle("GET /v1/allocation-tokens", "listAllocationTokens", "List allocation tokens",
+			calls.AccessTo(clusterpb.Admin_AllocationTokens_FullMethodName), listAllocationTokens),
+		handle("POST /v1/allocation-tokens", "createAllocationToken", "Create an allocation token (RFC 8495)", access{Staff: registry.PolicyRole, Scoped: true, Auction: true}, createAllocationToken).
 			created().showsSecret().explained("Give either name or tld. The role auction allows a token with auction, and without price, discount_percent and unlocks_reserved."),
-		handle("DELETE /v1/allocation-tokens/{id}", "revokeAllocationToken", "Revoke an allocation token", access{staff: registry.PolicyRole}, revokeAllocationToken),
-		handle("GET /v1/auctions", "listAuctions", "List the names that are held for an auction", access{staff: registry.ViewerRole, scoped: true, auction: true}, listAuctions).
+		handle("DELETE /v1/allocation-tokens/{id}", "revokeAllocationToken", "Revoke an allocation token", access{Staff: registry.PolicyRole}, revokeAllocationToken),
+		handle("GET /v1/auctions", "listAuctions", "List the names that are held for an auction",
+			calls.AccessTo(clusterpb.Admin_Auctions_FullMethodName), listAuctions).
 			explained("They come by TLD and name. The role auction allows this."),
 	}
 }

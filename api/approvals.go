@@ -4,19 +4,22 @@ import (
 	"fmt"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/query/visible"
 	"cadastre/registry"
 )
 
 func approvalRoutes() []route {
-	staff := access{staff: registry.ViewerRole, scoped: true}
+	readers, deciders := calls.AccessTo(clusterpb.Admin_ListProposals_FullMethodName), calls.AccessTo(clusterpb.Admin_DecideProposal_FullMethodName)
 	const rule = "It needs the roles that the proposed command needs, and nobody approves their own proposal."
 	return []route{
-		handle("GET /v1/approvals", "listApprovals", "List what waits for a second person, the oldest first", staff, listApprovals),
-		handle("GET /v1/approvals/{number}", "getApproval", "Show a proposal", staff, getApproval),
-		handle("POST /v1/approvals/{number}/approve", "approveProposal", "Approve a proposal, which carries it out", staff, decideProposal(true)).explained(rule),
-		handle("POST /v1/approvals/{number}/refuse", "refuseProposal", "Refuse a proposal, or withdraw one's own", staff, decideProposal(false)).explained(rule),
+		handle("GET /v1/approvals", "listApprovals", "List what waits for a second person, the oldest first", readers, listApprovals),
+		handle("GET /v1/approvals/{number}", "getApproval", "Show a proposal", readers, getApproval),
+		handle("POST /v1/approvals/{number}/approve", "approveProposal", "Approve a proposal, which carries it out", deciders, decideProposal(true)).
+			explained(rule),
+		handle("POST /v1/approvals/{number}/refuse", "refuseProposal", "Refuse a proposal, or withdraw one's own", deciders, decideProposal(false)).
+			explained(rule),
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 
 	"cadastre/admin/bankfile"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/internal/streams"
 	"cadastre/query/invoice"
@@ -16,7 +17,7 @@ import (
 )
 
 func bankRoutes() []route {
-	staff, finance := access{staff: registry.ViewerRole}, access{staff: registry.FinanceRole}
+	staff, finance := calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), access{Staff: registry.FinanceRole}
 	return []route{
 		handle("POST /v1/bank-statements", "importBankStatement", "Book a bank statement", finance, importBankStatement).
 			explained("Payments that quote a registrar's reference are booked, and the others wait. No payment is imported twice."),

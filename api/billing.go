@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/streams"
@@ -17,7 +18,8 @@ import (
 
 func billingRoutes() []route {
 	const one, document = "/v1/registrars/{id}", "/v1/registrars/{id}/invoices/{number}"
-	staff, finance, money := access{staff: registry.ViewerRole}, access{staff: registry.FinanceRole}, access{staff: registry.ViewerRole, people: accountants()}
+	money := calls.AccessTo(clusterpb.Admin_Billing_FullMethodName)
+	staff, finance := money.ForStaff(), access{Staff: registry.FinanceRole}
 	return []route{
 		handle("GET /v1/billing", "getBillingStatus", "Show the closed months and what comes next", staff, getBillingStatus),
 		handle("GET /v1/billing/settings", "getBillingSettings", "Show the registry's details for invoices", staff, getBillingSettings),

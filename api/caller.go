@@ -13,7 +13,7 @@ import (
 )
 
 func callerRoutes() []route {
-	everybody := access{staff: registry.ViewerRole, scoped: true, people: registry.RegistrarRoles()}
+	everybody := access{Staff: registry.ViewerRole, Scoped: true, Registrar: registry.RegistrarRoles()}
 	return []route{handle("GET /v1/me", "getCaller", "Show who is calling, and with which roles", everybody, getCaller)}
 }
 
@@ -111,7 +111,7 @@ func unauthenticated(reason string) error { return refuse(registry.CodeAuthentic
 
 // authorize refuses a route that is not for the caller, and another registrar's resources.
 func (c *call) authorize() error {
-	if err := c.route.access.check(c.person); err != nil {
+	if err := checkAccess(c.route.access, c.person); err != nil {
 		return err
 	}
 	if c.route.isWrite() && c.token != nil && c.token.IsReadOnly {

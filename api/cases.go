@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
@@ -13,13 +14,14 @@ import (
 
 func caseRoutes() []route {
 	const kind = registry.KindCase
-	readers, support := access{staff: registry.ViewerRole, scoped: true}, access{staff: registry.SupportRole, scoped: true}
+	readers, support := calls.AccessTo(clusterpb.Admin_ListCases_FullMethodName), access{Staff: registry.SupportRole, Scoped: true}
 	return []route{
 		handle("GET /v1/cases", "listCases", "List cases, by id", readers, listCases),
 		handle("POST /v1/cases", "openCase", "Open a case about some names", support, openCase).created().
 			explained("If the case is open already, the names are added to it. Names that are not registered are reserved until the case closes."),
 		handle("GET /v1/cases/{id}", "getCase", "Show a case", readers, getCase),
-		handle("GET /v1/cases/{id}/names", "listCaseNames", "List the names in a case", readers, listCaseNames),
+		handle("GET /v1/cases/{id}/names", "listCaseNames", "List the names in a case",
+			calls.AccessTo(clusterpb.Admin_CaseNames_FullMethodName), listCaseNames),
 		handle("POST /v1/cases/{id}/names", "addCaseNames", "Add names to an open case", support, addCaseNames).about(kind).
 			explained("What the case does to its names is done to these too."),
 		handle("POST /v1/cases/{id}/actions", "actOnCase", "Lock, hold, redirect or renew all names in a case", support, actOnCase).about(kind),

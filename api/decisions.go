@@ -8,7 +8,7 @@ import (
 // decisionRoutes are what staff do to a domain over its registrar's head.
 func decisionRoutes() []route {
 	const kind = registry.KindDomain
-	support := access{staff: registry.SupportRole, scoped: true}
+	support := access{Staff: registry.SupportRole, Scoped: true}
 	return []route{
 		handle("POST /v1/domains/{name}/server-transfer", "transferDomainAsStaff", "Give a domain to another registrar", support, transferDomainAsStaff).about(kind),
 		handle("POST /v1/domains/{name}/server-delete", "deleteDomainAsStaff", "Delete a domain, overriding all locks", support, deleteDomainAsStaff).about(kind),

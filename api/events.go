@@ -6,13 +6,14 @@ import (
 	"net/http"
 	"strings"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/query/events"
 	"cadastre/registry"
 )
 
 func eventRoutes() []route {
-	everybody := access{staff: registry.ViewerRole, scoped: true, zone: true, auction: true, people: registry.RegistrarRoles()}
+	everybody := calls.AccessTo(clusterpb.Admin_Events_FullMethodName)
 	return []route{
 		handle("GET /v1/events", "listEvents", "Read what has happened, in order and without gaps", everybody, listEvents).
 			explained("Callers see only what is theirs. A cursor works on every node. One that is too old or from before a restore gets the status 410, " +

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/query/history"
 	"cadastre/query/listing"
@@ -15,16 +16,18 @@ import (
 const maxScannedRows = 50_000
 
 func listRoutes() []route {
-	readers, ofAllTLDs := access{staff: registry.ViewerRole, scoped: true, people: technicians()}, access{staff: registry.ViewerRole, people: technicians()}
+	readers := calls.AccessTo(clusterpb.Admin_ListObjects_FullMethodName)
 	const own = "A registrar's people get only that registrar's."
 	return []route{
 		handle("GET /v1/domains", "listDomains", "List the domains that pass all filters", readers, listDomains).
 			explained(own + " Those of one registrar come in the order of their creation, unless ns or contact is given. Other lists come by name."),
-		handle("GET /v1/hosts", "listHosts", "List hosts, by name", ofAllTLDs, listHosts).explained(own),
-		handle("GET /v1/contacts", "listContacts", "List contacts without their personal data, by id", ofAllTLDs, listContacts).explained(own),
-		handle("GET /v1/search", "search", "Find domains by a part of the name, contacts by name, company or e-mail address, and the price of a free name", readers, searchAll).
+		handle("GET /v1/hosts", "listHosts", "List hosts, by name", readers.ForAllTLDs(), listHosts).explained(own),
+		handle("GET /v1/contacts", "listContacts", "List contacts without their personal data, by id", readers.ForAllTLDs(), listContacts).explained(own),
+		handle("GET /v1/search", "search", "Find domains by a part of the name, contacts by name, company or e-mail address, and the price of a free name",
+			calls.AccessTo(clusterpb.Admin_Search_FullMethodName), searchAll).
 			explained(own + " Staff find contacts only with the role support for all TLDs, and each one that they find is recorded."),
-		handle("GET /v1/statistics/domains", "countDomains", "Count domains by TLD, registrar and status", readers, countDomains).
+		handle("GET /v1/statistics/domains", "countDomains", "Count domains by TLD, registrar and status",
+			calls.AccessTo(clusterpb.Admin_CountDomains_FullMethodName), countDomains).
 			explained(own + ` A domain may have several statuses; the status "any" counts each domain once.`),
 	}
 }

@@ -2,21 +2,22 @@ package api
 
 import (
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
 
 func mailRoutes() []route {
-	viewers := access{staff: registry.ViewerRole}
+	viewers, settings := calls.AccessTo(clusterpb.Admin_MailNotices_FullMethodName), calls.AccessTo(clusterpb.Admin_MailSettings_FullMethodName)
 	return []route{
 		handle("GET /v1/mail/notices", "listNotices", "List the latest mail: what was sent, waits or has failed", viewers, listNotices),
-		handle("GET /v1/registrars/{id}/mail", "getRegistrarMail", "Show how a registrar gets mail", access{staff: registry.ViewerRole, people: registry.RegistrarRoles()}, getRegistrarMail),
+		handle("GET /v1/registrars/{id}/mail", "getRegistrarMail", "Show how a registrar gets mail", settings.ForAllTLDs(), getRegistrarMail),
 		handle("PATCH /v1/registrars/{id}/mail", "setRegistrarMail", "Change how a registrar gets mail",
-			access{staff: registry.PolicyRole, people: []registry.PersonRole{registry.ManagerRole}}, setRegistrarMail),
-		handle("GET /v1/staff/{name}/mail", "getStaffMail", "Show how a member of staff gets mail", access{staff: registry.ViewerRole, scoped: true}, getStaffMail).
+			access{Staff: registry.PolicyRole, Registrar: []registry.PersonRole{registry.ManagerRole}}, setRegistrarMail),
+		handle("GET /v1/staff/{name}/mail", "getStaffMail", "Show how a member of staff gets mail", settings.ForStaff(), getStaffMail).
 			explained("Staff who are limited to some TLDs see only their own settings."),
-		handle("PATCH /v1/staff/{name}/mail", "setStaffMail", "Change how a member of staff gets mail", access{staff: registry.ViewerRole, scoped: true}, setStaffMail).
+		handle("PATCH /v1/staff/{name}/mail", "setStaffMail", "Change how a member of staff gets mail", access{Staff: registry.ViewerRole, Scoped: true}, setStaffMail).
 			explained("All staff can change their own settings. Those of others need the role keeper."),
 	}
 }

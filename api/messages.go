@@ -5,6 +5,7 @@ import (
 	"math"
 	"strconv"
 
+	"cadastre/cluster/calls"
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -13,9 +14,9 @@ import (
 
 func messageRoutes() []route {
 	return []route{
-		handle("GET /v1/registrars/{id}/messages", "listMessages", "List the messages that wait for a registrar", access{staff: registry.ViewerRole, people: technicians()}, listMessages).
+		handle("GET /v1/registrars/{id}/messages", "listMessages", "List the messages that wait for a registrar", access{Staff: registry.ViewerRole, Registrar: calls.Technicians()}, listMessages).
 			explained("This is the queue that EPP polls."),
-		handle("DELETE /v1/registrars/{id}/messages/{number}", "acknowledgeMessage", "Acknowledge the first message, or all up to one", access{people: technicians()}, acknowledgeMessage).
+		handle("DELETE /v1/registrars/{id}/messages/{number}", "acknowledgeMessage", "Acknowledge the first message, or all up to one", access{Registrar: calls.Technicians()}, acknowledgeMessage).
 			explained("It is then gone for EPP too."),
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/orders"
 	"cadastre/internal/streams"
@@ -15,8 +16,8 @@ import (
 )
 
 func objectRoutes() []route {
-	readers := access{staff: registry.ViewerRole, scoped: true, people: technicians()}
-	staff, allStaff := access{staff: registry.ViewerRole, scoped: true}, access{staff: registry.ViewerRole}
+	readers := access{Staff: registry.ViewerRole, Scoped: true, Registrar: calls.Technicians()}
+	staff := calls.AccessTo(clusterpb.Admin_History_FullMethodName)
 	const own, recorded = "A registrar's people see only that registrar's.", "When staff read a contact, that is recorded as on the command line."
 	return []route{
 		handle("GET /v1/domains/{name}", "getDomain", "Show a domain", readers, getDomain).explained(own),
@@ -24,7 +25,8 @@ func objectRoutes() []route {
 		handle("GET /v1/contacts/{id}", "getContact", "Show a contact with its personal data", readers, getContact).explained(own + " " + recorded),
 		handle("GET /v1/domains/{name}/history", "getDomainHistory", "List the versions of the domains of a name, and the notes on it", staff, getDomainHistory),
 		handle("GET /v1/hosts/{name}/history", "getHostHistory", "List the versions of the hosts that had a name", staff, getHostHistory),
-		handle("GET /v1/contacts/{id}/history", "getContactHistory", "List the versions of a contact", allStaff, getContactHistory).explained(recorded),
+		handle("GET /v1/contacts/{id}/history", "getContactHistory", "List the versions of a contact", staff.ForAllTLDs(), getContactHistory).
+			explained(recorded),
 	}
 }
 

@@ -82,7 +82,7 @@ func response(description, contentType string, schema object) object {
 
 func (s *schemas) operation(r *route) object {
 	operation := object{
-		"operationId": r.id, "summary": r.summary, "description": strings.TrimSpace(r.description + " " + r.access.String()),
+		"operationId": r.id, "summary": r.summary, "description": strings.TrimSpace(r.description + " " + describeAccess(r.access)),
 		"tags": []string{strings.Split(r.path, "/")[2]}, "parameters": s.parameters(r), "responses": s.responses(r),
 	}
 	if members := membersIn(r.input, inBody); len(members) > 0 {

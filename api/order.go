@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/cluster/calls"
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
@@ -49,12 +50,12 @@ type orderedByQuery struct {
 
 // forOrders admits a registrar's technicians, and staff who act for the house registrar.
 func forOrders() access {
-	return access{staff: registry.SupportRole, scoped: true, house: true, people: technicians()}
+	return access{Staff: registry.SupportRole, Scoped: true, House: true, Registrar: calls.Technicians()}
 }
 
 // findRegistrar sets the registrar for which the caller gives orders.
 func (c *call) findRegistrar() error {
-	if c.ordersFor = c.person.Registrar; !c.isStaff() || !c.route.access.house {
+	if c.ordersFor = c.person.Registrar; !c.isStaff() || !c.route.access.House {
 		return nil
 	}
 	return c.view(func(tx *store.ReadTx) error {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/holds"
 	"cadastre/registry"
@@ -10,10 +11,10 @@ import (
 func periodRoutes() []route {
 	return []route{
 		handle("GET /v1/periods", "getPeriods", "Show whether a restore holds the periods, and the names that this protects",
-			access{staff: registry.ViewerRole, people: []registry.PersonRole{registry.TechnicalRole, registry.ManagerRole}}, getPeriods).
+			access{Staff: registry.ViewerRole, Registrar: calls.Technicians()}, getPeriods).
 			explained("The people of a registrar see only its own names."),
 		handle("POST /v1/periods/resume", "resumePeriods", "Let periods run again after a restore, now or later",
-			access{staff: registry.KeeperRole}, resumePeriods),
+			access{Staff: registry.KeeperRole}, resumePeriods),
 	}
 }
 

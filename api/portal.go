@@ -4,16 +4,19 @@ import (
 	"strings"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
 
 func portalRoutes() []route {
-	support := access{staff: registry.SupportRole}
+	support := access{Staff: registry.SupportRole}
 	return []route{
-		handle("GET /v1/portal-requests", "listPortalRequests", "List what waits for staff on the site for registrants, the oldest first", access{staff: registry.ViewerRole}, listPortalRequests),
-		handle("GET /v1/portal-requests/{id}", "getPortalRequest", "Show a request with its personal data", support, getPortalRequest).
+		handle("GET /v1/portal-requests", "listPortalRequests", "List what waits for staff on the site for registrants, the oldest first",
+			calls.AccessTo(clusterpb.Admin_PortalRequests_FullMethodName), listPortalRequests),
+		handle("GET /v1/portal-requests/{id}", "getPortalRequest", "Show a request with its personal data",
+			calls.AccessTo(clusterpb.Admin_PortalRequestShow_FullMethodName), getPortalRequest).
 			explained("The log of disclosures records who has read them."),
 		handle("POST /v1/portal-requests/{id}/approve", "approvePortalRequest", "Register the name of an application with the house registrar", support, decideRequest(fsmpb.PortalDecide_APPROVE)),
 		handle("POST /v1/portal-requests/{id}/refuse", "refusePortalRequest", "Refuse an application or a request for erasure", support, decideRequest(fsmpb.PortalDecide_REFUSE)).

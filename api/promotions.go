@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"slices"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -14,11 +15,12 @@ import (
 )
 
 func promotionRoutes() []route {
-	makers := access{staff: registry.PolicyRole, scoped: true}
+	makers := access{Staff: registry.PolicyRole, Scoped: true}
 	return []route{
 		handle("GET /v1/registrars/{id}/promotions", "listPromotions", "List the promotions that run or are announced for a registrar",
-			access{staff: registry.ViewerRole, people: registry.RegistrarRoles()}, listPromotions),
-		handle("GET /v1/tlds/{tld}/promotions", "listTLDPromotions", "List the promotions in a TLD's policy", access{staff: registry.ViewerRole, scoped: true}, listTLDPromotions),
+			access{Staff: registry.ViewerRole, Registrar: registry.RegistrarRoles()}, listPromotions),
+		handle("GET /v1/tlds/{tld}/promotions", "listTLDPromotions", "List the promotions in a TLD's policy",
+			calls.AccessTo(clusterpb.Admin_GetTLD_FullMethodName), listTLDPromotions),
 		handle("PUT /v1/tlds/{tld}/promotions/{name}", "putPromotion", "Add or replace a promotion", makers, putPromotion).
 			explained("Give either price or discount_percent. This changes the TLD's policy, so the approval rule tld applies."),
 		handle("DELETE /v1/tlds/{tld}/promotions/{name}", "deletePromotion", "End a promotion, and take it out of the policy", makers, deletePromotion),

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
@@ -23,20 +24,22 @@ const csvType = "text/csv; charset=utf-8"
 
 func registrarRoutes() []route {
 	const kind = registry.KindRegistrar
-	staff, money := access{staff: registry.ViewerRole}, access{staff: registry.ViewerRole, people: accountants()}
+	money := calls.AccessTo(clusterpb.Admin_Ledger_FullMethodName)
 	return []route{
-		handle("GET /v1/registrars", "listRegistrars", "List the registrars, by id", staff, listRegistrars),
-		handle("POST /v1/registrars", "createRegistrar", "Create a registrar", access{staff: registry.PolicyRole}, createRegistrar).created().showsSecret().
+		handle("GET /v1/registrars", "listRegistrars", "List the registrars, by id",
+			calls.AccessTo(clusterpb.Admin_ListRegistrars_FullMethodName), listRegistrars),
+		handle("POST /v1/registrars", "createRegistrar", "Create a registrar", access{Staff: registry.PolicyRole}, createRegistrar).created().showsSecret().
 			explained("The answer has its EPP password. Its certificates and people are added on the command line or in the console."),
-		handle("GET /v1/registrars/{id}", "getRegistrar", "Show a registrar", staff, getRegistrar),
-		handle("PATCH /v1/registrars/{id}", "updateRegistrar", "Change a registrar's details, state or TLDs", access{staff: registry.PolicyRole}, updateRegistrar).about(kind),
+		handle("GET /v1/registrars/{id}", "getRegistrar", "Show a registrar", calls.AccessTo(clusterpb.Admin_GetRegistrar_FullMethodName), getRegistrar),
+		handle("PATCH /v1/registrars/{id}", "updateRegistrar", "Change a registrar's details, state or TLDs", access{Staff: registry.PolicyRole}, updateRegistrar).about(kind),
 		handle("GET /v1/registrars/{id}/accounts", "listAccounts", "List a registrar's accounts with their balances", money, listAccounts),
 		handle("PATCH /v1/registrars/{id}/accounts/{currency}", "updateAccount", "Change the credit limit or the warning level of an account",
-			access{staff: registry.FinanceRole, people: accountants()}, updateAccount).about(kind).explained("A registrar's people may change only the warning level."),
-		handle("POST /v1/registrars/{id}/payments", "bookPayment", "Book a payment", access{staff: registry.FinanceRole}, bookPayment).created().
+			access{Staff: registry.FinanceRole, Registrar: calls.Accountants()}, updateAccount).about(kind).explained("A registrar's people may change only the warning level."),
+		handle("POST /v1/registrars/{id}/payments", "bookPayment", "Book a payment", access{Staff: registry.FinanceRole}, bookPayment).created().
 			explained("A reference can be booked only once, ever, in the whole registry. A second booking gets status 409 with the code exists."),
 		handle("GET /v1/registrars/{id}/ledger", "listLedger", "List the entries of an account, the oldest first", money, listLedger),
-		handle("GET /v1/registrars/{id}/statements/{month}", "getStatement", "Get the statement of a month as CSV", money, getStatement).sends(csvType),
+		handle("GET /v1/registrars/{id}/statements/{month}", "getStatement", "Get the statement of a month as CSV",
+			calls.AccessTo(clusterpb.Admin_ReportShow_FullMethodName).ForAllTLDs(), getStatement).sends(csvType),
 	}
 }
 

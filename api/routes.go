@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/cluster/calls"
 	"cadastre/registry"
 )
 
@@ -82,72 +83,47 @@ func (r route) explained(description string) route {
 
 func (r route) isWrite() bool { return r.method != http.MethodGet }
 
-// access says who may call a route; the zero value admits nobody. Admin calls and commands are
-// judged again where they are carried out.
-type access struct {
-	// staff is the role that staff need. All staff have registry.ViewerRole.
-	staff registry.PersonRole
-	// scoped also admits staff whose roles are for some TLDs only.
-	scoped bool
-	// zone also admits those who have only the role zone.
-	zone bool
-	// auction also admits those who have only the role auction.
-	auction bool
-	// house admits staff only for the house registrar.
-	house bool
-	// people has the roles of which a registrar's people need one.
-	people []registry.PersonRole
-}
+// access says who may call a route. Admin calls and commands are judged again where they are carried out.
+type access = calls.Access
 
-func technicians() []registry.PersonRole {
-	return []registry.PersonRole{registry.TechnicalRole, registry.ManagerRole}
-}
-
-func accountants() []registry.PersonRole {
-	return []registry.PersonRole{registry.BillingRole, registry.ManagerRole}
-}
-
-// check returns why the person may not call the route, or nil.
-func (a access) check(p *registry.Person) error {
-	isStaff := p.Registrar == ""
-	switch {
-	case !isStaff && len(a.people) == 0:
-		return forbidden("this is for the registry's staff")
-	case !isStaff && !slices.ContainsFunc(a.people, p.Has):
-		return forbidden("this needs the role " + roleNames(a.people))
-	case !isStaff:
+// checkAccess returns why the person may not call the route, or nil.
+func checkAccess(a access, p *registry.Person) error {
+	switch a.Judge(p) {
+	case calls.Admitted:
 		return nil
-	case a.staff == 0:
+	case calls.OnlyForStaff:
+		return forbidden("this is for the registry's staff")
+	case calls.LacksRegistrarRole:
+		return forbidden("this needs the role " + roleNames(a.Registrar))
+	case calls.OnlyForRegistrars:
 		return forbidden("this is for the people of registrars")
-	case p.ReadsZoneOnly() && !a.zone:
+	case calls.NotForZoneRole:
 		return forbidden("the role zone allows only GET /v1/events?zone=TLD")
-	case p.Has(registry.AuctionRole) && !a.auction:
+	case calls.NotForAuctionRole:
 		return forbidden("the role auction allows only GET /v1/events, GET /v1/auctions and POST /v1/allocation-tokens")
-	case a.staff != registry.ViewerRole && !p.Has(a.staff) && !p.Has(registry.AuctionRole):
-		return forbidden("this needs the role " + a.staff.String())
-	case len(p.TLDs) > 0 && !a.scoped:
+	case calls.NeedsAllTLDs:
 		return forbidden("your roles are for some TLDs only, and this is about all of them")
 	default:
-		return nil
+		return forbidden("this needs the role " + a.Staff.String())
 	}
 }
 
-// String describes the access for the OpenAPI file.
-func (a access) String() string {
+// describeAccess says in the OpenAPI file who may call a route.
+func describeAccess(a access) string {
 	var who []string
-	if a.staff == registry.ViewerRole {
+	if a.Staff == registry.ViewerRole {
 		who = append(who, "all staff")
-	} else if a.staff != 0 {
-		who = append(who, "staff with the role "+a.staff.String())
+	} else if a.Staff != 0 {
+		who = append(who, "staff with the role "+a.Staff.String())
 	}
-	if a.house {
+	if a.House {
 		who[0] += ", who act for the house registrar"
 	}
-	if a.staff != 0 && !a.scoped {
+	if a.Staff != 0 && !a.Scoped {
 		who[0] += ", unless they are limited to some TLDs"
 	}
-	if len(a.people) > 0 {
-		who = append(who, "a registrar's people with the role "+roleNames(a.people))
+	if len(a.Registrar) > 0 {
+		who = append(who, "a registrar's people with the role "+roleNames(a.Registrar))
 	}
 	return "For " + strings.Join(who, ", and for ") + "."
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
@@ -17,15 +18,17 @@ import (
 )
 
 func tldRoutes() []route {
-	staff, names := access{staff: registry.ViewerRole, scoped: true}, access{staff: registry.ViewerRole, scoped: true, people: technicians()}
+	names := access{Staff: registry.ViewerRole, Scoped: true, Registrar: calls.Technicians()}
 	return []route{
-		handle("GET /v1/tlds", "listTLDs", "List the TLDs with their usual prices", access{staff: registry.ViewerRole, scoped: true, people: registry.RegistrarRoles()}, listTLDs).
+		handle("GET /v1/tlds", "listTLDs", "List the TLDs with their usual prices", access{Staff: registry.ViewerRole, Scoped: true, Registrar: registry.RegistrarRoles()}, listTLDs).
 			explained("A registrar's people get those for which it is accredited."),
 		handle("GET /v1/domains/{name}/availability", "checkDomain", "Tell whether a name can be registered, and its prices", names, checkDomain).
 			explained("A registrar's people get what an EPP check with fees would answer. Staff get the prices of the TLD's list."),
-		handle("GET /v1/tlds/{tld}/failing-delegations", "listFailingDelegations", "List the delegations that keep failing their tests", names, listFailingDelegations).
+		handle("GET /v1/tlds/{tld}/failing-delegations", "listFailingDelegations", "List the delegations that keep failing their tests",
+			calls.AccessTo(clusterpb.Admin_ZoneHealth_FullMethodName), listFailingDelegations).
 			explained("A registrar's people get only that registrar's."),
-		handle("GET /v1/tlds/{tld}/reports/{kind}", "getReport", "Get a monthly report of a TLD", staff, getReport),
+		handle("GET /v1/tlds/{tld}/reports/{kind}", "getReport", "Get a monthly report of a TLD",
+			calls.AccessTo(clusterpb.Admin_ReportShow_FullMethodName).ForStaff(), getReport),
 	}
 }
 

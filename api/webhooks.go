@@ -4,13 +4,14 @@ import (
 	"cmp"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
 
 func webhookRoutes() []route {
-	owners := access{staff: registry.KeeperRole, people: technicians()}
+	owners := calls.AccessTo(clusterpb.Admin_Webhooks_FullMethodName) // whoever may read a webhook may change it
 	return []route{
 		handle("GET /v1/webhooks", "listWebhooks", "List webhooks, by owner and name", owners, listWebhooks).
 			explained("Staff get those of all registrars too, unless they name one."),

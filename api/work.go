@@ -2,13 +2,13 @@ package api
 
 import (
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/registry"
 )
 
 func workRoutes() []route {
 	return []route{
-		handle("GET /v1/work", "getWork", "Show what the registry is still working on", access{staff: registry.ViewerRole}, getWork).
+		handle("GET /v1/work", "getWork", "Show what the registry is still working on", calls.AccessTo(clusterpb.Admin_Members_FullMethodName), getWork).
 			explained("Large changes, such as a new index after an upgrade, are made in steps while the registry goes on answering."),
 	}
 }

@@ -134,7 +134,7 @@ func (c *call) write(input any, body map[string]any) (output any, err error) {
 // repeat returns the answer that a request got the first time.
 func (c *call) repeat(first *fsmpb.Result) (*Outcome, error) {
 	outcome, err := c.outcomeOf(first)
-	if isOrder := c.route.access.staff == 0 || c.route.access.house; err != nil && isOrder {
+	if isOrder := c.route.access.Staff == 0 || c.route.access.House; err != nil && isOrder {
 		p := problemOf(err)
 		p.EPPCode = c.server.cfg.EPP.ResultCode(registry.Code(first.GetCode()))
 		return nil, p
