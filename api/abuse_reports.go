@@ -9,14 +9,16 @@ import (
 )
 
 func abuseRoutes() []route {
-	readers, support := calls.AccessTo(clusterpb.Admin_AbuseReports_FullMethodName), access{Staff: registry.SupportRole}
+	readers := calls.AccessTo(clusterpb.Admin_AbuseReports_FullMethodName)
 	return []route{
 		handle("GET /v1/abuse-reports", "listAbuseReports", "List abuse reports, the oldest first", readers, listAbuseReports),
-		handle("POST /v1/abuse-reports", "addAbuseReport", "Report the abuse of a name", support, addAbuseReport).created().
+		handle("POST /v1/abuse-reports", "addAbuseReport", "Report the abuse of a name", calls.AccessToSend(&fsmpb.AbuseReportAdd{}), addAbuseReport).created().
 			explained("The report waits for a decision. Nothing happens to the name."),
 		handle("GET /v1/abuse-reports/{id}", "getAbuseReport", "Show an abuse report", readers, getAbuseReport),
-		handle("POST /v1/abuse-reports/{id}/decision", "decideAbuseReport", "Open a case for a report, refer it or dismiss it", support, decideAbuseReport),
-		handle("POST /v1/abuse-reports/{id}/erasure", "eraseAbuseReport", "Erase what the reporter wrote", support, eraseAbuseReport),
+		handle("POST /v1/abuse-reports/{id}/decision", "decideAbuseReport", "Open a case for a report, refer it or dismiss it",
+			calls.AccessToSend(&fsmpb.AbuseReportDecide{}), decideAbuseReport),
+		handle("POST /v1/abuse-reports/{id}/erasure", "eraseAbuseReport", "Erase what the reporter wrote",
+			calls.AccessToSend(&fsmpb.AbuseReportErase{}), eraseAbuseReport),
 	}
 }
 

@@ -22,7 +22,8 @@ func allocationTokenRoutes() []route {
 			calls.AccessTo(clusterpb.Admin_AllocationTokens_FullMethodName), listAllocationTokens),
 		handle("POST /v1/allocation-tokens", "createAllocationToken", "Create an allocation token (RFC 8495)", access{Staff: registry.PolicyRole, Scoped: true, Auction: true}, createAllocationToken).
 			created().showsSecret().explained("Give either name or tld. The role auction allows a token with auction, and without price, discount_percent and unlocks_reserved."),
-		handle("DELETE /v1/allocation-tokens/{id}", "revokeAllocationToken", "Revoke an allocation token", access{Staff: registry.PolicyRole}, revokeAllocationToken),
+		handle("DELETE /v1/allocation-tokens/{id}", "revokeAllocationToken", "Revoke an allocation token",
+			calls.AccessToSend(&fsmpb.AllocationTokenRevoke{}), revokeAllocationToken),
 		handle("GET /v1/auctions", "listAuctions", "List the names that are held for an auction",
 			calls.AccessTo(clusterpb.Admin_Auctions_FullMethodName), listAuctions).
 			explained("They come by TLD and name. The role auction allows this."),

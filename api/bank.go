@@ -8,23 +8,25 @@ import (
 	"cadastre/admin/bankfile"
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
 	"cadastre/internal/streams"
 	"cadastre/query/invoice"
 	"cadastre/query/ledger"
 	"cadastre/query/visible"
-	"cadastre/registry"
 	"cadastre/store"
 )
 
 func bankRoutes() []route {
-	staff, finance := calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff(), access{Staff: registry.FinanceRole}
+	staff := calls.AccessTo(clusterpb.Admin_Billing_FullMethodName).ForStaff()
 	return []route{
-		handle("POST /v1/bank-statements", "importBankStatement", "Book a bank statement", finance, importBankStatement).
+		handle("POST /v1/bank-statements", "importBankStatement", "Book a bank statement", calls.AccessToSend(&fsmpb.BillingImport{}), importBankStatement).
 			explained("Payments that quote a registrar's reference are booked, and the others wait. No payment is imported twice."),
 		handle("POST /v1/bank-statements/dry-run", "planBankStatement", "Show what a bank statement would book", staff, planBankStatement),
 		handle("GET /v1/bank-payments", "listBankPayments", "List the bank payments that wait for a person", staff, listBankPayments),
-		handle("POST /v1/bank-payments/{number}/assign", "assignBankPayment", "Book a waiting bank payment to a registrar", finance, assignBankPayment),
-		handle("POST /v1/bank-payments/{number}/dismiss", "dismissBankPayment", "Take a waiting bank payment off the list", finance, dismissBankPayment),
+		handle("POST /v1/bank-payments/{number}/assign", "assignBankPayment", "Book a waiting bank payment to a registrar",
+			calls.AccessToSend(&fsmpb.BillingDecide{}), assignBankPayment),
+		handle("POST /v1/bank-payments/{number}/dismiss", "dismissBankPayment", "Take a waiting bank payment off the list",
+			calls.AccessToSend(&fsmpb.BillingDecide{}), dismissBankPayment),
 		handle("GET /v1/revenue", "getRevenue", "Show revenue by month, TLD and operation, and the renewal rate", staff, getRevenue),
 	}
 }

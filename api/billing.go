@@ -23,12 +23,14 @@ func billingRoutes() []route {
 	return []route{
 		handle("GET /v1/billing", "getBillingStatus", "Show the closed months and what comes next", staff, getBillingStatus),
 		handle("GET /v1/billing/settings", "getBillingSettings", "Show the registry's details for invoices", staff, getBillingSettings),
-		handle("PUT /v1/billing/settings", "setBillingSettings", "Replace the registry's details for invoices", finance, setBillingSettings).
+		handle("PUT /v1/billing/settings", "setBillingSettings", "Replace the registry's details for invoices",
+			calls.AccessToSend(&fsmpb.BillingSettings{}), setBillingSettings).
 			explained("What the request leaves out is removed, the logo too. Invoices that were issued stay as they are."),
-		handle("POST /v1/billing/months/{month}/close", "closeMonth", "Close a month and issue its invoices", finance, closeMonth).
+		handle("POST /v1/billing/months/{month}/close", "closeMonth", "Close a month and issue its invoices",
+			calls.AccessToSend(&fsmpb.BillingClose{}), closeMonth).
 			explained("The answer says that the closing has begun. GET /v1/billing lists the month once it is closed, and says if the closing waits."),
 		handle("GET /v1/billing/months/{month}/exports/{what}", "exportMonth", "Get a closed month as CSV", staff, exportMonth).sends(csvType),
-		handle("POST /v1/billing/resume", "resumeInvoices", "Issue invoices again after a restore", finance, resumeInvoices).
+		handle("POST /v1/billing/resume", "resumeInvoices", "Issue invoices again after a restore", calls.AccessToSend(&fsmpb.BillingResume{}), resumeInvoices).
 			explained("All lost documents must fit one request. The command line takes any number."),
 		handle("GET /v1/invoices", "listAllInvoices", "List invoices and credit notes, the newest first", staff, listAllInvoices),
 		handle("GET /v1/unpaid-invoices", "listUnpaidInvoices", "List the invoices that are not wholly paid, the oldest first", money, listUnpaidInvoices).
@@ -36,7 +38,7 @@ func billingRoutes() []route {
 		handle("GET "+one+"/billing", "getBillingDetails", "Show what invoices say of a registrar", money, getBillingDetails),
 		handle("PUT "+one+"/billing", "setBillingDetails", "Replace a registrar's billing details", finance, setBillingDetails).about(registry.KindRegistrar),
 		handle("POST "+one+"/accounts", "openAccount", "Open an account in a further currency", finance, openAccount).created(),
-		handle("POST "+one+"/bookings", "book", "Book a fee, a credit or a reversal", finance, book).created().
+		handle("POST "+one+"/bookings", "book", "Book a fee, a credit or a reversal", calls.AccessToSend(&fsmpb.BillingBook{}), book).created().
 			explained("A credit that names an invoice issues a credit note for it."),
 		handle("GET "+one+"/invoices", "listInvoices", "List a registrar's invoices and credit notes, the newest first", money, listInvoices),
 		handle("GET "+document, "getInvoice", "Show an invoice or a credit note with its lines", money, getInvoice),

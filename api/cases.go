@@ -14,19 +14,22 @@ import (
 
 func caseRoutes() []route {
 	const kind = registry.KindCase
-	readers, support := calls.AccessTo(clusterpb.Admin_ListCases_FullMethodName), access{Staff: registry.SupportRole, Scoped: true}
+	readers := calls.AccessTo(clusterpb.Admin_ListCases_FullMethodName)
 	return []route{
 		handle("GET /v1/cases", "listCases", "List cases, by id", readers, listCases),
-		handle("POST /v1/cases", "openCase", "Open a case about some names", support, openCase).created().
+		handle("POST /v1/cases", "openCase", "Open a case about some names", calls.AccessToSend(&fsmpb.CaseOpen{}), openCase).created().
 			explained("If the case is open already, the names are added to it. Names that are not registered are reserved until the case closes."),
 		handle("GET /v1/cases/{id}", "getCase", "Show a case", readers, getCase),
 		handle("GET /v1/cases/{id}/names", "listCaseNames", "List the names in a case",
 			calls.AccessTo(clusterpb.Admin_CaseNames_FullMethodName), listCaseNames),
-		handle("POST /v1/cases/{id}/names", "addCaseNames", "Add names to an open case", support, addCaseNames).about(kind).
+		handle("POST /v1/cases/{id}/names", "addCaseNames", "Add names to an open case", calls.AccessToSend(&fsmpb.CaseOpen{}), addCaseNames).about(kind).
 			explained("What the case does to its names is done to these too."),
-		handle("POST /v1/cases/{id}/actions", "actOnCase", "Lock, hold, redirect or renew all names in a case", support, actOnCase).about(kind),
-		handle("POST /v1/cases/{id}/release", "releaseFromCase", "Take names out of a case, or undo one of its actions", support, releaseFromCase).about(kind),
-		handle("POST /v1/cases/{id}/close", "closeCase", "Close a case and lift its locks, hold and redirect", support, closeCase).about(kind),
+		handle("POST /v1/cases/{id}/actions", "actOnCase", "Lock, hold, redirect or renew all names in a case",
+			calls.AccessToSend(&fsmpb.CaseAct{}), actOnCase).about(kind),
+		handle("POST /v1/cases/{id}/release", "releaseFromCase", "Take names out of a case, or undo one of its actions",
+			calls.AccessToSend(&fsmpb.CaseRelease{}), releaseFromCase).about(kind),
+		handle("POST /v1/cases/{id}/close", "closeCase", "Close a case and lift its locks, hold and redirect",
+			calls.AccessToSend(&fsmpb.CaseClose{}), closeCase).about(kind),
 	}
 }
 

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -8,12 +9,15 @@ import (
 // decisionRoutes are what staff do to a domain over its registrar's head.
 func decisionRoutes() []route {
 	const kind = registry.KindDomain
-	support := access{Staff: registry.SupportRole, Scoped: true}
 	return []route{
-		handle("POST /v1/domains/{name}/server-transfer", "transferDomainAsStaff", "Give a domain to another registrar", support, transferDomainAsStaff).about(kind),
-		handle("POST /v1/domains/{name}/server-delete", "deleteDomainAsStaff", "Delete a domain, overriding all locks", support, deleteDomainAsStaff).about(kind),
-		handle("POST /v1/domains/{name}/server-restore", "restoreDomainAsStaff", "Take back the deletion of a domain, free of charge", support, restoreDomainAsStaff).about(kind),
-		handle("POST /v1/domains/{name}/server-renew", "renewDomainAsStaff", "Renew a domain for its registrar", support, renewDomainAsStaff).about(kind),
+		handle("POST /v1/domains/{name}/server-transfer", "transferDomainAsStaff", "Give a domain to another registrar",
+			calls.AccessToSend(&fsmpb.DomainServerTransfer{}), transferDomainAsStaff).about(kind),
+		handle("POST /v1/domains/{name}/server-delete", "deleteDomainAsStaff", "Delete a domain, overriding all locks",
+			calls.AccessToSend(&fsmpb.DomainServerDelete{}), deleteDomainAsStaff).about(kind),
+		handle("POST /v1/domains/{name}/server-restore", "restoreDomainAsStaff", "Take back the deletion of a domain, free of charge",
+			calls.AccessToSend(&fsmpb.DomainServerRestore{}), restoreDomainAsStaff).about(kind),
+		handle("POST /v1/domains/{name}/server-renew", "renewDomainAsStaff", "Renew a domain for its registrar",
+			calls.AccessToSend(&fsmpb.DomainServerRenew{}), renewDomainAsStaff).about(kind),
 	}
 }
 

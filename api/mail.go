@@ -17,7 +17,7 @@ func mailRoutes() []route {
 			access{Staff: registry.PolicyRole, Registrar: []registry.PersonRole{registry.ManagerRole}}, setRegistrarMail),
 		handle("GET /v1/staff/{name}/mail", "getStaffMail", "Show how a member of staff gets mail", settings.ForStaff(), getStaffMail).
 			explained("Staff who are limited to some TLDs see only their own settings."),
-		handle("PATCH /v1/staff/{name}/mail", "setStaffMail", "Change how a member of staff gets mail", access{Staff: registry.ViewerRole, Scoped: true}, setStaffMail).
+		handle("PATCH /v1/staff/{name}/mail", "setStaffMail", "Change how a member of staff gets mail", calls.AccessToSend(&fsmpb.MailSet{}), setStaffMail).
 			explained("All staff can change their own settings. Those of others need the role keeper."),
 	}
 }

@@ -14,7 +14,7 @@ func periodRoutes() []route {
 			access{Staff: registry.ViewerRole, Registrar: calls.Technicians()}, getPeriods).
 			explained("The people of a registrar see only its own names."),
 		handle("POST /v1/periods/resume", "resumePeriods", "Let periods run again after a restore, now or later",
-			access{Staff: registry.KeeperRole}, resumePeriods),
+			calls.AccessToSend(&fsmpb.PeriodsResume{}), resumePeriods),
 	}
 }
 

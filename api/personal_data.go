@@ -2,6 +2,7 @@ package api
 
 import (
 	"cadastre/admin/jsondoc"
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/orders"
 	"cadastre/fsm"
@@ -11,18 +12,21 @@ import (
 
 func personalDataRoutes() []route {
 	const kind = registry.KindContact
-	support, readers := access{staff: registry.SupportRole, scoped: true}, access{staff: registry.ViewerRole}
 	return []route{
-		handle("POST /v1/contacts/{id}/checks", "reportCheck", "Report the result of checking a contact", access{staff: registry.SupportRole, scoped: true, people: technicians()}, reportCheck).
+		handle("POST /v1/contacts/{id}/checks", "reportCheck", "Report the result of checking a contact", access{Staff: registry.SupportRole, Scoped: true, Registrar: calls.Technicians()}, reportCheck).
 			about(kind).explained("With If-Match, the check counts only for the values that were read."),
-		handle("POST /v1/contacts/{id}/verification-request", "requestVerification", "Ask for a contact to be verified, or take that back", support, requestVerification).
+		handle("POST /v1/contacts/{id}/verification-request", "requestVerification", "Ask for a contact to be verified, or take that back",
+			calls.AccessToSend(&fsmpb.ContactVerificationRequest{}), requestVerification).
 			about(kind).explained("The contact's names get the deadline of their TLDs."),
-		handle("GET /v1/contacts/{id}/erasure", "planErasure", "Show what erasing a contact would do", readers, planErasure),
-		handle("POST /v1/contacts/{id}/erasure", "eraseContact", "Erase the personal data of a contact for good", access{staff: registry.SupportRole}, eraseContact).
+		handle("GET /v1/contacts/{id}/erasure", "planErasure", "Show what erasing a contact would do",
+			calls.AccessTo(clusterpb.Admin_ErasurePlan_FullMethodName), planErasure),
+		handle("POST /v1/contacts/{id}/erasure", "eraseContact", "Erase the personal data of a contact for good",
+			calls.AccessToSend(&fsmpb.ContactErase{}), eraseContact).
 			explained("The erasure goes on by itself; the list of erasures says when it is done."),
-		handle("POST /v1/erasures", "eraseText", "Erase one note, or the reason of one change, for good", access{staff: registry.SupportRole}, eraseText).
+		handle("POST /v1/erasures", "eraseText", "Erase one note, or the reason of one change, for good", access{Staff: registry.SupportRole}, eraseText).
 			explained("The history of the object has the number of each note, and the ROID and svTRID of each change."),
-		handle("GET /v1/erasures", "listErasures", "List the erasures that staff has ordered, the oldest first", readers, listErasures),
+		handle("GET /v1/erasures", "listErasures", "List the erasures that staff has ordered, the oldest first",
+			calls.AccessTo(clusterpb.Admin_Erasures_FullMethodName), listErasures),
 	}
 }
 

@@ -7,21 +7,22 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
-	"cadastre/registry"
 )
 
 func portalRoutes() []route {
-	support := access{Staff: registry.SupportRole}
 	return []route{
 		handle("GET /v1/portal-requests", "listPortalRequests", "List what waits for staff on the site for registrants, the oldest first",
 			calls.AccessTo(clusterpb.Admin_PortalRequests_FullMethodName), listPortalRequests),
 		handle("GET /v1/portal-requests/{id}", "getPortalRequest", "Show a request with its personal data",
 			calls.AccessTo(clusterpb.Admin_PortalRequestShow_FullMethodName), getPortalRequest).
 			explained("The log of disclosures records who has read them."),
-		handle("POST /v1/portal-requests/{id}/approve", "approvePortalRequest", "Register the name of an application with the house registrar", support, decideRequest(fsmpb.PortalDecide_APPROVE)),
-		handle("POST /v1/portal-requests/{id}/refuse", "refusePortalRequest", "Refuse an application or a request for erasure", support, decideRequest(fsmpb.PortalDecide_REFUSE)).
+		handle("POST /v1/portal-requests/{id}/approve", "approvePortalRequest", "Register the name of an application with the house registrar",
+			calls.AccessToSend(&fsmpb.PortalDecide{}), decideRequest(fsmpb.PortalDecide_APPROVE)),
+		handle("POST /v1/portal-requests/{id}/refuse", "refusePortalRequest", "Refuse an application or a request for erasure",
+			calls.AccessToSend(&fsmpb.PortalDecide{}), decideRequest(fsmpb.PortalDecide_REFUSE)).
 			explained("The reason is mailed to who asked."),
-		handle("POST /v1/portal-requests/{id}/erase", "erasePortalRequest", "Delete a request with its personal data, and tell nobody", support, decideRequest(fsmpb.PortalDecide_ERASE)),
+		handle("POST /v1/portal-requests/{id}/erase", "erasePortalRequest", "Delete a request with its personal data, and tell nobody",
+			calls.AccessToSend(&fsmpb.PortalDecide{}), decideRequest(fsmpb.PortalDecide_ERASE)),
 	}
 }
 

@@ -15,15 +15,15 @@ import (
 )
 
 func promotionRoutes() []route {
-	makers := access{Staff: registry.PolicyRole, Scoped: true}
 	return []route{
 		handle("GET /v1/registrars/{id}/promotions", "listPromotions", "List the promotions that run or are announced for a registrar",
 			access{Staff: registry.ViewerRole, Registrar: registry.RegistrarRoles()}, listPromotions),
 		handle("GET /v1/tlds/{tld}/promotions", "listTLDPromotions", "List the promotions in a TLD's policy",
 			calls.AccessTo(clusterpb.Admin_GetTLD_FullMethodName), listTLDPromotions),
-		handle("PUT /v1/tlds/{tld}/promotions/{name}", "putPromotion", "Add or replace a promotion", makers, putPromotion).
+		handle("PUT /v1/tlds/{tld}/promotions/{name}", "putPromotion", "Add or replace a promotion", calls.AccessToSend(&fsmpb.TLDPut{}), putPromotion).
 			explained("Give either price or discount_percent. This changes the TLD's policy, so the approval rule tld applies."),
-		handle("DELETE /v1/tlds/{tld}/promotions/{name}", "deletePromotion", "End a promotion, and take it out of the policy", makers, deletePromotion),
+		handle("DELETE /v1/tlds/{tld}/promotions/{name}", "deletePromotion", "End a promotion, and take it out of the policy",
+			calls.AccessToSend(&fsmpb.TLDPut{}), deletePromotion),
 	}
 }
 

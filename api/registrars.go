@@ -28,7 +28,8 @@ func registrarRoutes() []route {
 	return []route{
 		handle("GET /v1/registrars", "listRegistrars", "List the registrars, by id",
 			calls.AccessTo(clusterpb.Admin_ListRegistrars_FullMethodName), listRegistrars),
-		handle("POST /v1/registrars", "createRegistrar", "Create a registrar", access{Staff: registry.PolicyRole}, createRegistrar).created().showsSecret().
+		handle("POST /v1/registrars", "createRegistrar", "Create a registrar",
+			calls.AccessToSend(&fsmpb.RegistrarCreate{}), createRegistrar).created().showsSecret().
 			explained("The answer has its EPP password. Its certificates and people are added on the command line or in the console."),
 		handle("GET /v1/registrars/{id}", "getRegistrar", "Show a registrar", calls.AccessTo(clusterpb.Admin_GetRegistrar_FullMethodName), getRegistrar),
 		handle("PATCH /v1/registrars/{id}", "updateRegistrar", "Change a registrar's details, state or TLDs", access{Staff: registry.PolicyRole}, updateRegistrar).about(kind),

@@ -7,13 +7,16 @@ import (
 )
 
 func statusRoutes() []route {
-	support := access{Staff: registry.SupportRole, Scoped: true}
 	return append(decisionRoutes(), []route{
-		handle("POST /v1/domains/{name}/server-statuses", "setDomainStatuses", "Set and remove server statuses of a domain", support, setDomainStatuses).about(registry.KindDomain),
-		handle("POST /v1/hosts/{name}/server-statuses", "setHostStatuses", "Set and remove server statuses of a host", support, setHostStatuses).about(registry.KindHost),
-		handle("POST /v1/contacts/{id}/server-statuses", "setContactStatuses", "Set and remove server statuses of a contact", access{Staff: registry.SupportRole}, setContactStatuses).
+		handle("POST /v1/domains/{name}/server-statuses", "setDomainStatuses", "Set and remove server statuses of a domain",
+			calls.AccessToSend(&fsmpb.DomainServerUpdate{}), setDomainStatuses).about(registry.KindDomain),
+		handle("POST /v1/hosts/{name}/server-statuses", "setHostStatuses", "Set and remove server statuses of a host",
+			calls.AccessToSend(&fsmpb.HostServerUpdate{}), setHostStatuses).about(registry.KindHost),
+		handle("POST /v1/contacts/{id}/server-statuses", "setContactStatuses", "Set and remove server statuses of a contact",
+			calls.AccessToSend(&fsmpb.ContactServerUpdate{}), setContactStatuses).
 			about(registry.KindContact),
-		handle("POST /v1/domains/{name}/lock", "lockDomain", "Put a domain under registry lock", support, lockDomain).about(registry.KindDomain),
+		handle("POST /v1/domains/{name}/lock", "lockDomain", "Put a domain under registry lock",
+			calls.AccessToSend(&fsmpb.DomainLock{}), lockDomain).about(registry.KindDomain),
 		handle("POST /v1/domains/{name}/unlock", "unlockDomain", "Lift a registry lock", access{Staff: registry.SupportRole, Scoped: true, Registrar: calls.Technicians()}, unlockDomain).
 			about(registry.KindDomain).explained("For a registrar, two people must ask for the same number of seconds within 24 hours. The first gets the status pending."),
 	}...)

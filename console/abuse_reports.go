@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/disclose"
 	"cadastre/query/report"
@@ -17,14 +18,14 @@ import (
 const abusePath = "/abuse"
 
 func abuseRoutes() []route {
-	readers, support := access{Staff: registry.ViewerRole}, access{Staff: registry.SupportRole}
+	readers := access{Staff: registry.ViewerRole}
 	return []route{
 		{Path: abusePath, Access: readers, List: listAbuseReports},
 		{Path: abusePath + "/figures", Access: readers, List: listAbuseFigures},
-		{Path: abusePath + "/new", Access: support, Change: addAbuseReport},
+		{Path: abusePath + "/new", Access: calls.AccessToSend(&fsmpb.AbuseReportAdd{}), Change: addAbuseReport},
 		{Path: abusePath + "/reports/{id}", Access: readers, Page: showAbuseReport},
-		{Path: abusePath + "/reports/{id}/decide", Access: support, Change: decideAbuseReport},
-		{Path: abusePath + "/reports/{id}/erase", Access: support, Change: eraseAbuseReport},
+		{Path: abusePath + "/reports/{id}/decide", Access: calls.AccessToSend(&fsmpb.AbuseReportDecide{}), Change: decideAbuseReport},
+		{Path: abusePath + "/reports/{id}/erase", Access: calls.AccessToSend(&fsmpb.AbuseReportErase{}), Change: eraseAbuseReport},
 	}
 }
 

@@ -20,7 +20,7 @@ func apiTokenRoutes() []route {
 		{Path: "/api-tokens", Access: calls.AccessTo(clusterpb.Admin_APITokens_FullMethodName), List: apiTokenList},
 		{Path: "/api-tokens/new", Access: everybody(), Change: createAPIToken},
 		{Path: "/api-tokens/revoke", Access: everybody(), Change: revokeAPIToken},
-		{Path: "/api-tokens/resume", Access: access{Staff: registry.KeeperRole}, Change: resumeAPITokens},
+		{Path: "/api-tokens/resume", Access: calls.AccessToSend(&fsmpb.APITokensResume{}), Change: resumeAPITokens},
 	}
 }
 

@@ -117,7 +117,7 @@ func (req *request) eachProposal(after string, yield func(row) bool) error {
 	return req.view(func(tx *store.ReadTx) error {
 		v := req.visibleIn(tx)
 		v.EachProposal(visible.ProposalFilter{OnlyUndecided: !isDecided, NewestFirst: isDecided, After: start}, func(p *visible.Proposal) bool {
-			if req.queueOf(tx, p) != req.value("show") || !beginsAny(req.value("q"), p.Author, p.DecidedBy, p.Subject) {
+			if req.queueOf(tx, p) != req.value("show") || !beginsAny(req.value("q"), p.Author, p.DecidedBy, proposalSubject(p)) {
 				return true
 			}
 			verb, body := p.Outline()
@@ -133,6 +133,15 @@ func (req *request) eachProposal(after string, yield func(row) bool) error {
 
 func minuteCell(at time.Time) cell {
 	return cell{Text: formatMinute(at), Value: formatISO(at), Class: "nw"}
+}
+
+// proposalSubject returns the name or id that a proposal is about, "" if there is none.
+func proposalSubject(p *visible.Proposal) string {
+	if p.Method == "" {
+		return p.Subject
+	}
+	_, request := p.Outline()
+	return calls.Of(p.Method).Subject(request).String()
 }
 
 // proposalTitle says what a proposal asks for. The method is empty unless it is that of a call.

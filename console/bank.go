@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"cadastre/admin/bankfile"
+	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/query/invoice"
@@ -19,12 +20,12 @@ import (
 const paymentsPath = "/billing/payments"
 
 func bankRoutes() []route {
-	staff, finance := access{Staff: registry.ViewerRole}, access{Staff: registry.FinanceRole}
+	staff := access{Staff: registry.ViewerRole}
 	return []route{
 		{Path: paymentsPath, Access: staff, List: listBankPayments},
-		{Path: "/billing/import", Access: finance, Change: importStatement},
-		{Path: "/billing/assign", Access: finance, Change: assignPayments},
-		{Path: "/billing/dismiss", Access: finance, Change: dismissPayments},
+		{Path: "/billing/import", Access: calls.AccessToSend(&fsmpb.BillingImport{}), Change: importStatement},
+		{Path: "/billing/assign", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: assignPayments},
+		{Path: "/billing/dismiss", Access: calls.AccessToSend(&fsmpb.BillingDecide{}), Change: dismissPayments},
 		{Path: revenuePath, Access: staff, Page: showRevenue},
 	}
 }

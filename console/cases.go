@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/cluster/calls"
+	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
 	"cadastre/query/visible"
 	"cadastre/registry"
@@ -17,17 +19,17 @@ import (
 const openCasePath = "/cases/-/open"
 
 func caseRoutes() []route {
-	staff, support := access{Staff: registry.ViewerRole, Scoped: true}, access{Staff: registry.SupportRole, Scoped: true}
+	staff := access{Staff: registry.ViewerRole, Scoped: true}
 	return []route{
 		{Path: "/cases", Access: staff, List: listCases},
 		{Path: "/cases/{id}", Access: staff, Page: showCase},
 		{Path: "/cases/{id}/names", Access: staff, List: listCaseNames},
-		{Path: openCasePath, Access: support, Change: openCase},
-		{Path: "/cases/{id}/extend", Access: support, Change: changingCase(extendCase)},
-		{Path: "/cases/{id}/act", Access: support, Change: changingCase(actInCase)},
-		{Path: "/cases/{id}/release", Access: support, Change: changingCase(releaseNames)},
-		{Path: "/cases/{id}/lift", Access: support, Change: changingCase(liftMeasure)},
-		{Path: "/cases/{id}/close", Access: support, Change: changingCase(closeCase)},
+		{Path: openCasePath, Access: calls.AccessToSend(&fsmpb.CaseOpen{}), Change: openCase},
+		{Path: "/cases/{id}/extend", Access: calls.AccessToSend(&fsmpb.CaseOpen{}), Change: changingCase(extendCase)},
+		{Path: "/cases/{id}/act", Access: calls.AccessToSend(&fsmpb.CaseAct{}), Change: changingCase(actInCase)},
+		{Path: "/cases/{id}/release", Access: calls.AccessToSend(&fsmpb.CaseRelease{}), Change: changingCase(releaseNames)},
+		{Path: "/cases/{id}/lift", Access: calls.AccessToSend(&fsmpb.CaseRelease{}), Change: changingCase(liftMeasure)},
+		{Path: "/cases/{id}/close", Access: calls.AccessToSend(&fsmpb.CaseClose{}), Change: changingCase(closeCase)},
 	}
 }
 

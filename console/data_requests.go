@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/disclose"
 	"cadastre/query/visible"
@@ -16,11 +17,10 @@ import (
 const maxCountedDataRequests = 100
 
 func dataRequestRoutes() []route {
-	support := access{Staff: registry.SupportRole}
 	return []route{
 		{Path: "/data-requests", Access: access{Staff: registry.ViewerRole}, List: listDataRequests},
-		{Path: "/data-requests/new", Access: support, Change: addDataRequest},
-		{Path: "/data-requests/{id}/answer", Access: support, Change: answerDataRequest},
+		{Path: "/data-requests/new", Access: calls.AccessToSend(&fsmpb.DataRequestAdd{}), Change: addDataRequest},
+		{Path: "/data-requests/{id}/answer", Access: calls.AccessToSend(&fsmpb.DataRequestAnswer{}), Change: answerDataRequest},
 	}
 }
 

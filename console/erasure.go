@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -18,9 +19,9 @@ const erasuresPath = "/erasures"
 func erasureRoutes() []route {
 	return []route{
 		{Path: erasuresPath, Access: access{Staff: registry.ViewerRole}, List: listErasures},
-		{Path: erasuresPath + "/new", Access: access{Staff: registry.SupportRole}, Change: eraseContact},
+		{Path: erasuresPath + "/new", Access: calls.AccessToSend(&fsmpb.ContactErase{}), Change: eraseContact},
 		{Path: eraseTextPath, Access: access{Staff: registry.SupportRole}, Change: eraseText},
-		{Path: erasuresPath + "/retention", Access: access{Staff: registry.PolicyRole}, Change: changeRetention},
+		{Path: erasuresPath + "/retention", Access: calls.AccessToSend(&fsmpb.RetentionSet{}), Change: changeRetention},
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/eppxml"
 	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
 	"cadastre/store"
@@ -33,7 +34,7 @@ func launchRoutes() []route {
 		{Path: "/launch", Access: listed, List: listApplications},
 		{Path: "/clearinghouse", Access: calls.AccessTo(clusterpb.Admin_TmchStatus_FullMethodName), List: listClearinghouse},
 		{Path: "/launch/{name}", Access: staffOfTLD(registry.ViewerRole), Page: showCompetitors},
-		{Path: "/launch/decide/{verb}", Access: staffOfTLD(registry.PolicyRole), Change: decideApplications},
+		{Path: "/launch/decide/{verb}", Access: calls.AccessToSend(&fsmpb.LaunchApplicationDecide{}), Change: decideApplications},
 	}
 }
 

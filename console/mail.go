@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"cadastre/cluster/calls"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
@@ -13,12 +14,11 @@ import (
 )
 
 func mailRoutes() []route {
-	support := access{Staff: registry.SupportRole}
 	return []route{
 		{Path: "/mail", Access: access{Staff: registry.ViewerRole}, List: listNotices},
-		{Path: "/mail/retry", Access: support, Change: decidingMail(false)},
-		{Path: "/mail/drop", Access: support, Change: decidingMail(true)},
-		{Path: "/mail/mine", Access: access{Staff: registry.ViewerRole, Scoped: true}, Change: changeOwnMail},
+		{Path: "/mail/retry", Access: calls.AccessToSend(&fsmpb.MailDecide{}), Change: decidingMail(false)},
+		{Path: "/mail/drop", Access: calls.AccessToSend(&fsmpb.MailDecide{}), Change: decidingMail(true)},
+		{Path: "/mail/mine", Access: calls.AccessToSend(&fsmpb.MailSet{}), Change: changeOwnMail},
 		{Path: "/registrars/{registrar}/mail", Access: access{Staff: registry.PolicyRole, Registrar: []registry.PersonRole{registry.ManagerRole}}, Change: ofRegistrar(changeRegistrarMail)},
 		{Path: "/confirm-email", Access: access{Public: true}, Page: showConfirmation, Post: confirmEmail},
 	}

@@ -7,18 +7,19 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/cluster/calls"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
 func maintenanceRoutes() []route {
-	keeper := access{Staff: registry.KeeperRole}
 	return []route{
 		{Path: "/maintenance", Access: everybody(), List: listMaintenance},
-		{Path: "/maintenance/new", Access: keeper, Change: announceMaintenance},
+		{Path: "/maintenance/new", Access: calls.AccessToSend(&fsmpb.MaintenanceCreate{}), Change: announceMaintenance},
 		{Path: "/maintenance/{id}", Access: everybody(), Page: showMaintenance},
-		{Path: "/maintenance/{id}/change", Access: keeper, Change: changeMaintenance},
-		{Path: "/maintenance/{id}/cancel", Access: keeper, Change: cancelMaintenance},
+		{Path: "/maintenance/{id}/change", Access: calls.AccessToSend(&fsmpb.MaintenanceUpdate{}), Change: changeMaintenance},
+		{Path: "/maintenance/{id}/cancel", Access: calls.AccessToSend(&fsmpb.MaintenanceCancel{}), Change: cancelMaintenance},
 	}
 }
 

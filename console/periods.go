@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"cadastre/cluster/calls"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/holds"
@@ -16,7 +17,7 @@ func periodRoutes() []route {
 	return []route{
 		{Path: "/restore", Access: access{Staff: registry.ViewerRole}, List: listHolds},
 		{Path: "/periods", Access: viewers, List: listHeldNames},
-		{Path: "/periods/resume", Access: access{Staff: registry.KeeperRole}, Change: resumePeriods},
+		{Path: "/periods/resume", Access: calls.AccessToSend(&fsmpb.PeriodsResume{}), Change: resumePeriods},
 	}
 }
 

@@ -20,13 +20,12 @@ const (
 )
 
 func portalRequestRoutes() []route {
-	support := access{Staff: registry.SupportRole}
 	return []route{
 		{Path: portalRequestsPath, Access: access{Staff: registry.ViewerRole}, List: listPortalRequests},
 		{Path: portalRequestsPath + "/{id}/show", Access: calls.AccessTo(clusterpb.Admin_PortalRequestShow_FullMethodName), Change: showPortalRequest},
-		{Path: portalRequestsPath + "/{id}/approve", Access: support, Change: approvePortalRequest},
-		{Path: portalRequestsPath + "/{id}/refuse", Access: support, Change: refusePortalRequest},
-		{Path: portalRequestsPath + "/{id}/erase", Access: support, Change: erasePortalRequest},
+		{Path: portalRequestsPath + "/{id}/approve", Access: calls.AccessToSend(&fsmpb.PortalDecide{}), Change: approvePortalRequest},
+		{Path: portalRequestsPath + "/{id}/refuse", Access: calls.AccessToSend(&fsmpb.PortalDecide{}), Change: refusePortalRequest},
+		{Path: portalRequestsPath + "/{id}/erase", Access: calls.AccessToSend(&fsmpb.PortalDecide{}), Change: erasePortalRequest},
 	}
 }
 

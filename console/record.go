@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/cluster/calls"
+	"cadastre/fsm/fsmpb"
 	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/store"
@@ -58,12 +60,12 @@ func (k recordKind) keyOf(text string) (key string, isValid bool) {
 }
 
 func recordRoutes() []route {
-	domains, support := recordKinds[0], access{Staff: registry.SupportRole}
+	domains := recordKinds[0]
 	all := []route{
 		{Path: "/search", Access: domains.readers(), List: searchAll},
 		{Path: "/domains/{name}/extract", Access: domains.readers(), Page: domains.extract},
 		{Path: "/domains/{name}/case", Access: access{Staff: registry.SupportRole, Scoped: true}, Change: domains.changing(lockForCase)},
-		{Path: "/contacts/{name}/disclose", Access: support, Change: discloseContact},
+		{Path: "/contacts/{name}/disclose", Access: calls.AccessToSend(&fsmpb.ContactDisclose{}), Change: discloseContact},
 	}
 	for _, k := range recordKinds {
 		deciders := access{Staff: registry.SupportRole, Scoped: k.isNamed()}

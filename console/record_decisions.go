@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/cluster/calls"
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/disclose"
@@ -19,15 +20,14 @@ import (
 // decisionRoutes returns the routes by which staff change a domain regardless of its registrar and
 // its locks.
 func decisionRoutes(domains recordKind) []route {
-	support := access{Staff: registry.SupportRole, Scoped: true}
 	return []route{
-		{Path: "/domains/{name}/lock", Access: support, Change: domains.changing(decideLock)},
-		{Path: "/domains/{name}/unlock", Access: support, Change: domains.changing(decideUnlock)},
-		{Path: "/domains/{name}/transfer", Access: support, Change: domains.changing(decideTransfer)},
-		{Path: "/domains/{name}/delete", Access: support, Change: domains.changing(decideDelete)},
-		{Path: "/domains/{name}/set", Access: support, Change: domains.changing(decideSet)},
-		{Path: "/domains/{name}/restore", Access: support, Change: domains.changing(decideRestore)},
-		{Path: "/domains/{name}/renew", Access: support, Change: domains.changing(decideRenew)},
+		{Path: "/domains/{name}/lock", Access: calls.AccessToSend(&fsmpb.DomainLock{}), Change: domains.changing(decideLock)},
+		{Path: "/domains/{name}/unlock", Access: calls.AccessToSend(&fsmpb.DomainUnlock{}), Change: domains.changing(decideUnlock)},
+		{Path: "/domains/{name}/transfer", Access: calls.AccessToSend(&fsmpb.DomainServerTransfer{}), Change: domains.changing(decideTransfer)},
+		{Path: "/domains/{name}/delete", Access: calls.AccessToSend(&fsmpb.DomainServerDelete{}), Change: domains.changing(decideDelete)},
+		{Path: "/domains/{name}/set", Access: calls.AccessToSend(&fsmpb.DomainServerSet{}), Change: domains.changing(decideSet)},
+		{Path: "/domains/{name}/restore", Access: calls.AccessToSend(&fsmpb.DomainServerRestore{}), Change: domains.changing(decideRestore)},
+		{Path: "/domains/{name}/renew", Access: calls.AccessToSend(&fsmpb.DomainServerRenew{}), Change: domains.changing(decideRenew)},
 	}
 }
 

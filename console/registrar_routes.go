@@ -73,7 +73,7 @@ func registrarRoutes() []route {
 	queue.Scoped = false // it is about all TLDs
 	return slices.Concat(orderRoutes(), testRegistryRoutes(), onboardingRoutes(), []route{
 		{Path: "/registrars", Access: all, List: registrarList},
-		{Path: "/new/registrar", Access: access{Staff: registry.PolicyRole}, Change: registrarCreation},
+		{Path: "/new/registrar", Access: calls.AccessToSend(&fsmpb.RegistrarCreate{}), Change: registrarCreation},
 		{Path: one, Access: all, Page: accountPage},
 		{Path: one + "/change", Access: access{Staff: registry.PolicyRole}, Change: ofRegistrar(registrarChange)},
 		{Path: one + "/password", Access: access{Staff: registry.PolicyRole}, Change: ofRegistrar(registrarPassword)},

@@ -8,6 +8,7 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -17,7 +18,7 @@ func reportRoutes() []route {
 	return []route{
 		{Path: "/reports", Access: reads, List: listJobs},
 		{Path: "/reports/{tld}/deposits", Access: reads, List: listDeposits},
-		{Path: "/reports/{tld}/deposits/send", Access: staffOfTLD(registry.KeeperRole), Change: resendDeposit},
+		{Path: "/reports/{tld}/deposits/send", Access: calls.AccessToSend(&fsmpb.EscrowSend{}), Change: resendDeposit},
 		{Path: "/reports/{tld}/months", Access: reads, List: listMonthlyReports},
 		{Path: "/reports/{tld}/months/file.csv", Access: calls.AccessTo(clusterpb.Admin_ReportShow_FullMethodName).ForStaff(), Page: downloadMonthlyReport},
 		{Path: "/reports/{tld}/months/send", Access: calls.AccessTo(clusterpb.Admin_ReportSend_FullMethodName), Change: sendMonthlyReport},

@@ -10,6 +10,7 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -20,8 +21,11 @@ func zoneKeyRoutes() []route {
 	return []route{
 		{Path: "/tlds/{tld}/keys", Access: calls.AccessTo(clusterpb.Admin_Overview_FullMethodName), Page: showZoneKeys},
 		{Path: "/tlds/{tld}/keys/roll", Access: calls.AccessTo(clusterpb.Admin_KeyRoll_FullMethodName), Change: rollZoneKey},
-		{Path: "/tlds/{tld}/keys/{key}/seen", Access: staffOfTLD(registry.KeeperRole), Change: changeZoneKey("The parent has the record of", planDSSeen)},
-		{Path: "/tlds/{tld}/keys/{key}/retire", Access: staffOfTLD(registry.KeeperRole), Change: changeZoneKey("Give up", planKeyRetirement)},
+		{
+			Path: "/tlds/{tld}/keys/{key}/seen", Access: calls.AccessToSend(&fsmpb.ZoneKeyDSSeen{}),
+			Change: changeZoneKey("The parent has the record of", planDSSeen),
+		},
+		{Path: "/tlds/{tld}/keys/{key}/retire", Access: calls.AccessToSend(&fsmpb.ZoneKeyRetire{}), Change: changeZoneKey("Give up", planKeyRetirement)},
 	}
 }
 

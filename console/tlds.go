@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"cadastre/cluster/calls"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
@@ -27,15 +29,15 @@ const (
 func staffOfTLD(role registry.PersonRole) access { return access{Staff: role, Scoped: true} }
 
 func tldRoutes() []route {
-	reads, rules := staffOfTLD(registry.ViewerRole), staffOfTLD(registry.PolicyRole)
+	reads := staffOfTLD(registry.ViewerRole)
 	return slices.Concat([]route{
 		{Path: "/tlds", Access: reads, List: listTLDs},
-		{Path: "/tlds/-/new", Access: access{Staff: registry.PolicyRole}, Change: addTLD}, // "new" is the name of a TLD
+		{Path: "/tlds/-/new", Access: calls.AccessToSend(&fsmpb.TLDPut{}).ForAllTLDs(), Change: addTLD}, // "new" is the name of a TLD
 		{Path: "/tlds/{tld}", Access: reads, Page: showTLD},
 		{Path: "/tlds/{tld}/toml", Access: reads, Page: showPolicyDocument},
-		{Path: "/tlds/{tld}/change", Access: rules, Change: changePolicyPart},
-		{Path: "/tlds/{tld}/toml/change", Access: rules, Change: changePolicyDocument},
-		{Path: "/tlds/{tld}/release", Access: staffOfTLD(registry.KeeperRole), Change: releaseZone},
+		{Path: "/tlds/{tld}/change", Access: calls.AccessToSend(&fsmpb.TLDPut{}), Change: changePolicyPart},
+		{Path: "/tlds/{tld}/toml/change", Access: calls.AccessToSend(&fsmpb.TLDPut{}), Change: changePolicyDocument},
+		{Path: "/tlds/{tld}/release", Access: calls.AccessToSend(&fsmpb.ZoneRelease{}), Change: releaseZone},
 	}, labelRoutes(premiumLabels), labelRoutes(reservedLabels), zoneKeyRoutes())
 }
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -23,8 +24,8 @@ func tokenRoutes() []route {
 	return []route{
 		{Path: "/tokens", Access: access{Staff: registry.ViewerRole}, List: listTokens},
 		{Path: auctionsPath, Access: access{Staff: registry.ViewerRole, Scoped: true}, List: listAuctions},
-		{Path: "/tokens/new", Access: access{Staff: registry.PolicyRole}, Change: makeToken},
-		{Path: "/tokens/revoke", Access: access{Staff: registry.PolicyRole}, Change: revokeTokens},
+		{Path: "/tokens/new", Access: calls.AccessToSend(&fsmpb.AllocationTokenCreate{}).ForAllTLDs(), Change: makeToken},
+		{Path: "/tokens/revoke", Access: calls.AccessToSend(&fsmpb.AllocationTokenRevoke{}), Change: revokeTokens},
 	}
 }
 

@@ -17,13 +17,15 @@ import (
 )
 
 func verificationRoutes() []route {
-	support := access{Staff: registry.SupportRole, Scoped: true}
 	return []route{
 		{Path: "/verification", Access: recordKinds[0].readers(), List: listDeadlines},
 		{Path: "/contacts/{name}/export", Access: calls.AccessTo(clusterpb.Admin_ExportContact_FullMethodName), Change: exportContact},
-		{Path: "/contacts/{name}/verify", Access: support, Change: checking(verifyContact)},
-		{Path: "/contacts/{name}/request-verification", Access: support, Change: checking(requestVerification)},
-		{Path: "/contacts/{name}/withdraw-verification", Access: support, Change: checking(withdrawVerification)},
+		{Path: "/contacts/{name}/verify", Access: calls.AccessToSend(&fsmpb.ContactVerify{}), Change: checking(verifyContact)},
+		{Path: "/contacts/{name}/request-verification", Access: calls.AccessToSend(&fsmpb.ContactVerificationRequest{}), Change: checking(requestVerification)},
+		{
+			Path: "/contacts/{name}/withdraw-verification", Access: calls.AccessToSend(&fsmpb.ContactVerificationRequest{}),
+			Change: checking(withdrawVerification),
+		},
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/events"
@@ -29,7 +30,7 @@ func webhookRoutes() (all []route) {
 		}...)
 	}
 	slices.SortFunc(all, func(a, b route) int { return cmp.Compare(a.Path, b.Path) })
-	return append(all, route{Path: "/outbox/resume", Access: keepers, Change: resumeOutbox})
+	return append(all, route{Path: "/outbox/resume", Access: calls.AccessToSend(&fsmpb.OutboxHold{}), Change: resumeOutbox})
 }
 
 func webhooksPath(owner registry.RegistrarID, below ...string) string {

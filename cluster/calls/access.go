@@ -3,6 +3,9 @@ package calls
 import (
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm"
 	"cadastre/registry"
 )
 
@@ -25,6 +28,12 @@ type Access struct {
 
 // AccessTo returns the access of a route that makes the call, by the full name of its method.
 func AccessTo(method string) Access { return Of(method).Access() }
+
+// AccessToSend returns the access of a route on which staff send a command with a body of this type.
+func AccessToSend(body proto.Message) Access {
+	role, ofSomeTLDs := fsm.StaffSenders(body)
+	return Access{Staff: role, Scoped: ofSomeTLDs}
+}
 
 // ForStaff narrows the access for a route that has nothing for a registrar's people.
 func (a Access) ForStaff() Access {

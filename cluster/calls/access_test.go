@@ -3,9 +3,30 @@ package calls
 import (
 	"testing"
 
+	"google.golang.org/protobuf/proto"
+
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
+
+func TestAccessFollowsTheRowOfACommand(t *testing.T) {
+	for body, want := range map[proto.Message]Access{
+		&fsmpb.DomainLock{}:       {Staff: registry.SupportRole, Scoped: true},
+		&fsmpb.CaseOpen{}:         {Staff: registry.SupportRole, Scoped: true},
+		&fsmpb.ContactErase{}:     {Staff: registry.SupportRole},
+		&fsmpb.BillingClose{}:     {Staff: registry.FinanceRole},
+		&fsmpb.PeriodsResume{}:    {Staff: registry.KeeperRole},
+		&fsmpb.MailSet{}:          {Staff: registry.ViewerRole, Scoped: true},
+		&fsmpb.DomainCreate{}:     {},
+		&fsmpb.Tick{}:             {},
+		&clusterpb.CheckRequest{}: {},
+	} {
+		if got := AccessToSend(body); got.Staff != want.Staff || got.Scoped != want.Scoped || len(got.Registrar) > 0 {
+			t.Errorf("%T: got %+v, want %+v", body, got, want)
+		}
+	}
+}
 
 func TestVerdicts(t *testing.T) {
 	with := func(registrar registry.RegistrarID, role registry.PersonRole) *registry.Person {

@@ -60,20 +60,14 @@ func (t *Texts) Show(tx *store.ReadTx, kind registry.ObjectKind, subject, text s
 	return text
 }
 
-// SubjectOf returns the name or id of what the body of a command is about, "" for nothing. For the request
-// of a call, which is only shown, that is its first field.
+// SubjectOf returns the name or id of what the body of a command is about, "" for nothing. The request
+// of a call is about no object of the registry, and has its subject in package calls.
 func SubjectOf(body proto.Message) string {
 	if body == nil {
 		return ""
 	}
-	if subject, isCommand := fsm.SubjectOf(body); isCommand {
-		return subject
-	}
-	if fields := body.ProtoReflect().Descriptor().Fields(); fields.Len() > 0 && !fields.Get(0).IsList() {
-		subject, _ := body.ProtoReflect().Get(fields.Get(0)).Interface().(string)
-		return subject
-	}
-	return ""
+	subject, _ := fsm.SubjectOf(body)
+	return subject
 }
 
 // Opened notes that the reader has just been recorded for the contact in another way, or that this failed.
