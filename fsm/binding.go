@@ -185,7 +185,10 @@ func digestOf(tx *store.ReadTx, b *registry.Binding) []byte {
 	var text []byte
 	add := func(part registry.ObjectParts, values ...string) {
 		if b.Covers.Has(part) {
-			text = fmt.Appendf(text, "%d %q\n", part, values)
+			text = fmt.Appendf(text, "%d %d\n", part, len(values))
+			for _, value := range values {
+				text = fmt.Appendf(text, "%d %s\n", len(value), value)
+			}
 		}
 	}
 	switch name := registry.DomainName(b.ID); b.Kind {
