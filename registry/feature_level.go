@@ -9,7 +9,7 @@ import "fmt"
 //	level 4  the first release
 //	level 5  the second release
 //	level 6  the third release
-//	level 7  not released; each of its rules gets a constant in this file
+//	level 7  not released; each of its rules gets a constant in feature_level7.go
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4
@@ -20,9 +20,6 @@ const (
 	// Level6 is that of the third release.
 	Level6 uint32 = 6
 )
-
-// LevelRestoreHolds has a restore hold all periods, and the closing of months without invoices.
-const LevelRestoreHolds uint32 = 7
 
 // CheckFeatureLevel says whether this program can take part in a cluster of the level.
 func CheckFeatureLevel(level uint32) error {
@@ -35,9 +32,3 @@ func CheckFeatureLevel(level uint32) error {
 		return nil
 	}
 }
-
-// LevelDepartures is that from which on each zone counts the names that leave it, by cause.
-const LevelDepartures uint32 = 7
-
-// LevelStatedSubjects takes the subject of a command from its row, and not from its first field.
-const LevelStatedSubjects uint32 = 7
