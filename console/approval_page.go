@@ -55,10 +55,8 @@ func (req *request) readProposal() (*proposalView, error) {
 		for _, name := range history.ProposedSecrets(p) {
 			view.effects = append(view.effects, difference{Subject: secretText(name), After: "Set; the value is not shown"})
 		}
-		for _, kind := range auditedKinds {
-			if strings.HasPrefix(verb, kind.String()+"_") {
-				view.subject = objectAddress(kind, subjectIn(body))
-			}
+		if kind := fsm.Describe(verb).Kind; slices.Contains(auditedKinds, kind) {
+			view.subject = objectAddress(kind, subjectIn(body))
 		}
 		if d, found := tx.Domain(registry.DomainName(subjectIn(body))); found && d.Pending != nil && d.Pending.Proposal == number {
 			view.agreed = d.Pending.ApprovedBy

@@ -174,7 +174,7 @@ func changeText(old, r *record, changed []string) string {
 	case a.Pending != nil && b.Pending == nil:
 		return "Manual review ended"
 	case b.ExpiresAt.After(a.ExpiresAt):
-		return map[bool]string{true: "Renewed by the registry", false: "Renewed automatically"}[strings.HasPrefix(verb, "case_")]
+		return map[bool]string{true: "Renewed by the registry", false: "Renewed automatically"}[fsm.Describe(verb).Kind == registry.KindCase]
 	case a.ExpiryGraceEndsAt.IsZero() && !b.ExpiryGraceEndsAt.IsZero():
 		return "Expired"
 	case !bytes.Equal(a.AuthInfo.Hash, b.AuthInfo.Hash):

@@ -46,9 +46,8 @@ func (since changedSince) add(facts []history.Difference, labels map[string]stri
 // back a later change too.
 func (p *recordPage) undoing(old, r *record, isAgain bool) link {
 	undo := p.undoingAlone(old, r)
-	verb := fsm.CauseVerb(&r.Cause)
 	switch {
-	case undo.Text == undoneSince || !strings.HasSuffix(verb, "_update") && verb != "domain_server_set":
+	case undo.Text == undoneSince || !fsm.Describe(fsm.CauseVerb(&r.Cause)).Has(fsm.IsEdit):
 		return undo
 	case isAgain:
 		return link{Text: changedAgain + "."}
@@ -71,7 +70,7 @@ func (p *recordPage) undoingAlone(old, r *record) link {
 		return link{Text: staffCan}
 	case old.Sponsor != r.Sponsor && r.Domain != nil && p.r.Sponsor != old.Sponsor:
 		return p.action("Give it back", withQuery(p.Address+"/transfer", "to", string(old.Sponsor), "preview", "1"), staffCan)
-	case strings.HasSuffix(verb, "_server_update"):
+	case fsm.Describe(verb).Has(fsm.SetsServerStatuses):
 		now := p.r.ownLocks()
 		added, removed := orders.Missing(old.ownLocks(), r.ownLocks()), orders.Missing(r.ownLocks(), old.ownLocks())
 		back := url.Values{"add": orders.Missing(now, removed), "remove": orders.Missing(orders.Missing(now, added), added)}
@@ -79,13 +78,13 @@ func (p *recordPage) undoingAlone(old, r *record) link {
 			return link{Text: undoneSince}
 		}
 		return p.action("Undo it", addressWith(p.Address+"/status", back), staffCan)
-	case strings.HasSuffix(verb, "_update") && r.Actor == string(p.r.Sponsor):
+	case fsm.Describe(verb).Has(fsm.IsEdit) && r.Actor == string(p.r.Sponsor):
 		undo := p.askRegistrar("Change it by hand", "update")
 		if back := formerFields(old.Domain, r.Domain); len(back) > 0 && undo.URL == p.registrarForm("update") {
 			undo = link{Text: "Change it back", URL: undo.URL + "&preview=1&" + back.Encode()}
 		}
 		return undo
-	case strings.HasSuffix(verb, "_transfer_request") && p.r.Statuses.Has(registry.StatusPendingTransfer):
+	case !old.Statuses.Has(registry.StatusPendingTransfer) && r.Statuses.Has(registry.StatusPendingTransfer) && p.r.Statuses.Has(registry.StatusPendingTransfer):
 		return p.askRegistrar("Refuse the transfer", "reject")
 	case r.Domain != nil:
 		return p.undoingForDomain(old.Domain, r.Domain, verb, staffCan)
@@ -129,7 +128,7 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 		return link{Text: "A deletion in the grace period undoes it."}
 	case verb == "case_close":
 		return link{Text: "A new case would undo it."}
-	case strings.HasPrefix(verb, "case_"):
+	case fsm.Describe(verb).Kind == registry.KindCase:
 		return link{Text: "It ends with its case."}
 	case verb == "domain_lock" && now.IsLocked():
 		return p.action("Undo it", p.Address+"/unlock?preview=1", staffCan)

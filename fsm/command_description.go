@@ -24,6 +24,8 @@ const (
 	MayChangeSponsor
 	// IsEdit is for a command that can set many fields, so that the difference says more than its title.
 	IsEdit
+	// SetsServerStatuses is for an edit that only adds and removes server statuses.
+	SetsServerStatuses
 	// ChangesRoles is for a command that changes what a person may do.
 	ChangesRoles
 	// isAlwaysAudited puts a command into the audit log although no person sent it.

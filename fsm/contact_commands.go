@@ -64,7 +64,7 @@ var contactCommands = map[protoreflect.Name]commandRow{
 		rules:   rulesOf(checkContactID, (*applier).contactTransferCancel),
 	},
 	"contact_server_update": {
-		title: "Locks changed", since: 4, from: fromOperator | forSupport, traits: TellsReason | IsEdit,
+		title: "Locks changed", since: 4, from: fromOperator | forSupport, traits: TellsReason | IsEdit | SetsServerStatuses,
 		subject: about(registry.KindContact, (*fsmpb.ContactServerUpdate).GetId),
 		second:  secondPerson{request: "Change the locks of", groups: groupsOfStatuses[*fsmpb.ContactServerUpdate], version: versionOfSubject},
 		rules:   rulesOf((*checker).contactServerUpdate, (*applier).contactServerUpdate),
@@ -85,7 +85,7 @@ var contactCommands = map[protoreflect.Name]commandRow{
 		rules:   rulesOf((*checker).orgDelete, (*applier).orgDelete),
 	},
 	"org_server_update": {
-		title: "Locks changed", since: 4, from: fromOperator | forSupport, traits: TellsReason | IsEdit,
+		title: "Locks changed", since: 4, from: fromOperator | forSupport, traits: TellsReason | IsEdit | SetsServerStatuses,
 		subject: about(registry.KindOrg, (*fsmpb.OrgServerUpdate).GetId),
 		second:  secondPerson{request: "Change the locks of", groups: groupsOfStatuses[*fsmpb.OrgServerUpdate], version: versionOfSubject},
 		rules:   rulesOf((*checker).orgServerUpdate, (*applier).orgServerUpdate),

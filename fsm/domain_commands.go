@@ -70,7 +70,7 @@ var domainCommands = map[protoreflect.Name]commandRow{
 		rules:   rulesOf(checkName, (*applier).domainTransferCancel),
 	},
 	"domain_server_update": {
-		title: "Locks changed", since: 4, from: fromOperator | forSupport, traits: TellsReason | IsEdit,
+		title: "Locks changed", since: 4, from: fromOperator | forSupport, traits: TellsReason | IsEdit | SetsServerStatuses,
 		subject: about(registry.KindDomain, (*fsmpb.DomainServerUpdate).GetName),
 		second: secondPerson{
 			request: "Change the locks of", groups: groupsOfStatuses[*fsmpb.DomainServerUpdate],

@@ -28,7 +28,7 @@ var hostCommands = map[protoreflect.Name]commandRow{
 		rules:   rulesOf(nil, (*applier).hostDelete),
 	},
 	"host_server_update": {
-		title: "Locks changed", since: 4, from: fromOperator | forSupport, traits: TellsReason | IsEdit,
+		title: "Locks changed", since: 4, from: fromOperator | forSupport, traits: TellsReason | IsEdit | SetsServerStatuses,
 		subject: about(registry.KindHost, (*fsmpb.HostServerUpdate).GetName),
 		second:  secondPerson{request: "Change the locks of", groups: groupsOfStatuses[*fsmpb.HostServerUpdate], version: versionOfSubject},
 		rules:   rulesOf((*checker).hostServerUpdate, (*applier).hostServerUpdate),
