@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
 	"cadastre/query/history"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -207,7 +208,7 @@ func (s *Service) ReadObject(ctx context.Context, req *clusterpb.ReadObjectReque
 		if id := registry.ContactID(req.GetName()); req.GetKind() == uint32(registry.KindContact) && tx.HasContact(id) {
 			look = s.look(ctx, tx, id, registry.ViaStatus)
 		}
-		return readObject(tx, req, look, out)
+		return readObject(s.visibleTo(ctx, tx), req, look, out)
 	})
 	if err != nil {
 		return nil, err
@@ -215,8 +216,8 @@ func (s *Service) ReadObject(ctx context.Context, req *clusterpb.ReadObjectReque
 	return out, nil
 }
 
-func readObject(tx *store.ReadTx, req *clusterpb.ReadObjectRequest, look history.Look, out *clusterpb.ReadObjectResponse) error {
-	name, roid, facts, err := history.Present(tx, registry.ObjectKind(req.GetKind()), req.GetName(), look)
+func readObject(v *visible.View, req *clusterpb.ReadObjectRequest, look history.Look, out *clusterpb.ReadObjectResponse) error {
+	name, roid, facts, err := v.Present(registry.ObjectKind(req.GetKind()), req.GetName(), look)
 	out.Name, out.Roid, out.Facts = name, string(roid), factMessages(facts)
 	return err
 }

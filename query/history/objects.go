@@ -63,17 +63,13 @@ func Objects(tx *store.ReadTx, name string) []Object {
 const maxObjects = 1000
 
 // Present returns what a domain, host, contact or organisation is like now, with its name or id as
-// it is written.
-func Present(tx *store.ReadTx, kind registry.ObjectKind, key string, look Look) (name string, roid registry.ROID, f Facts, err error) {
+// it is written. cases are the ids of those cases of a domain that the reader may see.
+func Present(tx *store.ReadTx, kind registry.ObjectKind, key string, look Look, cases []string) (name string, roid registry.ROID, f Facts, err error) {
 	switch kind {
 	case registry.KindDomain:
 		if domain, ok := tx.Domain(registry.DomainName(key)); ok {
 			name, roid = string(domain.Name), domain.ROID
 			f.domain(domain)
-			var cases []string
-			for _, c := range tx.CasesOf(domain.Name) {
-				cases = append(cases, c.ID)
-			}
 			f.add("cases", strings.Join(cases, " "))
 			if tld, ok := tx.TLD(domain.TLD); ok {
 				f.time("free_at", disclose.FreeAt(tld, domain))

@@ -3,7 +3,6 @@ package visible
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"cadastre/fsm"
@@ -43,13 +42,7 @@ func (v *View) Present(kind registry.ObjectKind, key string, look history.Look) 
 			cases = append(cases, c.ID)
 		}
 	}
-	name, roid, facts, err := history.Present(v.tx, kind, key, look)
-	if at := slices.IndexFunc(facts, func(f history.Fact) bool { return f.Name == "cases" }); at >= 0 {
-		if facts[at].Value = strings.Join(cases, " "); len(cases) == 0 {
-			facts = slices.Delete(facts, at, at+1)
-		}
-	}
-	return name, roid, facts, err
+	return history.Present(v.tx, kind, key, look, cases)
 }
 
 // FactsOf is history.FactsOf with the reason of a case, as Read returns it.
