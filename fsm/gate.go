@@ -47,6 +47,15 @@ func (r *applier) as(p party) (end func()) {
 	return func() { r.party = own }
 }
 
+// asFollowUp lets the registry make the changes that a registrar's command entails for other objects,
+// whose data stay the same. The freeze of another TLD that uses them is then no obstacle.
+func (r *applier) asFollowUp() (end func()) {
+	if r.party != byRegistrar || !r.has(registry.LevelWholeFreeze) {
+		return func() {}
+	}
+	return r.as(byRegistry)
+}
+
 // change is the old and the new version of a domain, host, contact, organisation or launch application.
 type change interface {
 	effects() effect

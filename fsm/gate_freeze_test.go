@@ -75,6 +75,20 @@ func TestFreezeSparesWhatOnlyOtherTLDsUse(t *testing.T) {
 	}
 }
 
+func TestFreezeSparesWhatACommandInAnotherTLDEntails(t *testing.T) {
+	s := newScenario(t, `"verify_on_create": true`)
+	s.register("isp.example")
+	s.must(contactNamed("reg-a", "c-tech", "Tom Tech"))
+	s.do(`reg-a host_create {"name": "ns1.isp.example", "addresses": ["CQkJCQ=="]}`)
+	s.do(`reg-a domain_create {"name": "shop.third", "registrant": "c-one", "name_servers": ["ns1.isp.example", "ns2.net.test"], ` +
+		`"contacts": [{"role": "tech", "id": "c-tech"}]}`)
+	s.wait(days(70))
+	s.do(`reg-b domain_transfer_request {"name": "isp.example", "auth_proof": $AUTH}`)
+	s.do(`operator! freeze {"tld": "third", "on": true}`)
+	s.expect(answerDone, `reg-a domain_create {"name": "tom.example", "registrant": "c-tech"}`)
+	s.expect(answerDone, `reg-a domain_transfer_approve {"name": "isp.example"}`)
+}
+
 func TestFreezeLeavesTimeToRejectTheTransferOfAContact(t *testing.T) {
 	s := newScenario(t, "")
 	s.do(`reg-a contact_update {"id": "c-one", "auth_info": $AUTH}`)

@@ -47,6 +47,7 @@ func (r *applier) follow(d *registry.Domain, host *registry.Host) *registry.Host
 	} else if next.TransferredAt.After(next.UpdatedAt) {
 		next.UpdatedAt = next.TransferredAt
 	}
+	defer r.asFollowUp()()
 	r.putHost(host, &next)
 	return &next
 }
