@@ -188,7 +188,7 @@ func (r *applier) effectsOfCheck(command *fsmpb.Command) effect {
 	request := command.GetContactVerificationRequest()
 	if request.GetWithdraw() || request == nil && !command.GetContactVerify().GetCheck().GetFailed() {
 		contact, found := r.tx.Contact(registry.ContactID(commandSubject(command)))
-		return when(found && len(DueFields(&r.tx.ReadTx, contact)) > 0, effectUnlock)
+		return when(found && (len(DueFields(&r.tx.ReadTx, contact)) > 0 || request != nil && len(contact.WrongValues) > 0), effectUnlock)
 	}
 	return effectHold | when(slices.ContainsFunc(r.tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.VerifyDeleteAfterDays != 0 }), effectEnd)
 }

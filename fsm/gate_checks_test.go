@@ -69,6 +69,52 @@ func TestDeadlineWaitsForAVerifiedRegistrantInReview(t *testing.T) {
 	}
 }
 
+func TestOnlyOneRequestPutsOffADeadline(t *testing.T) {
+	w := verifyingWorld(t, fmt.Sprintf(`, "approval": {"needed_for": [%d]}`, registry.NeedRegistrant))
+	w.must(`operator! contact_verification_request {"id": "c-one"}`)
+	w.onDay(10)
+	w.must(`reg-a contact_update {"id": "c-two", ` + reportAll + `}`)
+	const request = `reg-a domain_update {"name": "one.example", "registrant": "c-two"}`
+	w.wantAnswer(request, answerWaits)
+	w.onDay(14)
+	w.must(`as-bob approval_decide {"number": 1}`)
+	w.wantAnswer(request, answerWaits)
+	w.onDay(21)
+	w.wantDeadline("one.example", "held 2000-04-07")
+}
+
+func TestWrongAddressDoesNotComeBackAsTheAdditionalOne(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must(`reg-a contact_update {"id": "c-one", "email": "nobody@dead.test"}`)
+	w.must(failEmail)
+	w.must(`reg-a contact_update {"id": "c-one", "email": "other@dead.test"}`)
+	w.wantAnswer(`reg-a contact_update {"id": "c-one", "additional_email": {"address": "nobody@dead.test", "primary": true}}`, "wrong earlier")
+}
+
+func TestWrongValueFollowsTheName(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must(`reg-a contact_update {"id": "c-one", "email": "nobody@dead.test"}`)
+	w.must(failEmail)
+	for _, id := range []string{"jane-1", "jane-2"} {
+		w.must(`reg-a contact_create {` + jane(id) + `}`)
+		w.must(`reg-a domain_update {"name": "one.example", "registrant": "` + id + `"}`)
+		w.wantAnswer(`reg-a contact_update {"id": "`+id+`", "email": "nobody@dead.test", `+reportEmail+`}`, "wrong earlier")
+	}
+	w.must(`reg-a contact_update {"id": "jane-2", ` + reportEmail + `}`)
+	w.wantDeadline("one.example", "free")
+}
+
+func TestEqualRegistrantNeedsTheSameChecks(t *testing.T) {
+	for checks, deadline := range map[string]string{"": "due 2000-01-15 2000-03-31", ", " + reportEmail: "free"} {
+		w := verifyingWorld(t, verifiesEmail)
+		w.must(`reg-a contact_create {` + jane("jane-1") + `, ` + reportEmail + `}`)
+		w.must(`reg-a domain_create {"name": "shop.example", "registrant": "jane-1", ` + twoServers + `}`)
+		w.must(`reg-a contact_create {` + jane("jane-2") + checks + `}`)
+		w.must(`reg-a domain_update {"name": "shop.example", "registrant": "jane-2"}`)
+		w.wantDeadline("shop.example", deadline)
+	}
+}
+
 func TestAnyReviewStopsTheDeletionButNotTheHold(t *testing.T) {
 	w := verifyingWorld(t, fmt.Sprintf(`, "approval": {"needed_for": [%d], "days": 90}`, registry.NeedRegistrant))
 	w.must(`operator! contact_verification_request {"id": "c-one"}`)

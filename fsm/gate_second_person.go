@@ -34,8 +34,10 @@ func (r *applier) judgeSecondPerson(c change) error {
 	case *domainChange:
 		instead = "decide it as the registry, for example with: cadastre domain delete"
 	case *contactChange:
-		if r.effectsInState(c) != 0 {
+		if e := r.effectsInState(c); e.has(effectUnlock) {
 			instead = "record the check as the registry, with: cadastre contact verify"
+		} else if e != 0 {
+			instead = "the change would start a deadline for the contact's names; check the new value, and report that in the same order"
 		}
 	}
 	return refuse(registry.CodeStatusProhibits, "name", "", "this takes a second person, and such an order cannot wait for one: %s", instead)
@@ -87,8 +89,8 @@ func (r *applier) hasUser(link registry.ObjectLink) (found bool) {
 }
 
 // effectsInState returns the effects that the two versions of an object do not show by themselves: a
-// parked name leaves the DNS, or a request for a check of a registrant is settled. They are apart
-// from the others because no lock is to stop them.
+// parked name leaves the DNS, or a deadline for a check of a registrant begins or is settled. They are
+// apart from the others because no lock is to stop them.
 func (r *applier) effectsInState(c change) effect {
 	if !r.has(registry.LevelOrdersAtGate) {
 		return 0
@@ -96,18 +98,48 @@ func (r *applier) effectsInState(c change) effect {
 	switch c := c.(type) {
 	case *domainChange:
 		if c.old != nil {
-			endsDeadline := c.old.Verification != nil && c.next != nil && c.next.Verification == nil
-			return when(endsDeadline, effectUnlock) | parkingEffects(&r.tx.ReadTx, c.old, c.next)
+			return deadlineEffects(c.old, c.next) | parkingEffects(&r.tx.ReadTx, c.old, c.next)
 		}
 	case *contactChange:
-		if c.old != nil && c.next != nil && !slices.Equal(c.old.Checks, c.next.Checks) {
-			return when(slices.ContainsFunc(DueFields(&r.tx.ReadTx, c.old), func(field registry.CheckedField) bool {
-				check := c.next.Checks.Of(field)
-				return check.State == registry.CheckVerified && check != c.old.Checks.Of(field)
-			}), effectUnlock)
+		if c.old != nil && c.next != nil {
+			return when(r.settlesCheck(c.old, c.next), effectUnlock) | r.recheckEffects(c.old, c.next)
 		}
 	}
 	return 0
+}
+
+// deadlineEffects returns what the end of a domain's deadline comes to, or what a new one will.
+func deadlineEffects(old, next *registry.Domain) effect {
+	switch {
+	case next == nil || (old.Verification == nil) == (next.Verification == nil):
+		return 0
+	case next.Verification == nil:
+		return effectUnlock
+	default:
+		return effectHold | when(!next.Verification.DeleteAt.IsZero(), effectEnd)
+	}
+}
+
+// settlesCheck reports whether the change of a contact verifies a field that was due.
+func (r *applier) settlesCheck(old, next *registry.Contact) bool {
+	return !slices.Equal(old.Checks, next.Checks) && slices.ContainsFunc(DueFields(&r.tx.ReadTx, old), func(field registry.CheckedField) bool {
+		check := next.Checks.Of(field)
+		return check.State == registry.CheckVerified && check != old.Checks.Of(field)
+	})
+}
+
+// recheckEffects returns what can become of the names of a contact if a TLD has it checked again.
+func (r *applier) recheckEffects(old, next *registry.Contact) (e effect) {
+	fields := r.fieldsToRecheck(old, next)
+	if len(fields) == 0 || !r.mayHoldNames(old.ID) {
+		return 0
+	}
+	for _, tld := range r.tx.TLDs() {
+		if slices.ContainsFunc(policy.FieldsToVerify(tld, next), func(field registry.CheckedField) bool { return slices.Contains(fields, field) }) {
+			e |= effectHold | when(tld.Policy.VerifyDeleteAfterDays != 0, effectEnd)
+		}
+	}
+	return e
 }
 
 // parkingEffects returns effectHold if a parked name stops resolving. next is nil for one that is removed.
@@ -131,7 +163,7 @@ func (r *applier) withComingDeadline(tld *registry.TLD, old, next *registry.Doma
 		return next
 	}
 	coming, asked := *next, *registrant
-	if former, found := r.tx.Contact(old.Registrant); !found || !hasSameData(former, registrant) {
+	if former, found := r.tx.Contact(old.Registrant); !found || !r.standsInFor(former, registrant) {
 		coming.Verification = pastWithdrawals(next.Verification, registrant.Checks, r.now)
 		r.requestChecks(&asked, policy.FieldsToVerify(tld, registrant), "")
 	}

@@ -99,6 +99,49 @@ func TestOrderThatBringsAHoldWaits(t *testing.T) {
 	want(s, "it is on hold", s.domain("shop.example").Verification.Holds(), true)
 }
 
+func TestDeadlineBeginsWithTwoPeople(t *testing.T) {
+	requested := func(t *testing.T) scenario {
+		s := houseScenario(t, `"registrant_required": true`)
+		s.do(`operator! contact_verification_request {"id": "c-new", "fields": ["name"]}`)
+		s.setRule(registry.ApproveHold)
+		return s
+	}
+	const registrant = `{"name": "shop.example", "registrant": "c-new"}`
+	t.Run("by an order", func(t *testing.T) {
+		s := requested(t)
+		want(s, "the order", s.order("domain_update", registrant), registry.CodeOKPending)
+		want(s, "the name has a deadline", s.domain("shop.example").Verification != nil, false)
+	})
+	t.Run("by a decision", func(t *testing.T) {
+		s := requested(t)
+		s.do(`operator! domain_server_set %s`, registrant)
+		want(s, "the name has a deadline", s.domain("shop.example").Verification != nil, false)
+		s.approve(1)
+		want(s, "it has one after the approval", s.domain("shop.example").Verification != nil, true)
+	})
+	t.Run("by a changed value", func(t *testing.T) {
+		s := houseScenario(t, `"verify_on_create": true, "verify_fields": ["email"]`)
+		s.do(`reg-a contact_update {"id": "c-one", %s}`, reportEmail)
+		s.setRule(registry.ApproveHold)
+		want(s, "without a report", s.order("contact_update", `{"id": "c-one", "email": "new@mail.test"}`), registry.CodeStatusProhibits)
+		want(s, "with one", s.order("contact_update", `{"id": "c-one", "email": "new@mail.test", `+reportEmail+`}`), registry.CodeOK)
+		want(s, "the name has a deadline", s.domain("shop.example").Verification != nil, false)
+	})
+}
+
+func TestFindingIsWithdrawnByTwoPeople(t *testing.T) {
+	s := newScenario(t, "")
+	s.do(`reg-a contact_update {"id": "c-one", "email": "nobody@dead.test"}`)
+	s.must(failEmail)
+	s.do(`reg-a contact_update {"id": "c-one", "email": "other@mail.test", %s}`, reportEmail)
+	s.setRule(registry.ApproveUnlock)
+	s.do(`operator! contact_verification_request {"id": "c-one", "withdraw": true}`)
+	const back = `reg-a contact_update {"id": "c-one", "email": "nobody@dead.test"}`
+	s.wantAnswer(back, "wrong earlier")
+	s.approve(1)
+	s.do(back)
+}
+
 func TestParkedNameLeavesTheDNSWithTwoPeople(t *testing.T) {
 	for members, isParked := range map[string]bool{`"parking": {"addresses": ["wAACCg=="]}`: true, `"registrant_required": true`: false} {
 		t.Run(members, func(t *testing.T) {

@@ -101,9 +101,10 @@ func (r *applier) isProtectedFromDeletion(d *registry.Domain) bool {
 func (*applier) isInReview(d *registry.Domain) bool { return d.Pending != nil }
 
 // hasVerifiedRegistrantInReview reports whether nothing but the consent of staff to a new registrant
-// is missing to end the domain's deadline.
+// is missing to end the domain's deadline. Only one request counts, or a registrar could send a
+// refused one again for ever.
 func (r *applier) hasVerifiedRegistrantInReview(d *registry.Domain) bool {
-	if !d.Pending.IsUpdate() {
+	if !d.Pending.IsUpdate() || d.Verification.PutOffFor != 0 && d.Verification.PutOffFor != d.Pending.Proposal {
 		return false
 	}
 	update := &fsmpb.DomainUpdate{}

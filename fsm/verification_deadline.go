@@ -141,6 +141,7 @@ func (r *applier) setDeadline(old, next *registry.Domain, v *registry.Verificati
 // contact's deadline and keeps its own, and a deletion that waited gets a new date.
 func (r *applier) followRegistrant(old, next *registry.Domain) {
 	if old == nil || old.Registrant.Key() != next.Registrant.Key() {
+		r.passOnWrongValues(old, next)
 		brought := next.Verification
 		r.setDeadline(old, next, r.deadlineWithNewRegistrant(old, next))
 		if brought != nil && next.Verification == brought { // the new registrant has not heard of it
@@ -169,12 +170,21 @@ func (r *applier) deadlineWithNewRegistrant(old, next *registry.Domain) *registr
 	if !found {
 		return d.Verification
 	}
-	isSameHolder := former != nil && (contact.IsCopy && old.Sponsor != next.Sponsor || hasSameData(former, contact))
+	isSameHolder := former != nil && (contact.IsCopy && old.Sponsor != next.Sponsor || r.standsInFor(former, contact))
 	if tld, found := r.tx.TLD(next.TLD); found && !isSameHolder && r.party != byImport {
 		d.Verification = pastWithdrawals(d.Verification, contact.Checks, r.now)
 		return r.deadlineWith(&d, r.requestByPolicy(tld, contact))
 	}
 	return r.deadlineWith(&d, contact.Checks)
+}
+
+// standsInFor reports whether a name's new registrant is the former one under another id. It must
+// have a result wherever that one has, or a later change of the value would not be noticed.
+func (r *applier) standsInFor(former, c *registry.Contact) bool {
+	isLost := func(check registry.ContactCheck) bool {
+		return check.State != "" && c.Checks.Of(check.Field).State == ""
+	}
+	return hasSameData(former, c) && (!r.has(registry.LevelChecksFollowValues) || !slices.ContainsFunc(former.Checks, isLost))
 }
 
 // pastWithdrawals returns a deadline that a name brings to a new registrant. Staff did not mean this
@@ -208,6 +218,7 @@ func (r *applier) requestByPolicy(tld *registry.TLD, c *registry.Contact) regist
 	}
 	r.requestChecks(&next, fields, "")
 	if !isShared {
+		defer r.asFollowUp()()
 		r.writeContact(c, &next) // it holds no name that could follow
 	}
 	return next.Checks
@@ -245,6 +256,9 @@ func (r *applier) verificationDue(tld *registry.TLD, d *registry.Domain) {
 	v := *d.Verification
 	switch {
 	case r.standsStill(checkPeriod, d):
+		if r.has(registry.LevelReviewStopsDeadline) && r.hasVerifiedRegistrantInReview(d) {
+			v.PutOffFor = d.Pending.Proposal
+		}
 		r.putDeadline(d, v.PutOff(r.now.Add(timeToRenew)))
 		return
 	case !v.IsHeld:

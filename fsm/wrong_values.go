@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -44,8 +45,7 @@ func (r *applier) followWrongValues(old, next *registry.Contact) error {
 				"the registry found this value wrong earlier: give another one, or send the registry your evidence")
 		}
 		if check := old.Checks.Of(field); failedByStaff(tx, check) && !outlivesChange(tx, old, next, check) {
-			wrong := registry.WrongValue{Field: field, ROID: old.ROID, Version: tx.LastVersionOf(old.ROID).Place()}
-			next.WrongValues = append(slices.Clip(next.WrongValues), wrong)
+			next.WrongValues = append(slices.Clip(next.WrongValues), r.wrongValueOf(old, field))
 		}
 	}
 	return nil
@@ -75,6 +75,43 @@ func (r *applier) requireNoWrongValues(old, next *registry.Domain) error {
 	return nil
 }
 
+// passOnWrongValues gives a name's new registrant the findings about the former one, so that the
+// registrar cannot write a wrong value into the new contact afterwards.
+func (r *applier) passOnWrongValues(old, next *registry.Domain) {
+	if old == nil || old.Sponsor != next.Sponsor || r.party != byRegistrar || !r.has(registry.LevelWrongValues) {
+		return
+	}
+	former, hasFormer := r.tx.Contact(old.Registrant)
+	registrant, found := r.tx.Contact(next.Registrant)
+	if !hasFormer || !found || registrant.Sponsor != next.Sponsor {
+		return
+	}
+	findings := slices.Clone(former.WrongValues)
+	for _, check := range former.Checks {
+		if failedByStaff(&r.tx.ReadTx, check) {
+			findings = append(findings, r.wrongValueOf(former, check.Field))
+		}
+	}
+	findings = slices.DeleteFunc(findings, func(wrong registry.WrongValue) bool { return slices.Contains(registrant.WrongValues, wrong) })
+	if len(findings) == 0 {
+		return
+	}
+	if len(registrant.WrongValues)+len(findings) > maxWrongValues {
+		r.refusal = cmp.Or(r.refusal, refuse(registry.CodeParameterPolicy, "registrant", string(registrant.ID),
+			"the contact would take over more than %d values that the registry found wrong: use a new contact, or ask the registry to withdraw them", maxWrongValues))
+		return
+	}
+	warned := *registrant
+	warned.WrongValues = slices.Concat(registrant.WrongValues, findings)
+	defer r.asFollowUp()()
+	r.writeContact(registrant, &warned)
+}
+
+// wrongValueOf points to the present value of a field.
+func (r *applier) wrongValueOf(c *registry.Contact, field registry.CheckedField) registry.WrongValue {
+	return registry.WrongValue{Field: field, ROID: c.ROID, Version: r.tx.LastVersionOf(c.ROID).Place()}
+}
+
 // repeatsCorrectedValue reports whether other has a value that c had when staff found it wrong.
 func repeatsCorrectedValue(tx *store.ReadTx, c, other *registry.Contact, field registry.CheckedField) bool {
 	return slices.ContainsFunc(c.WrongValues, func(wrong registry.WrongValue) (repeats bool) {
@@ -100,7 +137,10 @@ func repeatsValue(wrong, c *registry.Contact, field registry.CheckedField) bool 
 	case registry.CheckedName:
 		return keepsKindAndNumber(wrong, c) && hasEachForm(func(p registry.PostalInfo) string { return p.Name + p.Organization })
 	case registry.CheckedEmail:
-		return sameLetters(wrong.Email, c.Email) && sameLetters(wrong.MailAddress(), c.MailAddress())
+		has := func(address string) bool {
+			return sameLetters(address, c.Email) || sameLetters(address, c.MailAddress())
+		}
+		return has(wrong.Email) && has(wrong.MailAddress())
 	case registry.CheckedPhone:
 		return wrong.Voice.Number != "" && wrong.Voice == c.Voice
 	default:

@@ -139,6 +139,8 @@ type VerificationDeadline struct {
 	// DeletionWaits is set if DeleteAt has come, and a case, a lock, a review or the state of the name
 	// keeps it from being deleted.
 	DeletionWaits bool
+	// PutOffFor is the request under review for which the deadline was put off. No later one does that.
+	PutOffFor uint64
 }
 
 // Awaits reports whether the deadline asks for a check of the field.

@@ -30,6 +30,7 @@ func verificationDeadlineFields(f *fields, v *registry.VerificationDeadline) {
 	f.time(5, &v.DeleteAt)
 	f.flag(6, &v.IsHeld)
 	f.flag(7, &v.DeletionWaits)
+	number(f, 8, &v.PutOffFor)
 }
 
 func policyVerificationFields(f *fields, p *registry.TLDPolicy) {
