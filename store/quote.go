@@ -132,6 +132,8 @@ const (
 	stageFormerUsers
 	stageCases
 	stageTables
+	stageRegistrars
+	stageTLDs
 	stageEnd
 )
 
@@ -232,6 +234,12 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 		first(tableCase.key(), func(rest, value []byte) []searchPart { return s.partsOfCase(decodeCase(string(rest), value)) })
 	case stage == stageTables && s.isWide && from == "":
 		parts, found = s.partsOfTables(), true
+	case stage == stageRegistrars && s.isWide && s.level >= registry.LevelAllTexts:
+		first(tableRegistrar.key(), func(_, value []byte) []searchPart {
+			return s.partsOfVersions(decodeRegistrar(value).ROID, neverRelated)
+		})
+	case stage == stageTLDs && s.isWide && s.level >= registry.LevelAllTexts:
+		first(tableTLD.key(), func(_, value []byte) []searchPart { return s.partsOfVersions(decodeTLD(value).ROID, neverRelated) })
 	}
 	return at, parts, found
 }
