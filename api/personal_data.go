@@ -76,7 +76,7 @@ type ErasedContact struct {
 	ID      string `json:"id"`
 	ROID    string `json:"roid"`
 	Sponsor string `json:"sponsor"`
-	Erased  string `json:"erased" enum:"all,former,some,none" doc:"A related contact loses some or none of its versions if it was or is another person's."`
+	Erased  string `json:"erased" enum:"all,former,some,none" doc:"A contact loses some or none of its versions if it was or is another person's."`
 	Summary string `json:"summary" doc:"The same in words."`
 }
 

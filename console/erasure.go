@@ -135,7 +135,7 @@ func eraseContact(req *request) (*change, error) {
 		Fields: []field{
 			{Name: "contact", Label: "Contact", Hint: "Its id or its ROID. It may be deleted already.", Required: true, Mono: true},
 			{Name: "what", Label: "What to erase", Kind: fieldSelect, Options: []option{
-				{"all", "All personal data, and delete the contact"}, {"former", "Only former values, and keep the contact"},
+				{"all", "All personal data, and delete the contact"}, {"former", "Only former values, whoever's they were, and keep the contact (--former)"},
 			}},
 			{Name: "keep", Label: "Related contacts to leave out", Hint: "Ids or ROIDs from the preview, with spaces between them.", Mono: true},
 		},

@@ -152,7 +152,7 @@ func (r *applier) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
 	defer r.tx.SetCause(cause)
 	cause.Approver, cause.Actor, cause.Reason = r.actor.GetId(), p.Author, p.Reason
 	causeVerb(&cause, command, r.tx.FeatureLevel())
-	cause.SecretCase = secretCaseOf(&r.tx.ReadTx, command)
+	cause.Case, cause.SecretCase = casesOfCause(&r.tx.ReadTx, command)
 	r.tx.SetCause(cause)
 	approver, reason := r.actor, r.reason
 	defer func() { r.actor, r.reason, r.behalf, r.isApproved = approver, reason, "", false }()

@@ -227,6 +227,9 @@ func (r *applier) carryOnCases() {
 	if file.IsSecret && r.has(registry.LevelSecretReason) {
 		file.Cause.SecretCase = file.ID
 	}
+	if r.has(registry.LevelCaseOfReason) {
+		file.Cause.Case = file.ID
+	}
 	defer r.actAs(&file.Cause)()
 	r.followCase(file, registry.DomainName(task.Cursor))
 }

@@ -25,10 +25,14 @@ type PlannedErasure struct {
 	// IsDeleted is set if the contact still exists and is deleted, and Stays if it keeps its present
 	// values. If neither is, it was deleted before.
 	IsDeleted, Stays bool
-	// isKept is set if staff have left it out.
-	isKept bool
-	// ownVersions counts those among the versions of a related contact that describe the person.
-	ownVersions, versions int
+	// isKept is set if staff have left it out, and isDone if the person's versions are erased already.
+	isKept, isDone bool
+	// ownVersions counts the versions that describe the person, and otherVersions the rest that have personal data.
+	ownVersions, otherVersions, versions int
+	// remark says why versions are taken for the person's, or why they stay.
+	remark string
+	// spared has the last version of each of the person's tenures that the erasure leaves.
+	spared []store.SparedVersion
 	// erasures lack their time, and have untilDeletion for the place of a deletion that is to come.
 	erasures []registry.Erasure
 }
@@ -59,33 +63,58 @@ func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) ([]PlannedErasure, err
 	if err != nil {
 		return nil, err
 	}
-	var plan []PlannedErasure
-	person := personOf(tx, named)
-	for _, roid := range append([]registry.ROID{named}, related...) {
-		if tx.IsErased(roid) {
+	return planErasureOfAll(tx, c, append([]registry.ROID{named}, related...), kept)
+}
+
+// planErasureOfAll is given the named contact first.
+func planErasureOfAll(tx *store.ReadTx, c *fsmpb.ContactErase, contacts, kept []registry.ROID) (plan []PlannedErasure, err error) {
+	named, isLimited := contacts[0], tx.FeatureLevel() >= registry.LevelOwnVersions
+	person, versions, isComplete := personToErase(tx, named, c.GetFormer())
+	for _, roid := range contacts {
+		isErased := tx.IsErased(roid)
+		if isErased && (roid != named || !isLimited) {
 			continue
 		}
 		planned, obstacle := planErasureOf(tx, roid, c.GetFormer())
+		if planned.isDone, planned.isKept = isErased, slices.Contains(kept, roid); planned.isDone || planned.isKept {
+			planned.leaveAlone()
+		}
 		switch {
 		case roid == named && obstacle != "":
-			return nil, refusal(registry.CodeAssociationForbids, "%s; to erase only its former values, use --former", obstacle)
-		case slices.Contains(kept, roid):
-			planned.isKept = true
-			planned.leaveAlone()
-		case roid != named && tx.FeatureLevel() >= registry.LevelOwnVersions:
-			if err := planned.limitTo(tx, person); err != nil {
+			return nil, refuse(registry.CodeAssociationForbids, "id", c.GetId(), "%s; to erase only its former values, use --former", obstacle)
+		case isErased || !isLimited:
+		case roid == named:
+			planned.limitNamed(versions, isComplete, c.GetFormer())
+		default:
+			if err := planned.limitRelated(tx, person); err != nil {
 				return nil, err
 			}
 		}
 		if name, isHeld := tx.NameInOpenCase(roid); isHeld && planned.Extent != ErasesNone {
-			return nil, refusal(registry.CodeStatusProhibits, "%s uses or used the contact %s and is in an open case: close the case first", name, planned.ID)
+			return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(),
+				"%s uses or used the contact %s and is in an open case: close the case first", name, planned.ID)
 		}
 		plan = append(plan, planned)
 	}
 	if !slices.ContainsFunc(plan, func(p PlannedErasure) bool { return len(p.erasures) > 0 }) {
-		return nil, refusal(registry.CodeParameterPolicy, "there is nothing to erase: the contact has no former values, or is erased already")
+		return nil, refuse(registry.CodeParameterPolicy, "id", c.GetId(),
+			"there is nothing to erase: the contact has no former values, or is erased already%s", whatStays(plan))
 	}
 	return plan, nil
+}
+
+// whatStays names the first contact with versions that are not taken for the person's.
+func whatStays(plan []PlannedErasure) string {
+	for i, p := range plan {
+		switch {
+		case p.Extent != ErasesNone || p.isKept:
+		case i == 0 && p.remark != "":
+			return "; " + p.remark
+		case p.otherVersions > 0:
+			return "; the related contact " + string(p.ROID) + " may be another person's, and stays unless you erase it by that ROID"
+		}
+	}
+	return ""
 }
 
 // CountUnrelatedQuotes returns how many notes, reasons and cases about other objects a plan would
@@ -174,7 +203,9 @@ func (r *applier) contactErase(c *fsmpb.ContactErase) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	var spared []store.SparedVersion
 	for _, planned := range plan {
+		spared = append(spared, planned.spared...)
 		if contact, found := r.tx.Contact(planned.ID); found && planned.IsDeleted {
 			r.deleteContactFor(contact, registry.CauseErased)
 		}
@@ -190,6 +221,9 @@ func (r *applier) contactErase(c *fsmpb.ContactErase) (*fsmpb.Result, error) {
 		if planned.Extent == ErasesAll || planned.Extent == ErasesFormer {
 			r.eraseRequestsOf(planned.ROID)
 		}
+	}
+	if len(spared) > 0 && !c.GetFormer() {
+		r.tx.PutSparedVersions(plan[0].ROID, spared)
 	}
 	result := ok()
 	result.Roid = string(plan[0].ROID)

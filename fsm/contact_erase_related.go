@@ -2,15 +2,11 @@ package fsm
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"cadastre/registry"
 	"cadastre/store"
 )
-
-// maxRelatedVersions bounds the versions of one contact among which an erasure looks for the person.
-const maxRelatedVersions = 1000
 
 // ErasureExtent says how much of a contact an erasure removes.
 type ErasureExtent string
@@ -25,11 +21,20 @@ const (
 	ErasesNone ErasureExtent = "none"
 )
 
-// Summary says in words what happens to the contact. It has no personal data.
+// Summary says in words what happens to the contact, and why. It has no personal data.
 func (p *PlannedErasure) Summary() string {
+	if p.remark == "" {
+		return p.outcome()
+	}
+	return p.outcome() + " (" + p.remark + ")"
+}
+
+func (p *PlannedErasure) outcome() string {
 	switch {
 	case p.isKept:
 		return "nothing; it is left out"
+	case p.isDone:
+		return "nothing; this person's versions are erased already"
 	case p.Extent == ErasesNone:
 		return "nothing; no version is recognised as this person's"
 	case p.Extent == ErasesFormer:
@@ -55,70 +60,68 @@ func (p *PlannedErasure) leaveAlone() {
 	p.IsDeleted, p.Stays = false, p.Stays || p.IsDeleted
 }
 
-// contactVersion is a version of a contact, and whether it describes the person who is erased.
-type contactVersion struct {
-	contact *registry.Contact
-	place   registry.LogPlace
-	isOwn   bool
-}
-
-// latestVersions returns the latest versions of a contact without its deletion, the latest first, and
-// whether those are all.
-func latestVersions(tx *store.ReadTx, roid registry.ROID) (versions []contactVersion, isComplete bool) {
-	isComplete = true
-	tx.VersionsBack(roid, math.MaxUint64, 0, func(v *store.Version) bool {
-		if isComplete = len(versions) < maxRelatedVersions; isComplete && !v.Deleted {
-			versions = append(versions, contactVersion{contact: v.Contact(), place: v.Place()})
-		}
-		return isComplete
-	})
-	return versions, isComplete
-}
-
-// personOf returns the person whom a contact describes now, or did when it was deleted, under the
-// names that its earlier versions show too.
-func personOf(tx *store.ReadTx, roid registry.ROID) *registry.KnownPerson {
-	person := &registry.KnownPerson{}
-	if versions, _ := latestVersions(tx, roid); len(versions) > 0 && !tx.IsErased(roid) {
-		person.Add(versions[0].contact)
-		recognise(person, versions)
-	}
-	return person
-}
-
-// recognise marks the versions that describe the person, and learns from each for those that follow.
-func recognise(person *registry.KnownPerson, versions []contactVersion) {
-	for i := range versions {
-		if v := &versions[i]; !v.isOwn && person.Matches(v.contact) {
-			person.Add(v.contact)
-			v.isOwn = true
+// count notes how many of the versions are the person's, and how many others still have personal data.
+func (p *PlannedErasure) count(versions []contactVersion) {
+	p.versions = len(versions)
+	for _, v := range versions {
+		if v.isOwn {
+			p.ownVersions++
+		} else if v.contact.HasValuesIn(registry.AllFields) {
+			p.otherVersions++
 		}
 	}
 }
 
-// limitTo reduces the plan for a copy or an original to the versions that describe the person.
-func (p *PlannedErasure) limitTo(tx *store.ReadTx, person *registry.KnownPerson) error {
+// limitNamed reduces the plan for the contact that staff have named to the person's versions, given the
+// latest first. Former values go whoever's they were: that is the way to erase the other versions.
+func (p *PlannedErasure) limitNamed(versions []contactVersion, isComplete, onlyFormer bool) {
+	p.count(versions)
+	switch {
+	case onlyFormer && p.otherVersions > 0:
+		p.remark = fmt.Sprintf("this includes versions that may be another person's, %d of %d", p.otherVersions, p.versions)
+		return
+	case onlyFormer, isComplete && p.otherVersions == 0:
+		return
+	case isComplete:
+		p.remark = "the other versions may be another person's, and stay unless you erase them with --former"
+	default:
+		p.remark = fmt.Sprintf("only the latest %d versions are compared, and the others stay unless you erase them with --former", maxRelatedVersions)
+	}
+	hasData := slices.ContainsFunc(versions, func(v contactVersion) bool { return v.isOwn && v.contact.HasValuesIn(registry.AllFields) })
+	if p.isDone = !hasData && !p.IsDeleted; p.isDone {
+		p.leaveAlone()
+		return
+	}
+	slices.Reverse(versions)
+	p.limitToVersions(versions)
+}
+
+// limitRelated reduces the plan for a copy or an original to the versions that describe the person.
+func (p *PlannedErasure) limitRelated(tx *store.ReadTx, person *registry.KnownPerson) error {
 	versions, isComplete := latestVersions(tx, p.ROID)
-	if !isComplete {
+	if p.isKept {
+		person = person.Clone() // staff may know that it is somebody else's
+	} else if !isComplete {
 		return refuse(registry.CodeParameterPolicy, "keep", string(p.ID),
 			"this related contact has more than %d versions, which is more than one erasure compares: leave it out with --keep, and erase it by itself", maxRelatedVersions)
 	}
-	recognise(person, versions)
-	slices.Reverse(versions)
-	recognise(person, versions)
-	for i := len(versions) - 1; i >= 0; i-- {
-		if i+1 < len(versions) && versions[i].contact.IsNameless() { // an earlier erasure left only values that the next one has too
-			versions[i].isOwn = versions[i+1].isOwn
-		}
-		if versions[i].isOwn {
-			p.ownVersions++
+	tenures := tenuresOf(versions)
+	grounds := recognise(person, tenures)
+	for i, t := range tenures {
+		if t[0].isOwn && (p.isKept || p.Stays && i == 0) {
+			p.spared = append(p.spared, store.SparedVersion{ROID: p.ROID, Place: t[0].place})
 		}
 	}
-	switch p.versions = len(versions); p.ownVersions {
+	if p.isKept {
+		return nil
+	}
+	p.count(versions)
+	switch p.remark = grounds; p.ownVersions {
 	case 0:
 		p.leaveAlone()
 	case p.versions:
 	default:
+		slices.Reverse(versions)
 		p.limitToVersions(versions)
 	}
 	return nil

@@ -51,7 +51,12 @@ func (w *world) requirePlan(erase *fsmpb.ContactErase, want ...string) {
 	})
 }
 
-const wasDeleted = "all versions; it was deleted before"
+const (
+	wasDeleted = "all versions; it was deleted before"
+	byName     = " (recognised by the name)"
+	othersStay = " (the other versions may be another person's, and stay unless you erase them with --former)"
+	isStranger = "nothing; no version is recognised as this person's"
+)
 
 func TestErasureLeavesTheNextPersonInAnOriginal(t *testing.T) {
 	w, restored := newCopiedWorld(t), newCopiedWorld(t)
@@ -61,7 +66,7 @@ func TestErasureLeavesTheNextPersonInAnOriginal(t *testing.T) {
 		both.rewriteJane("Bob Brandvold", "bob@host.test")
 		both.addNote("jane", "has shown his passport")
 	}
-	w.requirePlan(&fsmpb.ContactErase{Id: string(copied)}, wasDeleted, "only this person's versions, 1 of 2; it keeps its present values")
+	w.requirePlan(&fsmpb.ContactErase{Id: string(copied)}, wasDeleted, "only this person's versions, 1 of 2; it keeps its present values"+byName)
 	w.erase(string(copied))
 	restored.repeatErasuresOf(w)
 	for _, both := range []*world{w, restored} {
@@ -78,7 +83,7 @@ func TestErasureLeavesTheCopyOfAnEarlierPerson(t *testing.T) {
 	w := newCopiedWorld(t)
 	w.copyAndLeave()
 	w.rewriteJane("Bob Brandvold", "mrkmail@host.test") // the address of their reseller
-	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "all versions; it is deleted", "nothing; no version is recognised as this person's")
+	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "only this person's versions, 1 of 2; it is deleted"+othersStay, isStranger)
 	w.erase("jane")
 	w.requireNoRowWith("brandvold")
 	w.requireRowWith("mrkfirst mrklast")
@@ -94,7 +99,7 @@ func TestErasureLeavesThePeopleBeforeAndBetween(t *testing.T) {
 		both.rewriteJane("Cleo Castberg", "cleo@host.test")
 		both.rewriteJane("Bob Brandvold", "bob-again@host.test")
 	}
-	w.requirePlan(&fsmpb.ContactErase{Id: string(copied)}, wasDeleted, "only this person's versions, 2 of 4; it is deleted")
+	w.requirePlan(&fsmpb.ContactErase{Id: string(copied)}, wasDeleted, "only this person's versions, 2 of 4; it is deleted"+byName)
 	w.erase(string(copied))
 	restored.repeatErasuresOf(w)
 	for _, both := range []*world{w, restored} {
@@ -109,10 +114,11 @@ func TestErasureLeavesThePeopleBeforeAndBetween(t *testing.T) {
 
 func TestErasureFollowsAChangeOfName(t *testing.T) {
 	w := newCopiedWorld(t)
+	w.rewriteJane("Mrkfirst Mrklast", "mrkfirst.m@host.test")
 	copied := w.copyAndLeave()
-	w.rewriteJane("Mrkfirst Mrkmarried", "mrkmail@host.test")
+	w.rewriteJane("Mrkfirst Mrkmarried", "mrkfirst.m@host.test")
 	w.rewriteJane("MRKFIRST  Mrkmarried", "mrknew@host.test")
-	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "all versions; it is deleted", wasDeleted)
+	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "all versions; it is deleted", wasDeleted+byName)
 	w.erase(string(copied))
 	w.requireNoRowWith("mrk")
 	w.requireSound()
@@ -129,7 +135,7 @@ func TestErasureLeavesOutARelatedContact(t *testing.T) {
 	}
 	w.must(fmt.Sprintf(`operator! contact_erase {"id": %q, "keep": ["jane"]}`, copied))
 	w.tickAll()
-	w.requireRefusal(fmt.Sprintf(`operator! contact_erase {"id": %q}`, copied), "erased already")
+	w.requireRefusal(fmt.Sprintf(`operator! contact_erase {"id": %q, "keep": ["jane"]}`, copied), "erased already")
 	w.requirePlan(&fsmpb.ContactErase{Id: "jane"}, "all versions; it is deleted")
 	w.requireSound()
 }
@@ -144,6 +150,13 @@ func TestErasureRefusesARelatedContactWithTooManyVersions(t *testing.T) {
 	w.apply(updates...)
 	w.requireRefusal(fmt.Sprintf(`operator! contact_erase {"id": %q}`, copied), "leave it out with --keep")
 	w.must(fmt.Sprintf(`operator! contact_erase {"id": %q, "keep": ["jane"]}`, copied))
+	w.tickAll()
+	w.erase("jane")
+	w.requireNoRowWith("a999@")
+	w.requireRefusal(`operator! contact_erase {"id": "jane"}`, "only the latest 1000 versions are compared")
+	w.must(`operator! contact_erase {"id": "jane", "former": true}`)
+	w.tickAll()
+	w.requireNoRowWith("mrk")
 }
 
 // newSucceededWorld has jane give up shop.example, which somebody else then registers.

@@ -193,7 +193,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 	if level >= registry.LevelCauseDetails {
 		cause.Node = cmp.Or(command.GetRequestId().GetViaNode(), id.Origin)
 	}
-	cause.SecretCase = secretCaseOf(&tx.ReadTx, command)
+	cause.Case, cause.SecretCase = casesOfCause(&tx.ReadTx, command)
 	tx.SetCause(cause)
 	result, err := r.apply(command)
 	if err != nil {

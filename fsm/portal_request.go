@@ -223,10 +223,10 @@ func (r *applier) eraseRequestsOf(roid registry.ROID) {
 }
 
 // eraseRequestsOfVersions is eraseRequestsOf for a contact that has been other people's too. Their
-// requests stay, and so does all that waits for staff, since it may be theirs.
+// requests stay, and so does all that waits for staff, since it may be theirs, except the request for this erasure.
 func (r *applier) eraseRequestsOfVersions(e *registry.Erasure) {
 	var erased, kept []registry.AddressKey
-	versions, _ := latestVersions(&r.tx.ReadTx, e.ROID) // the plan has refused a contact with more
+	versions, _ := latestVersions(&r.tx.ReadTx, e.ROID) // the plan covers no others
 	for _, v := range versions {
 		if address := v.contact.AddressKey(); v.contact.Without(e.FieldsAt(v.place)...).AddressKey() == address {
 			kept = append(kept, address)
@@ -236,7 +236,8 @@ func (r *applier) eraseRequestsOfVersions(e *registry.Erasure) {
 	}
 	for _, address := range erased {
 		for _, request := range r.tx.PortalRequestsOf(address) {
-			if request.State != registry.RequestWaiting && !slices.Contains(kept, address) {
+			asksForErasure := request.Kind == registry.RequestErasure && request.Contact.Key() == versions[0].contact.ID.Key()
+			if (request.State != registry.RequestWaiting || asksForErasure) && !slices.Contains(kept, address) {
 				r.tx.DeletePortalRequest(request)
 			}
 		}

@@ -69,7 +69,8 @@ func SeesProposal(tx *store.ReadTx, operator string, tlds []registry.DomainName,
 		return false
 	}
 	command := proposedCommand(p)
-	return staysWithin(tx, operator, tlds, command) && SeesSecret(tx, operator, tlds, secretCaseOf(tx, command))
+	_, secretCase := casesOfCause(tx, command)
+	return staysWithin(tx, operator, tlds, command) && SeesSecret(tx, operator, tlds, secretCase)
 }
 
 // MayDecide reports whether the roles of an operator allow a decision on the proposal.

@@ -22,23 +22,26 @@ func citedCase(command *fsmpb.Command) (cited *fsmpb.Case) {
 	return cited
 }
 
-// secretCaseOf returns the id of the secret case that an operator's command cites or works on, ""
-// for none. The cause of the command keeps it, and messages and history go by that alone.
-func secretCaseOf(tx *store.ReadTx, command *fsmpb.Command) string {
+// casesOfCause returns the id of the case that an operator's command cites or works on, and that id again
+// if the case is secret. The cause of the command keeps both, and messages and history go by the second alone.
+func casesOfCause(tx *store.ReadTx, command *fsmpb.Command) (cited, secret string) {
 	if command.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || tx.FeatureLevel() < registry.LevelSecretReason {
-		return ""
+		return "", ""
 	}
 	id := citedCase(command).GetId()
 	if rowOf(command).subject.kind == registry.KindCase {
 		id = commandSubject(command)
 	}
 	if id == "" {
-		return ""
+		return "", ""
+	}
+	if tx.FeatureLevel() >= registry.LevelCaseOfReason {
+		cited = id
 	}
 	if file, found := tx.CaseFile(id); found && file.IsSecret || !found && command.GetCaseOpen().GetSecret() {
-		return id
+		secret = id
 	}
-	return ""
+	return cited, secret
 }
 
 // requireCitedCase refuses a decision that cites a case which the operator cannot see, or a secret

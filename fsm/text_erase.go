@@ -22,7 +22,7 @@ func (r *applier) textErase(c *fsmpb.TextErase) (*fsmpb.Result, error) {
 		subjects = append(subjects, last.Key)
 	}
 	for _, change := range r.tx.ChangesAt(e.From) {
-		subjects = append(subjects, change.Key)
+		subjects = append(subjects, change.Key, change.Content.Case, change.Content.SecretCase)
 		if change.Kind != registry.KindCase {
 			continue
 		}
@@ -32,8 +32,12 @@ func (r *applier) textErase(c *fsmpb.TextErase) (*fsmpb.Result, error) {
 		}
 	}
 	for _, subject := range subjects {
-		if id := openCaseAbout(&r.tx.ReadTx, subject); id != "" {
-			return nil, refuse(registry.CodeStatusProhibits, "subject", c.GetSubject(), "the %s may be evidence in the case %s: close that first", e.Kind, id)
+		switch file := openCaseAbout(&r.tx.ReadTx, subject); {
+		case file == nil:
+		case file.IsSecret:
+			return nil, refuse(registry.CodeStatusProhibits, "subject", c.GetSubject(), "the %s may be evidence in a secret case: close that first", e.Kind)
+		default:
+			return nil, refuse(registry.CodeStatusProhibits, "subject", c.GetSubject(), "the %s may be evidence in the case %s: close that first", e.Kind, file.ID)
 		}
 	}
 	r.tx.EraseRecord(e, r.actor.GetId())
@@ -47,18 +51,27 @@ func erasureOfText(c *fsmpb.TextErase, at time.Time) *registry.Erasure {
 	return &registry.Erasure{Kind: registry.ErasureOfReason, Subject: c.GetSubject(), From: registry.LogPlace{Index: c.GetIndex(), InEntry: c.GetInEntry()}, At: at}
 }
 
-// openCaseAbout returns the open case that has the id or the name, "" if there is none.
-func openCaseAbout(tx *store.ReadTx, subject string) string {
+// openCaseAbout returns an open case that has the id or the name, or that forbids the erasure of a contact
+// which has had the id. It returns nil if there is none.
+func openCaseAbout(tx *store.ReadTx, subject string) *store.CaseFile {
+	if subject == "" {
+		return nil
+	}
 	cases := tx.CasesOf(registry.DomainName(unicode15.Lower(subject)))
 	if file, found := tx.CaseFile(subject); found {
 		cases = append(cases, file)
 	}
-	for _, file := range cases {
-		if file.ClosedAt.IsZero() {
-			return file.ID
+	for _, contact := range tx.ROIDsOf(registry.KindContact, registry.ContactID(subject).Key()) {
+		if name, isHeld := tx.NameInOpenCase(contact); isHeld {
+			cases = append(cases, tx.CasesOf(name)...)
 		}
 	}
-	return ""
+	for _, file := range cases {
+		if file.ClosedAt.IsZero() {
+			return file
+		}
+	}
+	return nil
 }
 
 // versionOfText is what a proposal to erase a text is bound to. Only an erasure changes a text.

@@ -60,6 +60,33 @@ func TestEraseTheReasonOfACase(t *testing.T) {
 	w.requireSound()
 }
 
+func TestReasonGivenForAnOpenCaseStays(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must(`operator! case_open {"id": "C-1", "type": "court", "names": ["other.example"]}`)
+	held := w.because("by order", "operator", "domain_server_update", `{"name": "one.example", "add_statuses": ["serverHold"], "case": {"id": "C-1"}}`)
+	erase := "operator! text_erase " + w.reasonToErase(held)
+	w.requireRefusal(erase, "evidence in the case C-1")
+	w.must(`operator! case_close {"id": "C-1"}`)
+	w.must(erase)
+	w.requireRefusal(erase, "erased already")
+	w.requireSound()
+}
+
+func TestNoteOnTheHolderOfANameInACaseStays(t *testing.T) {
+	w := newCopiedWorld(t)
+	subjects := []string{"jane", string(w.roidOf("jane"))}
+	w.must(`operator! case_open {"id": "C-1", "type": "court", "secret": true, "names": ["one.example"]}`)
+	for i, subject := range subjects {
+		w.addNote(subject, "the passport is forged")
+		w.requireRefusal(fmt.Sprintf(`operator! text_erase {"subject": %q, "note": %d}`, subject, i+1), "evidence in a secret case")
+	}
+	w.must(`operator! case_close {"id": "C-1"}`)
+	for i, subject := range subjects {
+		w.must(fmt.Sprintf(`operator! text_erase {"subject": %q, "note": %d}`, subject, i+1))
+	}
+	w.requireNoRowWith("forged")
+}
+
 func TestRepeatedErasureLeavesALaterNoteOfTheNumber(t *testing.T) {
 	lost, restored := verifyingWorld(t, ""), verifyingWorld(t, "")
 	lost.addNote("one.example", "she is ill")

@@ -60,7 +60,7 @@ const (
 
 // The rules of level 7 on what an erasure reaches, and on repeating it.
 const (
-	// LevelOwnVersions has an erasure take from the copies and originals of a contact only the
+	// LevelOwnVersions has an erasure take from a contact, its copies and its originals only the
 	// versions that were the same person's.
 	LevelOwnVersions uint32 = 7
 	// LevelOwnRegistration keeps cases and texts about a later registration of a name apart from the
@@ -68,10 +68,13 @@ const (
 	LevelOwnRegistration uint32 = 7
 	// LevelListedErasures puts every kind of erasure on the list that a restore repeats.
 	LevelListedErasures uint32 = 7
+	// LevelCaseOfReason has each version keep the case that its reason was given for.
+	LevelCaseOfReason uint32 = 7
 )
 
 // LevelAllTexts has erasures and exports search the remaining free text: grants, changes of roles,
-// moves of registrars, requests on the site, the books, and the transaction ids of waiting commands.
+// moves of registrars, requests on the site, the books, the history of registrars and TLDs, and the
+// transaction ids of waiting commands.
 const LevelAllTexts uint32 = 7
 
 // LevelKeptTexts erases the texts that an open case has kept from an erasure when that case closes.

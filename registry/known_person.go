@@ -1,38 +1,62 @@
 package registry
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
 	"cadastre/registry/idn/unicode15"
 )
 
-// KnownPerson recognises one person in the versions of contacts that were copied from each other. A
-// registrar may write somebody else into a contact, so a common origin alone proves nothing. The zero
-// value recognises nobody.
+// KnownPerson recognises one person in the versions of a contact, and of those that were copied from each
+// other. A registrar may write somebody else into a contact, so a common origin alone proves nothing. The
+// zero value recognises nobody.
 type KnownPerson struct{ signs map[personSign]bool }
 
-// personSign is enough to take two related contacts for the same person: a name, an identity number,
-// or an e-mail address together with a word of the name, which survives a marriage or a correction.
-// An address or a telephone number alone is not, since resellers enter their own.
-type personSign struct{ name, identity, email string }
+// personSign is enough to take two related versions for the same person. A postal address, a telephone
+// number or an e-mail address alone is not, since resellers enter their own.
+type personSign struct{ kind, value string }
+
+// The kinds of signs, as staff read them.
+const (
+	signIdentity = "identity number"
+	signName     = "name"
+	// signMailbox is an e-mail address that spells the first word of the name. It survives a marriage.
+	signMailbox = "first name and e-mail address"
+	// signIssuer recognises nobody. It says that the person has a number of some type and country.
+	signIssuer = "issuer"
+)
+
+func identitySign(c *Contact) personSign { return personSign{signIdentity, c.Identity.Key()} }
+
+func issuerSign(c *Contact) personSign {
+	return personSign{signIssuer, c.Identity.Type + " " + c.Identity.Country}
+}
 
 func signsOf(c *Contact) (signs []personSign) {
 	if c.Identity.Number != "" {
-		signs = append(signs, personSign{identity: c.Identity.Type + " " + c.Identity.Country + " " + c.Identity.significant()})
+		signs = append(signs, identitySign(c))
 	}
 	for i := range c.Postal {
 		if c.Postal[i].Name == ErasedText {
 			continue
 		}
 		name := FoldName(c.Postal[i].Name)
-		signs = append(signs, personSign{name: name})
-		for _, word := range wordsOfName(name) {
-			if len(word) >= minTermBytes && c.HasValuesIn(fieldEmail) {
-				signs = append(signs, personSign{name: word, email: unicode15.Lower(c.Email)})
-			}
+		signs = append(signs, personSign{signName, name})
+		if words := wordsOfName(name); len(words) > 0 && len(words[0]) >= minTermBytes && slices.Contains(wordsOfMailbox(c), words[0]) {
+			signs = append(signs, personSign{signMailbox, words[0] + " " + unicode15.Lower(c.Email)})
 		}
 	}
 	return signs
+}
+
+// wordsOfMailbox returns the words before the @ of the contact's e-mail address.
+func wordsOfMailbox(c *Contact) []string {
+	if !c.HasValuesIn(fieldEmail) {
+		return nil
+	}
+	mailbox, _, _ := strings.Cut(FoldName(c.Email), "@")
+	return strings.FieldsFunc(mailbox, func(r rune) bool { return strings.ContainsRune(" .-_+0123456789", r) })
 }
 
 // Add takes the contact to describe the person.
@@ -43,11 +67,28 @@ func (p *KnownPerson) Add(c *Contact) {
 	for _, sign := range signsOf(c) {
 		p.signs[sign] = true
 	}
+	if c.Identity.Number != "" {
+		p.signs[issuerSign(c)] = true
+	}
 }
 
-// Matches reports whether the contact describes the person.
-func (p *KnownPerson) Matches(c *Contact) bool {
-	return slices.ContainsFunc(signsOf(c), func(sign personSign) bool { return p.signs[sign] })
+// Clone returns a copy that learns by itself.
+func (p *KnownPerson) Clone() *KnownPerson { return &KnownPerson{signs: maps.Clone(p.signs)} }
+
+// SignIn says what the contact has that is the person's, such as "name", or "" if it has nothing.
+func (p *KnownPerson) SignIn(c *Contact) string {
+	for _, sign := range signsOf(c) {
+		if p.signs[sign] {
+			return sign.kind
+		}
+	}
+	return ""
+}
+
+// HasOtherNumberThan reports whether the person and the contact have different identity numbers of the
+// same type and country. That outweighs every sign.
+func (p *KnownPerson) HasOtherNumberThan(c *Contact) bool {
+	return p.signs[issuerSign(c)] && !p.signs[identitySign(c)]
 }
 
 // IsNameless reports whether the contact's name is erased.

@@ -40,6 +40,14 @@ type erasedMark struct {
 	// through is the latest version before which the former values are erased.
 	through registry.LogPlace
 	isWhole bool
+	spared  []SparedVersion
+}
+
+// SparedVersion is a version of a related contact that describes an erased person, and that the erasure
+// has left. A later erasure knows the person by it, so that none of their values need be kept for that.
+type SparedVersion struct {
+	ROID  registry.ROID
+	Place registry.LogPlace
 }
 
 // erasureJob is the cursor of a TaskErase. It holds no personal data: each step reads the values
@@ -93,6 +101,10 @@ func erasureJobFields(f *fields, job *erasureJob) {
 func erasedMarkFields(f *fields, m *erasedMark) {
 	message(f, 1, &m.through, true, placeFields)
 	f.flag(2, &m.isWhole)
+	messages(f, 3, &m.spared, func(f *fields, v *SparedVersion) {
+		text(f, 1, &v.ROID)
+		message(f, 2, &v.Place, true, placeFields)
+	})
 }
 
 func (tx *ReadTx) erasedMark(roid registry.ROID) erasedMark {
@@ -100,7 +112,21 @@ func (tx *ReadTx) erasedMark(roid registry.ROID) erasedMark {
 	return readValue("erased contact", value, erasedMarkFields)
 }
 
-func (tx *Tx) putErasedMark(roid registry.ROID, mark erasedMark) {
+func (tx *Tx) markErased(roid registry.ROID, through registry.LogPlace, isWhole bool) {
+	mark := tx.erasedMark(roid)
+	mark.through, mark.isWhole = through, isWhole
+	tx.set(tableErased.key().tail(string(roid)), writeRow(&mark, erasedMarkFields))
+}
+
+// SparedVersions returns what the erasure of a contact has left of its person.
+func (tx *ReadTx) SparedVersions(roid registry.ROID) []SparedVersion {
+	return tx.erasedMark(roid).spared
+}
+
+// PutSparedVersions replaces that.
+func (tx *Tx) PutSparedVersions(roid registry.ROID, spared []SparedVersion) {
+	mark := tx.erasedMark(roid)
+	mark.spared = spared
 	tx.set(tableErased.key().tail(string(roid)), writeRow(&mark, erasedMarkFields))
 }
 
@@ -174,7 +200,7 @@ func (tx *Tx) BeginErasure(e *registry.Erasure, by string) {
 	if last := tx.SubjectOf(e); last != nil {
 		record.ordered = tx.Place()
 		if last.Deleted && e.IsWhole() {
-			tx.putErasedMark(e.ROID, erasedMark{through: last.Place(), isWhole: true})
+			tx.markErased(e.ROID, last.Place(), true)
 		}
 	}
 	tx.set(tableErasure.key().uint(record.Number), writeRow(record, erasureRecordFields))
@@ -280,7 +306,28 @@ func (tx *ReadTx) valuesToErase(job *erasureJob, versions []*Version) *registry.
 	if present, found := tx.Contact(registry.ContactID(versions[0].Key)); found && present.ROID == job.ROID {
 		values.Remove(present)
 	}
+	tx.removeValuesOfNeighbours(&job.Erasure, values)
 	return values
+}
+
+// removeValuesOfNeighbours leaves in free text what the person shares with those who had the contact just
+// before and after them, such as a word of the name or the address of their reseller.
+func (tx *ReadTx) removeValuesOfNeighbours(e *registry.Erasure, values *registry.PersonalValues) {
+	if !e.IsOfSomeVersions() {
+		return
+	}
+	remove := func(v *Version) bool {
+		if v.Kind == registry.KindContact && !v.Deleted {
+			values.Remove(v.Contact())
+		}
+		return false
+	}
+	tx.VersionsBack(e.ROID, e.From.Index, e.From.InEntry, remove)
+	for _, f := range e.Fields {
+		if f.Field == registry.AllFields {
+			tx.versionsFrom(e.ROID, f.Before, remove)
+		}
+	}
 }
 
 // hasContactNamed reports whether a contact has the name, apart from those with the given keys.

@@ -25,6 +25,7 @@ func (tx *ReadTx) CountUnrelatedQuotes(erasures []registry.Erasure, proposals Re
 			budget -= 1 + values.Len()/termsPerCost
 			return budget > previewBudget/2
 		})
+		tx.removeValuesOfNeighbours(e, values)
 		if s.holdsID && slices.Contains(e.FieldsAt(tx.LastVersionOf(e.ROID).Place()), registry.AllFields) {
 			deleted = append(deleted, s.id.Key())
 		} else if present, found := tx.Contact(s.id); found && s.holdsID {
@@ -53,5 +54,6 @@ func (tx *ReadTx) CountUnrelatedQuotes(erasures []registry.Erasure, proposals Re
 		file := decodeCase(string(k[1:]), value)
 		s.caseFile(file, s.aboutCase(file))
 	})("")
+	s.run(&searchProgress{stage: stageRegistrars})
 	return count
 }

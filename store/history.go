@@ -26,6 +26,8 @@ type Cause struct {
 	// SecretCase is the id of the secret case that Reason belongs to, "" for none. Such a reason is
 	// only for staff who see the case.
 	SecretCase string
+	// Case is the id of the case that Reason belongs to, secret or not; "" for none, and before registry.LevelCaseOfReason.
+	Case string
 	// Report is what the registrar said to explain a restore, nil for all else.
 	Report *registry.RestoreReport
 	// AuctionUntil is, of a purge, until when the name is held for an auction; zero if it is not.
@@ -145,6 +147,7 @@ func versionFields(f *fields, v *Version) {
 	text(f, 471, &v.SecretCase)
 	f.flag(620, &v.IsErased)
 	f.time(1100, &v.AuctionUntil)
+	text(f, 1300, &v.Case)
 }
 
 // restoreReportFields are those of the report that a version of a domain came with.

@@ -199,7 +199,7 @@ func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeri
 		return true
 	}
 	*budget -= 2 * costWrite
-	tx.putErasedMark(roid, erasedMark{through: old.Place()})
+	tx.markErased(roid, old.Place(), false)
 	job := &erasureJob{Erasure: registry.Erasure{ROID: roid, At: tx.Now(), Fields: tx.FormerFields(roid, old)}, ordered: old.Place()}
 	if len(job.Fields) > 0 {
 		tx.cache.retired.Histories++

@@ -93,6 +93,8 @@ type books struct {
 	persons    map[person]*knownPerson
 	reporters  map[string]person // by the reference of the abuse report
 	lastErased *knownContact
+	// wasOfFormer is set if that erasure was of former values.
+	wasOfFormer bool
 	// everNamed has the keys of the contacts that the latest registration of a name has used.
 	everNamed map[registry.DomainName][]string
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -21,9 +22,16 @@ type person string
 // marker matches a value of a person, in lower case.
 var marker = regexp.MustCompile(`(quorv[0-9]+)[a-z]`)
 
-func (p person) name(first string) string { return fmt.Sprintf("%s%s %[1]sn", p, first) }
+// firstName is all letters, and stands in the name and in the address. An erasure follows a change of the last name by it.
+func (p person) firstName() string {
+	return strings.Map(func(digit rune) rune { return digit - '0' + 'a' }, strings.TrimPrefix(string(p), "quorv")) + "kim"
+}
 
-func (p person) email(box string) string { return fmt.Sprintf("%s%s@example.net", p, box) }
+func (p person) name(last string) string { return fmt.Sprintf("%s %s%s", p.firstName(), p, last) }
+
+func (p person) email(box string) string {
+	return fmt.Sprintf("%s.%s%s@example.net", p.firstName(), p, box)
+}
 
 func (p person) street() []string { return []string{string(p) + "s 1"} }
 

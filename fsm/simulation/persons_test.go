@@ -112,12 +112,15 @@ func (b *books) enterErasure(e *event, c *fsmpb.ContactErase) {
 		roid = registry.ROID(e.result.GetRoid())
 	}
 	named := b.contact(roid)
-	b.lastErased, named.isErased = named, !c.GetFormer()
+	b.lastErased, b.wasOfFormer, named.isErased = named, c.GetFormer(), !c.GetFormer()
 	for i, p := range named.persons {
 		known := b.persons[p]
-		isReached := len(known.contacts) == 1 || i == len(named.persons)-1 && known.entered == 1 && !c.GetFormer()
+		isLast := i == len(named.persons)-1
+		isReached := len(known.contacts) == 1 && (isLast || c.GetFormer()) || isLast && known.entered == 1 && !c.GetFormer()
+		hasTwoNumbers := slices.ContainsFunc(known.numbers, func(number string) bool { return number != known.numbers[0] })
 		stays := slices.ContainsFunc(e.is.contacts.rows, func(other *registry.Contact) bool { return personOf(other) == p })
 		if allowed(stays, "staff/erasure", "is still in use, it loses only its former values") ||
+			allowed(hasTwoNumbers, "staff/erasure", "Different identity numbers of the same type and country outweigh all of these") ||
 			allowed(known.mayBeThinned, "staff/erasure", "Unlike an erasure, it searches no other texts.") {
 			continue
 		}
@@ -225,9 +228,13 @@ func (w *world) eraseAlone(c *fsmpb.Command) *fsmpb.Result {
 	}
 	w.settle()
 	after := w.findMentions()
+	meant := w.books.lastErased.persons
+	if len(meant) > 0 && !allowed(w.books.wasOfFormer, "staff/erasure", "It does not ask whose they were") {
+		meant = meant[len(meant)-1:]
+	}
 	for _, p := range slices.Sorted(maps.Keys(before)) {
-		if len(after[p]) < len(before[p]) && !slices.ContainsFunc(w.books.lastErased.persons, w.books.mayBe(p)) {
-			w.books.fail(bystanders, "contact_erase", "%s was never in %s, and %d of its %d values are gone",
+		if len(after[p]) < len(before[p]) && !slices.ContainsFunc(meant, w.books.mayBe(p)) {
+			w.books.fail(bystanders, "contact_erase", "%s was not the person of %s, and %d of its %d values are gone",
 				p, w.books.lastErased.roid, len(before[p])-len(after[p]), len(before[p]))
 		}
 	}

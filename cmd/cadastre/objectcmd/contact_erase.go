@@ -43,8 +43,9 @@ func newContactEraseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 copies, and from the notes, reasons, reports and messages that quote it. Who changed what and when
 remains. With --former the contact stays, and only the values that it no longer has are erased.
 
-A copy or an original that has been another person's too loses only this person's versions. With
---keep it loses nothing.
+A contact that has been another person's too loses only the versions of the person whom ID describes
+now. With --former, ID loses all its former values, whoever's they were. A copy or an original that
+you give with --keep loses nothing, until you repeat the command without it.
 
 ID is the contact's id or its ROID. The command shows what it will do and asks first. An open case
 about a name that uses or used the contact prevents it. The data leaves the files of all nodes
