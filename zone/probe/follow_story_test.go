@@ -242,13 +242,13 @@ func TestStoryKnotRollsByItself(t *testing.T) {
 	})
 	s.resolves("198.19.255.1", true)
 
+	s.MustCLI("domain", "status", "shop.example", "--remove", "serverUpdateProhibited", "--reason", "it keeps DNSSEC from being removed")
 	knotc("conf-begin", "conf-set|policy[rolling].cds-cdnskey-publish|delete-dnssec", "conf-commit", "zone-sign|shop.example")
 	nextWish(second)
 	s.notify("shop.example", dns.TypeCDS)
 	s.await(storyStep, "shop.example", dns.TypeDS)
 	s.resolves("198.19.255.1", false)
 
-	s.MustCLI("domain", "status", "shop.example", "--remove", "serverUpdateProhibited", "--reason", "done")
 	s.epp("update", "domain", "shop.example", "--rem-ns", "ns1.operator.net,ns2.operator.net")
 	s.resolves(parkingAddress, true)
 	if answers, failures := stop(); answers < 100 || len(failures) > 0 || strings.Contains(root.Log(), "validation failure") {
