@@ -60,7 +60,7 @@ func contactChangedIn(changed string) (c *registry.Contact, paths []string) {
 			fill(path, v.Index(0))
 			return
 		case v.Kind() == reflect.String:
-			v.SetString(strings.Repeat("x", int(n)))
+			v.SetString(path + strings.Repeat("x", int(n)))
 		case v.Kind() == reflect.Bool:
 			v.SetBool(n == 1)
 		case v.CanInt():
