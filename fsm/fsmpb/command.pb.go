@@ -21251,7 +21251,8 @@ type ImportedObject struct {
 	// A set of fsm.ImportFacts about which the source says nothing. A correction leaves them alone.
 	Untold uint32 `protobuf:"varint,523,opt,name=untold,proto3" json:"untold,omitempty"`
 	// Of a contact.
-	Checks []*ImportedCheck `protobuf:"bytes,650,rep,name=checks,proto3" json:"checks,omitempty"`
+	Checks              []*ImportedCheck `protobuf:"bytes,650,rep,name=checks,proto3" json:"checks,omitempty"`
+	HasUnconfirmedEmail bool             `protobuf:"varint,652,opt,name=has_unconfirmed_email,json=hasUnconfirmedEmail,proto3" json:"has_unconfirmed_email,omitempty"`
 	// Of a domain.
 	Deadline      *ImportedDeadline `protobuf:"bytes,651,opt,name=deadline,proto3" json:"deadline,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -21482,6 +21483,13 @@ func (x *ImportedObject) GetChecks() []*ImportedCheck {
 		return x.Checks
 	}
 	return nil
+}
+
+func (x *ImportedObject) GetHasUnconfirmedEmail() bool {
+	if x != nil {
+		return x.HasUnconfirmedEmail
+	}
+	return false
 }
 
 func (x *ImportedObject) GetDeadline() *ImportedDeadline {
@@ -24082,7 +24090,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
 	"\x04roid\x18\x03 \x01(\tR\x04roid\"I\n" +
 	"\fObjectImport\x129\n" +
-	"\aobjects\x18\x01 \x03(\v2\x1f.cadastre.fsm.v1.ImportedObjectR\aobjects\"\xc5\t\n" +
+	"\aobjects\x18\x01 \x03(\v2\x1f.cadastre.fsm.v1.ImportedObjectR\aobjects\"\xfa\t\n" +
 	"\x0eImportedObject\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\rR\x04kind\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x12\n" +
@@ -24115,7 +24123,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\ragreed_prices\x18\x89\x04 \x01(\v2\x1f.cadastre.fsm.v1.ImportedPricesR\fagreedPrices\x12\x19\n" +
 	"\apremium\x18\x8a\x04 \x01(\bR\apremium\x12\x17\n" +
 	"\x06untold\x18\x8b\x04 \x01(\rR\x06untold\x127\n" +
-	"\x06checks\x18\x8a\x05 \x03(\v2\x1e.cadastre.fsm.v1.ImportedCheckR\x06checks\x12>\n" +
+	"\x06checks\x18\x8a\x05 \x03(\v2\x1e.cadastre.fsm.v1.ImportedCheckR\x06checks\x123\n" +
+	"\x15has_unconfirmed_email\x18\x8c\x05 \x01(\bR\x13hasUnconfirmedEmail\x12>\n" +
 	"\bdeadline\x18\x8b\x05 \x01(\v2!.cadastre.fsm.v1.ImportedDeadlineR\bdeadline\"\xbe\x01\n" +
 	"\rImportedCheck\x12\x14\n" +
 	"\x05field\x18\x01 \x01(\tR\x05field\x12\x14\n" +
