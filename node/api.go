@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/netip"
 
 	"cadastre/api"
 	"cadastre/cluster"
@@ -16,10 +17,11 @@ import (
 
 // APIConfig is about the registry as JSON over HTTPS.
 type APIConfig struct {
-	Listen            string `toml:"listen" is:"address" doc:"The node serves the API over HTTPS at this address. If it is empty, the API is off."`
-	TLSCert           string `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that clients see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
-	TLSKey            string `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
-	RequestsPerSecond uint32 `toml:"requests_per_second,omitempty" zero:"100" doc:"One person may make this many requests a second at this node, and ten times as many at once after a rest."`
+	Listen            string         `toml:"listen" is:"address" doc:"The node serves the API over HTTPS at this address. If it is empty, the API is off."`
+	TLSCert           string         `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that clients see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
+	TLSKey            string         `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
+	RequestsPerSecond uint32         `toml:"requests_per_second,omitempty" zero:"100" doc:"One person may make this many requests a second at this node, and ten times as many at once after a rest."`
+	TrustedProxies    []netip.Prefix `toml:"trusted_proxies,omitempty" doc:"Reverse proxies in these networks name the client in X-Forwarded-For. Limits and the networks of tokens then apply to that client. The header of anybody else is ignored."`
 }
 
 func (c *APIConfig) validate() error {
@@ -43,7 +45,7 @@ func (n *node) openAPI() error {
 	if err != nil {
 		return portError("api", "api.listen", c.Listen, err)
 	}
-	n.apiPort = webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, true)}
+	n.apiPort = webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, true), TrustedProxies: c.TrustedProxies}
 	n.api = api.New(api.Config{
 		NodeID: n.cfg.NodeID, RequestsPerSecond: int(c.RequestsPerSecond), State: n.store, Cluster: apiCluster{consoleCluster{n}}, EPP: apiEPPService{consoleEPPService{n}},
 		Logger: n.logger.With("service", "api"), Panics: n.panics,

@@ -28,7 +28,11 @@ func (n *node) openConsole() error {
 		if err != nil {
 			return portError("console", l.key, l.address, err)
 		}
-		n.consolePorts = append(n.consolePorts, webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, l.address == c.CertListen)})
+		web := webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, l.address == c.CertListen)}
+		if l.address != c.CertListen { // a proxy can only pass that port's TLS through, so the client writes all headers
+			web.TrustedProxies = c.TrustedProxies
+		}
+		n.consolePorts = append(n.consolePorts, web)
 	}
 	tests, err := n.openTestRegistries()
 	if err != nil {

@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"net"
+	"net/netip"
 	"net/url"
 	"slices"
 
@@ -20,6 +21,7 @@ type ConsoleConfig struct {
 	TestURL        string         `toml:"test_url,omitempty" doc:"This is the base_url of the node that runs the test registries. The other nodes link to it."`
 	TLSCert        string         `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that browsers see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
 	TLSKey         string         `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
+	TrustedProxies []netip.Prefix `toml:"trusted_proxies,omitempty" doc:"Reverse proxies in these networks name the client in X-Forwarded-For. Limits, sessions and logs then have that client, except at cert_listen. The header of anybody else is ignored."`
 	OpenID         []OpenIDConfig `toml:"openid,omitempty" doc:"Each entry is an OpenID provider at which console users log in. Each needs a client_id."`
 }
 

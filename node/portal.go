@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/netip"
 	"net/url"
+	"reflect"
 
 	"cadastre/console/portal"
 	"cadastre/epp"
@@ -22,11 +24,13 @@ type PortalConfig struct {
 	Logo     string `toml:"logo,omitempty" is:"file" doc:"Every page shows this PNG, JPEG, WebP or SVG file of at most 512 KiB beside the name."`
 	Language string `toml:"language,omitempty" omitted:"en" doc:"Visitors get this language if the site has none that their browser asks for. The program has texts for en and de."`
 	TextDir  string `toml:"text_dir,omitempty" is:"file" doc:"Files LANGUAGE/NAME.toml in this directory replace built-in texts or add languages. They are read at the start."`
+
+	TrustedProxies []netip.Prefix `toml:"trusted_proxies,omitempty" doc:"Reverse proxies in these networks name the client in X-Forwarded-For. Limits then apply to that client. The header of anybody else is ignored."`
 }
 
 func (c *PortalConfig) validate(consoleURL string) error {
 	switch {
-	case *c == PortalConfig{}:
+	case reflect.ValueOf(*c).IsZero():
 		return nil
 	case (c.TLSCert == "") != (c.TLSKey == ""):
 		return errors.New(`keys "portal.tls_cert" and "portal.tls_key" must be set together`)
@@ -74,7 +78,7 @@ func (n *node) openPortal() error {
 	if err != nil {
 		return portError("portal", "portal.listen", c.Listen, err)
 	}
-	n.portalPort = webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, false)}
+	n.portalPort = webserver.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, false), TrustedProxies: c.TrustedProxies}
 	return nil
 }
 

@@ -20,8 +20,11 @@ import (
 )
 
 const (
-	// maxConnections bounds a port, maxConnectionsOfClient an office behind one address.
-	maxConnections, maxConnectionsOfClient = 2048, 128
+	// maxConnections bounds a port.
+	maxConnections = 2048
+	// maxConnectionsOfClient is enough for an office behind one address. A client of a trusted proxy
+	// may have as many requests under way.
+	maxConnectionsOfClient = 128
 	// maxStreams bounds the requests of one connection; a page loads five files.
 	maxStreams = 16
 	// headerTimeout and maxHeaderBytes bound what a stranger can hold.
@@ -37,19 +40,21 @@ const (
 type Port struct {
 	Listener net.Listener
 	TLS      *tls.Config
+	// TrustedProxies may say for which client they ask. Handlers find that client in RemoteAddr.
+	TrustedProxies Proxies
 }
 
 // Serve answers on the ports until ctx ends.
 func Serve(ctx context.Context, handler http.Handler, ports []Port, logger *slog.Logger) error {
-	server := &http.Server{
-		Handler:           handler,
-		ReadHeaderTimeout: headerTimeout, IdleTimeout: TransferTimeout, MaxHeaderBytes: maxHeaderBytes,
-		HTTP2:     &http.HTTP2Config{MaxConcurrentStreams: maxStreams, WriteByteTimeout: TransferTimeout},
-		ErrorLog:  slog.NewLogLogger(logger.Handler(), slog.LevelDebug),
-		ConnState: shareConnections(),
-	}
 	group, ctx := errgroup.WithContext(ctx)
 	for _, port := range ports {
+		server := &http.Server{
+			Handler:           port.TrustedProxies.forward(handler),
+			ReadHeaderTimeout: headerTimeout, IdleTimeout: TransferTimeout, MaxHeaderBytes: maxHeaderBytes,
+			HTTP2:     &http.HTTP2Config{MaxConcurrentStreams: maxStreams, WriteByteTimeout: TransferTimeout},
+			ErrorLog:  slog.NewLogLogger(logger.Handler(), slog.LevelDebug),
+			ConnState: shareConnections(port.TrustedProxies),
+		}
 		group.Go(func() error {
 			err := server.Serve(tls.NewListener(netutil.LimitListener(port.Listener, maxConnections), port.TLS))
 			if errors.Is(err, http.ErrServerClosed) {
@@ -57,23 +62,29 @@ func Serve(ctx context.Context, handler http.Handler, ports []Port, logger *slog
 			}
 			return fmt.Errorf("serve HTTPS on %s: %w", port.Listener.Addr(), err)
 		})
+		group.Go(func() error {
+			<-ctx.Done()
+			draining, cancel := context.WithTimeout(context.WithoutCancel(ctx), drainTimeout)
+			defer cancel()
+			if server.Shutdown(draining) != nil {
+				_ = server.Close() // the port is closed already
+			}
+			return nil
+		})
 	}
 	<-ctx.Done()
-	draining, cancel := context.WithTimeout(context.WithoutCancel(ctx), drainTimeout)
-	defer cancel()
-	if server.Shutdown(draining) != nil {
-		_ = server.Close() // the ports are closed already
-	}
 	return group.Wait()
 }
 
-// shareConnections closes the connections of a client that has too many.
-func shareConnections() func(net.Conn, http.ConnState) {
+// shareConnections closes the connections of a client that has too many. Those of a trusted proxy
+// carry the requests of many clients, and are not counted.
+func shareConnections(proxies Proxies) func(net.Conn, http.ConnState) {
 	shares := prefixlimit.NewConnections(maxConnectionsOfClient)
 	var admitted sync.Map
 	return func(conn net.Conn, state http.ConnState) {
 		client := ClientAddr(conn.RemoteAddr().String())
 		switch {
+		case proxies.contain(client):
 		case state == http.StateNew && shares.Enter(client):
 			admitted.Store(conn, nil)
 		case state == http.StateNew:
@@ -86,7 +97,7 @@ func shareConnections() func(net.Conn, http.ConnState) {
 	}
 }
 
-// ClientAddr returns the IP address of a TCP connection's remote address.
+// ClientAddr returns the IP address in the remote address of a request or a TCP connection.
 func ClientAddr(hostPort string) netip.Addr {
 	address, _ := netip.ParseAddrPort(hostPort) // that of a TCP connection
 	return address.Addr().Unmap()
