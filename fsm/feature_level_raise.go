@@ -39,6 +39,9 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 	if !r.has(registry.LevelPortal) && c.GetLevel() >= registry.LevelPortal {
 		r.tx.BeginContactAddresses()
 	}
+	if r.has(registry.LevelPortal) && !r.has(registry.LevelMailboxKeys) && c.GetLevel() >= registry.LevelMailboxKeys {
+		r.tx.BeginAddressKeys()
+	}
 	if !r.has(registry.LevelRemovedNames) && c.GetLevel() >= registry.LevelRemovedNames {
 		r.tx.BeginRemovedNames()
 	}

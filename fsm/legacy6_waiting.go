@@ -25,7 +25,7 @@ func handoverBasis(tx *store.ReadTx, name registry.DomainName) []byte {
 	if !found {
 		return nil
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s\x00%x", d.ROID, d.Sponsor, c.ROID, c.AddressKey()))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s\x00%x", d.ROID, d.Sponsor, c.ROID, registry.AddressKeyAsWritten(c.MailAddress())))
 	return sum[:]
 }
 
@@ -118,7 +118,7 @@ func (r *applier) orderNeededSecondPersonAtLevel6(c change) bool {
 	case *hostChange:
 		return asksNames && e.has(controlEffects) && r.hasUser(registry.ObjectLink{Kind: registry.KindHost, ID: string(c.old.Name)})
 	case *contactChange:
-		return asksNames && (e.has(controlEffects) || c.old.AddressKey() != c.next.AddressKey()) && r.hasUser(contactLink(c.old))
+		return asksNames && (e.has(controlEffects) || r.tx.AddressKey(c.old) != r.tx.AddressKey(c.next)) && r.hasUser(contactLink(c.old))
 	}
 	return false
 }

@@ -34,7 +34,7 @@ func RightsOn(tx *store.ReadTx, d *registry.Domain, address registry.AddressKey)
 	isHouse, best := found && sponsor.House, rankNone
 	for _, link := range append([]registry.DomainContact{{ID: d.Registrant}}, d.Contacts...) {
 		c, found := tx.Contact(link.ID)
-		if !found || c.AddressKey() != address {
+		if !found || tx.AddressKey(c) != address {
 			continue
 		}
 		rank := rankNone
@@ -80,7 +80,7 @@ func (r *applier) order(command *fsmpb.Command) (*fsmpb.Result, error) {
 // It creates one unless an equal one exists.
 func (r *applier) holderContact(request *registry.PortalRequest, h *registry.Holder) (id registry.ContactID, err error) {
 	seen := 0
-	r.tx.EachContactWithAddress(registry.AddressKeyOf(request.Address), func(c *registry.Contact) bool {
+	r.tx.EachContactWithAddress(r.tx.AddressKeyOf(request.Address), func(c *registry.Contact) bool {
 		if seen++; c.Sponsor == r.registrarID() && c.Voice == h.Voice && c.Kind == h.Kind && c.Identity == h.Identity && len(c.Postal) == 1 && samePostal(&c.Postal[0], &h.Postal) {
 			id = c.ID
 		}

@@ -56,7 +56,7 @@ func (r *applier) tellOfRequest(request *registry.PortalRequest, kind string) {
 }
 
 func (r *applier) requireRoomFor(request *registry.PortalRequest) error {
-	others := r.tx.PortalRequestsOf(registry.AddressKeyOf(request.Address))
+	others := r.tx.PortalRequestsOf(r.tx.AddressKeyOf(request.Address))
 	unconfirmed := slices.DeleteFunc(slices.Clone(others), func(o *registry.PortalRequest) bool { return o.State != registry.RequestUnconfirmed })
 	if len(others) >= maxRequestsOfAddress || request.State == registry.RequestUnconfirmed && len(unconfirmed) >= maxUnconfirmedOfAddress {
 		return refuse(registry.CodeParameterPolicy, "limit", "", "too many requests are open for this address: follow the links in their mail first")
@@ -86,7 +86,7 @@ func (r *applier) completeErasure(request *registry.PortalRequest, c *fsmpb.Port
 
 // ErasureRequestOf returns the contact's request for erasure that waits, nil if there is none.
 func ErasureRequestOf(tx *store.ReadTx, c *registry.Contact) *registry.PortalRequest {
-	for _, request := range tx.PortalRequestsOf(c.AddressKey()) {
+	for _, request := range tx.PortalRequestsOf(tx.AddressKey(c)) {
 		if request.Kind == registry.RequestErasure && request.IsOpen() && request.Contact.Key() == c.ID.Key() {
 			return request
 		}
@@ -189,8 +189,8 @@ func (r *applier) endPortalRequest(old *registry.PortalRequest, state registry.R
 // AddressesOf returns the addresses at which a contact gets or got mail.
 func AddressesOf(tx *store.ReadTx, roid registry.ROID) (addresses []registry.AddressKey) {
 	tx.History(roid, func(v *store.Version) bool {
-		if !v.Deleted && !slices.Contains(addresses, v.Contact().AddressKey()) {
-			addresses = append(addresses, v.Contact().AddressKey())
+		if !v.Deleted && !slices.Contains(addresses, tx.AddressKey(v.Contact())) {
+			addresses = append(addresses, tx.AddressKey(v.Contact()))
 		}
 		return true
 	})
@@ -208,7 +208,7 @@ func (r *applier) eraseRequestsOf(roid registry.ROID) {
 	id := registry.ContactID(last.Key)
 	present, stays := r.tx.Contact(id)
 	for _, address := range AddressesOf(&r.tx.ReadTx, roid) {
-		isKept := stays && present.ROID == roid && present.AddressKey() == address
+		isKept := stays && present.ROID == roid && r.tx.AddressKey(present) == address
 		for _, request := range r.tx.PortalRequestsOf(address) {
 			asksForErasure := request.Kind == registry.RequestErasure && request.IsOpen() && request.Contact.Key() == id.Key()
 			switch {
@@ -228,7 +228,7 @@ func (r *applier) eraseRequestsOfVersions(e *registry.Erasure) {
 	var erased, kept []registry.AddressKey
 	versions, _ := latestVersions(&r.tx.ReadTx, e.ROID) // the plan covers no others
 	for _, v := range versions {
-		if address := v.contact.AddressKey(); v.contact.Without(e.FieldsAt(v.place)...).AddressKey() == address {
+		if address := r.tx.AddressKey(v.contact); r.tx.AddressKey(v.contact.Without(e.FieldsAt(v.place)...)) == address {
 			kept = append(kept, address)
 		} else if !slices.Contains(erased, address) {
 			erased = append(erased, address)

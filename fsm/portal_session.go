@@ -112,7 +112,7 @@ func (r *applier) portalLink(c *fsmpb.PortalLink) (*fsmpb.Result, error) {
 func (r *applier) portalLogin(c *fsmpb.PortalLogin) (*fsmpb.Result, error) {
 	now, key := r.tx.LeaderNow(), registry.SessionKey(c.GetSession())
 	contact, found := r.tx.Contact(registry.ContactID(c.GetContact()))
-	if !found || key.Address() != contact.AddressKey() || !IsLoginLink(&r.tx.ReadTx, contact, c.GetSecret(), now) {
+	if !found || key.Address() != r.tx.AddressKey(contact) || !IsLoginLink(&r.tx.ReadTx, contact, c.GetSecret(), now) {
 		return nil, errNoLink()
 	}
 	if _, isTaken := r.tx.PortalSession(key); isTaken {
@@ -140,7 +140,7 @@ func (r *applier) portalLogout(c *fsmpb.PortalLogout) (*fsmpb.Result, error) {
 func (r *applier) contactOfSession(session []byte, id registry.ContactID) (*registry.Contact, error) {
 	key := registry.SessionKey(session)
 	c, found := r.tx.Contact(id)
-	if !found || !IsPortalSession(&r.tx.ReadTx, key, r.tx.LeaderNow()) || c.AddressKey() != key.Address() || !PortalServes(&r.tx.ReadTx, c) {
+	if !found || !IsPortalSession(&r.tx.ReadTx, key, r.tx.LeaderNow()) || r.tx.AddressKey(c) != key.Address() || !PortalServes(&r.tx.ReadTx, c) {
 		return nil, refuse(registry.CodeAuthorization, "session", "", "the session is over, or is not that of this contact")
 	}
 	return c, nil

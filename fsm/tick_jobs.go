@@ -197,6 +197,10 @@ var tickJobs = []job{
 		since: registry.LevelPortal, tasks: tasks(store.TaskContactAddresses), run: storeStep((*store.Tx).CarryOnContactAddresses),
 	},
 	{
+		name: "address_keys", title: "indexing e-mail addresses with internationalised domains after an upgrade",
+		since: registry.LevelMailboxKeys, tasks: tasks(store.TaskAddressKeys), run: storeStep((*store.Tx).CarryOnAddressKeys),
+	},
+	{
 		name: "portal", routine: "the sessions and requests of the site last for much longer",
 		since: registry.LevelPortal, run: batch((*applier).carryOnPortal),
 	},

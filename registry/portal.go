@@ -23,24 +23,6 @@ const (
 	RequestMemory = 30 * 24 * time.Hour
 )
 
-// AddressKey stands for an e-mail address in keys and cookies.
-type AddressKey [16]byte
-
-// AddressKeyOf returns the same key for addresses that differ only in the case of ASCII letters.
-func AddressKeyOf(address string) AddressKey {
-	folded := []byte(address)
-	for i, b := range folded {
-		if 'A' <= b && b <= 'Z' {
-			folded[i] = b + 'a' - 'A'
-		}
-	}
-	sum := sha256.Sum256(folded)
-	return AddressKey(sum[:len(AddressKey{})])
-}
-
-// AddressKey returns the key of the address at which the contact gets mail.
-func (c *Contact) AddressKey() AddressKey { return AddressKeyOf(c.MailAddress()) }
-
 // SessionKey is what the state keeps of a session on the site: the key of the address that has
 // logged in, and the hash of the cookie's secret.
 type SessionKey [len(AddressKey{}) + sha256.Size]byte

@@ -15,7 +15,8 @@ func (tx *Tx) BeginContactAddresses() { tx.PutTask(TaskContactAddresses, "", "")
 // KnowsAddresses reports whether EachContactWithAddress finds all contacts.
 func (tx *ReadTx) KnowsAddresses() bool {
 	_, isUnderWay := tx.Task(TaskContactAddresses, "")
-	return tx.FeatureLevel() >= registry.LevelPortal && !isUnderWay
+	_, hasOlderKeys := tx.Task(TaskAddressKeys, indexOfContacts)
+	return tx.FeatureLevel() >= registry.LevelPortal && !isUnderWay && !hasOlderKeys
 }
 
 // CarryOnContactAddresses indexes further contacts.
@@ -26,7 +27,7 @@ func (tx *Tx) CarryOnContactAddresses() {
 	}
 	var keys []key
 	tx.EachContactFrom("", cursor, func(c *registry.Contact) bool {
-		keys, cursor = append(keys, contactAddressKey(c)), c.ID.Key()
+		keys, cursor = append(keys, tx.contactAddressKey(c)), c.ID.Key()
 		return len(keys) < contactNamesStep
 	})
 	for _, k := range keys {
@@ -39,8 +40,11 @@ func (tx *Tx) CarryOnContactAddresses() {
 	}
 }
 
-func contactAddressKey(c *registry.Contact) key {
-	address := c.AddressKey()
+func (tx *ReadTx) contactAddressKey(c *registry.Contact) key {
+	return contactAddressRow(tx.indexedAddressKey(indexOfContacts, c.ID.Key(), c.MailAddress()), c)
+}
+
+func contactAddressRow(address registry.AddressKey, c *registry.Contact) key {
 	return tableContactAddress.key().bytes(address[:]).tail(c.ID.Key())
 }
 
@@ -52,7 +56,7 @@ func (tx *ReadTx) contactAddressKeys(c *registry.Contact) []key {
 	if cursor, isUnderWay := tx.Task(TaskContactAddresses, ""); isUnderWay && c.ID.Key() > cursor {
 		return nil
 	}
-	return []key{contactAddressKey(c)}
+	return []key{tx.contactAddressKey(c)}
 }
 
 // EachContactWithAddress calls fn for the contacts that get mail at the address, by id, until it

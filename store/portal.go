@@ -97,12 +97,12 @@ func (tx *Tx) PurgePortalSessions(now time.Time, limit int) int {
 // endPortalSessions logs an address out when a contact gives it up, or when its last contact is
 // deleted. c is nil for a deletion, and old for a new contact.
 func (tx *Tx) endPortalSessions(old, c *registry.Contact) {
-	if old == nil || tx.FeatureLevel() < registry.LevelPortal || c != nil && c.AddressKey() == old.AddressKey() {
+	if old == nil || tx.FeatureLevel() < registry.LevelPortal || c != nil && tx.AddressKey(c) == tx.AddressKey(old) {
 		return
 	}
-	sessions, isOver := tx.PortalSessionsOf(old.AddressKey()), true
+	sessions, isOver := tx.PortalSessionsOf(tx.AddressKey(old)), true
 	if c == nil && len(sessions) > 0 {
-		tx.EachContactWithAddress(old.AddressKey(), func(*registry.Contact) bool {
+		tx.EachContactWithAddress(tx.AddressKey(old), func(*registry.Contact) bool {
 			isOver = false
 			return false
 		})
@@ -116,13 +116,16 @@ func (tx *Tx) endPortalSessions(old, c *registry.Contact) {
 
 func portalIndex(mark byte) key { return append(tablePortalIndex.key(), mark) }
 
-func portalRequestKeys(r *registry.PortalRequest) []key {
+func requestAddressRow(address registry.AddressKey, r *registry.PortalRequest) key {
+	return portalIndex(requestsByAddress).bytes(address[:]).tail(r.ID)
+}
+
+func (tx *ReadTx) portalRequestKeys(r *registry.PortalRequest) []key {
 	if r == nil {
 		return nil
 	}
-	address := registry.AddressKeyOf(r.Address)
 	keys := []key{
-		portalIndex(requestsByAddress).bytes(address[:]).tail(r.ID),
+		requestAddressRow(tx.indexedAddressKey(indexOfRequests, r.ID, r.Address), r),
 		portalIndex(requestsByState).str(string(r.State)).uint(uint64(r.CreatedAt.UnixMilli())).tail(r.ID),
 	}
 	if !r.EndsAt.IsZero() {
@@ -201,13 +204,13 @@ func (tx *ReadTx) EndedPortalRequests(now time.Time, limit int) (ended []*regist
 // PutPortalRequest writes a request. old is the version that it replaces, nil for a new one.
 func (tx *Tx) PutPortalRequest(old, r *registry.PortalRequest) {
 	tx.set(tablePortalRequest.key().tail(r.ID), writeRow(r, portalRequestFields))
-	tx.moveIndexes(portalRequestKeys(old), portalRequestKeys(r))
+	tx.moveIndexes(tx.portalRequestKeys(old), tx.portalRequestKeys(r))
 }
 
 // DeletePortalRequest deletes a request with its notices, and has the nodes scrub their files.
 func (tx *Tx) DeletePortalRequest(r *registry.PortalRequest) {
 	tx.del(tablePortalRequest.key().tail(r.ID))
-	tx.moveIndexes(portalRequestKeys(r), nil)
+	tx.moveIndexes(tx.portalRequestKeys(r), nil)
 	tx.forgetNoticesOf(r.Recipient())
 	tx.NoteErased(tx.Now())
 }

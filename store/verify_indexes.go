@@ -193,7 +193,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		}},
 		{tableDataRequest, kindDataRequest, func(_, value []byte) []key { return dataRequestKeys(decodeDataRequest(value)) }},
 		{tableReleasedName, kindReleasedName, func(_, value []byte) []key { return []key{releasedVariantKey(decodeReleasedName(value))} }},
-		{tablePortalRequest, kindPortalRequest, func(_, value []byte) []key { return portalRequestKeys(decodePortalRequest(value)) }},
+		{tablePortalRequest, kindPortalRequest, func(_, value []byte) []key { return tx.portalRequestKeys(decodePortalRequest(value)) }},
 		{tablePortalSession, kindPortalSession, func(rest, value []byte) []key { return []key{new(decodePortalSession(rest, value)).logoutKey()} }},
 		{tableAbuseReport, kindAbuseReport, func(_, value []byte) []key { return abuseReportKeys(decodeAbuseReport(value)) }},
 		{tableNotice, kindNotice, func(rest, value []byte) []key { return noticeQueueKeys(decodeNotice(rest, value)) }},

@@ -109,15 +109,16 @@ func (s *Server) sendLinks(ctx context.Context) {
 	}
 }
 
-// sendLink tries both forms of an internationalised domain, since a contact may have either.
+// sendLink tries both forms of an internationalised domain, which have different keys below
+// registry.LevelMailboxKeys.
 func (s *Server) sendLink(ctx context.Context, asked linkRequest) (err error) {
 	defer s.cfg.Panics.Catch(&err, "route", "login link")
 	link := &fsmpb.PortalLink{Language: asked.language}
 	local, domain, _ := strings.Cut(asked.address, "@")
 	err = s.cfg.State.View(func(tx *store.ReadTx) error {
-		contacts, _ := contactsOf(tx, registry.AddressKeyOf(asked.address))
+		contacts, _ := contactsOf(tx, tx.AddressKeyOf(asked.address))
 		if len(contacts) == 0 {
-			contacts, _ = contactsOf(tx, registry.AddressKeyOf(local+"@"+idn.Display(domain)))
+			contacts, _ = contactsOf(tx, tx.AddressKeyOf(local+"@"+idn.Display(domain)))
 		}
 		if len(contacts) > 0 && fsm.MayGetLoginLink(tx, contacts[0], s.cfg.Now()) {
 			link.Contact = string(contacts[0].ID)
@@ -165,11 +166,15 @@ func showEntrance(v *visit) (*page, error) {
 }
 
 func enter(v *visit) (*page, error) {
-	c, err := v.linkedContact(v.isLoginLink)
+	var address registry.AddressKey
+	c, err := v.linkedContact(func(tx *store.ReadTx, c *registry.Contact) bool {
+		address = tx.AddressKey(c)
+		return v.isLoginLink(tx, c)
+	})
 	if err != nil {
 		return nil, err
 	}
-	address, secret := c.AddressKey(), rand.Text()
+	secret := rand.Text()
 	key := registry.NewSessionKey(address, secret)
 	if _, err := v.propose(&fsmpb.Command{Body: &fsmpb.Command_PortalLogin{PortalLogin: &fsmpb.PortalLogin{Contact: string(c.ID), Secret: v.value("code"), Session: key[:]}}}); err != nil {
 		return nil, err

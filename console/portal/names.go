@@ -125,7 +125,7 @@ func (v *visit) states(d *registry.Domain) []string {
 // ownRoles returns the roles that the session's contacts have for the route's name.
 func (v *visit) ownRoles(tx *store.ReadTx) (roles []disclose.Role) {
 	add := func(id registry.ContactID, role disclose.Role) {
-		if c, found := tx.Contact(id); found && c.AddressKey() == v.session.Address() && !slices.Contains(roles, role) {
+		if c, found := tx.Contact(id); found && tx.AddressKey(c) == v.session.Address() && !slices.Contains(roles, role) {
 			roles = append(roles, role)
 		}
 	}

@@ -187,7 +187,7 @@ func (v *visit) reaches(tx *store.ReadTx, needed access) (found bool) {
 		return true
 	case ownContact:
 		v.contact, found = tx.Contact(registry.ContactID(v.r.PathValue("id")))
-		return found && v.contact.AddressKey() == v.session.Address() && fsm.PortalServes(tx, v.contact)
+		return found && tx.AddressKey(v.contact) == v.session.Address() && fsm.PortalServes(tx, v.contact)
 	}
 	if v.domain, found = tx.Domain(registry.DomainName(strings.ToLower(v.r.PathValue("name")))); !found {
 		return false

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -203,8 +202,8 @@ func (s *Sender) countRecent(tx *store.ReadTx) {
 
 // addressKey is the same for all spellings of an address.
 func addressKey(address string) string {
-	parsed, _ := registry.ParseMailAddress(address) // one that is not valid stays as it is
-	return strings.ToLower(cmp.Or(parsed, address))
+	key := registry.AddressKeyOf(address)
+	return string(key[:])
 }
 
 // groupKey is what the notices of one mail have in common. Those that were tried before stay together.

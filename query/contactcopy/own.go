@@ -28,7 +28,7 @@ func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
 	g := &gathering{tx: tx, id: c.ID, roid: c.ROID, domains: map[string][]registry.ROID{}, out: &Copy{Uses: []Use{}, Mail: []Mail{}}}
 	count, foreign := 0, 0
 	tx.History(c.ROID, func(v *store.Version) bool {
-		if count++; v.Deleted || v.Contact().AddressKey() != c.AddressKey() {
+		if count++; v.Deleted || tx.AddressKey(v.Contact()) != tx.AddressKey(c) {
 			foreign = count
 		}
 		return true
@@ -45,7 +45,7 @@ func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
 	}
 	g.addUses()
 	g.addMail()
-	g.addSiteRequests(history.OwnLook(c), c.AddressKey())
+	g.addSiteRequests(history.OwnLook(c), tx.AddressKey(c))
 	mail := slices.DeleteFunc(g.out.Mail, func(m Mail) bool { return foreign > 0 && m.At.Before(g.from) })
 	return &Own{Contact: string(c.ID), ROID: string(c.ROID), MadeAt: tx.Now(), Versions: versions, Uses: g.out.Uses, Mail: mail, SiteRequests: g.out.SiteRequests}
 }
