@@ -75,6 +75,7 @@ func (r *applier) renew(tld *registry.TLD, d *registry.Domain, until time.Time, 
 // asked for ends, and its transfer code is void. finish completes the new version.
 func (r *applier) changeSponsor(old *registry.Domain, to registry.RegistrarID, at time.Time, finish func(next *registry.Domain)) *registry.Domain {
 	old = r.voidUpdate(old)
+	r.tellOfNewSponsor(old, to, at)
 	next := *old
 	next.Sponsor, next.TransferredAt, next.AuthInfo = to, at, registry.AuthInfo{}
 	if r.has(registry.LevelRequestLife) {

@@ -28,13 +28,19 @@ const (
 	linkReference = "link in mail "
 )
 
-// tellRegistrant queues a notice about a name, if its TLD wants that. A second one of the same day
-// takes the place of the first, and keeps its links.
-func (r *applier) tellRegistrant(d *registry.Domain, kind string) {
+// mailsRegistrant reports whether the name has a registrant, and its TLD wants notices of the kind.
+func (r *applier) mailsRegistrant(d *registry.Domain, kind string) bool {
 	if !r.has(registry.LevelMail) || d.Registrant == "" || r.party == byImport {
-		return
+		return false
 	}
-	if tld, found := r.tx.TLD(d.TLD); !found || !policy.MailsRegistrants(tld, kind) || !r.tx.HasContact(d.Registrant) {
+	tld, found := r.tx.TLD(d.TLD)
+	return found && policy.MailsRegistrants(tld, kind) && r.tx.HasContact(d.Registrant)
+}
+
+// tellRegistrant queues a notice about the present state of a name, if its TLD wants that. A second
+// one of the same day takes the place of the first, and keeps its links.
+func (r *applier) tellRegistrant(d *registry.Domain, kind string) {
+	if !r.mailsRegistrant(d, kind) {
 		return
 	}
 	n := &registry.Notice{Recipient: registry.ContactRecipient(d.Registrant), Kind: kind, Key: string(d.Name) + "/" + r.now.UTC().Format(time.DateOnly), Subject: string(d.Name)}
@@ -48,23 +54,8 @@ func (r *applier) tellRegistrant(d *registry.Domain, kind string) {
 func (r *applier) queueNotice(n *registry.Notice, at time.Time) {
 	r.tx.PutNotice(&registry.Notice{
 		Recipient: n.Recipient, Kind: n.Kind, Key: n.Key, Subject: n.Subject, State: registry.NoticeWaiting, QueuedAt: r.tx.LeaderNow(), At: at, Links: n.Links,
+		Event: r.eventOf(n),
 	})
-}
-
-// tellRegistrantOf passes on what a registrar is told of a name, where it concerns the registrant.
-func (r *applier) tellRegistrantOf(d *registry.Domain, m *registry.PollMessage) {
-	switch {
-	case m.Kind == registry.PollExpiryNotice:
-		r.tellRegistrant(d, registry.NoticeExpiry)
-	case m.Kind == registry.PollExpired, m.Kind == registry.PollRedemption:
-		r.tellRegistrant(d, registry.NoticeExpired)
-	case m.Kind != registry.PollTransfer || m.Transfer == nil:
-	case r.tx.Cause().SecretCase != "": // the registrars must know, but the case may be against the holder
-	case m.Transfer.IsPending():
-		r.tellRegistrant(d, registry.NoticeTransferRequested)
-	case m.Transfer.Status.IsApproval():
-		r.tellRegistrant(d, registry.NoticeTransferred)
-	}
 }
 
 // tellOfDeadlines queues the notices about the first deadlines of a contact's names again, and
@@ -210,7 +201,7 @@ func (r *applier) mailDecide(c *fsmpb.MailDecide) (*fsmpb.Result, error) {
 		if r.tx.EachNotice(store.FailedNotices, choose); c.GetDrop() {
 			r.tx.EachNotice(store.OpenNotices, choose)
 		}
-	case !RecipientExists(&r.tx.ReadTx, to):
+	case !RecipientExists(&r.tx.ReadTx, to) && !hasLeftNotices(&r.tx.ReadTx, to):
 		return nil, refuse(registry.CodeObjectDoesNotExist, "recipient", string(to), "there is no such recipient; see: cadastre mail list")
 	default:
 		r.tx.EachNoticeOf(to, choose)

@@ -18,7 +18,7 @@ func (r *applier) notify(m registry.PollMessage) {
 // notifyDomain tells the registrar what the message says, about the domain.
 func (r *applier) notifyDomain(told registry.RegistrarID, d *registry.Domain, m registry.PollMessage) {
 	m.Registrar, m.Object, m.Key, m.ROID = told, registry.KindDomain, string(d.Name), d.ROID
-	r.tellRegistrantOf(d, &m)
+	r.tellHolderOf(d, &m)
 	r.notify(m)
 }
 

@@ -119,6 +119,18 @@ type Notice struct {
 	MessageID string
 	// Links holds the LinkHash of the links that its attempts carried and that are not used yet.
 	Links [][]byte
+	// Event is set if the notice is for a contact as it was at an event. Such a notice outlives the contact.
+	Event *NoticeEvent
+}
+
+// NoticeEvent is what a notice keeps of the event that it tells of.
+type NoticeEvent struct {
+	// Contact and Place find the recipient in the history: the contact's version from before that command.
+	Contact ROID
+	Place   LogPlace
+	// Losing and Gaining are the registrars of a transfer, and Date is when it was made or is to be decided.
+	Losing, Gaining RegistrarID
+	Date            time.Time
 }
 
 // Codes of failures that no relay reported.

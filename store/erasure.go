@@ -266,6 +266,7 @@ func (tx *Tx) erase(job *erasureJob, budget *int, proposals RedactProposal) bool
 			return false
 		}
 		versions, _ = tx.versionsToErase(job) // the search may have rewritten their reasons
+		tx.forgetErasedNotices(job, versions)
 		for _, v := range versions {
 			if contact, erased := v.Contact(), job.FieldsAt(v.Place()); contact.HasValuesIn(erased...) {
 				v.row = writeRow(contact.Without(erased...), contactFields)

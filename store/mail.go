@@ -118,8 +118,12 @@ func (tx *ReadTx) NoticeSweepAt() time.Time { return tx.metaTime(metaNoticeSweep
 // SetNoticeSweepAt sets that time.
 func (tx *Tx) SetNoticeSweepAt(at time.Time) { tx.setMetaTime(metaNoticeSweep, at) }
 
-// forgetNoticesOf deletes the notices of a contact or a request that is deleted.
+// forgetNoticesOf deletes the notices of a contact or a request that is deleted, except those of events.
 func (tx *Tx) forgetNoticesOf(to registry.Recipient) {
+	tx.forgetNotices(to, func(n *registry.Notice) bool { return n.Event == nil })
+}
+
+func (tx *Tx) forgetNotices(to registry.Recipient, isMeant func(*registry.Notice) bool) {
 	if tx.NoticeSweepAt().IsZero() {
 		return
 	}
@@ -129,7 +133,9 @@ func (tx *Tx) forgetNoticesOf(to registry.Recipient) {
 		return true
 	})
 	for _, n := range all {
-		tx.DeleteNotice(n)
+		if isMeant(n) {
+			tx.DeleteNotice(n)
+		}
 	}
 }
 
@@ -150,6 +156,7 @@ func noticeFields(f *fields, n *registry.Notice) {
 	number(f, 6, &n.Code)
 	text(f, 7, &n.MessageID)
 	f.byteLists(8, &n.Links)
+	optional(f, 9, &n.Event, noticeEventFields)
 }
 
 // MailSettings returns those of a recipient, which are empty if none were set.

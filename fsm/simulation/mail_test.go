@@ -69,8 +69,8 @@ func (b *books) mail(e *event) {
 	for _, c := range e.contacts {
 		if c.old != nil && c.next == nil {
 			e.tx.EachNoticeOf(registry.ContactRecipient(c.old.ID), func(n *registry.Notice) bool {
-				b.require(e, false, mail, "%s has outlived its contact", n.Key)
-				return false
+				b.require(e, n.Event != nil, mail, "%s has outlived its contact, and tells of no event", n.Key)
+				return true
 			})
 		}
 	}

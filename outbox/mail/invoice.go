@@ -28,7 +28,7 @@ func invoiceAddress(tx *store.ReadTx, i *store.Invoice) string {
 	if r, found := tx.Registrar(i.Registrar); found && r.Billing != nil && r.Billing.Party.Email != "" {
 		return r.Billing.Party.Email
 	}
-	box, _ := mailboxOf(tx, registry.RegistrarRecipient(i.Registrar))
+	box, _ := mailboxOf(tx, &registry.Notice{Recipient: registry.RegistrarRecipient(i.Registrar)})
 	return box.Address
 }
 

@@ -34,8 +34,8 @@ func kinds() []kind {
 	return append([]kind{
 		{name: registry.NoticeExpiry, describe: ofName(describeExpiry)},
 		{name: registry.NoticeExpired, describe: ofName(describeExpired)},
-		{name: registry.NoticeTransferRequested, describe: ofName(describeTransferRequest)},
-		{name: registry.NoticeTransferred, describe: ofName(describeTransfer)},
+		{name: registry.NoticeTransferRequested, describe: ofTransfer(describeTransferRequest)},
+		{name: registry.NoticeTransferred, describe: ofTransfer(describeTransfer)},
 		{name: registry.NoticeVerification, describe: ofName(describeDeadline)},
 		{name: registry.NoticeLowBalance, find: findLowBalances, describe: describeBalance},
 		{name: "invoice", isAlone: true, find: findInvoices, describe: describeInvoice},
@@ -57,7 +57,8 @@ func counter(kindName, address string) string {
 
 // mailboxOf returns where a recipient gets mail, unchecked, and in which language. The address is
 // empty for somebody who gets none.
-func mailboxOf(tx *store.ReadTx, to registry.Recipient) (box Mailbox, language string) {
+func mailboxOf(tx *store.ReadTx, n *registry.Notice) (box Mailbox, language string) {
+	to := n.Recipient
 	kind, id := to.Parts()
 	if kind == registry.ToRequest { // without a name, which a stranger could have typed
 		if request, found := tx.PortalRequest(id); found {
@@ -66,8 +67,8 @@ func mailboxOf(tx *store.ReadTx, to registry.Recipient) (box Mailbox, language s
 		return box, ""
 	}
 	if kind == registry.ToContact {
-		c, found := tx.Contact(registry.ContactID(id))
-		if !found {
+		c, found := tx.AddresseeOf(n)
+		if !found || tx.IsErased(c.ROID) { // the ticks of an erasure may not have come to the history yet
 			return box, ""
 		}
 		for _, postal := range c.Postal {

@@ -9,23 +9,46 @@ import (
 	"cadastre/store"
 )
 
-// ofName describes a notice about a domain, as long as its TLD wants it and the recipient holds the name.
+// ofName describes a notice about a domain, as long as its TLD wants it and the recipient holds the name, or
+// held it at the event.
 func ofName(describe func(*store.ReadTx, *registry.Domain, *Item) bool) func(*Sender, *store.ReadTx, *registry.Notice) (Item, bool) {
 	return func(_ *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 		d, found := tx.Domain(registry.DomainName(n.Subject))
 		if !found {
 			return Item{}, false
 		}
-		// Whoever held the name at its transfer hears of that, even if the new registrar has replaced them.
-		isHolder := registry.ContactRecipient(d.Registrant) == n.Recipient || n.Kind == registry.NoticeTransferred
+		isHolder := n.Event != nil || registry.ContactRecipient(d.Registrant) == n.Recipient || n.Kind == registry.NoticeTransferred
 		tld, found := tx.TLD(d.TLD)
 		if !found || !isHolder || !policy.MailsRegistrants(tld, n.Kind) {
 			return Item{}, false
 		}
 		item := Item{Name: string(d.Name), Registrar: registrarName(tx, d.Sponsor), language: tld.Policy.MailLanguage}
+		if r, found := tx.Registrar(d.Sponsor); found {
+			item.RegistrarURL, item.RegistrarEmail = r.URL, r.Email
+		}
 		isOwed := describe(tx, d, &item)
 		item.wantsLink = item.wantsLink && slices.Contains(tld.Policy.MailRegistrants, registry.MailWithLink)
 		return item, isOwed
+	}
+}
+
+// ofTransfer describes a transfer as its notice has kept it, whatever has become of the name since. A
+// notice that an older release queued has kept nothing, and is described from the present state.
+func ofTransfer(present func(*store.ReadTx, *registry.Domain, *Item) bool) func(*Sender, *store.ReadTx, *registry.Notice) (Item, bool) {
+	return func(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
+		if n.Event == nil || n.Event.Gaining == "" {
+			return ofName(present)(s, tx, n)
+		}
+		tld, found := tx.TLDOf(registry.DomainName(n.Subject))
+		if !found || !policy.MailsRegistrants(tld, n.Kind) {
+			return Item{}, false
+		}
+		item := Item{Name: n.Subject, Registrar: registrarName(tx, n.Event.Gaining), Text: registrarName(tx, n.Event.Losing), Date: n.Event.Date, language: tld.Policy.MailLanguage}
+		if n.Kind == registry.NoticeTransferRequested {
+			d, found := tx.Domain(registry.DomainName(n.Subject))
+			item.Registrar, item.Text, item.IsOver = item.Text, item.Registrar, !found || !d.Transfer.IsPending() || d.Transfer.Requester != n.Event.Gaining
+		}
+		return item, true
 	}
 }
 

@@ -186,7 +186,7 @@ func (s *Sender) countRecent(tx *store.ReadTx) {
 		isCounted := map[string]bool{}
 		tx.EachNoticeBack(store.DoneNotices, func(n *registry.Notice) bool {
 			if n.State == registry.NoticeSent && !isCounted[n.MessageID] {
-				box, _ := mailboxOf(tx, n.Recipient)
+				box, _ := mailboxOf(tx, n)
 				address := counter(n.Kind, addressKey(box.Address))
 				s.recent[address], isCounted[n.MessageID] = append(s.recent[address], n.At), true
 			}
@@ -229,7 +229,7 @@ type described struct {
 // describe returns nothing but the kind for a notice whose reason or address has gone.
 func (s *Sender) describe(tx *store.ReadTx, k *kind, n *registry.Notice) described {
 	item, isOwed := k.describe(s, tx, n)
-	to, language := mailboxOf(tx, n.Recipient)
+	to, language := mailboxOf(tx, n)
 	if to.Address = cmp.Or(item.address, to.Address); !isOwed || to.Address == "" {
 		return described{groupKey: groupKey{kind: k.name}}
 	}

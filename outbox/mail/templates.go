@@ -48,6 +48,8 @@ type Item struct {
 	Lines  []string
 	Count  uint64
 	Link   string
+	// RegistrarURL and RegistrarEmail are what the name's registrar publishes. Each may be empty.
+	RegistrarURL, RegistrarEmail string
 
 	// address and language, if set, take the place of the recipient's.
 	address, language string
@@ -130,6 +132,7 @@ func parseTemplate(name, content string, hasSubject bool) (*template.Template, e
 	}
 	at := time.Unix(1, 0)
 	full := Item{Name: "a.example", Registrar: "r", Text: "t", Amount: "1", Limit: "1", Date: at, Until: at, IsOver: true, Lines: []string{"email"}, Count: 2, Link: "l"}
+	full.RegistrarURL, full.RegistrarEmail = "u", "e"
 	for _, items := range [][]Item{{full}, {full, {}}} {
 		var out strings.Builder
 		if err := parsed.Execute(&out, &letter{Registry: "r", Recipient: "r", Console: "c", Items: items, MayRepeat: len(items) > 1}); err != nil {
@@ -183,6 +186,7 @@ func (t templates) fill(kind, language string, data *letter) (subject, body stri
 		item := &data.Items[i]
 		data.MayRepeat = data.MayRepeat || item.mayRepeat
 		item.Name, item.Registrar, item.Text = oneLine(item.Name, maxValueChars), oneLine(item.Registrar, maxValueChars), oneLine(item.Text, maxValueChars)
+		item.RegistrarURL, item.RegistrarEmail = oneLine(item.RegistrarURL, maxValueChars), oneLine(item.RegistrarEmail, maxValueChars)
 		item.Lines = slices.Clone(item.Lines)
 		for j, line := range item.Lines {
 			item.Lines[j] = oneLine(line, maxValueChars)

@@ -54,7 +54,11 @@ func (o *objectCheck) mail() {
 		o.tx.EachNotice(queue, func(n *registry.Notice) bool {
 			switch kind, id := n.Recipient.Parts(); kind {
 			case registry.ToContact:
-				o.requireContact("a notice of the kind "+n.Kind, "recipient", registry.ContactID(id))
+				if n.Event == nil {
+					o.requireContact("a notice of the kind "+n.Kind, "recipient", registry.ContactID(id))
+				} else if _, found := o.tx.AddresseeOf(n); !found {
+					o.problem(MissingReference, "a notice of the kind "+n.Kind, "the history lacks its recipient %s", n.Event.Contact)
+				}
 			case registry.ToRequest:
 				if _, found := o.tx.PortalRequest(id); !found {
 					o.problem(MissingReference, "a notice of the kind "+n.Kind, "its request %s does not exist", id)

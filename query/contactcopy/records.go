@@ -67,11 +67,10 @@ func (g *gathering) addRequests() {
 }
 
 func (g *gathering) addMail() {
-	if !g.deletedAt.IsZero() { // its notices went with it
-		return
-	}
 	g.tx.EachNoticeOf(registry.ContactRecipient(g.id), func(n *registry.Notice) bool {
-		g.out.Mail = append(g.out.Mail, Mail{At: n.At, Kind: n.Kind, Subject: n.Subject, State: string(n.State), Problem: n.Problem()})
+		if n.Event != nil && n.Event.Contact == g.roid || n.Event == nil && g.deletedAt.IsZero() { // other contacts may have had the id
+			g.out.Mail = append(g.out.Mail, Mail{At: n.At, Kind: n.Kind, Subject: n.Subject, State: string(n.State), Problem: n.Problem()})
+		}
 		return true
 	})
 	slices.SortStableFunc(g.out.Mail, func(a, b Mail) int { return a.At.Compare(b.At) })

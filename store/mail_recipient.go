@@ -1,0 +1,59 @@
+package store
+
+import "cadastre/registry"
+
+// A notice about an event holds no address. It points into the history of its contact, which no
+// registrar can change, and from which erasures and retention remove the address.
+
+// addresseeVersion returns the version of the contact from before the event, or its first one if the
+// event made the contact.
+func (tx *ReadTx) addresseeVersion(e *registry.NoticeEvent) (version *Version) {
+	tx.VersionsBack(e.Contact, e.Place.Index, e.Place.InEntry, func(v *Version) bool {
+		version = v
+		return false
+	})
+	if version == nil {
+		return tx.FirstVersionOf(e.Contact)
+	}
+	return version
+}
+
+// AddresseeOf returns the contact that a notice is for: as it was at the event, or as it is now if the
+// notice has none.
+func (tx *ReadTx) AddresseeOf(n *registry.Notice) (*registry.Contact, bool) {
+	if n.Event == nil {
+		_, id := n.Recipient.Parts()
+		return tx.Contact(registry.ContactID(id))
+	}
+	v := tx.addresseeVersion(n.Event)
+	if v == nil || v.Deleted {
+		return nil, false
+	}
+	return v.Contact(), true
+}
+
+// forgetErasedNotices deletes the notices whose address the job is about to take out of the versions.
+func (tx *Tx) forgetErasedNotices(job *erasureJob, versions []*Version) {
+	if len(versions) == 0 {
+		return
+	}
+	tx.forgetNotices(registry.ContactRecipient(registry.ContactID(versions[0].Key)), func(n *registry.Notice) bool {
+		if n.Event == nil || n.Event.Contact != job.ROID {
+			return false
+		}
+		v := tx.addresseeVersion(n.Event)
+		if v == nil || v.Deleted || versions[len(versions)-1].Place().Precedes(v.Place()) {
+			return false
+		}
+		c := v.Contact()
+		return c.Without(job.FieldsAt(v.Place())...).MailAddress() != c.MailAddress()
+	})
+}
+
+func noticeEventFields(f *fields, e *registry.NoticeEvent) {
+	text(f, 1, &e.Contact)
+	message(f, 2, &e.Place, true, placeFields)
+	text(f, 3, &e.Losing)
+	text(f, 4, &e.Gaining)
+	f.time(5, &e.Date)
+}
