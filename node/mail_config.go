@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	netmail "net/mail"
+	"net/netip"
 	"reflect"
 	"time"
 
@@ -15,10 +16,10 @@ import (
 // MailConfig is about the mail that a node sends.
 type MailConfig struct {
 	Relay        string   `toml:"relay,omitempty" is:"address" doc:"The node hands all mail to the SMTP server at this address. If this and dir are empty, the node sends no mail."`
-	TLS          string   `toml:"tls,omitempty" range:"starttls, implicit" omitted:"starttls" doc:"This says how TLS begins: starttls is usual on port 587, and implicit on port 465. Nothing is sent without TLS."`
+	TLS          string   `toml:"tls,omitempty" range:"starttls, implicit, none" omitted:"starttls" doc:"This says how TLS begins: starttls is usual on port 587, and implicit on port 465. Only a relay on a loopback address can have none."`
 	CAFile       string   `toml:"ca_file,omitempty" is:"file" omitted:"the system's authorities" doc:"This PEM file has the authorities that may have issued the relay's certificate."`
-	User         string   `toml:"user,omitempty" doc:"The node logs in at the relay with this name. It is required with relay."`
-	PasswordFile string   `toml:"password_file,omitempty" is:"file" doc:"This file has the password of that user. It is required with relay, and read for each connection."`
+	User         string   `toml:"user,omitempty" doc:"The node logs in at the relay with this name. Leave it out for a relay that needs no login."`
+	PasswordFile string   `toml:"password_file,omitempty" is:"file" doc:"This file has the password of that user. It is required with user, and read for each connection."`
 	Dir          string   `toml:"dir,omitempty" is:"file" doc:"In the place of a relay, the node writes each mail as a file into this directory. This is for trials."`
 	From         string   `toml:"from,omitempty" doc:"This is the sender of all mail, with the registry's name, such as \"Example Registry <notices@nic.example>\". Answers and bounces go there."`
 	Operators    []string `toml:"operators,omitempty" doc:"These addresses get each new finding of \"cadastre status\", and its end."`
@@ -32,6 +33,12 @@ const minMailInterval, usualMailInterval, maxMailInterval = 100 * time.Milliseco
 
 func (c *MailConfig) isOn() bool { return c.Relay != "" || c.Dir != "" }
 
+// isRelayLocal takes only an address for local. A name could lead elsewhere later.
+func (c *MailConfig) isRelayLocal() bool {
+	relay, err := netip.ParseAddrPort(c.Relay)
+	return err == nil && relay.Addr().IsLoopback()
+}
+
 func (c *MailConfig) validate() error {
 	switch interval := time.Duration(c.Interval); {
 	case !c.isOn() && !reflect.ValueOf(*c).IsZero():
@@ -40,10 +47,12 @@ func (c *MailConfig) validate() error {
 		return nil
 	case c.Relay != "" && c.Dir != "":
 		return errors.New(`keys "mail.relay" and "mail.dir": set only one of them`)
-	case c.Relay != "" && (c.User == "" || c.PasswordFile == ""):
-		return errors.New(`keys "mail.user" and "mail.password_file" are required while "mail.relay" is set`)
-	case c.TLS != "" && c.TLS != "starttls" && c.TLS != "implicit":
-		return fmt.Errorf(`key "mail.tls": %q is neither starttls nor implicit; mail is never sent without TLS`, c.TLS)
+	case (c.User == "") != (c.PasswordFile == ""):
+		return errors.New(`keys "mail.user" and "mail.password_file": set both, or neither for a relay that needs no login`)
+	case c.TLS == "none" && !c.isRelayLocal():
+		return errors.New(`key "mail.tls": none is only for a relay on a loopback address, such as 127.0.0.1:25`)
+	case c.TLS != "" && c.TLS != "starttls" && c.TLS != "implicit" && c.TLS != "none":
+		return fmt.Errorf(`key "mail.tls": %q is none of starttls, implicit and none`, c.TLS)
 	case c.Language != "" && !registry.IsLanguage(c.Language):
 		return fmt.Errorf(`key "mail.language": %q is no language tag in lower case, such as en or pt-br`, c.Language)
 	case interval != 0 && (interval < minMailInterval || interval > maxMailInterval):
@@ -76,7 +85,7 @@ func (c *MailConfig) transport() mail.Transport {
 	if c.Dir != "" {
 		return mail.Directory(c.Dir)
 	}
-	return &mail.Relay{Address: c.Relay, HasImplicitTLS: c.TLS == "implicit", CAFile: c.CAFile, User: c.User, PasswordFile: c.PasswordFile}
+	return &mail.Relay{Address: c.Relay, HasImplicitTLS: c.TLS == "implicit", HasNoTLS: c.TLS == "none", CAFile: c.CAFile, User: c.User, PasswordFile: c.PasswordFile}
 }
 
 func (c *MailConfig) interval() time.Duration {

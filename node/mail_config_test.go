@@ -24,3 +24,16 @@ func TestMailSettingsAreChecked(t *testing.T) {
 		}
 	}
 }
+
+func TestLocalRelayNeedsNeitherLoginNorTLS(t *testing.T) {
+	for relay, isLocal := range map[string]bool{"127.0.0.1:25": true, "[::1]:25": true, "192.0.2.1:25": false, "relay.test:25": false} {
+		c := MailConfig{Relay: relay, From: "notices@nic.example"}
+		if err := c.validate(); err != nil {
+			t.Errorf("%s without a login: %v", relay, err)
+		}
+		c.TLS = "none"
+		if err := c.validate(); (err == nil) != isLocal {
+			t.Errorf("%s without TLS: %v", relay, err)
+		}
+	}
+}

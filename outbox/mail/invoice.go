@@ -28,8 +28,7 @@ func invoiceAddress(tx *store.ReadTx, i *store.Invoice) string {
 	if r, found := tx.Registrar(i.Registrar); found && r.Billing != nil && r.Billing.Party.Email != "" {
 		return r.Billing.Party.Email
 	}
-	box, _ := mailboxOf(tx, &registry.Notice{Recipient: registry.RegistrarRecipient(i.Registrar)})
-	return box.Address
+	return addresseeOfSettings(tx, registry.RegistrarRecipient(i.Registrar)).Address
 }
 
 func describeInvoice(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {

@@ -13,10 +13,12 @@ type kind struct {
 	name string
 	// isAlone gives each notice a mail of its own.
 	isAlone bool
-	// isPrompt sends a notice without waiting for others.
-	isPrompt bool
-	// daily, if set, bounds these mails to one address within 24 hours, apart from all others.
+	// isUrgent sends it before other mail. isPrompt does so too, and without waiting for other notices.
+	isUrgent, isPrompt bool
+	// daily, if set, takes the place of maxDailyToContact or maxDailyToOthers.
 	daily int
+	// causedBy, if set, divides the notices further than by the party of their recipient.
+	causedBy func(*store.ReadTx, *registry.Notice) string
 	// find lists what is owed now; it is nil where the state machine queues the notices. An occasion
 	// that is still listed after registry.NoticeMemory is mailed again.
 	find func(*Sender, *store.ReadTx) []occasion
@@ -34,59 +36,68 @@ func kinds() []kind {
 	return append([]kind{
 		{name: registry.NoticeExpiry, describe: ofName(describeExpiry)},
 		{name: registry.NoticeExpired, describe: ofName(describeExpired)},
-		{name: registry.NoticeTransferRequested, describe: ofTransfer(describeTransferRequest)},
-		{name: registry.NoticeTransferred, describe: ofTransfer(describeTransfer)},
+		{name: registry.NoticeTransferRequested, isUrgent: true, causedBy: gainingRegistrar, describe: ofTransfer(describeTransferRequest)},
+		{name: registry.NoticeTransferred, isUrgent: true, causedBy: gainingRegistrar, describe: ofTransfer(describeTransfer)},
 		{name: registry.NoticeVerification, describe: ofName(describeDeadline)},
 		{name: registry.NoticeLowBalance, find: findLowBalances, describe: describeBalance},
 		{name: "invoice", isAlone: true, find: findInvoices, describe: describeInvoice},
 		{name: "certificate", find: findCertificates, describe: describeCertificate},
-		{name: registry.NoticeInvitation, isAlone: true, describe: describeInvitation},
+		{name: registry.NoticeInvitation, isAlone: true, isUrgent: true, describe: describeInvitation},
 		{name: "digest", isAlone: true, find: findDigests, describe: describeDigest},
-		{name: "approval", find: findApprovals, describe: describeApproval},
+		{name: "approval", causedBy: sideOfProposal, find: findApprovals, describe: describeApproval},
 		{name: "case", find: findOverdueCases, describe: describeCase},
 	}, portalKinds()...)
 }
 
-// counter returns under what the mails of a kind to an address are counted.
-func counter(kindName, address string) string {
-	if k := kindNamed(portalKinds(), kindName); k != nil {
-		return address + " " + k.name
-	}
-	return address
+// addressee is who gets a notice. The address is unchecked, and empty for somebody who gets no mail.
+type addressee struct {
+	Mailbox
+	language string
+	// party is who has chosen the address, or caused the notice.
+	party string
 }
 
-// mailboxOf returns where a recipient gets mail, unchecked, and in which language. The address is
-// empty for somebody who gets none.
-func mailboxOf(tx *store.ReadTx, n *registry.Notice) (box Mailbox, language string) {
-	to := n.Recipient
-	kind, id := to.Parts()
-	if kind == registry.ToRequest { // without a name, which a stranger could have typed
+// addresseeOf returns who gets a notice of the kind.
+func (k *kind) addresseeOf(tx *store.ReadTx, n *registry.Notice) (to addressee) {
+	switch kind, id := n.Recipient.Parts(); kind {
+	case registry.ToRequest: // without a name, which a stranger could have typed
 		if request, found := tx.PortalRequest(id); found {
-			box.Address = request.Address
+			to.Address, to.party = request.Address, request.Contact.Key()
 		}
-		return box, ""
+	case registry.ToContact:
+		if c, found := tx.AddresseeOf(n); found && !tx.IsErased(c.ROID) { // the ticks of an erasure may not have come to the history yet
+			to = addresseeOfContact(c)
+		}
+	default:
+		to = addresseeOfSettings(tx, n.Recipient)
 	}
-	if kind == registry.ToContact {
-		c, found := tx.AddresseeOf(n)
-		if !found || tx.IsErased(c.ROID) { // the ticks of an erasure may not have come to the history yet
-			return box, ""
-		}
-		for _, postal := range c.Postal {
-			if box.Name == "" || postal.Type == "loc" {
-				box.Name = postal.Name
-			}
-		}
-		box.Address = c.MailAddress()
-		return box, ""
+	if k.causedBy != nil {
+		to.party += " " + k.causedBy(tx, n)
 	}
-	settings := tx.MailSettings(to)
+	return to
+}
+
+func addresseeOfContact(c *registry.Contact) addressee {
+	to := addressee{Mailbox: Mailbox{Address: c.MailAddress()}, party: string(c.Sponsor)}
+	for _, postal := range c.Postal {
+		if to.Name == "" || postal.Type == "loc" {
+			to.Name = postal.Name
+		}
+	}
+	return to
+}
+
+// addresseeOfSettings is for a registrar or a member of staff.
+func addresseeOfSettings(tx *store.ReadTx, recipient registry.Recipient) addressee {
+	kind, id := recipient.Parts()
+	settings := tx.MailSettings(recipient)
 	if registrar, found := tx.Registrar(registry.RegistrarID(id)); found && kind == registry.ToRegistrar {
-		return Mailbox{registrar.Name, cmp.Or(settings.Address, registrar.Email)}, settings.Language
+		return addressee{Mailbox{registrar.Name, cmp.Or(settings.Address, registrar.Email)}, settings.Language, id}
 	}
-	if fsm.RecipientExists(tx, to) {
-		box = Mailbox{id, settings.Address}
+	if !fsm.RecipientExists(tx, recipient) {
+		return addressee{}
 	}
-	return box, settings.Language
+	return addressee{Mailbox: Mailbox{id, settings.Address}, language: settings.Language}
 }
 
 // HasWork reports whether a notice waits, or a registrar or a member of staff could get one.

@@ -23,6 +23,9 @@ type Transport interface {
 }
 
 type session interface {
+	// begin names the sender of the mail that is sent next. send does so if begin was not called.
+	// After an error the session is lost.
+	begin(*message) error
 	// send returns a *refusal if only this mail failed. After any other error the session is lost.
 	send(*message) error
 	close()
@@ -36,6 +39,8 @@ func (d Directory) String() string { return string(d) }
 func (d Directory) open(context.Context, Mailbox) (session, error) {
 	return d, os.MkdirAll(string(d), 0o700)
 }
+
+func (Directory) begin(*message) error { return nil }
 
 func (d Directory) send(m *message) error {
 	return durable.WriteFile(filepath.Join(string(d), m.date.UTC().Format("20060102-150405-")+m.id+".eml"), m.encode(true), 0o600)

@@ -17,17 +17,16 @@ import (
 // promptInterval is how often the sender looks for mail that somebody on the site for registrants waits for.
 const promptInterval = time.Second
 
-// portalKinds have daily bounds of their own, so that mail which a stranger causes keeps back
-// neither a login nor the news of a change.
+// portalKinds are those of the site for registrants.
 func portalKinds() []kind {
 	return []kind{
 		{name: registry.NoticeLogin, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeLogin},
-		{name: registry.NoticeChanged, daily: maxDailyToOthers, describe: describeChange},
+		{name: registry.NoticeChanged, isUrgent: true, daily: maxDailyToOthers, causedBy: changingContact, describe: describeChange},
 		{name: registry.NoticeApply, isAlone: true, isPrompt: true, daily: 2 * maxDailyToContact, describe: describeRequest},
 		{name: registry.NoticeHandover, isAlone: true, isPrompt: true, daily: 2 * maxDailyToContact, describe: describeRequest},
 		{name: registry.NoticeApplied, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeRequest},
 		{name: registry.NoticeDecided, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeRequest},
-		{name: "request", daily: 2 * maxDailyToContact, find: findWaitingRequests, describe: describeWaitingRequest},
+		{name: "request", daily: 2 * maxDailyToContact, causedBy: kindOfRequest, find: findWaitingRequests, describe: describeWaitingRequest},
 	}
 }
 
@@ -63,6 +62,19 @@ func describeLogin(s *Sender, _ *store.ReadTx, n *registry.Notice) (Item, bool) 
 	_, language, _ := strings.Cut(n.Key, "/")
 	item := Item{Until: n.QueuedAt.Add(registry.LoginLinkLife), language: language}
 	return s.withLink(item, "enter", id), s.now().Before(item.Until)
+}
+
+func changingContact(_ *store.ReadTx, n *registry.Notice) string {
+	change, _ := registry.ParseSiteChange(n.Key) // describeChange drops a notice with another key
+	return change.By.Key()
+}
+
+// kindOfRequest tells the applications of strangers from the requests of contacts.
+func kindOfRequest(tx *store.ReadTx, n *registry.Notice) string {
+	if r, found := tx.PortalRequest(n.Subject); found {
+		return string(r.Kind)
+	}
+	return ""
 }
 
 // describeChange tells of a name that may be gone, or have another holder.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,10 +16,7 @@ func TestLoginLinksDoNotWait(t *testing.T) {
 	w := newWorld(t, `, "portal_enabled": true`)
 	w.holder("jane", "Jane", "jane@mail.test", "jane.example")
 	w.sender.Portal, w.sender.Interval = "https://my.nic.example/", time.Hour
-	w.sender.recent = map[string][]time.Time{}
-	for range maxDailyToContact {
-		w.sender.recent["jane@mail.test"] = append(w.sender.recent["jane@mail.test"], w.now)
-	}
+	w.sender.recent = map[counter][]time.Time{{lane{registry.NoticeVerification, "reg-a"}, addressKey("jane@mail.test")}: slices.Repeat([]time.Time{w.now}, maxDailyToOthers)}
 	seen := w.sender.promptMailAt()
 	w.must(`system "portal_link": {"contact": "jane", "language": "de"}`)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -52,6 +52,13 @@ func ofTransfer(present func(*store.ReadTx, *registry.Domain, *Item) bool) func(
 	}
 }
 
+func gainingRegistrar(_ *store.ReadTx, n *registry.Notice) string {
+	if n.Event == nil {
+		return ""
+	}
+	return string(n.Event.Gaining)
+}
+
 func registrarName(tx *store.ReadTx, id registry.RegistrarID) string {
 	if r, found := tx.Registrar(id); found {
 		return cmp.Or(r.Name, string(id))

@@ -25,6 +25,8 @@ const (
 	mailTimeout = 10 * time.Minute
 	// stopGrace is how long a mail that is under way may still take when the sender has to stop.
 	stopGrace = 3 * time.Second
+	// codeEndOfSession says that the relay closes the connection (RFC 5321 section 3.8).
+	codeEndOfSession = 421
 	// codeNeedsLogin is about the session, whichever command gets it (RFC 4954 section 6).
 	codeNeedsLogin = 530
 	// firstPermanentCode begins the replies that say not to try again.
@@ -37,8 +39,11 @@ type Relay struct {
 	Address string
 	// HasImplicitTLS says that TLS begins at once (RFC 8314), and not with STARTTLS.
 	HasImplicitTLS bool
+	// HasNoTLS is for a relay on this machine.
+	HasNoTLS bool
 	// CAFile is empty for the system's authorities.
-	CAFile             string
+	CAFile string
+	// User and PasswordFile are empty for a relay that needs no login.
 	User, PasswordFile string
 }
 
@@ -76,9 +81,11 @@ func (r *Relay) open(ctx context.Context, from Mailbox) (session, error) {
 	if err != nil {
 		return nil, fmt.Errorf("mail.ca_file: %w", err)
 	}
-	password, err := os.ReadFile(r.PasswordFile)
-	if err != nil {
-		return nil, fmt.Errorf("mail.password_file: %w", err)
+	var password []byte
+	if r.User != "" {
+		if password, err = os.ReadFile(r.PasswordFile); err != nil {
+			return nil, fmt.Errorf("mail.password_file: %w", err)
+		}
 	}
 	deadline := time.Now().Add(connectTimeout)
 	conn, err := (&net.Dialer{Deadline: deadline}).DialContext(ctx, "tcp", r.Address)
@@ -88,9 +95,12 @@ func (r *Relay) open(ctx context.Context, from Mailbox) (session, error) {
 	s := &smtpSession{conn: conn}
 	s.release = context.AfterFunc(ctx, func() { time.AfterFunc(stopGrace, func() { _ = conn.Close() }) })
 	_ = conn.SetDeadline(deadline) // fails only if the connection has
-	if err := s.greet(config, r.HasImplicitTLS, from.domain()); err != nil {
+	if err := s.greet(config, r, from.domain()); err != nil {
 		s.drop()
 		return nil, err
+	}
+	if r.User == "" {
+		return s, nil
 	}
 	if err := s.logIn(r.User, strings.TrimRight(string(password), "\r\n")); err != nil {
 		s.drop()
@@ -103,12 +113,14 @@ type smtpSession struct {
 	conn    net.Conn
 	client  *smtp.Client
 	release func() bool
+	// isBegun is set between the sender of a mail and its recipient.
+	isBegun bool
 }
 
-// greet returns once the connection has TLS.
-func (s *smtpSession) greet(config *tls.Config, isImplicit bool, ownName string) (err error) {
+// greet returns once the connection has TLS, if it is to have it.
+func (s *smtpSession) greet(config *tls.Config, r *Relay, ownName string) (err error) {
 	conn := s.conn
-	if isImplicit {
+	if r.HasImplicitTLS {
 		conn = tls.Client(conn, config)
 	}
 	if s.client, err = smtp.NewClient(conn, config.ServerName); err == nil {
@@ -117,11 +129,11 @@ func (s *smtpSession) greet(config *tls.Config, isImplicit bool, ownName string)
 	if err != nil {
 		return fmt.Errorf("greet the relay: %w; check mail.relay, mail.tls and mail.ca_file", err)
 	}
-	if isImplicit {
+	if r.HasImplicitTLS || r.HasNoTLS {
 		return nil
 	}
 	if isOffered, _ := s.client.Extension("STARTTLS"); !isOffered {
-		return errors.New("the relay does not offer STARTTLS, and nothing is sent without TLS")
+		return errors.New("the relay does not offer STARTTLS; only a relay on this machine can do without, with mail.tls = 'none'")
 	}
 	if err := s.client.StartTLS(config); err != nil {
 		return fmt.Errorf("start TLS with the relay: %w; if its certificate is from a CA of your own, set mail.ca_file", err)
@@ -161,13 +173,20 @@ func (l *login) Next(_ []byte, isAsked bool) ([]byte, error) {
 	return []byte(answer), nil
 }
 
-func (s *smtpSession) send(m *message) error {
+func needsUTF8(m *message) bool { return !isASCII(m.from.Address + m.to.Address) }
+
+func (s *smtpSession) canCarry(m *message) bool {
+	isOffered, _ := s.client.Extension("SMTPUTF8")
+	return isOffered || !needsUTF8(m)
+}
+
+func (s *smtpSession) begin(m *message) error {
+	if s.isBegun || !s.canCarry(m) { // send refuses it
+		return nil
+	}
 	_ = s.conn.SetDeadline(time.Now().Add(mailTimeout)) // fails only if the connection has
 	parameter := ""
-	if !isASCII(m.from.Address + m.to.Address) {
-		if isOffered, _ := s.client.Extension("SMTPUTF8"); !isOffered {
-			return &refusal{registry.MailNeedsUTF8, "the address needs SMTPUTF8, which the relay does not offer"}
-		}
+	if needsUTF8(m) {
 		parameter = " BODY=8BITMIME SMTPUTF8"
 	}
 	// Client.Mail would ask for SMTPUTF8 with every mail, which then cannot reach servers without it.
@@ -176,13 +195,25 @@ func (s *smtpSession) send(m *message) error {
 		_, _, err = s.client.Text.ReadResponse(2)
 	}
 	if err != nil {
-		return fmt.Errorf("give the relay the sender %s: %w", m.from.Address, err)
+		return fmt.Errorf("give the relay the sender in mail.from: %w", err)
 	}
-	err = s.transfer(m)
+	s.isBegun = true
+	return nil
+}
+
+func (s *smtpSession) send(m *message) error {
+	if !s.canCarry(m) {
+		return &refusal{registry.MailNeedsUTF8, "the address needs SMTPUTF8, which the relay does not offer"}
+	}
+	if err := s.begin(m); err != nil {
+		return err
+	}
+	s.isBegun = false
+	err := s.transfer(m)
 	reply, isReply := errors.AsType[*textproto.Error](err)
 	switch {
 	case isReply && reply.Code == codeNeedsLogin:
-		return errors.New("the relay wants another login (530)")
+		return errors.New("the relay wants a login, or another one (530); check mail.user")
 	case isReply:
 		_ = s.client.Reset() // if the session is lost, the next mail finds out
 		return &refusal{uint32(reply.Code), fmt.Sprintf("the relay answers %d %s", reply.Code, oneLine(reply.Msg, maxHeaderChars))}

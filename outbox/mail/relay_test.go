@@ -14,7 +14,7 @@ import (
 	"cadastre/test/smtptest"
 )
 
-func TestRelayNeedsTLSAndALogin(t *testing.T) {
+func TestTLSAndLoginAtTheRelay(t *testing.T) {
 	for name, c := range map[string]struct {
 		option smtptest.Option
 		change func(*Relay)
@@ -24,6 +24,8 @@ func TestRelayNeedsTLSAndALogin(t *testing.T) {
 		"AUTH LOGIN":     {smtptest.LoginOnly, func(*Relay) {}, ""},
 		"no STARTTLS":    {smtptest.NoTLS, func(*Relay) {}, "does not offer STARTTLS"},
 		"unknown CA":     {"", func(r *Relay) { r.CAFile = "" }, "set mail.ca_file"},
+		"local relay":    {smtptest.Local, func(r *Relay) { r.HasNoTLS, r.User, r.PasswordFile = true, "", "" }, ""},
+		"missing login":  {"", func(r *Relay) { r.User, r.PasswordFile = "", "" }, "530"},
 		"wrong password": {"", func(r *Relay) { r.User = "other" }, "535"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"net/textproto"
 	"net/url"
 	"slices"
 	"strings"
@@ -29,14 +30,25 @@ type draft struct {
 	id       string
 }
 
-// sendAll sends mails in one session, which is opened for the first that needs it.
+// connection is a session with the relay, or none.
+type connection struct {
+	session
+	// isUsed is set once the session has had a mail.
+	isUsed bool
+}
+
+func (c *connection) end() {
+	if c.session != nil {
+		c.close()
+	}
+	*c = connection{}
+}
+
+// sendAll sends mails in one session, which is opened for the first that needs it, and again if the
+// relay ends it.
 func (s *Sender) sendAll(ctx context.Context, t templates, groups []*group) error {
-	var relay session
-	defer func() {
-		if relay != nil {
-			relay.close()
-		}
-	}()
+	relay := &connection{}
+	defer relay.end()
 	for _, g := range groups {
 		d, err := s.draft(g)
 		if err := cmp.Or(ctx.Err(), err); err != nil {
@@ -53,18 +65,33 @@ func (s *Sender) sendAll(ctx context.Context, t templates, groups []*group) erro
 			}
 			continue
 		}
-		if relay == nil {
-			opened, err := s.Transport.open(ctx, s.From)
-			if err != nil {
-				return s.broken(err)
-			}
-			relay = opened
+		if err := s.begin(ctx, relay, d, mail); err != nil {
+			return s.broken(err)
 		}
 		if err := s.send(ctx, relay, g, d, mail); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// begin has the relay agree to take a mail. The relay knows nothing of the mail but its sender then, so a
+// failure is that of the session, and counts as no attempt.
+func (s *Sender) begin(ctx context.Context, relay *connection, d *draft, mail *message) error {
+	if relay.session != nil && relay.begin(mail) == nil {
+		return nil
+	}
+	relay.end()
+	opened, err := s.Transport.open(ctx, s.From)
+	if err != nil {
+		return err
+	}
+	relay.session = opened
+	err = relay.begin(mail)
+	if reply, isReply := errors.AsType[*textproto.Error](err); isReply && reply.Code < firstPermanentCode { // so that the list shows the code
+		return errors.Join(err, s.propose(ctx, &fsmpb.MailStep{Step: fsmpb.MailStep_LATER, Notices: d.refs, Code: uint32(reply.Code)}))
+	}
+	return err
 }
 
 // draft reads a group again, and leaves out the notices that belong to another by now.
@@ -77,7 +104,7 @@ func (s *Sender) draft(g *group) (*draft, error) {
 		about, links := []string{tx.ClusterID(), g.kind}, map[registry.Recipient]string{}
 		repeatsUntil := tx.Outbox().RepeatsUntil
 		for _, n := range g.notices {
-			now := s.describe(tx, k, n)
+			now := s.describe(tx, k, n, k.addresseeOf(tx, n))
 			if now.groupKey != g.groupKey {
 				continue
 			}
@@ -136,7 +163,7 @@ func (s *Sender) prepare(t templates, g *group, d *draft) (*message, *fsmpb.Mail
 	if kind, _ := g.notices[0].Recipient.Parts(); kind == registry.ToContact {
 		bound = maxDailyToContact
 	}
-	if times := s.recent[counter(g.kind, g.address)]; d.attempts == 0 && len(times) >= cmp.Or(kindNamed(kinds(), g.kind).daily, bound) {
+	if times := s.recent[g.counter]; d.attempts == 0 && len(times) >= cmp.Or(kindNamed(kinds(), g.kind).daily, bound) {
 		wait := slices.MinFunc(times, time.Time.Compare).Add(day).Sub(s.now())
 		return nil, &fsmpb.MailStep{Step: fsmpb.MailStep_LATER, DelaySeconds: uint32(max(wait, 0)/time.Second) + 1}
 	}
@@ -158,17 +185,17 @@ func (s *Sender) prepare(t templates, g *group, d *draft) (*message, *fsmpb.Mail
 }
 
 // send hands a mail to the relay, between the two steps that record it.
-func (s *Sender) send(ctx context.Context, relay session, g *group, d *draft, mail *message) error {
+func (s *Sender) send(ctx context.Context, relay *connection, g *group, d *draft, mail *message) error {
 	err := s.propose(ctx, &fsmpb.MailStep{Step: fsmpb.MailStep_BEGIN, Notices: d.refs, MessageId: d.id})
 	if errors.Is(err, registry.CodeConflict) { // the next round sees them as they are
+		relay.end()
 		return nil
 	}
 	if err != nil {
 		return err
 	}
 	if d.attempts == 0 {
-		counted := counter(g.kind, g.address)
-		s.recent[counted] = append(s.recent[counted], s.now())
+		s.recent[g.counter] = append(s.recent[g.counter], s.now())
 	}
 	result := &fsmpb.MailStep{Step: fsmpb.MailStep_SENT}
 	for _, ref := range d.refs {
@@ -183,6 +210,12 @@ func (s *Sender) send(ctx context.Context, relay session, g *group, d *draft, ma
 	if refused != nil {
 		if result.Code = refused.code; refused.isPermanent() {
 			result.Step = fsmpb.MailStep_FAILED
+		}
+	}
+	wasUsed := relay.isUsed
+	if relay.isUsed = true; result.GetCode() == codeEndOfSession {
+		if relay.end(); wasUsed { // a mail that ends even a new session must not be tried without a pause
+			result.DelaySeconds = 0
 		}
 	}
 	return errors.Join(lost, s.record(ctx, result))

@@ -18,12 +18,12 @@ import (
 const day = 24 * time.Hour
 
 const (
-	// maxNoticesOfRound bounds the notices that are grouped at a time: a day's expiries of a large registry.
-	maxNoticesOfRound = 50_000
+	// maxNoticesOfLane bounds the notices of a lane that are grouped at a time: a day's expiries of a large registrar.
+	maxNoticesOfLane = 50_000
 	// maxMailsOfSession stays below what relays commonly allow one connection.
 	maxMailsOfSession = 20
-	// maxDailyToContact and maxDailyToOthers bound the mails to one address within 24 hours. Any
-	// registrar can put any address into a contact, so the first is low.
+	// maxDailyToContact and maxDailyToOthers bound the mails of a lane to one address within 24 hours.
+	// Any registrar can put any address into a contact, so the first is low.
 	maxDailyToContact, maxDailyToOthers = 10, 100
 	// proposeTimeout bounds one attempt to record a step.
 	proposeTimeout = 5 * time.Second
@@ -54,7 +54,7 @@ type Sender struct {
 	nextCaseSearch time.Time
 	// recent has the times of the last day's mails, by counter. It is nil until it
 	// has been read from the state.
-	recent map[string][]time.Time
+	recent map[counter][]time.Time
 
 	mu sync.Mutex
 	// unrecorded are results that the log lacks. Nothing is sent while there is one.
@@ -119,37 +119,43 @@ func (s *Sender) propose(ctx context.Context, step *fsmpb.MailStep) error {
 	return fsm.ResultError(result)
 }
 
-// round queues what is owed, and sends what is due.
+// round queues what is owed and sends what is due, until nothing is left.
 func (s *Sender) round(ctx context.Context) error {
+	served := &turns{last: map[lane]int{}}
+	for {
+		seen := s.promptMailAt()
+		groups, err := s.plan(ctx)
+		if err != nil || len(groups) == 0 {
+			return err
+		}
+		t, err := loadTemplates(s.TemplateDir)
+		if err != nil {
+			return s.broken(err)
+		}
+		if areLeft, err := s.sendInTurns(ctx, t, served, groups, seen); !areLeft {
+			return err
+		}
+	}
+}
+
+// plan queues what is owed, and returns the mails that are due.
+func (s *Sender) plan(ctx context.Context) (groups []*group, err error) {
 	if err := s.record(ctx, nil); err != nil {
-		return err
+		return nil, err
 	}
 	if err := s.Cluster.Linearizable(ctx); err != nil {
-		return err
+		return nil, err
 	}
 	s.certificates = s.Certificates(ctx)
 	if err := s.queue(ctx); err != nil {
-		return err
+		return nil, err
 	}
-	var groups []*group
-	err := s.Store.View(func(tx *store.ReadTx) error {
+	err = s.Store.View(func(tx *store.ReadTx) error {
 		s.countRecent(tx)
 		groups = s.dueGroups(tx)
 		return nil
 	})
-	if err != nil || len(groups) == 0 {
-		return err
-	}
-	t, err := loadTemplates(s.TemplateDir)
-	if err != nil {
-		return s.broken(err)
-	}
-	for some := range slices.Chunk(groups, maxMailsOfSession) {
-		if err := s.sendAll(ctx, t, some); err != nil {
-			return err
-		}
-	}
-	return nil
+	return groups, err
 }
 
 // queue adds the occasions that the state does not know yet.
@@ -182,13 +188,13 @@ func (s *Sender) queue(ctx context.Context) error {
 func (s *Sender) countRecent(tx *store.ReadTx) {
 	since := s.now().Add(-day)
 	if s.recent == nil {
-		s.recent = map[string][]time.Time{}
-		isCounted := map[string]bool{}
+		s.recent = map[counter][]time.Time{}
+		isCounted, all := map[string]bool{}, kinds()
 		tx.EachNoticeBack(store.DoneNotices, func(n *registry.Notice) bool {
-			if n.State == registry.NoticeSent && !isCounted[n.MessageID] {
-				box, _ := mailboxOf(tx, n)
-				address := counter(n.Kind, addressKey(box.Address))
-				s.recent[address], isCounted[n.MessageID] = append(s.recent[address], n.At), true
+			if k := kindNamed(all, n.Kind); k != nil && n.State == registry.NoticeSent && !isCounted[n.MessageID] {
+				to := k.addresseeOf(tx, n)
+				counted := counter{lane{n.Kind, to.party}, addressKey(to.Address)}
+				s.recent[counted], isCounted[n.MessageID] = append(s.recent[counted], n.At), true
 			}
 			return n.At.After(since)
 		})
@@ -206,9 +212,16 @@ func addressKey(address string) string {
 	return string(key[:])
 }
 
+// counter is what the mails have in common that count towards one daily bound.
+type counter struct {
+	lane
+	address string
+}
+
 // groupKey is what the notices of one mail have in common. Those that were tried before stay together.
 type groupKey struct {
-	kind, address, language, messageID string
+	counter
+	language, messageID string
 	// alone is the recipient and key of a notice that shares its mail with none.
 	alone string
 }
@@ -217,6 +230,8 @@ type groupKey struct {
 type group struct {
 	groupKey
 	notices []*registry.Notice
+	// turn is the number of groups of its lane that go before it.
+	turn int
 }
 
 // described is a notice with all that its mail needs.
@@ -227,13 +242,12 @@ type described struct {
 }
 
 // describe returns nothing but the kind for a notice whose reason or address has gone.
-func (s *Sender) describe(tx *store.ReadTx, k *kind, n *registry.Notice) described {
+func (s *Sender) describe(tx *store.ReadTx, k *kind, n *registry.Notice, to addressee) described {
 	item, isOwed := k.describe(s, tx, n)
-	to, language := mailboxOf(tx, n)
 	if to.Address = cmp.Or(item.address, to.Address); !isOwed || to.Address == "" {
-		return described{groupKey: groupKey{kind: k.name}}
+		return described{groupKey: groupKey{counter: counter{lane: lane{kind: k.name}}}}
 	}
-	d := described{groupKey{k.name, addressKey(to.Address), cmp.Or(item.language, language), n.MessageID, ""}, item, to}
+	d := described{groupKey{counter{lane{k.name, to.party}, addressKey(to.Address)}, cmp.Or(item.language, to.language), n.MessageID, ""}, item, to.Mailbox}
 	if k.isAlone {
 		d.alone = string(n.Recipient) + "\x00" + n.Key
 	}
@@ -249,18 +263,23 @@ func kindNamed(all []kind, name string) *kind {
 
 // dueGroups returns the mails whose first notice has waited for others long enough, the oldest first.
 func (s *Sender) dueGroups(tx *store.ReadTx) (groups []*group) {
-	now, all, open, seen := s.now(), kinds(), map[groupKey]*group{}, 0
+	now, all, open, seen := s.now(), kinds(), map[groupKey]*group{}, map[lane]int{}
 	tx.EachNotice(store.OpenNotices, func(n *registry.Notice) bool {
-		if seen++; n.At.After(now) || seen > maxNoticesOfRound {
+		if n.At.After(now) {
 			return false
 		}
 		k := kindNamed(all, n.Kind)
 		if k == nil { // it is for a node with a newer program
 			return true
 		}
-		key := s.describe(tx, k, n).groupKey
+		to := k.addresseeOf(tx, n)
+		own := lane{n.Kind, to.party}
+		if seen[own]++; seen[own] > maxNoticesOfLane {
+			return true
+		}
+		key := s.describe(tx, k, n, to).groupKey
 		if g := open[key]; g == nil || len(g.notices) == fsm.MaxNoticesOfStep {
-			if now.Sub(n.At) < s.Interval && !k.isPrompt {
+			if now.Sub(n.At) < s.Interval && !k.isPrompt && n.Code == 0 { // one that the relay put off has waited before
 				return true
 			}
 			open[key] = &group{groupKey: key}

@@ -51,6 +51,15 @@ func findApprovals(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	return found
 }
 
+// sideOfProposal tells the requests of registrars from the proposals of staff.
+func sideOfProposal(tx *store.ReadTx, n *registry.Notice) string {
+	number, _ := strconv.ParseUint(n.Subject, 10, 64) // no proposal has the number 0
+	if p, found := tx.Proposal(number); found && p.Group == registry.ApproveRegistration {
+		return registry.ToRegistrar
+	}
+	return registry.ToStaff
+}
+
 // describeApproval leaves out the reason and the object, which may be personal or secret.
 func describeApproval(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	_, name := n.Recipient.Parts()

@@ -33,6 +33,8 @@ type world struct {
 	// loses is a step that the log does not take, as without a leader.
 	loses        fsmpb.MailStep_Step
 	certificates map[registry.RegistrarID]time.Time
+	// afterMail, if set, is called whenever the relay has taken a mail.
+	afterMail func()
 }
 
 const tldPolicy = `operator "tld_put": {"name": "example", "roid": "T1", "policy": {"roid_suffix": "EX", "currency": "EUR", "min_period_years": 1, "max_period_years": 10,
@@ -84,6 +86,9 @@ func (w *world) Linearizable(context.Context) error { return nil }
 func (w *world) Propose(_ context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
 	if step := command.GetMailStep(); step != nil && step.GetStep() == w.loses {
 		return nil, errors.New("no leader")
+	}
+	if w.afterMail != nil && command.GetMailStep().GetStep() == fsmpb.MailStep_SENT {
+		w.afterMail()
 	}
 	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: []*fsmpb.Command{command}})
 	w.index++

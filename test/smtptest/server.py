@@ -29,6 +29,15 @@ def text(value: object) -> str:
 class Handler:
     count = 0
     deferred: set[str] = set()
+    begun: dict[Session, int] = {}
+
+    async def handle_MAIL(self, server: SMTP, session: Session, envelope: Envelope, address: str, mail_options: list[str]) -> str:
+        self.begun[session] = self.begun.get(session, 0) + 1
+        if "busy" in options or "three-mails" in options and self.begun[session] > 3:
+            return "421 4.4.2 no more mail in this session"
+        envelope.mail_from = address
+        envelope.mail_options.extend(mail_options)
+        return "250 OK"
 
     async def handle_RCPT(self, server: SMTP, session: Session, envelope: Envelope, address: str, rcpt_options: list[str]) -> str:
         if address.startswith("unknown"):
@@ -36,6 +45,8 @@ class Handler:
         if address.startswith("later") and address not in self.deferred:
             self.deferred.add(address)
             return f"451 4.7.1 <{address}> try again later"
+        if address.startswith("closing") and self.begun[session] > 1 or address.startswith("poison"):
+            return "421 4.7.0 closing the connection"
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
@@ -70,10 +81,10 @@ async def main() -> None:
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(os.path.join(directory, "cert.pem"), os.path.join(directory, "key.pem"))
     implicit = "implicit-tls" in options
-    starttls = not implicit and "no-tls" not in options
+    starttls = not implicit and "no-tls" not in options and "local" not in options
     server = await loop.create_server(lambda: SMTP(
         handler, hostname="relay.test", tls_context=tls if starttls else None, require_starttls=starttls,
-        authenticator=authenticate, auth_required=True, auth_require_tls=starttls,
+        authenticator=authenticate, auth_required="local" not in options, auth_require_tls=starttls,
         auth_exclude_mechanism=["PLAIN"] if "login-only" in options else [], enable_SMTPUTF8="no-smtputf8" not in options,
     ), "127.0.0.1", 0, ssl=tls if implicit else None)
     print(server.sockets[0].getsockname()[1], flush=True)

@@ -39,6 +39,11 @@ const (
 	NoTLS       Option = "no-tls"
 	NoSMTPUTF8  Option = "no-smtputf8"
 	LoginOnly   Option = "login-only"
+	// Local takes mail without TLS and without a login.
+	Local Option = "local"
+	// ThreeMails answers 421 to the fourth MAIL of a session, and Busy to each.
+	ThreeMails Option = "three-mails"
+	Busy       Option = "busy"
 )
 
 // Server has the values for a node's [mail].

@@ -1,0 +1,72 @@
+package mail
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+)
+
+// Links and warnings go before other mail, and those who cause mail take turns. So no registrar, and no
+// visitor of the site, can keep back the mail of others by causing much of it.
+
+const (
+	// bulkOfSession is how many mails of a session are kept for those that are not urgent, so that a
+	// flood of links does not stop them.
+	bulkOfSession = 5
+	// maxPlanTime is how long mail is sent before the sender looks at what has become due meanwhile.
+	maxPlanTime = time.Minute
+)
+
+// lane is the mail of one kind that one party causes. Each has its own turn, and its own daily bound for
+// each address.
+type lane struct{ kind, party string }
+
+// turns remembers in which order the lanes last sent a mail.
+type turns struct {
+	last  map[lane]int
+	mails int
+}
+
+// order separates the urgent groups from the others. In both lists each lane has its first mail before
+// any has its second, and the lane that has waited longest begins.
+func (t *turns) order(groups []*group) (urgent, bulk []*group) {
+	counts, all := map[lane]int{}, kinds()
+	for _, g := range groups {
+		g.turn = counts[g.lane]
+		counts[g.lane]++
+	}
+	slices.SortStableFunc(groups, func(a, b *group) int {
+		return cmp.Or(cmp.Compare(a.turn, b.turn), cmp.Compare(t.last[a.lane], t.last[b.lane]))
+	})
+	for _, g := range groups {
+		if k := kindNamed(all, g.kind); k.isPrompt || k.isUrgent {
+			urgent = append(urgent, g)
+		} else {
+			bulk = append(bulk, g)
+		}
+	}
+	return urgent, bulk
+}
+
+// sendInTurns sends the groups, one session after another. It stops early, and reports that some are
+// left, once prompt mail was queued after seen or maxPlanTime is over.
+func (s *Sender) sendInTurns(ctx context.Context, t templates, served *turns, groups []*group, seen time.Time) (areLeft bool, err error) {
+	end := s.now().Add(maxPlanTime)
+	for urgent, bulk := served.order(groups); ; {
+		first := min(len(urgent), maxMailsOfSession-min(len(bulk), bulkOfSession))
+		others := min(len(bulk), maxMailsOfSession-first)
+		some := slices.Concat(urgent[:first], bulk[:others])
+		urgent, bulk = urgent[first:], bulk[others:]
+		for _, g := range some {
+			served.mails++
+			served.last[g.lane] = served.mails
+		}
+		if err := s.sendAll(ctx, t, some); err != nil || len(urgent)+len(bulk) == 0 {
+			return false, err
+		}
+		if s.promptMailAt().After(seen) || s.now().After(end) {
+			return true, nil
+		}
+	}
+}
