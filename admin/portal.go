@@ -27,7 +27,8 @@ func (s *Service) PortalRequests(ctx context.Context, req *clusterpb.PortalReque
 
 func portalRequest(r *visible.SiteRequest) *clusterpb.PortalRequest {
 	return &clusterpb.PortalRequest{
-		Id: r.ID, Kind: string(r.Kind), State: string(r.State), Name: string(r.Name), Contact: string(r.Contact), Years: r.Years, PriceMinor: r.PriceMinor, Currency: r.Currency,
+		Id: r.ID, Kind: string(r.Kind), State: string(r.State), Name: string(r.Name), Contact: string(r.Contact), ContactRoid: string(r.ContactROID),
+		Years: r.Years, PriceMinor: r.PriceMinor, Currency: r.Currency,
 		CreatedAtMs: cluster.UnixMilli(r.CreatedAt), EndsAtMs: cluster.UnixMilli(r.EndsAt), DecidedBy: r.DecidedBy,
 		IsTaken: r.IsTaken,
 	}

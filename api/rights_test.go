@@ -60,6 +60,8 @@ func rightsOfRoutes() []right {
 		{"GET /v1/contacts/spare-a/erasure", "", "contact erasures", ""},
 		{"POST /v1/contacts/spare-a/erasure", why, "contact erase spare-a --reason test --yes", ""},
 		{"POST /v1/erasures", `{"subject": "none.example", "note": 1, "reason": "test"}`, "contact erase spare-a --reason test --yes", ""},
+		{"GET /v1/secrets", "", "secret list", ""},
+		{"POST /v1/secrets/offer:NONE/end", why, "secret end offer:NONE --reason test", ""},
 		{"GET /v1/erasures", "", "contact erasures", ""},
 		{"GET /v1/allocation-tokens", "", "token list", ""},
 		{"GET /v1/auctions", "", "token auctions", ""},

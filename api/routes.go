@@ -21,7 +21,7 @@ func routes() []route {
 		caseRoutes(), abuseRoutes(),
 		billingRoutes(), bankRoutes(), promotionRoutes(),
 		mailRoutes(), portalRoutes(), periodRoutes(), workRoutes(),
-		eventRoutes(), webhookRoutes(),
+		eventRoutes(), webhookRoutes(), secretRoutes(),
 	)
 }
 

@@ -107,6 +107,9 @@ func (s *AdminService) ListPeople(ctx context.Context, _ *clusterpb.ListPeopleRe
 				Name: p.Name, Registrar: string(p.Registrar), CertificateSha256: p.CertificateSHA256, OpenidIssuer: p.OpenID.Issuer, OpenidSubject: p.OpenID.Subject,
 				OpenidRevoked: p.OpenID.Subject != "" && tx.LoginsOf(p.Registrar, p.Name).IsRevoked,
 			}
+			if i := tx.LoginsOf(p.Registrar, p.Name).Invitation; i.IsOpen(tx.LeaderNow()) {
+				person.InvitationExpiresAtMs, person.InvitedBy = UnixMilli(i.ExpiresAt), i.CreatedBy
+			}
 			for _, role := range p.Roles {
 				person.Roles = append(person.Roles, uint32(role))
 			}

@@ -165,6 +165,8 @@ func (a *auditReader) actionCell(c *store.Change) cell {
 		return cell{Text: fmt.Sprint("Decided on proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
 	case c.Proposal != 0 && verb == "call_end":
 		return cell{Text: fmt.Sprint("Recorded the outcome of proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
+	case c.Proposal != 0 && c.Key == fsm.ProposalLapsed:
+		return cell{Text: fmt.Sprint("Ended proposal ", c.Proposal, " without a decision"), URL: proposalAddress(c.Proposal)}
 	case c.Proposal != 0:
 		return cell{Text: fmt.Sprint("Made proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
 	case !a.v.isStaff() && fsm.Describe(verb).Kind == registry.KindCase:

@@ -26,6 +26,7 @@ var helpTopics = map[string]helpTopic{
 	"Billing":           {"Here you close months, which issues the invoices, import bank statements and see the revenue.", "staff/billing.md"},
 	"People":            {"Everybody who logs in is a person with roles. The roles decide which pages and changes are open to that person.", "staff/people.md"},
 	"API tokens":        {"A token lets a program use the HTTP API as a person. It is shown once, and it can be revoked at any time.", "api.md"},
+	"Secrets":           {"Whoever knows a link, a token or a transfer code has the right that it was made for. End one that has leaked.", "staff/secrets.md"},
 	"Approvals":         {"A change that needs a second person, or a registration under manual review, waits here. You cannot approve your own proposal.", "staff/approvals.md"},
 	"Cases":             {"A case collects the names of an abuse report, a dispute or a court order, and the actions taken on them. Closing it lifts its locks and holds.", "staff/cases.md"},
 	"Abuse reports":     {"The public, feeds and staff report names that are used for harm. Open a case for a report, refer it to the registrar, or dismiss it.", "staff/abuse.md"},

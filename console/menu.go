@@ -40,6 +40,7 @@ var staffMenu = []menuGroup{
 		{Text: "Billing", URL: "/billing", count: countBillingWaits},
 		{Text: "People", URL: "/people"},
 		{Text: "API tokens", URL: "/api-tokens"},
+		{Text: "Secrets", URL: secretsPath},
 	}},
 	{"To decide", []menuItem{
 		{Text: "Approvals", URL: "/approvals", count: countProposals},

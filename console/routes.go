@@ -47,7 +47,7 @@ func routes() []route {
 		rehearsalRoutes(),
 		webhookRoutes(), periodRoutes(),
 		billingRoutes(), bankRoutes(),
-		peopleRoutes(), apiTokenRoutes(),
+		peopleRoutes(), apiTokenRoutes(), secretRoutes(),
 	)
 }
 

@@ -69,6 +69,17 @@ var accessCommands = map[protoreflect.Name]commandRow{
 		second:  never(changesNoObject),
 		rules:   rulesOf(nil, (*applier).apiTokensResume),
 	},
+	"secret_end": {
+		title: "Secret ended", since: 7, from: fromOperator, roles: rolesToEndSecret, traits: TellsReason,
+		subject: named((*fsmpb.SecretEnd).GetId),
+		second:  never("it gives nobody a right, and a secret that has leaked cannot wait"),
+		rules:   rulesOf((*checker).secretEnd, (*applier).secretEnd),
+	},
+	"answer_keep": {
+		title: "Answer of the API kept", since: 7, from: fromCluster, relay: anyNode(),
+		subject: noSubject(),
+		rules:   rulesOf((*checker).answerKeep, (*applier).answerKeep),
+	},
 	"approval_rules": {
 		title: "Rules for approvals set", since: 5, from: fromOperator,
 		subject: noSubject(),

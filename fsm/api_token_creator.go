@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"slices"
 	"strings"
 
 	"cadastre/registry"
@@ -50,39 +49,4 @@ func (r *applier) requireOtherHolder(p *registry.Proposal) error {
 		}
 	}
 	return err
-}
-
-// endTokensCreatedBy ends all tokens that the person has created.
-func (r *applier) endTokensCreatedBy(registrar registry.RegistrarID, name string) {
-	r.endTokens(func(owner *registry.Logins, t *registry.APIToken) bool { return t.IsCreatedBy(owner, registrar, name) })
-}
-
-// endTokensBeyondRoles ends the tokens that their creators could no longer create.
-func (r *applier) endTokensBeyondRoles() {
-	r.endTokens(func(owner *registry.Logins, t *registry.APIToken) bool {
-		creator, found := r.tx.Person(owner.Registrar, t.CreatedBy)
-		if t.IsByStaff {
-			creator, found = r.tx.ConsolePerson("", t.CreatedBy)
-		}
-		return !found || !creator.ManagesLoginsOf(owner.Registrar, owner.Name)
-	})
-}
-
-func (r *applier) endTokens(ends func(owner *registry.Logins, t *registry.APIToken) bool) {
-	if !r.has(registry.LevelAPI) {
-		return
-	}
-	var owners []*registry.Logins // what is written is not to disturb the scan
-	r.tx.EachLogins(func(l *registry.Logins) {
-		if len(l.APITokens) > 0 {
-			owners = append(owners, l)
-		}
-	})
-	for _, l := range owners {
-		before := len(l.APITokens)
-		l.APITokens = slices.DeleteFunc(l.APITokens, func(t registry.APIToken) bool { return ends(l, &t) })
-		if len(l.APITokens) < before {
-			r.tx.PutLogins(l)
-		}
-	}
 }

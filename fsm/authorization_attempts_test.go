@@ -37,6 +37,8 @@ func clusterAttempts() []attempt {
 		{"login_end", "another person", rightOperator, `{"name": "known"}`},
 		{"api_token_create", "another person", rightOperator, `{"name": "known", "token_sha256": ` + sumOf("api") + `, "lifetime_seconds": 60}`},
 		{"api_token_revoke", "a token of operator", rightOperator, `{"name": "operator", "id": "da925a30e31f7fda"}`},
+		{"secret_end", "a token of operator", rightOperator, `{"id": "token:da925a30e31f7fda"}`},
+		{"answer_keep", "an answer", rightSystem, `{}`},
 		{"api_tokens_resume", "all tokens", rightOperator, `{}`},
 		{"passkey_add", "a session of operator", rightOperator, passkeyJSON("key", "token")},
 		{"person_remove", "a missing person", rightOperator, `{"name": "nobody"}`},

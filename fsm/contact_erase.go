@@ -208,6 +208,8 @@ func (r *applier) contactErase(c *fsmpb.ContactErase) (*fsmpb.Result, error) {
 		spared = append(spared, planned.spared...)
 		if contact, found := r.tx.Contact(planned.ID); found && planned.IsDeleted {
 			r.deleteContactFor(contact, registry.CauseErased)
+		} else if len(planned.erasures) > 0 && r.has(registry.LevelAllEffects) {
+			r.tx.RecordEffect(string(planned.ROID))
 		}
 		for _, e := range planned.erasures {
 			if e.At = r.now; e.Fields[0].Before.Index == untilDeletion {

@@ -42,6 +42,7 @@ func (r *applier) putContact(old, next *registry.Contact, reports ...*fsmpb.Chec
 // writeContact passes a contact through the gate, and leaves its checks and its names as they are.
 func (r *applier) writeContact(old, next *registry.Contact) {
 	r.gate(&contactChange{old: old, next: next})
+	r.followLinks(old, next)
 }
 
 // completeChecks ends the checks of the values that change, and records those that are reported.

@@ -88,6 +88,9 @@ func (k *checker) ownCertificates(list []*fsmpb.PinnedCertificate, others int) {
 func (r *applier) invite(person *registry.Person, c *fsmpb.Invitation) {
 	logins, at := r.tx.LoginsOf(person.Registrar, person.Name), r.tx.At()
 	logins.Invitation = &registry.Invitation{Email: c.GetEmail(), LinkSHA256: c.GetLinkSha256(), ExpiresAt: r.tx.LeaderNow().Add(registry.InvitationLifetime)}
+	if maker, found := r.actingPerson(); found && r.has(registry.LevelSecretsEnd) {
+		logins.Invitation.CreatedBy, logins.Invitation.IsByStaff = maker.Name, maker.Registrar == ""
+	}
 	if c.GetEmail() != "" {
 		logins.Invitation.NoticeKey = person.Name + "/" + strconv.FormatUint(at.Index, 10) + "." + strconv.FormatUint(uint64(at.InEntry), 10)
 		r.queueNotice(&registry.Notice{
@@ -112,16 +115,7 @@ func IsInvitedBy(tx *store.ReadTx, logins *registry.Logins, linkSHA256 []byte, n
 
 // endInvitations ends all invitations after a restore, whose lost part may have used or replaced them.
 func (r *applier) endInvitations() {
-	var invited []*registry.Logins
-	r.tx.EachLogins(func(l *registry.Logins) {
-		if l.Invitation != nil {
-			invited = append(invited, l)
-		}
-	})
-	for _, l := range invited {
-		l.Invitation = nil
-		r.tx.PutLogins(l)
-	}
+	r.changeLogins(func(l *registry.Logins) { l.Invitation = nil })
 }
 
 func (k *checker) invitation(c *fsmpb.PersonSet) {

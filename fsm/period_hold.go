@@ -65,7 +65,7 @@ func (r *applier) periodsResume(c *fsmpb.PeriodsResume) (*fsmpb.Result, error) {
 func (r *applier) holdUntil(hold store.PeriodHold, until time.Time) *fsmpb.Result {
 	hold.Until, hold.RunningAt = until, r.now
 	r.tx.PutPeriodHold(hold)
-	r.tx.RecordClusterChange(until.Format(time.RFC3339))
+	r.tx.RecordEffect(until.Format(time.RFC3339))
 	result := ok()
 	result.ExpiresAtMs = until.UnixMilli()
 	return result
@@ -73,7 +73,7 @@ func (r *applier) holdUntil(hold store.PeriodHold, until time.Time) *fsmpb.Resul
 
 func (r *applier) endPeriodHold() {
 	r.tx.DeletePeriodHold()
-	r.tx.RecordClusterChange(PeriodsResumed)
+	r.tx.RecordEffect(PeriodsResumed)
 	r.endFreeze(func(f store.Freeze) bool { return f.IsRestore })
 }
 

@@ -44,7 +44,7 @@ func (r *applier) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	if c.GetInvitation() != nil {
 		r.invite(person, c.GetInvitation())
 	}
-	r.endTokensBeyondRoles()
+	r.endSecretsBeyondRoles()
 	return ok(), nil
 }
 
@@ -130,7 +130,7 @@ func (r *applier) personRemove(c *fsmpb.PersonRemove) (*fsmpb.Result, error) {
 	}
 	r.tx.PutLogins(&registry.Logins{Registrar: person.Registrar, Name: person.Name})
 	r.tx.DeletePerson(person)
-	r.endTokensCreatedBy(person.Registrar, person.Name)
+	r.endSecretsCreatedBy(person.Registrar, person.Name)
 	if person.Registrar == "" {
 		r.tx.PutMailSettings(registry.MailSettings{Recipient: registry.StaffRecipient(person.Name)})
 	}

@@ -81,13 +81,16 @@ func (r *applier) completeErasure(request *registry.PortalRequest, c *fsmpb.Port
 		return refuse(registry.CodeObjectExists, "contact", c.GetContact(), "erasure has been asked for already")
 	}
 	request.State, request.Contact, request.Address = registry.RequestWaiting, contact.ID, contact.MailAddress()
+	if r.has(registry.LevelErasureOfROID) {
+		request.ContactROID = contact.ROID
+	}
 	return nil
 }
 
 // ErasureRequestOf returns the contact's request for erasure that waits, nil if there is none.
 func ErasureRequestOf(tx *store.ReadTx, c *registry.Contact) *registry.PortalRequest {
 	for _, request := range tx.PortalRequestsOf(tx.AddressKey(c)) {
-		if request.Kind == registry.RequestErasure && request.IsOpen() && request.Contact.Key() == c.ID.Key() {
+		if request.AsksToErase(c.ID, c.ROID) {
 			return request
 		}
 	}
@@ -140,8 +143,12 @@ func (r *applier) portalWithdraw(c *fsmpb.PortalWithdraw) (*fsmpb.Result, error)
 	if !found || !request.IsOpen() || request.Kind == registry.RequestApplication {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "there is no such request to withdraw")
 	}
-	if _, err := r.contactOfSession(c.GetSession(), request.Contact); err != nil {
+	contact, err := r.contactOfSession(c.GetSession(), request.Contact)
+	if err != nil {
 		return nil, err
+	}
+	if request.Kind == registry.RequestErasure && !request.AsksToErase(contact.ID, contact.ROID) {
+		return nil, refuse(registry.CodeAuthorization, "id", c.GetId(), "the request is that of an earlier contact with this id")
 	}
 	r.tx.DeletePortalRequest(request)
 	return ok(), nil
@@ -210,7 +217,7 @@ func (r *applier) eraseRequestsOf(roid registry.ROID) {
 	for _, address := range AddressesOf(&r.tx.ReadTx, roid) {
 		isKept := stays && present.ROID == roid && r.tx.AddressKey(present) == address
 		for _, request := range r.tx.PortalRequestsOf(address) {
-			asksForErasure := request.Kind == registry.RequestErasure && request.IsOpen() && request.Contact.Key() == id.Key()
+			asksForErasure := request.AsksToErase(id, roid)
 			switch {
 			case request.State == registry.RequestWaiting && !asksForErasure:
 			case !isKept:

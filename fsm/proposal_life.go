@@ -63,9 +63,20 @@ func (r *applier) lapseProposals() bool {
 		return len(lapsed) < tickLapseLimit
 	})
 	for _, p := range lapsed {
-		r.moveProposal(p, registry.ProposalLapsed, p.Code)
+		r.endUndecided(p, registry.ProposalLapsed, p.Code)
 	}
 	return len(lapsed) == tickLapseLimit
+}
+
+// ProposalLapsed is the subject in the audit log of the change that ends a proposal without a decision.
+const ProposalLapsed = "lapsed proposal"
+
+// endUndecided ends a proposal of staff that nobody has decided, and puts that into the history.
+func (r *applier) endUndecided(p *registry.Proposal, state registry.ProposalState, code registry.Code) {
+	r.moveProposal(p, state, code)
+	if r.has(registry.LevelAllEffects) {
+		r.tx.RecordProposal(ProposalLapsed, p.Number)
+	}
 }
 
 // voidProposalsOf ends what a revoked operator has proposed. What was done at once stays to be
@@ -76,7 +87,7 @@ func (r *applier) voidProposalsOf(operator string) {
 	}
 	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
 		if p.Author == operator && !IsExecuting(&r.tx.ReadTx, p) {
-			r.moveProposal(p, registry.ProposalVoid, registry.CodeAuthentication)
+			r.endUndecided(p, registry.ProposalVoid, registry.CodeAuthentication)
 		}
 		return true
 	})

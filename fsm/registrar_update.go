@@ -76,6 +76,7 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	next.UpdatedAt = r.now
 	r.watchBalance(next.ID, cmp.Or(c.GetAccountCurrency(), next.Currency))
 	r.tx.PutRegistrar(&next)
+	r.followRegistrarState(old, &next)
 	r.retryClosing(next.ID)
 	_, err = r.bookPayment(&next, c.GetAccountCurrency(), c.GetDepositMinor(), c.GetDepositReference(), "")
 	return ok(), err

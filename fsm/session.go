@@ -123,7 +123,10 @@ func (r *applier) followIdentity(next *registry.Person) {
 	old, found := r.tx.Person(next.Registrar, next.Name)
 	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) || old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
 		logins.Sessions, logins.Passkeys, logins.APITokens, logins.Invitation = nil, nil, nil, nil
-		r.endTokensCreatedBy(next.Registrar, next.Name)
+		r.endSecretsCreatedBy(next.Registrar, next.Name)
+	}
+	if found && !slices.Equal(old.Roles, next.Roles) && r.has(registry.LevelSecretsEnd) {
+		logins.Invitation = nil // it was made, and perhaps approved, for the old roles
 	}
 	keepsOpenID := found && old.OpenID == next.OpenID
 	logins.IsRevoked = logins.IsRevoked && keepsOpenID && r.tx.FeatureLevel() >= registry.LevelPersonRules
@@ -135,7 +138,7 @@ func (r *applier) followRevocation(name string, isOfAll bool) {
 	person, found := r.tx.Person("", name)
 	isRevoked := isOfAll && found && person.OpenID.Subject != "" || r.tx.LoginsOf("", name).IsRevoked
 	r.tx.PutLogins(&registry.Logins{Name: name, IsRevoked: isRevoked})
-	r.endTokensCreatedBy("", name)
+	r.endSecretsCreatedBy("", name)
 }
 
 func (r *applier) loginRefuse(c *fsmpb.LoginRefuse) (*fsmpb.Result, error) {

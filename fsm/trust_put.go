@@ -37,5 +37,5 @@ func (r *applier) endLoginsOfStaff() {
 	for _, l := range emptied {
 		r.tx.PutLogins(l)
 	}
-	r.endTokens(func(_ *registry.Logins, t *registry.APIToken) bool { return t.IsByStaff })
+	r.endSecretsOfMakers(func(_ *registry.Logins, m secretMaker) bool { return m.registrar == "" })
 }

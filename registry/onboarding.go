@@ -83,6 +83,9 @@ type Invitation struct {
 	LinkSHA256 []byte
 	// ExpiresAt is by the leader's clock.
 	ExpiresAt time.Time
+	// CreatedBy and IsByStaff are as in an APIToken. They are recorded from LevelSecretsEnd on.
+	CreatedBy string
+	IsByStaff bool
 }
 
 // IsOpen reports whether there is an invitation that can still be accepted.

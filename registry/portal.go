@@ -119,6 +119,8 @@ type PortalRequest struct {
 	Holder *Holder
 	// Contact is the one to erase, the registrant who offers a name, or the one that an approval gave the name to.
 	Contact ContactID
+	// ContactROID is that of the contact to erase, from LevelErasureOfROID on.
+	ContactROID ROID
 	// Bindings are the objects that it names. Below LevelBindings, a handover has Basis instead, a
 	// digest of the name and its registrant.
 	Bindings  []Binding
@@ -133,6 +135,11 @@ type PortalRequest struct {
 
 // Recipient returns the recipient of the request's mail.
 func (r *PortalRequest) Recipient() Recipient { return Recipient(ToRequest + ":" + r.ID) }
+
+// AsksToErase reports whether it is an open request for the erasure of the contact with this id and ROID.
+func (r *PortalRequest) AsksToErase(id ContactID, roid ROID) bool {
+	return r.Kind == RequestErasure && r.IsOpen() && r.Contact.Key() == id.Key() && (r.ContactROID == "" || r.ContactROID == roid)
+}
 
 // IsOpen reports whether the request is still to be confirmed or decided.
 func (r *PortalRequest) IsOpen() bool {

@@ -79,6 +79,16 @@ func (tx *Tx) RecordPersonChange(employer registry.RegistrarID, name string) {
 	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: name, Employer: employer})
 }
 
+// RecordEffect is RecordClusterChange for what is kept whatever else the command did, because an
+// event follows from it.
+func (tx *Tx) RecordEffect(what string) {
+	if tx.FeatureLevel() < registry.LevelAllEffects {
+		tx.RecordClusterChange(what)
+		return
+	}
+	tx.RecordProposal(what, 0)
+}
+
 // RecordProposal keeps that the present command made or decided a proposal, whatever else it did:
 // no version has the number, or the reason of the second person.
 func (tx *Tx) RecordProposal(what string, number uint64) {

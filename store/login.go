@@ -111,6 +111,8 @@ func invitationFields(f *fields, i *registry.Invitation) {
 	text(f, 2, &i.NoticeKey)
 	f.bytes(3, &i.LinkSHA256)
 	f.time(4, &i.ExpiresAt)
+	text(f, 5, &i.CreatedBy)
+	f.flag(6, &i.IsByStaff)
 }
 
 func apiTokenFields(f *fields, t *registry.APIToken) {

@@ -246,6 +246,7 @@ func portalRequestFields(f *fields, r *registry.PortalRequest) {
 	text(f, 15, &r.DecidedBy)
 	text(f, 16, &r.Reason)
 	messages(f, 1300, &r.Bindings, bindingFields)
+	text(f, 1420, &r.ContactROID)
 }
 
 func policyPortalFields(f *fields, p *registry.TLDPolicy) {

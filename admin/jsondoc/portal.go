@@ -22,6 +22,8 @@ type PortalRequest struct {
 	CreatedAt string `json:"created_at"`
 	EndsAt    string `json:"ends_at,omitempty" doc:"When it lapses or is deleted."`
 	DecidedBy string `json:"decided_by,omitempty"`
+	// ContactROID tells the contact from a later one with the same id.
+	ContactROID string `json:"contact_roid,omitempty" doc:"The ROID of the contact to erase. Its id may be another person's by now."`
 	// Person is left out of lists.
 	Person *RequestPerson `json:"person,omitempty" doc:"Only a single request has its personal data."`
 }
@@ -43,6 +45,7 @@ func PortalRequestOf(r *clusterpb.PortalRequest) PortalRequest {
 	out := PortalRequest{
 		ID: r.GetId(), Kind: r.GetKind(), State: r.GetState(), Name: r.GetName(), Contact: r.GetContact(), Years: r.GetYears(), Currency: r.GetCurrency(),
 		IsTaken: r.GetIsTaken(), CreatedAt: Time(r.GetCreatedAtMs()), EndsAt: Time(r.GetEndsAtMs()), DecidedBy: r.GetDecidedBy(),
+		ContactROID: r.GetContactRoid(),
 	}
 	if out.Currency != "" {
 		out.Price = registry.FormatMinorUnits(r.GetPriceMinor())

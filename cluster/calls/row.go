@@ -27,6 +27,8 @@ type Row struct {
 	// InParts has the answer sent in parts, so that it need not fit one message. It is for calls that
 	// change nothing and answer with rows.
 	InParts bool
+	// isSlow marks a call that changes nothing and can take seconds, although its answer is short.
+	isSlow bool
 	// WrapsCall leaves all checks of roles to the call that this one makes.
 	WrapsCall bool
 	// IsProbe marks the call by which programs see that a node answers. The people of a disabled
@@ -44,6 +46,10 @@ func All() iter.Seq2[string, Row] { return maps.All(rows) }
 func (r Row) Access() Access {
 	return Access{Staff: r.staff, Scoped: r.scoped, Zone: r.zone, Auction: r.auction, Registrar: r.registrar}
 }
+
+// ChecksAgain reports whether a call with one answer checks the caller's rights again before it gives
+// that. Streams always do, and no call that changes something does.
+func (r Row) ChecksAgain() bool { return (r.InParts || r.isSlow) && r.second.group == 0 }
 
 // second says how a call is proposed to a second person.
 type second struct {

@@ -85,6 +85,7 @@ var rows = map[string]Row{
 	// People, and what they did or propose.
 	clusterpb.Admin_ListPeople_FullMethodName: {staff: viewer, InParts: true},
 	clusterpb.Admin_Audit_FullMethodName:      {staff: viewer, InParts: true},
+	clusterpb.Admin_Secrets_FullMethodName:    {staff: viewer, InParts: true},
 	clusterpb.Admin_APITokens_FullMethodName: {
 		staff: viewer, scoped: true, registrar: registry.RegistrarRoles(), InParts: true,
 		within: bothByHandler("package visible shows the tokens that the caller may see"),
@@ -119,7 +120,7 @@ var rows = map[string]Row{
 		within: within{tlds: inOwnTLD((*clusterpb.ListLabelsRequest).GetTld)},
 	},
 	clusterpb.Admin_CountMisfits_FullMethodName: {
-		staff: viewer, scoped: true,
+		staff: viewer, scoped: true, isSlow: true,
 		within: within{tlds: inOwnTLD((*clusterpb.CountMisfitsRequest).GetTld)},
 	},
 	clusterpb.Admin_Applications_FullMethodName: {
@@ -182,11 +183,11 @@ var rows = map[string]Row{
 		within: byParameters(func(r *clusterpb.CountDomainsRequest) *[]*clusterpb.ListParameter { return &r.Parameters }),
 	},
 	clusterpb.Admin_Search_FullMethodName: {
-		staff: viewer, scoped: true, registrar: Technicians(),
+		staff: viewer, scoped: true, registrar: Technicians(), isSlow: true,
 		within: bothByHandler("package search finds what the caller may see, and contacts only with the role for that"),
 	},
 	clusterpb.Admin_TestDelegation_FullMethodName: {
-		staff: viewer, scoped: true, registrar: Technicians(),
+		staff: viewer, scoped: true, registrar: Technicians(), isSlow: true,
 		within: within{
 			registrar: byHandler("another registrar's name is tested as if it were free"),
 			tlds:      inOwnTLD((*clusterpb.TestDelegationRequest).GetName),
@@ -208,7 +209,7 @@ var rows = map[string]Row{
 	clusterpb.Admin_ExportContact_FullMethodName:     {staff: support, InParts: true},
 	clusterpb.Admin_ErasurePlan_FullMethodName:       {staff: viewer, InParts: true},
 	clusterpb.Admin_Erasures_FullMethodName:          {staff: viewer, InParts: true},
-	clusterpb.Admin_Retention_FullMethodName:         {staff: viewer},
+	clusterpb.Admin_Retention_FullMethodName:         {staff: viewer, isSlow: true},
 	clusterpb.Admin_PortalRequests_FullMethodName:    {staff: viewer, InParts: true},
 	clusterpb.Admin_PortalRequestShow_FullMethodName: {staff: support},
 	clusterpb.Admin_ListCases_FullMethodName: {

@@ -1358,6 +1358,7 @@ const (
 	Admin_ListRevoked_FullMethodName        = "/cadastre.cluster.v1.Admin/ListRevoked"
 	Admin_ListPeople_FullMethodName         = "/cadastre.cluster.v1.Admin/ListPeople"
 	Admin_APITokens_FullMethodName          = "/cadastre.cluster.v1.Admin/APITokens"
+	Admin_Secrets_FullMethodName            = "/cadastre.cluster.v1.Admin/Secrets"
 	Admin_ConsoleTicket_FullMethodName      = "/cadastre.cluster.v1.Admin/ConsoleTicket"
 	Admin_ListCases_FullMethodName          = "/cadastre.cluster.v1.Admin/ListCases"
 	Admin_CaseNames_FullMethodName          = "/cadastre.cluster.v1.Admin/CaseNames"
@@ -1503,6 +1504,8 @@ type AdminClient interface {
 	ListPeople(ctx context.Context, in *ListPeopleRequest, opts ...grpc.CallOption) (*ListPeopleResponse, error)
 	// APITokens lists the tokens of the HTTP API that the caller may see.
 	APITokens(ctx context.Context, in *APITokensRequest, opts ...grpc.CallOption) (*APITokensResponse, error)
+	// Secrets lists the links, invitations, tokens and transfer codes that still work.
+	Secrets(ctx context.Context, in *SecretsRequest, opts ...grpc.CallOption) (*SecretsResponse, error)
 	// ConsoleTicket makes what lets the caller into the console, once and within a minute.
 	ConsoleTicket(ctx context.Context, in *ConsoleTicketRequest, opts ...grpc.CallOption) (*ConsoleTicketResponse, error)
 	// ListCases lists disputes, orders and reports, and CaseNames a page of the names of one.
@@ -2169,6 +2172,16 @@ func (c *adminClient) APITokens(ctx context.Context, in *APITokensRequest, opts 
 	return out, nil
 }
 
+func (c *adminClient) Secrets(ctx context.Context, in *SecretsRequest, opts ...grpc.CallOption) (*SecretsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SecretsResponse)
+	err := c.cc.Invoke(ctx, Admin_Secrets_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *adminClient) ConsoleTicket(ctx context.Context, in *ConsoleTicketRequest, opts ...grpc.CallOption) (*ConsoleTicketResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ConsoleTicketResponse)
@@ -2681,6 +2694,8 @@ type AdminServer interface {
 	ListPeople(context.Context, *ListPeopleRequest) (*ListPeopleResponse, error)
 	// APITokens lists the tokens of the HTTP API that the caller may see.
 	APITokens(context.Context, *APITokensRequest) (*APITokensResponse, error)
+	// Secrets lists the links, invitations, tokens and transfer codes that still work.
+	Secrets(context.Context, *SecretsRequest) (*SecretsResponse, error)
 	// ConsoleTicket makes what lets the caller into the console, once and within a minute.
 	ConsoleTicket(context.Context, *ConsoleTicketRequest) (*ConsoleTicketResponse, error)
 	// ListCases lists disputes, orders and reports, and CaseNames a page of the names of one.
@@ -2919,6 +2934,9 @@ func (UnimplementedAdminServer) ListPeople(context.Context, *ListPeopleRequest) 
 }
 func (UnimplementedAdminServer) APITokens(context.Context, *APITokensRequest) (*APITokensResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method APITokens not implemented")
+}
+func (UnimplementedAdminServer) Secrets(context.Context, *SecretsRequest) (*SecretsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Secrets not implemented")
 }
 func (UnimplementedAdminServer) ConsoleTicket(context.Context, *ConsoleTicketRequest) (*ConsoleTicketResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ConsoleTicket not implemented")
@@ -3936,6 +3954,24 @@ func _Admin_APITokens_Handler(srv interface{}, ctx context.Context, dec func(int
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Admin_Secrets_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SecretsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).Secrets(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_Secrets_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).Secrets(ctx, req.(*SecretsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Admin_ConsoleTicket_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ConsoleTicketRequest)
 	if err := dec(in); err != nil {
@@ -4735,6 +4771,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "APITokens",
 			Handler:    _Admin_APITokens_Handler,
+		},
+		{
+			MethodName: "Secrets",
+			Handler:    _Admin_Secrets_Handler,
 		},
 		{
 			MethodName: "ConsoleTicket",

@@ -55,6 +55,8 @@ func peopleGenerators() []generator {
 		}},
 		{"api_token_create", "logins", 3, byStaff(0), (*dice).apiTokenCreate},
 		{"api_token_revoke", "logins", 1, byStaff(0), (*dice).apiTokenRevoke},
+		{"secret_end", "logins", 2, keeper, (*dice).secretEnd},
+		{"answer_keep", "logins", 1, byCluster(), func(*dice) proto.Message { return &fsmpb.AnswerKeep{} }},
 		{"api_tokens_resume", "logins", 1, keeper, func(*dice) proto.Message { return &fsmpb.APITokensResume{} }},
 		{"passkey_add", "logins", 2, byStaff(0), func(g *dice) proto.Message {
 			g.actor = pick(g, operator(root), operator(root), g.personOf(g.by))

@@ -30,6 +30,7 @@ func (b *books) rights(e *event) {
 		b.rightsOfRegistrar(e, from)
 	}
 	b.tokens(e)
+	b.secretsEnd(e)
 	if e.does == "approval_decide" {
 		return
 	}
@@ -56,6 +57,8 @@ func rolesFor(e *event, from sender) []registry.PersonRole {
 		return []registry.PersonRole{registry.SupportRole}
 	case e.does == "registrar_create": // they all come with money
 		return []registry.PersonRole{registry.PolicyRole, registry.FinanceRole}
+	case e.does == "secret_end":
+		return []registry.PersonRole{roleToEnd(e.executed.GetSecretEnd().GetId())}
 	case c == nil:
 		return []registry.PersonRole{from.role}
 	case c.DepositMinor != nil || c.LowBalanceMinor != nil || c.Billing != nil:

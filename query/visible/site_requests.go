@@ -19,7 +19,7 @@ type SiteRequest struct {
 func (v *View) siteRequestOf(r *registry.PortalRequest) *SiteRequest {
 	return &SiteRequest{
 		PortalRequest: registry.PortalRequest{
-			ID: r.ID, Kind: r.Kind, State: r.State, Name: r.Name, Language: r.Language, Contact: r.Contact,
+			ID: r.ID, Kind: r.Kind, State: r.State, Name: r.Name, Language: r.Language, Contact: r.Contact, ContactROID: r.ContactROID,
 			Years: r.Years, PriceMinor: r.PriceMinor, Currency: r.Currency, CreatedAt: r.CreatedAt, EndsAt: r.EndsAt, DecidedBy: r.DecidedBy,
 		},
 		IsTaken: r.Kind == registry.RequestApplication && r.IsOpen() && v.tx.HasDomain(r.Name),

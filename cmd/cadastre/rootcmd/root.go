@@ -149,7 +149,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		registrarcmd.NewMaintenanceCommand(a),
 		staffcmd.NewAuditCommand(a),
 		staffcmd.NewConsoleCommand(a), staffcmd.NewAPICommand(a),
-		staffcmd.NewPersonCommand(a),
+		staffcmd.NewPersonCommand(a), staffcmd.NewSecretCommand(a),
 		staffcmd.NewApprovalCommand(a),
 		staffcmd.NewCaseCommand(a),
 		staffcmd.NewAbuseCommand(a),

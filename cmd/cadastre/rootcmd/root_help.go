@@ -20,7 +20,7 @@ var commandGroups = []commandGroup{
 	{"TLDs, prices and launches", "tld premium reserved launch tmch token"},
 	{"Registrars", "registrar billing maintenance"},
 	{"Domains, hosts and contacts", "search domain host contact org history show note freeze periods retention disclosure"},
-	{"Staff, approvals and cases", "person approval audit case abuse console portal mail api"},
+	{"Staff, approvals and cases", "person secret approval audit case abuse console portal mail api"},
 	{"Connect other systems", "events webhook outbox"},
 	{"Zones and DNSSEC", "zone key"},
 	{"Escrow, reports and imports", "escrow report import"},

@@ -48,6 +48,9 @@ type PersonDocument struct {
 	OpenIDIssuer  string   `json:"openid_issuer"`
 	OpenIDSubject string   `json:"openid_subject"`
 	OpenIDRevoked bool     `json:"openid_revoked,omitempty"`
+	// InvitedUntil and InvitedBy are set while an invitation is open.
+	InvitedUntil string `json:"invited_until,omitempty"`
+	InvitedBy    string `json:"invited_by,omitempty"`
 }
 
 func newPersonListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -68,7 +71,7 @@ func newPersonListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					d := PersonDocument{
 						Name: p.GetName(), Registrar: p.GetRegistrar(), Roles: []string{}, TLDs: append([]string{}, p.GetTlds()...),
 						Certificate: hex.EncodeToString(p.GetCertificateSha256()), OpenIDIssuer: p.GetOpenidIssuer(), OpenIDSubject: p.GetOpenidSubject(),
-						OpenIDRevoked: p.GetOpenidRevoked(),
+						OpenIDRevoked: p.GetOpenidRevoked(), InvitedUntil: cli.FormatTime(p.GetInvitationExpiresAtMs()), InvitedBy: p.GetInvitedBy(),
 					}
 					for _, role := range p.GetRoles() {
 						d.Roles = append(d.Roles, registry.PersonRole(role).String())
@@ -76,6 +79,9 @@ func newPersonListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					login := cmp.Or(d.OpenIDSubject, d.Certificate)
 					if d.OpenIDRevoked {
 						login += " (revoked)"
+					}
+					if d.InvitedUntil != "" {
+						login = strings.TrimSpace(login + " (invitation open until " + d.InvitedUntil + ")")
 					}
 					documents = append(documents, d)
 					rows = append(rows, []string{cmp.Or(d.Name, othersName), d.Registrar, strings.Join(d.Roles, ","), cmp.Or(strings.Join(d.TLDs, ","), "all"), login})

@@ -136,7 +136,8 @@ func newPortalShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				r := jsondoc.PortalRequestOf(response)
 				lines := []string{fmt.Sprintf("%s: %s, %s", r.ID, r.Kind, r.State)}
 				for _, pair := range append([][2]string{
-					{"Domain", r.Name}, {"Contact", r.Contact}, {"Price", strings.TrimSpace(r.Price + " " + r.Currency)}, {"Received", r.CreatedAt}, {"Decided by", r.DecidedBy},
+					{"Domain", r.Name}, {"Contact", r.Contact}, {"ROID", r.ContactROID},
+					{"Price", strings.TrimSpace(r.Price + " " + r.Currency)}, {"Received", r.CreatedAt}, {"Decided by", r.DecidedBy},
 				}, r.Person.Facts()...) {
 					if pair[1] != "" {
 						lines = append(lines, fmt.Sprintf("  %-16s %s", pair[0], pair[1]))

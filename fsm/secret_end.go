@@ -1,0 +1,88 @@
+package fsm
+
+import (
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// secretEnd ends one secret of any kind because staff have decided so.
+func (r *applier) secretEnd(c *fsmpb.SecretEnd) (*fsmpb.Result, error) {
+	id, isEnded := registry.SecretID(c.GetId()), false
+	switch kind, key := id.Parts(); kind {
+	case registry.SecretToken, registry.SecretConsoleLink, registry.SecretInvitation:
+		isEnded = r.endSecretOfPerson(id)
+	case registry.SecretLoginLink, registry.SecretVerificationLink:
+		isEnded = r.endLinksOfKind(registry.Recipient(key), kind)
+	case registry.SecretApplicationLink, registry.SecretOffer:
+		isEnded = r.endRequestWithLink(id)
+	case registry.SecretTransferCode:
+		isEnded = r.endCodeOfDomain(registry.DomainName(key))
+	case registry.SecretContactCode:
+		isEnded = r.endCodeOfContact(registry.ContactID(key))
+	}
+	if !isEnded {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "there is no such secret, or it has ended already; see: cadastre secret list")
+	}
+	return ok(), nil
+}
+
+func (r *applier) endSecretOfPerson(id registry.SecretID) bool {
+	return r.changeLogins(func(l *registry.Logins) {
+		l.APITokens = slices.DeleteFunc(l.APITokens, func(t registry.APIToken) bool { return t.SecretID() == id })
+		l.Sessions = slices.DeleteFunc(l.Sessions, func(s registry.Session) bool { return s.IsTicket && s.SecretID() == id })
+		if l.Invitation != nil && l.InvitationID() == id {
+			l.Invitation = nil
+		}
+	})
+}
+
+// endRequestWithLink ends the request itself, since nothing but its link could confirm it.
+func (r *applier) endRequestWithLink(id registry.SecretID) bool {
+	_, key := id.Parts()
+	request, found := r.tx.PortalRequest(key)
+	if !found || request.State != registry.RequestUnconfirmed || request.SecretID() != id {
+		return false
+	}
+	r.tx.DeletePortalRequest(request)
+	return true
+}
+
+func (r *applier) endCodeOfDomain(name registry.DomainName) bool {
+	old, found := r.tx.Domain(name)
+	if !found || len(old.AuthInfo.Hash) == 0 {
+		return false
+	}
+	next := *old
+	next.AuthInfo = registry.AuthInfo{}
+	r.serverUpdated(&next.Provenance)
+	r.putDomain(old, &next)
+	r.notifyChange(registry.KindDomain, &next.Provenance, string(next.Name), nil)
+	return true
+}
+
+func (r *applier) endCodeOfContact(id registry.ContactID) bool {
+	old, found := r.tx.Contact(id)
+	if !found || len(old.AuthInfo.Hash) == 0 {
+		return false
+	}
+	next := *old
+	next.AuthInfo = registry.AuthInfo{}
+	r.serverUpdated(&next.Provenance)
+	r.putContact(old, &next)
+	r.notifyChange(registry.KindContact, &next.Provenance, string(next.ID), nil)
+	return true
+}
+
+func rolesToEndSecret(command *fsmpb.Command) []registry.PersonRole {
+	kind, _ := registry.SecretID(command.GetSecretEnd().GetId()).Parts()
+	return []registry.PersonRole{kind.Role()}
+}
+
+// secretEnd does not repeat a wrong id, which may be the secret itself.
+func (k *checker) secretEnd(c *fsmpb.SecretEnd) {
+	kind, key := registry.SecretID(c.GetId()).Parts()
+	k.require(slices.Contains(registry.SecretKinds(), kind) && isLine(key) && len(key) <= maxNoticeKeyBytes,
+		"id", "", "give the id of a secret, such as transfer-code:shop.example; see: cadastre secret list")
+}

@@ -1,0 +1,141 @@
+package visible
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Secrets describes the secrets that still work, in the order of their ids, to staff of all TLDs. An
+// empty kind stands for all. Unless about is empty, it is their holder, their registrar or their name.
+//
+// Registrars keep a transfer code on most objects. So the list has those of the house registrar's
+// names, and that of the domain or contact that about names.
+func (v *View) Secrets(kind registry.SecretKind, about string) []registry.Secret {
+	if !v.seesAllTLDs() {
+		return nil
+	}
+	if name, err := registry.ParseDomainName(about); err == nil && v.tx.HasDomain(name) {
+		about = string(name)
+	}
+	isAbout := func(text string) bool { return strings.EqualFold(text, about) }
+	var all []registry.Secret
+	add := func(s registry.Secret) {
+		has, _ := s.ID.Parts()
+		isOpen := s.ExpiresAt.IsZero() || s.ExpiresAt.After(v.tx.LeaderNow()) || has == registry.SecretTransferCode || has == registry.SecretContactCode
+		if isOpen && (kind == "" || kind == has) && (about == "" || isAbout(s.Holder) || isAbout(string(s.Registrar)) || isAbout(s.Purpose)) {
+			all = append(all, s)
+		}
+	}
+	v.tx.EachLogins(func(l *registry.Logins) { v.secretsOfPerson(l, add) })
+	v.linksOfRequests(add)
+	if kind == "" || kind == registry.SecretLoginLink || kind == registry.SecretVerificationLink {
+		v.linksInMail(add)
+	}
+	if kind == "" || kind == registry.SecretTransferCode || kind == registry.SecretContactCode {
+		v.transferCodes(about, add)
+	}
+	// One id stands for all links of a kind that a recipient has. The latest describes them.
+	slices.SortFunc(all, func(a, b registry.Secret) int {
+		return cmp.Or(cmp.Compare(a.ID, b.ID), b.ExpiresAt.Compare(a.ExpiresAt))
+	})
+	return slices.CompactFunc(all, func(a, b registry.Secret) bool { return a.ID == b.ID })
+}
+
+func (v *View) secretsOfPerson(l *registry.Logins, add func(registry.Secret)) {
+	for _, t := range l.APITokens {
+		add(registry.Secret{
+			ID: t.SecretID(), Holder: l.Name, Registrar: l.Registrar, Purpose: t.Label, CreatedBy: t.CreatedBy, CreatedAt: t.CreatedAt, ExpiresAt: t.ExpiresAt,
+		})
+	}
+	for _, s := range l.Sessions {
+		if s.IsTicket {
+			add(registry.Secret{ID: s.SecretID(), Holder: l.Name, Registrar: l.Registrar, CreatedBy: l.Name, CreatedAt: s.BeganAt, ExpiresAt: s.EndsAt()})
+		}
+	}
+	if person, found := v.tx.Person(l.Registrar, l.Name); found && l.Invitation != nil {
+		add(registry.Secret{
+			ID: l.InvitationID(), Holder: l.Name, Registrar: l.Registrar, Purpose: strings.Trim(fmt.Sprint(person.Roles), "[]"),
+			CreatedBy: l.Invitation.CreatedBy, CreatedAt: l.Invitation.ExpiresAt.Add(-registry.InvitationLifetime), ExpiresAt: l.Invitation.ExpiresAt,
+		})
+	}
+}
+
+// The makers of the links that no known person has made.
+const byVisitor, byRegistry = "a visitor", "the registry"
+
+func (v *View) linksOfRequests(add func(registry.Secret)) {
+	v.tx.EachPortalRequest(registry.RequestUnconfirmed, func(r *registry.PortalRequest) bool {
+		s := registry.Secret{ID: r.SecretID(), Holder: r.ID, Purpose: string(r.Name), CreatedBy: byVisitor, CreatedAt: r.CreatedAt, ExpiresAt: r.EndsAt}
+		if r.Kind == registry.RequestHandover {
+			s.CreatedBy = registry.Agent{Contact: r.Contact}.String()
+		}
+		add(s)
+		return true
+	})
+}
+
+// linksInMail reads the notices of the last two weeks, since no link is older.
+func (v *View) linksInMail(add func(registry.Secret)) {
+	now := v.tx.LeaderNow()
+	for _, queue := range store.NoticeQueues() {
+		v.tx.EachNoticeBack(queue, func(n *registry.Notice) bool {
+			if kind, expiresAt, hasLink := n.HasLinkAt(now); hasLink {
+				s := registry.Secret{ID: kind.ID(string(n.Recipient)), Purpose: n.Subject, CreatedBy: byRegistry, CreatedAt: n.QueuedAt, ExpiresAt: expiresAt}
+				if _, s.Holder = n.Recipient.Parts(); kind == registry.SecretLoginLink {
+					s.CreatedBy = byVisitor
+				}
+				add(s)
+			}
+			return now.Sub(n.At) < registry.LinkLife
+		})
+	}
+}
+
+func (v *View) transferCodes(about string, add func(registry.Secret)) {
+	addCode := func(s registry.Secret, p *registry.Provenance, code registry.AuthInfo) {
+		if len(code.Hash) == 0 || !code.ExpiresAt.IsZero() && !code.ExpiresAt.After(v.tx.Now()) { // it expires by the registry's time
+			return
+		}
+		s.Registrar, s.ExpiresAt = p.Sponsor, code.ExpiresAt
+		v.findMaker(&s, p.ROID, code.Hash)
+		add(s)
+	}
+	addName := func(_ string, name registry.DomainName) bool {
+		if d, found := v.tx.Domain(name); found {
+			addCode(registry.Secret{ID: registry.SecretTransferCode.ID(string(name)), Holder: string(d.Registrant), Purpose: string(name)}, &d.Provenance, d.AuthInfo)
+		}
+		return true
+	}
+	if house, found := v.tx.HouseRegistrar(); found {
+		v.tx.EachNameOf(house.ID, "", addName)
+	}
+	addName("", registry.DomainName(about))
+	if c, found := v.tx.Contact(registry.ContactID(about)); found {
+		addCode(registry.Secret{ID: registry.SecretContactCode.ID(string(c.ID)), Holder: string(c.ID)}, &c.Provenance, c.AuthInfo)
+	}
+}
+
+// findMaker looks in the history of an object for the change that set its present transfer code.
+func (v *View) findMaker(s *registry.Secret, roid registry.ROID, hash []byte) {
+	v.tx.HistoryBack(roid, func(version *store.Version) bool {
+		var code registry.AuthInfo
+		switch {
+		case version.Deleted:
+		case version.Kind == registry.KindDomain:
+			code = version.Domain().AuthInfo
+		default:
+			code = version.Contact().AuthInfo
+		}
+		if !bytes.Equal(code.Hash, hash) {
+			return false
+		}
+		s.CreatedBy, s.CreatedAt = cmp.Or(version.Person, version.Actor), version.At
+		return true
+	})
+}
