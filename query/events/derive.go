@@ -57,6 +57,9 @@ func factOf(tx *store.ReadTx, c *store.Change) *fact {
 		what, last = "deleted", before
 	}
 	what = f.describe(c, what, before, last)
+	if what == "erased" {
+		f.erased(tx, c.ROID, c)
+	}
 	if f.IsImport = isImport(c); f.IsImport && !c.Deleted {
 		what = "imported"
 	}
@@ -219,37 +222,44 @@ func (f *fact) ofCluster(tx *store.ReadTx, c *store.Change) *fact {
 	switch verb := fsm.CauseVerb(&c.Cause); {
 	case c.Proposal != 0 && (verb == "approval_decide" || verb == "call_end"):
 		f.Type, f.Data.ID = "approval.decided", strconv.FormatUint(c.Proposal, 10)
+	case c.Proposal != 0 && c.Key == fsm.ProposalLapsed && (verb == "tick" || verb == "operator_revoke"):
+		f.Type, f.Data.ID = "approval.lapsed", strconv.FormatUint(c.Proposal, 10)
 	case c.Proposal != 0:
 		f.Type, f.Data.ID, f.Data.Command = "approval.requested", strconv.FormatUint(c.Proposal, 10), verb
 	case c.Key == fsm.PeriodsResumed && (verb == "periods_resume" || verb == "tick"):
 		f.Type = "periods.resumed"
 	case verb == "numbers_raise" && c.Key != "" || verb == "periods_resume":
 		f.Type, f.Data.ExpiresAt = "periods.held", c.Key
-	case verb == "contact_erase": // of a contact that was deleted before
+	case verb == "contact_erase": // of a contact that stays, or was deleted before
 		f.Type, f.Data.ID = "contact.erased", c.Key
-		tx.VersionsBack(registry.ROID(c.Key), c.Index, c.InEntry, func(v *store.Version) bool { // the command may name its ROID
-			if v.Kind == registry.KindContact && !v.Deleted {
-				f.Data.ID = v.Key
-				f.own(&v.Contact().Provenance)
-			}
-			return v.Deleted
-		})
+		f.erased(tx, registry.ROID(c.Key), c)
 	default:
 		return nil
 	}
 	return f
 }
 
-// paymentsOf returns the payments that an entry booked. Only staff books them, which spares most
-// entries the search in the ledger.
-func paymentsOf(tx *store.ReadTx, index uint64, changes []store.Change) (payments []*fact) {
-	byStaff, byImport := false, false
-	for i := range changes {
-		if c := &changes[i]; isByStaff(c) {
-			byStaff, byImport = byStaff || !isImport(c), byImport || isImport(c)
+// erased names the contact that a change has erased. Every registrar that ever sponsored it is told,
+// because each may have kept its data.
+func (f *fact) erased(tx *store.ReadTx, roid registry.ROID, c *store.Change) {
+	tx.VersionsBack(roid, c.Index, c.InEntry, func(v *store.Version) bool {
+		if v.Kind != registry.KindContact || v.Deleted {
+			return v.Deleted
 		}
-	}
-	if !byStaff && !byImport {
+		if p := &v.Contact().Provenance; len(f.parties) == 0 {
+			f.Data.ID = v.Key
+			f.own(p)
+		} else if !slices.Contains(f.parties, p.Sponsor) {
+			f.parties = append(f.parties, p.Sponsor)
+		}
+		return true
+	})
+}
+
+// paymentsOf returns the payments that an entry booked. Only staff books them, which spares most
+// entries the search in the ledger. An import brings none, so each is news.
+func paymentsOf(tx *store.ReadTx, index uint64, changes []store.Change) (payments []*fact) {
+	if !slices.ContainsFunc(changes, func(c store.Change) bool { return isByStaff(&c) }) {
 		return nil
 	}
 	for _, row := range tx.PostingsOf(index) {
@@ -263,7 +273,7 @@ func paymentsOf(tx *store.ReadTx, index uint64, changes []store.Change) (payment
 			registrar, _ = row.From.Registrar()
 		}
 		data := EventData{ID: strconv.FormatUint(row.Number, 10), Registrar: string(registrar), By: "staff", Amount: registry.FormatMinorUnits(amount), Currency: row.Currency}
-		event := Event{Type: "payment.booked", Timestamp: timeText(row.At), Data: data, IsImport: !byStaff}
+		event := Event{Type: "payment.booked", Timestamp: timeText(row.At), Data: data}
 		payments = append(payments, &fact{Event: event, parties: []registry.RegistrarID{registrar}})
 	}
 	return payments

@@ -65,7 +65,7 @@ func Types() []string {
 		application.created application.updated application.deleted auction.opened
 		registrar.created registrar.updated registrar.imported payment.booked invoice.issued
 		tld.created tld.updated tld.deleted tld.imported maintenance.created maintenance.updated
-		case.opened case.updated case.closed approval.requested approval.decided periods.held periods.resumed`)
+		case.opened case.updated case.closed approval.requested approval.decided approval.lapsed periods.held periods.resumed`)
 }
 
 // ZoneTypes returns the types of the changes of a zone.

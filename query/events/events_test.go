@@ -309,7 +309,8 @@ func casesOfStaff() []typeCase {
 		{"a proposal", []string{
 			create("reg-a", "a.example"), `staff person_set {"name": "ann", "roles": [2, 5]}`, `staff approval_rules {"groups": [1, 2, 5, 6], "list_rows": 2, "money_minor": 100000}`,
 			`staff domain_server_update {"name": "a.example", "add_statuses": ["serverHold"]}`, `staff approval_decide {"number": 1, "approve": false}`,
-		}, "approval.requested 1, approval.decided 1"},
+			`staff domain_server_update {"name": "a.example", "add_statuses": ["serverHold"]}`, `staff operator_revoke {"name": "staff"}`,
+		}, "approval.requested 1, approval.decided 1, approval.requested 2, approval.lapsed 2"},
 	}
 }
 
