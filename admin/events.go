@@ -19,8 +19,9 @@ const (
 	// maxEventRead bounds the changes that one look at the feed reads for a caller who sees few of them:
 	// some tens of milliseconds.
 	maxEventRead = 10_000
-	// maxEventWait is below the time after which proxies commonly give up.
-	maxEventWait = time.Minute
+	// maxEventWait is the most that a caller may ask for. The answer comes after longestEventWait all
+	// the same, because proxies commonly give up after a minute.
+	maxEventWait, longestEventWait = time.Minute, 50 * time.Second
 	// eventPollInterval is how often a waiting call looks for new changes.
 	eventPollInterval = 100 * time.Millisecond
 	// maxEventWaiters bounds the calls that wait on one node, to half of what the HTTP API has under way.
@@ -36,7 +37,7 @@ func (s *Service) Events(ctx context.Context, req *clusterpb.EventsRequest) (*cl
 	if err := s.forwarder.Linearizable(ctx); err != nil {
 		return nil, err
 	}
-	until := time.Now().Add(time.Duration(req.GetWaitSeconds()) * time.Second)
+	until := time.Now().Add(min(time.Duration(req.GetWaitSeconds())*time.Second, longestEventWait))
 	mayWait := true
 	select {
 	case s.eventWaiters <- struct{}{}:

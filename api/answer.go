@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"cadastre/admin/jsondoc"
+	"cadastre/internal/recheck"
 )
 
 const jsonType = "application/json"
@@ -29,7 +30,7 @@ func (c *call) answer(output any) error {
 	if file, isFile := output.(*File); isFile {
 		header.Set("Content-Type", c.route.contentType)
 		header.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": file.Name}))
-		return file.Write(c.w)
+		return file.Write(recheck.Writer(c.ctx, c.w))
 	}
 	if has, is := output.(hasOutcome); is && has.outcome().Status != statusDone {
 		if status = http.StatusAccepted; has.outcome().Proposal != 0 {

@@ -1,12 +1,14 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"reflect"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/recheck"
 	"cadastre/internal/webserver"
 	"cadastre/query/visible"
 	"cadastre/registry"
@@ -65,16 +67,44 @@ func (c *call) serve() (err error) {
 	if err := bindRequest(c.r, body, input.Elem()); err != nil {
 		return err
 	}
-	var output any
-	if c.route.isWrite() {
-		output, err = c.write(input.Interface(), body)
-	} else {
-		output, err = c.route.run(c, input.Interface())
+	if !c.route.isWrite() {
+		return c.read(input.Interface())
 	}
+	if err := c.reauthenticate(); err != nil { // the body may have taken a while
+		return err
+	}
+	output, err := c.write(input.Interface(), body)
 	if err != nil {
 		return err
 	}
 	return c.answer(output)
+}
+
+// read answers a request that changes nothing. It fails if the caller loses a right before it has
+// answered, or during a download.
+func (c *call) read(input any) error {
+	admitted := *c
+	return recheck.Run(c.ctx, admitted.reauthenticate, func(ctx context.Context) error {
+		c.ctx = ctx
+		output, err := c.route.run(c, input)
+		if err := cmp.Or(admitted.reauthenticate(), err); err != nil {
+			return err
+		}
+		return c.answer(output)
+	})
+}
+
+// reauthenticate refuses a request whose token, certificate or roles have ended since it began.
+func (c *call) reauthenticate() (err error) {
+	defer c.server.cfg.Panics.Catch(&err, "route", c.route.id)
+	now := &call{server: c.server, r: c.r, ctx: c.ctx}
+	if err := now.identify(); err != nil {
+		return err
+	}
+	if !now.person.KeepsRightsOf(c.person) {
+		return forbidden("your roles have changed while the request was under way; send it again")
+	}
+	return nil
 }
 
 func (c *call) isStaff() bool { return c.person.Registrar == "" }

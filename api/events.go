@@ -26,7 +26,7 @@ type listEventsInput struct {
 	Since  instant             `query:"since" doc:"In the place of a cursor: the time of the first event."`
 	Types  []string            `query:"type" doc:"Only these types, such as domain.created or domain.*."`
 	Limit  *uint32             `query:"limit" max:"1000" doc:"The most events in the answer; 100 by default."`
-	Wait   uint32              `query:"wait" max:"60" doc:"How many seconds to wait if there is no event yet."`
+	Wait   uint32              `query:"wait" max:"60" doc:"How many seconds to wait if there is no event yet. The answer comes after 50 at the latest."`
 	Zone   registry.DomainName `query:"zone" doc:"Read the changes of this TLD's zone instead."`
 	Serial *uint32             `query:"serial" max:"4294967295" doc:"With zone, in the place of a cursor: the serial of the zone that you have."`
 }

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/status"
 
+	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/gossip"
 	"cadastre/cluster/health"
@@ -244,6 +245,12 @@ func (s *Server) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo,
 		if err = s.requireWithin(ctx, info.FullMethod, req); err != nil {
 			return err
 		}
+		if calls.Of(info.FullMethod).ChecksAgain() {
+			return s.whileAdmitted(ctx, info.FullMethod, func(ctx context.Context) (err error) {
+				resp, err = s.withChangesApplied(ctx, req, handler)
+				return err
+			})
+		}
 		urgent, err := s.requireSecond(ctx, info.FullMethod, req)
 		if err != nil {
 			return err
@@ -268,7 +275,9 @@ func (s *Server) stream(srv any, ss grpc.ServerStream, info *grpc.StreamServerIn
 		if err != nil {
 			return err
 		}
-		return handler(srv, &admittedStream{ServerStream: ss, ctx: ctx, method: info.FullMethod, within: s.requireWithin})
+		return s.whileAdmitted(ctx, info.FullMethod, func(ctx context.Context) error {
+			return handler(srv, &admittedStream{ServerStream: ss, ctx: ctx, method: info.FullMethod, within: s.requireWithin})
+		})
 	}
 	return s.fail(info.FullMethod, answer())
 }

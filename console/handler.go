@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cadastre/internal/prefixlimit"
+	"cadastre/internal/recheck"
 	"cadastre/internal/webserver"
 	"cadastre/registry"
 	"cadastre/store"
@@ -153,7 +154,28 @@ func (req *request) serve(r *route, answer func(*request) error) (err error) {
 	if req.isReadOnly && r.Post != nil && req.r.Method == http.MethodPost {
 		return errReadOnly()
 	}
-	return answer(req)
+	if req.r.Method == http.MethodPost {
+		return answer(req)
+	}
+	return req.whileLoggedIn(answer)
+}
+
+// whileLoggedIn makes a page or a download, and ends it if the viewer loses a right meanwhile.
+func (req *request) whileLoggedIn(answer func(*request) error) error {
+	admitted, person := *req, req.Person
+	check := func() (err error) {
+		now := &request{server: admitted.server, r: admitted.r, ctx: admitted.ctx, isReadOnly: admitted.isReadOnly}
+		defer now.server.cfg.Panics.Catch(&err, "route", now.r.Pattern)
+		if err := now.identify(); err != nil || now.viewer != nil && now.KeepsRightsOf(&person) {
+			return err
+		}
+		return unproven("Your login has ended, or your roles have changed")
+	}
+	defer func() { req.ctx = admitted.ctx }() // for the page that shows an error
+	return recheck.Run(req.ctx, check, func(ctx context.Context) error {
+		req.ctx = ctx
+		return answer(req)
+	})
 }
 
 func (req *request) serveStranger(r *route, answer func(*request) error) error {

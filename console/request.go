@@ -12,6 +12,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/recheck"
 	"cadastre/query/visible"
 	"cadastre/store"
 )
@@ -114,5 +115,5 @@ func (req *request) download(name, contentType string) io.Writer {
 	}, name)
 	req.w.Header().Set("Content-Type", contentType)
 	req.w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": strings.TrimLeft(name, ".-")}))
-	return req.w
+	return recheck.Writer(req.ctx, req.w)
 }
