@@ -140,6 +140,44 @@ func (c *call) own(tx *store.ReadTx, kind registry.ObjectKind, key string, p *re
 	return nil
 }
 
+// orderForOwn is order for an object that only its sponsor can act on. To a registrar's people,
+// another's looks like none.
+func (c *call) orderForOwn(kind registry.ObjectKind, key string, why ordered, body eppxml.Body, extensions ...[]byte) (*Outcome, error) {
+	var sponsor registry.RegistrarID
+	err := c.view(func(tx *store.ReadTx) error {
+		sponsor = sponsorOf(tx, kind, key)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if sponsor != c.ordersFor && !c.isStaff() {
+		p := problemOf(notFound(kind.String(), key))
+		p.EPPCode = c.server.cfg.EPP.ResultCode(registry.CodeObjectDoesNotExist)
+		return nil, p
+	}
+	return c.order(why, body, extensions...)
+}
+
+// sponsorOf returns "" for an object that does not exist.
+func sponsorOf(tx *store.ReadTx, kind registry.ObjectKind, key string) registry.RegistrarID {
+	switch kind {
+	case registry.KindDomain:
+		if d, found := tx.Domain(registry.DomainName(key)); found {
+			return d.Sponsor
+		}
+	case registry.KindHost:
+		if h, found := tx.Host(registry.DomainName(key)); found {
+			return h.Sponsor
+		}
+	default:
+		if contact, found := tx.Contact(registry.ContactID(key)); found {
+			return contact.Sponsor
+		}
+	}
+	return ""
+}
+
 // changedStatuses compares the client statuses of a host or a contact with those that are wanted;
 // nil wants no change.
 func changedStatuses(kind registry.ObjectKind, all registry.Statuses, want []string) (add, remove []eppxml.Status) {

@@ -126,5 +126,5 @@ func deleteContact(c *call, in *struct {
 	contactPath
 	orderedByQuery
 }) (*Outcome, error) {
-	return c.order(ordered{in.Reason}, &eppxml.ContactDelete{ID: string(in.ID)})
+	return c.orderForOwn(registry.KindContact, string(in.ID), ordered{in.Reason}, &eppxml.ContactDelete{ID: string(in.ID)})
 }

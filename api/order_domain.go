@@ -174,7 +174,7 @@ func deleteDomain(c *call, in *struct {
 	domainPath
 	orderedByQuery
 }) (*Outcome, error) {
-	return c.order(ordered{in.Reason}, &eppxml.DomainDelete{Name: string(in.Name)})
+	return c.orderForOwn(registry.KindDomain, string(in.Name), ordered{in.Reason}, &eppxml.DomainDelete{Name: string(in.Name)})
 }
 
 type renewDomainInput struct {
@@ -186,7 +186,8 @@ type renewDomainInput struct {
 }
 
 func renewDomain(c *call, in *renewDomainInput) (*Outcome, error) {
-	return c.order(in.ordered, &eppxml.DomainRenew{Name: string(in.Name), CurExpDate: in.ExpiresAt.at.UTC(), Period: orders.Period(in.Years)}, in.agreement(eppxml.FeeRenew)...)
+	renew := &eppxml.DomainRenew{Name: string(in.Name), CurExpDate: in.ExpiresAt.at.UTC(), Period: orders.Period(in.Years)}
+	return c.orderForOwn(registry.KindDomain, string(in.Name), in.ordered, renew, in.agreement(eppxml.FeeRenew)...)
 }
 
 func restoreDomain(c *call, in *struct {
@@ -195,7 +196,7 @@ func restoreDomain(c *call, in *struct {
 	ordered
 }) (*Outcome, error) {
 	body, extension := orders.Restore(string(in.Name), nil)
-	return c.order(in.ordered, body, append(in.agreement(eppxml.FeeRestore), extension)...)
+	return c.orderForOwn(registry.KindDomain, string(in.Name), in.ordered, body, append(in.agreement(eppxml.FeeRestore), extension)...)
 }
 
 type reportRestoreInput struct {

@@ -64,5 +64,5 @@ func deleteHost(c *call, in *struct {
 	hostPath
 	orderedByQuery
 }) (*Outcome, error) {
-	return c.order(ordered{in.Reason}, &eppxml.HostDelete{Name: string(in.Name)})
+	return c.orderForOwn(registry.KindHost, string(in.Name), ordered{in.Reason}, &eppxml.HostDelete{Name: string(in.Name)})
 }

@@ -34,7 +34,7 @@ func (c *call) makeTransferCode(kind registry.ObjectKind, key string, why ordere
 		return nil, err
 	}
 	code, body := orders.NewTransferCode(kind, key, tlds)
-	outcome, err := c.order(why, body)
+	outcome, err := c.orderForOwn(kind, key, why, body)
 	if err != nil {
 		return nil, err
 	}

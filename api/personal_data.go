@@ -45,7 +45,7 @@ func reportCheck(c *call, in *reportCheckInput) (*Outcome, error) {
 		return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_ContactVerify{ContactVerify: &fsmpb.ContactVerify{Id: string(in.ID), Check: report}}})
 	}
 	body, extension := orders.Check(string(in.ID), report)
-	return c.order(in.ordered, body, extension)
+	return c.orderForOwn(registry.KindContact, string(in.ID), in.ordered, body, extension)
 }
 
 type requestVerificationInput struct {

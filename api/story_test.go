@@ -18,6 +18,7 @@ func TestStoryAPIOnThreeNodes(t *testing.T) {
 	s := newSite(t, 3)
 	s.checkTokens()
 	s.checkRepeats()
+	s.checkRepeatsWithoutACommand()
 	s.checkVersions()
 	s.checkMalformedRequests()
 	s.checkApprovals()

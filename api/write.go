@@ -28,6 +28,8 @@ const (
 	requestOrigin = "/api"
 	// maxKeyBytes bounds an Idempotency-Key; a UUID has 36.
 	maxKeyBytes = 255
+	// randomDigestBytes is how many of the eight bytes of a digest are random if the answer has a secret.
+	randomDigestBytes = 4
 )
 
 // The values of Outcome.Status.
@@ -102,19 +104,34 @@ func (c *call) write(input any, body map[string]any) (output any, err error) {
 	case err != nil:
 		return nil, err
 	case first == nil:
-		err = c.checkIfMatch()
-	case first.GetRequestDigest() != c.requestID.GetDigest():
+		if err = c.checkIfMatch(); err == nil {
+			output, err = c.route.run(c, input)
+		}
+		return c.keepAnswer(c.settle(output, err))
+	case !c.isRepeatOf(first):
 		return nil, c.errKeyUsed()
-	default:
-		c.w.Header().Set("Idempotent-Replayed", "true")
 	}
-	switch {
-	case err != nil:
-	case first != nil && c.route.output == reflect.TypeFor[Outcome]():
-		output, err = c.repeat(first)
-	default: // with the same request ids, commands get their first results
-		output, err = c.route.run(c, input)
+	c.w.Header().Set("Idempotent-Replayed", "true")
+	if c.answersWithOutcome() || c.route.hasSecret || first.GetIsKeptAnswer() {
+		return c.settle(c.repeat(first))
 	}
+	return c.settle(c.route.run(c, input)) // with the same request ids, commands get their first results
+}
+
+func (c *call) answersWithOutcome() bool { return c.route.output == reflect.TypeFor[Outcome]() }
+
+// isRepeatOf reports whether the request is the one that got the result, and can get that again. Of a
+// request for a secret, only a refusal can be repeated.
+func (c *call) isRepeatOf(first *fsmpb.Result) bool {
+	differs := first.GetRequestDigest() ^ c.requestID.GetDigest()
+	if c.route.hasSecret && !isSuccess(first) {
+		differs >>= 8 * randomDigestBytes
+	}
+	return differs == 0
+}
+
+// settle turns the refusals that are about the request, and not about what it asks for, into their answers.
+func (c *call) settle(output any, err error) (any, error) {
 	refused, isRefusal := errors.AsType[*registry.Error](err)
 	switch {
 	case !isRefusal:
@@ -131,19 +148,8 @@ func (c *call) write(input any, body map[string]any) (output any, err error) {
 	}
 }
 
-// repeat returns the answer that a request got the first time.
-func (c *call) repeat(first *fsmpb.Result) (*Outcome, error) {
-	outcome, err := c.outcomeOf(first)
-	if isOrder := c.route.access.Staff == 0 || c.route.access.House; err != nil && isOrder {
-		p := problemOf(err)
-		p.EPPCode = c.server.cfg.EPP.ResultCode(registry.Code(first.GetCode()))
-		return nil, p
-	}
-	return outcome, err
-}
-
 // newRequestID returns the same id on every node for the same person and key. Its digest stands for
-// what is asked. An answer with a secret is never the same, so neither is its digest.
+// what is asked. An answer with a secret is never the same, so neither is the end of its digest.
 func (c *call) newRequestID(body map[string]any) (*fsmpb.RequestID, error) {
 	key := rand.Text()
 	if given := c.r.Header.Values("Idempotency-Key"); len(given) > 0 {
@@ -152,10 +158,10 @@ func (c *call) newRequestID(body map[string]any) (*fsmpb.RequestID, error) {
 		}
 	}
 	asked, err := json.Marshal([]any{c.r.Method, c.r.URL.RequestURI(), body}) // sorts the members
-	if c.route.hasSecret {
-		asked = []byte(rand.Text())
-	}
 	id, digest := sha256.Sum256(append(registry.LoginHandle(c.person.Registrar, c.person.Name), key...)), sha256.Sum256(asked)
+	if c.route.hasSecret {
+		_, _ = rand.Read(digest[8-randomDigestBytes : 8]) // never fails: crypto/rand ends the process instead
+	}
 	return &fsmpb.RequestID{
 		OriginNode: requestOrigin, BootEpoch: binary.BigEndian.Uint64(id[:]), Counter: 1, ViaNode: c.server.cfg.NodeID,
 		Digest: binary.BigEndian.Uint64(digest[:]),
