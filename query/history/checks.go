@@ -16,6 +16,9 @@ func ChecksOf(c *registry.Contact, look Look) []registry.ContactCheck {
 		if !look.Opens(c) {
 			checks[i].Reference = ""
 		}
+		if look.isOwn {
+			checks[i].By, checks[i].Reference = "", ""
+		}
 	}
 	return checks
 }

@@ -31,6 +31,8 @@ type Look struct {
 	contact string
 	// sponsor is the registrar whose own contacts are open.
 	sponsor registry.RegistrarID
+	// isOwn leaves out what was written for staff and registrars, since nobody reads the copy first.
+	isOwn bool
 }
 
 // Opens reports whether the look is for the contact.
@@ -42,7 +44,7 @@ func (l Look) Opens(c *registry.Contact) bool {
 func SponsorLook(id registry.RegistrarID) Look { return Look{sponsor: id} }
 
 // OwnLook is the look of a contact at itself, which needs no record.
-func OwnLook(c *registry.Contact) Look { return Look{contact: c.ID.Key()} }
+func OwnLook(c *registry.Contact) Look { return Look{contact: c.ID.Key(), isOwn: true} }
 
 // RecentLook returns the look of a member of staff who has given a reason for the contact within
 // LookLasts, and otherwise the zero value.
