@@ -227,10 +227,10 @@ func TestGoneSwitchesOffAndLosesNothing(t *testing.T) {
 	w.expect("hook", "a hook a b")
 }
 
-func TestFiveDaysOfFailuresSwitchOffAndLoseNothing(t *testing.T) {
-	w := newWorld(t)
-	const fiveDays = 5 * 24 * time.Hour
-	failedFor := map[string]time.Duration{"longer": fiveDays + time.Minute, "shorter": fiveDays - time.Hour}
+const fiveDays = 5 * 24 * time.Hour
+
+// addFailing adds webhooks that have failed for so long, and events for them.
+func (w *world) addFailing(failedFor map[string]time.Duration) {
 	for name := range failedFor {
 		w.add(name, "", http.StatusServiceUnavailable)
 	}
@@ -247,6 +247,21 @@ func TestFiveDaysOfFailuresSwitchOffAndLoseNothing(t *testing.T) {
 	}
 	w.create("reg-a", "a", "b")
 	w.Pass(policy.EscrowLease)
+}
+
+func TestFiveDaysOfFailuresBeginAnewAfterAHold(t *testing.T) {
+	w := newWorld(t)
+	w.addFailing(map[string]time.Duration{"held": 2 * fiveDays})
+	w.Must(`staff outbox_hold {"hold": true}`, `staff outbox_hold {}`)
+	w.startNode("n1")
+	if hook, _ := w.saved("held", 1); hook.State() != "failing" {
+		t.Errorf("the first failure after a hold leaves %+v", hook)
+	}
+}
+
+func TestFiveDaysOfFailuresSwitchOffAndLoseNothing(t *testing.T) {
+	w := newWorld(t)
+	w.addFailing(map[string]time.Duration{"longer": fiveDays + time.Minute, "shorter": fiveDays - time.Hour})
 	w.startNode("n1")
 	for name, want := range map[string]string{"longer": "off", "shorter": "failing"} {
 		if hook, _ := w.saved(name, 1); hook.State() != want || hook.Failures != 121 || hook.Problem != registry.WebhookStatus {

@@ -21,7 +21,7 @@ const (
 	// pageEvents is how many changes a worker reads at a time.
 	pageEvents = 256
 	// giveUpAfter is how long a webhook may fail before it is switched off: a long weekend and a day
-	// or two to repair it.
+	// or two to repair it. That time begins anew when sending is resumed after a hold or a restore.
 	giveUpAfter = 5 * 24 * time.Hour
 	// quietSaveInterval is how often a cursor is saved that has only passed events of others.
 	quietSaveInterval = time.Minute
@@ -145,6 +145,10 @@ func (w *worker) attempt(ctx context.Context, event *events.Event, note func(ans
 // deliver makes one attempt at the first event of the queue.
 func (w *worker) deliver(ctx context.Context) {
 	w.takeTurns(ctx, 1)
+	var resumedAt time.Time
+	if err := w.Store.View(func(tx *store.ReadTx) error { resumedAt = tx.Outbox().ResumedAt; return nil }); err != nil {
+		resumedAt = time.Now() // in doubt, the webhook stays on
+	}
 	w.attempt(ctx, &w.queue[0], func(a answer) {
 		p, now := &w.progress, time.Now()
 		if a.problem == 0 {
@@ -158,7 +162,7 @@ func (w *worker) deliver(ctx context.Context) {
 			p.FailingSince = now
 		}
 		p.Problem, p.RetryAt = a.problem, now.Add(max(outbox.RetryAfter(p.Failures), a.retryAfter))
-		w.isOff = a.problem == registry.WebhookGone || now.Sub(p.FailingSince) > giveUpAfter
+		w.isOff = a.problem == registry.WebhookGone || now.Sub(p.FailingSince) > giveUpAfter && now.Sub(resumedAt) > giveUpAfter
 		if p.Failures == 1 || w.isOff {
 			w.Log.Warn("webhook fails", "registrar", string(w.hook.Registrar), "name", w.hook.Name, "problem", a.problem.String(), "status", a.status, "switched_off", w.isOff)
 		}
