@@ -20,7 +20,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"cadastre/query/listing"
 	"cadastre/registry"
 )
 
@@ -236,7 +235,7 @@ func bindText(text string, into reflect.Value, r rules, name string) (err error)
 	case encoding.TextUnmarshaler:
 		err = target.UnmarshalText([]byte(text))
 	case *registry.DomainName:
-		*target, err = listing.ParseName(text)
+		*target, err = registry.ParseTypedName(text)
 	case *registry.RegistrarID:
 		*target, err = registry.ParseRegistrarID(text)
 	case *registry.ContactID:

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -73,7 +72,7 @@ func errChanged() error {
 // subjectROID returns the object in the path, "" if there is none.
 func (c *call) subjectROID(tx *store.ReadTx) registry.ROID {
 	id := c.r.PathValue("id")
-	name, _ := listing.ParseName(c.r.PathValue("name")) // it was checked, if the path has one
+	name, _ := registry.ParseTypedName(c.r.PathValue("name")) // it was checked, if the path has one
 	switch c.route.subject {
 	case registry.KindDomain:
 		if d, found := tx.Domain(name); found {

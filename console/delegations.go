@@ -9,12 +9,11 @@ import (
 	"cadastre/admin/diagnose"
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/epp/eppxml"
-	"cadastre/fsm/fsmpb"
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/registry/idn"
-	"cadastre/registry/policy/document"
 	"cadastre/store"
+	"cadastre/zone"
 )
 
 const (
@@ -139,7 +138,7 @@ func runDelegationTest(req *request) error {
 }
 
 func (req *request) delegationToTest() (*clusterpb.TestDelegationRequest, error) {
-	name, err := document.ParseDomainName(req.value("name"))
+	name, err := registry.ParseTypedName(req.value("name"))
 	if err != nil {
 		return nil, err
 	}
@@ -147,17 +146,12 @@ func (req *request) delegationToTest() (*clusterpb.TestDelegationRequest, error)
 	if asked.Servers, err = diagnose.ParseServers(strings.Fields(strings.ReplaceAll(req.value("ns"), ",", " "))); err != nil || asked.GetUnsigned() {
 		return asked, err
 	}
-	for line := range strings.Lines(req.value("ds")) {
-		if line = strings.TrimSpace(line); line == "" {
-			continue
-		}
-		ds, isRecord := eppxml.ParseDS(line)
-		if !isRecord {
-			return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "ds", Value: line, Reason: "a DS record is a key tag, an algorithm, a digest type and a digest"}
-		}
-		asked.Ds = append(asked.Ds, &fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Alg), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
+	if req.value("ds") == "" {
+		return asked, nil
 	}
-	return asked, nil
+	signers, err := zone.ParseDS(name, req.value("ds"))
+	asked.Ds = fsm.SignersToProto(signers)
+	return asked, err
 }
 
 // addDelegationTest offers the test on a domain's page, and shows what the weekly tests have on

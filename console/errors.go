@@ -25,6 +25,14 @@ func invalid(fieldName, message string) error {
 	return &registry.Error{Code: registry.CodeParameterSyntax, Field: fieldName, Reason: message}
 }
 
+// invalidEntry returns a parser's refusal as one of the form's field, and any other error as it is.
+func invalidEntry(fieldName string, err error) error {
+	if refused, isRefusal := errors.AsType[*registry.Error](err); isRefusal {
+		return &registry.Error{Code: refused.Code, Field: fieldName, Value: refused.Value, Reason: refused.Reason}
+	}
+	return err
+}
+
 // explain puts an error into a sentence. Of one that is not a refusal only the log learns more.
 func (req *request) explain(err error) string {
 	refused, isRefusal := errors.AsType[*registry.Error](err)

@@ -29,10 +29,13 @@ func invitePerson(req *request, r *registry.Registrar) (*change, error) {
 
 func (req *request) planInvitation(r *registry.Registrar) (*plan, error) {
 	name, email := req.value("name"), req.value("email")
-	set := &fsmpb.PersonSet{Name: name, Registrar: string(r.ID), Invitation: &fsmpb.Invitation{Email: email}}
-	if _, err := registry.ParseMailAddress(email); email != "" && err != nil {
-		return nil, invalid("email", "An e-mail address is written as name@example.com")
+	if email != "" {
+		var err error
+		if email, err = registry.ParseTypedMailAddress(email); err != nil {
+			return nil, invalid("email", "An e-mail address is written as name@example.com")
+		}
 	}
+	set := &fsmpb.PersonSet{Name: name, Registrar: string(r.ID), Invitation: &fsmpb.Invitation{Email: email}}
 	for _, text := range req.values("role") {
 		role, err := registry.ParsePersonRole(text)
 		if err != nil || !slices.Contains(registry.RegistrarRoles(), role) {

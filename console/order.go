@@ -246,7 +246,7 @@ func (o *ordering) load(i *orderItem) {
 		}
 		return
 	}
-	name, err := listing.ParseName(i.name)
+	name, err := registry.ParseTypedName(i.name)
 	if err != nil {
 		i.problem = "This is not a valid name"
 		return

@@ -70,21 +70,17 @@ func (o *ordering) parsePostal(form string) eppxml.PostalInfo {
 	}}
 }
 
-func parsePhone(text string) (string, error) {
-	number, isPhone := orders.Phone(text)
-	if !isPhone {
-		return "", invalid("voice", "Write the phone number as it is dialled from abroad, with a space after the country: +49 30 1234567")
-	}
-	return number, nil
-}
-
 // contactEntry returns what a field is to become. What is left as it was is not judged.
 func (o *ordering) contactEntry(f *field) (string, error) {
 	switch input := o.value(f.Name); {
 	case input == f.Value:
 		return input, nil
-	case f.Name == "voice":
-		return parsePhone(input)
+	case f.Name == "voice" && input != "":
+		number, err := registry.ParsePhoneNumber(input)
+		return number, invalidEntry(f.Name, err)
+	case f.Name == "email":
+		address, err := registry.ParseTypedMailAddress(input)
+		return address, invalidEntry(f.Name, err)
 	case !strings.HasSuffix(f.Name, "cc"):
 		return input, nil
 	case len(input) != 2:
@@ -99,12 +95,15 @@ func composeNewContact(o *ordering, i *orderItem) error {
 		return invalid("name", "A contact's id has 3 to 16 characters")
 	}
 	postal := orders.WithPostalType(o.parsePostal(""))
-	create := &eppxml.ContactCreate{ID: i.name, PostalInfos: []eppxml.PostalInfo{postal}, Email: o.value("email"), AuthInfo: &eppxml.AuthInfo{}}
+	create := &eppxml.ContactCreate{ID: i.name, PostalInfos: []eppxml.PostalInfo{postal}, AuthInfo: &eppxml.AuthInfo{}}
 	i.body, i.flags = create, []string{"--type", postal.Type}
 	for _, f := range contactFormFields(blankContact()) {
 		input, err := o.contactEntry(&f)
 		if err != nil {
 			return err
+		}
+		if f.Name == "email" {
+			create.Email = input
 		}
 		if f.Name == "voice" && input != "" {
 			create.Voice = &eppxml.Phone{Number: input}

@@ -71,7 +71,7 @@ func composeForCustomer(o *ordering, i *orderItem) error {
 		}
 		holder = o.newContact.name
 	}
-	parts, err := o.parseParts("", i.tld)
+	parts, err := o.parseParts("", i)
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,6 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 )
@@ -82,7 +81,7 @@ func (o *ordering) paidUntil(i *orderItem, from time.Time) string {
 }
 
 func composeRegistration(o *ordering, i *orderItem) error {
-	parts, err := o.parseParts("", i.tld)
+	parts, err := o.parseParts("", i)
 	if err != nil {
 		return err
 	}
@@ -172,7 +171,7 @@ func orderUnlock(req *request) (*change, error) {
 		},
 		Back: "/do",
 		Plan: func() (*plan, error) {
-			name, errName := listing.ParseName(req.value("name"))
+			name, errName := registry.ParseTypedName(req.value("name"))
 			hours, errHours := strconv.ParseUint(req.value("hours"), 10, 16)
 			if errName != nil || errHours != nil {
 				return nil, invalid("name", "Give the name of a domain and a number of hours")

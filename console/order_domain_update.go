@@ -20,7 +20,7 @@ func domainUpdateOrders() []order {
 			return append([]field{{Name: "registrant", Label: "Registrant", Hint: "The id of a contact.", Value: string(i.domain.Registrant)}}, domainPartFields("", i.domain)...)
 		},
 		compose: func(o *ordering, i *orderItem) error {
-			want, err := o.parseParts("", i.tld)
+			want, err := o.parseParts("", i)
 			o.composeUpdate(i, want, o.value("registrant"))
 			return err
 		},
@@ -80,7 +80,7 @@ func (o *ordering) parseServers(fieldName string, tld *registry.TLD) (servers []
 			servers[len(servers)-1] += " " + addr.String()
 			continue
 		}
-		name, err := listing.ParseName(strings.TrimSuffix(word, "."))
+		name, err := registry.ParseTypedName(word)
 		if err != nil {
 			return nil, invalid(fieldName, err.Error())
 		}
@@ -89,21 +89,19 @@ func (o *ordering) parseServers(fieldName string, tld *registry.TLD) (servers []
 	return servers, nil
 }
 
-func (o *ordering) parseParts(subtitle string, tld *registry.TLD) (p orders.Parts, err error) {
+func (o *ordering) parseParts(subtitle string, i *orderItem) (p orders.Parts, err error) {
 	p[orders.Contacts], p[orders.Statuses] = splitWords(o.value(subtitle+"contact")), o.values(subtitle+"status")
 	for _, text := range p[orders.Contacts] {
 		if role, id, _ := strings.Cut(text, ":"); id == "" || !slices.Contains([]string{"admin", "tech", "billing"}, role) {
 			return p, invalid(subtitle+"contact", "A contact is written as admin:ID, tech:ID or billing:ID")
 		}
 	}
-	for _, line := range splitLines(o.value(subtitle + "ds")) {
-		signer, isSigner := orders.Signer(tld, line)
-		if !isSigner {
-			return p, invalid(subtitle+"ds", "A record has three numbers and then its digest or key, unlike “"+line+"”")
+	if text := o.value(subtitle + "ds"); text != "" {
+		if p[orders.Signers], err = orders.ParseSigners(i.tld, registry.DomainName(i.name), text); err != nil {
+			return p, invalidEntry(subtitle+"ds", err)
 		}
-		p[orders.Signers] = append(p[orders.Signers], signer)
 	}
-	p[orders.Servers], err = o.parseServers(subtitle+"ns", tld)
+	p[orders.Servers], err = o.parseServers(subtitle+"ns", i.tld)
 	return p, err
 }
 
@@ -189,8 +187,8 @@ func (o *ordering) composeDifference(i *orderItem, add, remove orders.Parts) {
 }
 
 func composeChangeOfMany(o *ordering, i *orderItem) error {
-	add, errAdd := o.parseParts("add", i.tld)
-	remove, errRemove := o.parseParts("remove", i.tld)
+	add, errAdd := o.parseParts("add", i)
+	remove, errRemove := o.parseParts("remove", i)
 	o.composeDifference(i, add, remove)
 	return cmp.Or(errAdd, errRemove)
 }
@@ -203,7 +201,7 @@ func composeReplacement(o *ordering, i *orderItem) error {
 }
 
 func findUsersOfServer(o *ordering) (names []listing.NamedDomain, err error) {
-	old, err := listing.ParseName(strings.TrimSuffix(o.value("old"), "."))
+	old, err := registry.ParseTypedName(o.value("old"))
 	if err != nil {
 		return nil, invalid("old", err.Error())
 	}

@@ -7,7 +7,6 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
-	"cadastre/query/listing"
 	"cadastre/registry"
 )
 
@@ -78,7 +77,7 @@ func (o *ordering) changeLocks(i *orderItem) (add, remove []eppxml.Status) {
 }
 
 func composeHostUpdate(o *ordering, i *orderItem) error {
-	name, err := listing.ParseName(o.value("new"))
+	name, err := registry.ParseTypedName(o.value("new"))
 	if err != nil {
 		return invalid("new", err.Error())
 	}

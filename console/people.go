@@ -219,7 +219,7 @@ func (req *request) readPerson(p *registry.Person) (err error) {
 		p.Roles = append(p.Roles, role)
 	}
 	for name := range strings.FieldsSeq(req.value("tlds")) {
-		tld, err := registry.ParseDomainName(strings.Trim(name, ".,"))
+		tld, err := registry.ParseTypedName(strings.Trim(name, ".,"))
 		if err != nil {
 			return err
 		}

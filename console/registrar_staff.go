@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"cadastre/epp/orders"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
 	"cadastre/query/disclose"
@@ -198,6 +199,9 @@ func (req *request) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 			flags = append(flags, "--"+s.name, line)
 		}
 	}
+	if err := fsm.ParseRegistrarContacts(u.Email, u.GetPublic()); err != nil {
+		return nil, invalidEntry("", err)
+	}
 	if u.GetUrl() != "" && disclose.WebAddress(u.GetUrl()) == "" {
 		return nil, invalid("url", "A web address is written as https://www.example.com")
 	}
@@ -265,6 +269,9 @@ func registrarCreation(req *request) (*change, error) {
 		create := &fsmpb.RegistrarCreate{
 			Id: req.value("id"), Name: req.value("name"), Email: req.value("email"), Currency: req.value("currency"), Tlds: req.values("tld"), Roid: randomROIDPart(),
 			Testing: kinds[kind].Value == "testing", House: kinds[kind].Value == "house",
+		}
+		if err := fsm.ParseRegistrarContacts(&create.Email, nil); err != nil {
+			return nil, invalidEntry("email", err)
 		}
 		command, next := &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: create}}, pathTo("registrars", create.GetId(), "onboarding")
 		p := &plan{Button: "Add " + create.GetName(), Do: req.withNewPassword(command, &create.PasswordHash, next)}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/query/disclose"
 	"cadastre/query/history"
 	"cadastre/query/search"
 	"cadastre/query/visible"
@@ -241,7 +240,7 @@ func (f *finder) registrationForm(name string) string {
 // nearest returns the page that says most about a name that no object has: that of the names that
 // it serves, or of the domain that it would lie in.
 func (f *finder) nearest() string {
-	name, err := disclose.ParseName(f.text)
+	name, err := registry.ParseTypedName(f.text)
 	if err != nil {
 		return ""
 	}

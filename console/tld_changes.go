@@ -158,7 +158,7 @@ func (req *request) parseTLD() (*registry.TLD, error) {
 	if text := req.file("toml"); len(text) > 0 {
 		return readPolicyDocument(text)
 	}
-	name, err := document.ParseDomainName(strings.TrimPrefix(req.value("name"), "."))
+	name, err := registry.ParseTypedName(strings.TrimPrefix(req.value("name"), "."))
 	if err != nil {
 		return nil, invalid("name", err.Error())
 	}

@@ -1,25 +1,19 @@
 package epp
 
 import (
+	"errors"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"cadastre/epp/eppxml"
 	"cadastre/registry"
+	"cadastre/registry/idn"
 )
 
-const (
-	maxEmailOctets      = 254 // a path of RFC 5321 section 4.5.3.1.3 less its brackets
-	maxEmailLocalOctets = 64  // RFC 5321 section 4.5.3.1.1
-	// emailSpecials are the characters other than letters and digits of an atom (RFC 5322
-	// section 3.2.3).
-	emailSpecials = "!#$%&'*+-/=?^_`{|}~"
-)
-
-// checkCountry refuses what ISO 3166-1 has not assigned (RFC 5733 section 2.4.3).
+// checkCountry refuses what ISO 3166-1 has not assigned (RFC 5733 section 2.4.3), except for Kosovo.
 func checkCountry(code string) error {
-	if !registry.IsAssignedCountry(code) {
+	if !registry.IsContactCountry(code) {
 		return refuse(registry.CodeParameterSyntax, "cc", code, "the country code is not one of ISO 3166-1, in upper case")
 	}
 	return nil
@@ -80,11 +74,11 @@ func checkPhones(voice, fax *eppxml.Phone) error {
 			continue
 		}
 		number := p.phone.Number
-		switch {
-		case number == "" && p.phone.Ext != "":
+		if number == "" && p.phone.Ext != "" {
 			return refuse(registry.CodeParameterSyntax, p.field, "", "an extension needs a telephone number")
-		case strings.HasPrefix(number, "+0"):
-			return refuse(registry.CodeParameterSyntax, p.field, number, "no country code begins with 0 (E.164)")
+		}
+		if _, err := registry.ParsePhoneNumber(number); err != nil && number != "" {
+			return refuse(registry.CodeParameterSyntax, p.field, number, "%s", reasonOfRefusal(err))
 		}
 		if err := checkTexts(p.field, p.phone.Ext); err != nil {
 			return err
@@ -93,39 +87,42 @@ func checkPhones(voice, fax *eppxml.Phone) error {
 	return nil
 }
 
-// checkEmail admits the addresses of RFC 5322 section 3.4.1 whose local part is a dot-atom
-// and whose domain is a fully qualified name.
+// checkEmail admits the addresses that can get mail and are in ASCII (RFC 5733 section 2.6).
 func checkEmail(address string) error {
-	wrong := func(reason string) error { return refuse(registry.CodeParameterSyntax, "email", address, "%s", reason) }
-	at := strings.LastIndexByte(address, '@')
-	if at < 0 || len(address) > maxEmailOctets {
-		return wrong("an e-mail address is a local part, @ and a domain name, at most 254 characters (RFC 5322 section 3.4.1)")
+	local, domain, _ := strings.Cut(address, "@")
+	reason := wrongInEmail(address)
+	switch {
+	case isUnicode(local):
+		reason = "the part before the @ must be in ASCII; send other addresses with the extension of RFC 9873"
+	case isUnicode(domain):
+		reason = "the part after the @ must be in ASCII; send an A-label, which begins with xn-- (RFC 5891)"
+	case reason == "":
+		return nil
 	}
-	local, domain := address[:at], address[at+1:]
-	if len(local) > maxEmailLocalOctets {
-		return wrong("the local part has at most 64 characters (RFC 5321 section 4.5.3.1.1)")
-	}
-	for atom := range strings.SplitSeq(local, ".") {
-		if !isAtom(atom) {
-			return wrong("the local part is made of dots between letters, digits and " + emailSpecials + " (RFC 5322 section 3.2.3)")
-		}
-	}
-	if isUnicode(domain) {
-		return wrong("the part after the @ must be in ASCII; send an A-label, which begins with xn-- (RFC 5891)")
-	}
-	if name, err := registry.ParseDomainName(domain); err != nil || name.Labels() < 2 || strings.HasSuffix(domain, ".") {
-		return wrong("the part after the @ is not a fully qualified domain name")
-	}
-	return nil
+	return refuse(registry.CodeParameterSyntax, "email", address, "%s", reason)
 }
 
-func isAtom(s string) bool {
-	for i := range len(s) {
-		c := s[i]
-		alphanumeric := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
-		if !alphanumeric && strings.IndexByte(emailSpecials, c) < 0 {
-			return false
-		}
+// wrongInEmail says what is wrong with an e-mail address, "" if nothing is. The address is kept as
+// it was sent, so its domain must not need correcting, but it may be in Unicode and in any case.
+func wrongInEmail(address string) string {
+	canonical, err := registry.ParseMailAddress(address)
+	if err != nil {
+		return reasonOfRefusal(err)
 	}
-	return s != ""
+	local, domain, _ := strings.Cut(address, "@")
+	switch {
+	case strings.ContainsFunc(local, func(r rune) bool { return r == utf8.RuneError || unicode.IsSpace(r) || !unicode.IsGraphic(r) }):
+		return "the part before the @ has a space or an invisible character (RFC 6532 section 3.2)"
+	case idn.Display(strings.ToLower(domain)) != idn.Display(canonical[len(local)+1:]):
+		return "the part after the @ is not a fully qualified domain name; write it as " + canonical[len(local)+1:]
+	}
+	return ""
+}
+
+// reasonOfRefusal returns the rule that one of the registry's parsers has found broken.
+func reasonOfRefusal(err error) string {
+	if known, found := errors.AsType[*registry.Error](err); found {
+		return known.Reason
+	}
+	return err.Error()
 }

@@ -9,9 +9,9 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-func TestCountryCodesAreThoseOfISO3166(t *testing.T) {
+func TestCountryCodesAreThoseOfISO3166AndKosovo(t *testing.T) {
 	for _, code := range []string{"GB", "XK", "UK", "EU", "AA", "ZZ", "AN", "YU", "SU", "TP", "SS", "CW", "BQ", "SX", "AX", "TL"} {
-		assigned := !slices.Contains([]string{"XK", "UK", "EU", "AA", "ZZ", "AN", "YU", "SU", "TP"}, code) // reserved, withdrawn, for users
+		assigned := !slices.Contains([]string{"UK", "EU", "AA", "ZZ", "AN", "YU", "SU", "TP"}, code) // reserved, withdrawn, for users
 		if got := checkCountry(code) == nil; got != assigned {
 			t.Errorf("%s is admitted: %v", code, got)
 		}

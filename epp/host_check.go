@@ -31,11 +31,11 @@ func (c *call) hostCheck(ctx context.Context, q *eppxml.HostCheck) (*commandResu
 // superordinate domain is the client's own is for the create to say.
 func (c *call) hostUnavailable(tx *store.ReadTx, given string) string {
 	name, err := registry.ParseDomainName(given)
-	if err != nil || endsInNumber(string(name)) {
-		return syntaxReason(given)
-	}
-	if _, isTLD := tx.TLD(name); isTLD {
+	if _, isTLD := tx.TLD(name); err == nil && isTLD {
 		return reasonIsTLD
+	}
+	if err != nil || registry.CheckHostName("name", name) != nil {
+		return syntaxReason(given)
 	}
 	host, exists := tx.Host(name)
 	tld, inside := tx.TLDOf(name)

@@ -11,7 +11,7 @@ import (
 func (c *call) hostCreate(ctx context.Context, q *eppxml.HostCreate) (*commandResult, error) {
 	command := &fsmpb.HostCreate{Orgs: orgLinks(c.extensions.orgCreate)}
 	var err error
-	if command.Name, err = hostName("name", q.Name); err != nil {
+	if command.Name, err = c.hostObjectName(ctx, q.Name); err != nil {
 		return nil, err
 	}
 	if command.Addresses, err = addressOctets(q.Addrs); err != nil {

@@ -32,7 +32,7 @@ func (c *call) hostUpdate(ctx context.Context, q *eppxml.HostUpdate) (*commandRe
 		}
 	}
 	if q.NewName != "" {
-		if command.NewName, err = hostName("name", q.NewName); err != nil {
+		if command.NewName, err = c.hostObjectName(ctx, q.NewName); err != nil {
 			return nil, err
 		}
 	}

@@ -1,6 +1,8 @@
 package epp
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"net/netip"
 	"slices"
@@ -11,6 +13,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/store"
 )
 
 // canonicalName returns the name in the form in which the registry keeps it.
@@ -41,18 +44,29 @@ func unicodeReason(name string) string {
 	return "names must be in ASCII; send an A-label, which begins with xn-- (RFC 5891)"
 }
 
-// hostName is canonicalName for a new host. Its last label is not a number: what looks like an IPv4 address is
-// never a host name (RFC 1123 section 2.1).
+// hostName is canonicalName for a new name server.
 func hostName(field, name string) (string, error) {
 	canonical, err := canonicalName(field, name)
-	if err == nil && endsInNumber(canonical) {
-		return "", refuse(registry.CodeParameterSyntax, field, name, "the last label of a host name must not be a number (RFC 1123 section 2.1)")
+	if err != nil {
+		return "", err
 	}
-	return canonical, err
+	return canonical, registry.CheckHostName(field, registry.DomainName(canonical))
 }
 
-func endsInNumber(name string) bool {
-	return strings.Trim(name[strings.LastIndexByte(name, '.')+1:], "0123456789") == ""
+// hostObjectName is hostName for a host object. It lets the name of a TLD pass, which the command
+// refuses with a code of its own.
+func (c *call) hostObjectName(ctx context.Context, name string) (string, error) {
+	canonical, wrong := hostName("name", name)
+	if wrong == nil || canonical == "" {
+		return canonical, wrong
+	}
+	err := c.view(ctx, func(tx *store.ReadTx) error {
+		if _, isTLD := tx.TLD(registry.DomainName(canonical)); isTLD {
+			wrong = nil
+		}
+		return nil
+	})
+	return canonical, cmp.Or(err, wrong)
 }
 
 // hostNames returns the canonical names of the host objects of a delegation.
@@ -92,16 +106,21 @@ func hostAttributes(ns *eppxml.NameServers) ([]*fsmpb.HostAttribute, error) {
 	return attributes, nil
 }
 
-// hostAttributeNames returns the canonical names of attributes that are to be removed; their
-// addresses do not matter.
-func hostAttributeNames(ns *eppxml.NameServers) ([]string, error) {
-	attributes, err := hostAttributes(ns)
-	if err != nil {
-		return nil, err
+// hostAttributeNames returns the canonical names of attributes that are to be removed. Their
+// addresses do not matter, and neither does it whether a new name server could have the name.
+func hostAttributeNames(ns *eppxml.NameServers) (names []string, err error) {
+	if ns == nil {
+		return nil, nil
 	}
-	var names []string
-	for _, a := range attributes {
-		names = append(names, a.GetName())
+	for _, given := range ns.HostAttrs {
+		name, err := canonicalName("hostAttr", given.Name)
+		if err != nil {
+			return nil, err
+		}
+		if _, err := addressOctets(given.Addrs); err != nil {
+			return nil, err
+		}
+		names = append(names, name)
 	}
 	return names, nil
 }

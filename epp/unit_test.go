@@ -107,7 +107,8 @@ func TestAuthInfoHash(t *testing.T) {
 
 func TestCheckEmail(t *testing.T) {
 	for address, want := range map[string]bool{
-		"a@b.example": true, "first.last+tag@mail.example.com": true, "x_y!z@xn--bcher-kva.example": true,
+		"a@b.example": true, "first.last+tag@mail.example.com": true, "x_y#z@xn--bcher-kva.example": true, "A@B.Example": true,
+		"x!z@b.example": false, "x%z@b.example": false, // mail cannot be sent there
 		strings.Repeat("a", 64) + "@b.example": true, strings.Repeat("a", 65) + "@b.example": false,
 		"": false, "@": false, "a": false, "a@": false, "a@b": false, "@b.example": false, "a..b@c.example": false, ".a@c.example": false,
 		"a b@c.example": false, "a@b@c.example": false, "a@b.example.": false, "ä@b.example": false, "a@b_c.example": false,

@@ -108,6 +108,9 @@ func (r *applier) redirectOf(file *store.CaseFile, c *fsmpb.CaseAct) (*registry.
 		return redirect, nil
 	}
 	for i, name := range redirect.NameServers {
+		if err := r.requireHostName("ns", name); err != nil {
+			return nil, err
+		}
 		if slices.Contains(redirect.NameServers[:i], name) {
 			return nil, refuse(registry.CodeParameterPolicy, "ns", string(name), "the name server is given twice")
 		}

@@ -55,7 +55,7 @@ func (k *checker) registrarPublic(c *fsmpb.RegistrarPublic) {
 		k.require(len(cc) == 2 && cc[0] >= 'A' && cc[0] <= 'Z' && cc[1] >= 'A' && cc[1] <= 'Z', "country_code", cc, "a country code has two upper-case letters (ISO 3166-1)")
 	}
 	for _, number := range []string{c.GetPhone(), c.GetFax(), c.GetAbusePhone()} {
-		k.require(number == "" || isPhoneNumber(number), "phone", number, "a telephone number is +, country code, dot, number (RFC 5733 section 2.5)")
+		k.require(number == "" || registry.IsPhoneNumber(number), "phone", number, "a telephone number is +, country code, dot, number (RFC 5733 section 2.5)")
 	}
 	k.require(c.GetAbuseEmail() == "" || strings.Contains(c.GetAbuseEmail(), "@"), "abuse_email", c.GetAbuseEmail(), "an e-mail address has an @")
 	if url := c.GetRdapBaseUrl(); url != "" {
@@ -64,11 +64,4 @@ func (k *checker) registrarPublic(c *fsmpb.RegistrarPublic) {
 	if host := c.GetWhoisServer(); host != "" {
 		k.name("whois_server", host)
 	}
-}
-
-// isPhoneNumber says whether the text is a number as EPP has it: +, one to three digits, a dot, and one to fourteen.
-func isPhoneNumber(s string) bool {
-	country, rest, hasDot := strings.Cut(strings.TrimPrefix(s, "+"), ".")
-	notDigit := func(r rune) bool { return r < '0' || r > '9' }
-	return s[0] == '+' && hasDot && len(country) >= 1 && len(country) <= 3 && len(rest) >= 1 && len(rest) <= 14 && !strings.ContainsFunc(country+rest, notDigit)
 }

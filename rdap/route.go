@@ -144,7 +144,7 @@ func (s *Server) certificateAudience(tx *store.ReadTx, r *http.Request) (to disc
 
 // domainName reads a name in ASCII or Unicode.
 func domainName(text string) (registry.DomainName, error) {
-	name, err := disclose.ParseName(text)
+	name, err := registry.ParseTypedName(text)
 	if err == nil {
 		return name, nil
 	}

@@ -104,7 +104,7 @@ func (n IdentityNumber) Check() error {
 		return nil
 	case !slices.Contains(IdentityTypes(), n.Type):
 		return bad("the type of an identity number is one of " + strings.Join(IdentityTypes(), ", "))
-	case !IsAssignedCountry(n.Country):
+	case !IsContactCountry(n.Country):
 		return bad("the country of an identity number is a code of ISO 3166-1 in capitals, such as CH")
 	case characters == "" || len(n.Number) > MaxIdentityNumberLength || strings.Trim(characters, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789") != "":
 		return bad("an identity number has 1 to 64 ASCII letters and digits, which spaces, dots, hyphens, slashes and plus signs may separate")

@@ -15,3 +15,10 @@ const countryCodes = "AD AE AF AG AI AL AM AO AQ AR AS AT AU AW AX AZ BA BB BD B
 func IsAssignedCountry(code string) bool {
 	return len(code) == 2 && !strings.Contains(code, " ") && strings.Contains(countryCodes, code)
 }
+
+// Kosovo has no code in ISO 3166-1. Banks and the European Union use this one, which the standard
+// leaves to its users.
+const Kosovo = "XK"
+
+// IsContactCountry reports whether the address or identity number of a contact can have the code.
+func IsContactCountry(code string) bool { return code == Kosovo || IsAssignedCountry(code) }

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"cadastre/query/disclose"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -93,7 +94,7 @@ func help(tx *store.ReadTx, p *page) {
 
 // availability answers with one line and nothing else, so that programs can read it.
 func availability(tx *store.ReadTx, text string) []byte {
-	name, err := disclose.ParseName(text)
+	name, err := registry.ParseTypedName(text)
 	if err != nil {
 		return fmt.Appendf(nil, "%s: invalid\r\n", text)
 	}

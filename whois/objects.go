@@ -16,7 +16,7 @@ import (
 const redacted = "REDACTED FOR PRIVACY"
 
 func domainPage(tx *store.ReadTx, p *page, text string) (bool, error) {
-	name, err := disclose.ParseName(text)
+	name, err := registry.ParseTypedName(text)
 	if err != nil {
 		return false, err
 	}
@@ -154,7 +154,7 @@ func hostPage(tx *store.ReadTx, p *page, text string) (bool, error) {
 		}
 		return hostsPage(tx, p, addr.Unmap()), nil
 	}
-	name, err := disclose.ParseName(text)
+	name, err := registry.ParseTypedName(text)
 	if err != nil {
 		return false, err
 	}

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -10,7 +11,6 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/registry/policy/document"
 )
 
 // ParseServers reads name servers that are given as HOST or HOST/ADDRESS. A host may come several
@@ -18,8 +18,8 @@ import (
 func ParseServers(texts []string) (servers []*fsmpb.HostAttribute, err error) {
 	for _, text := range texts {
 		host, address, hasAddress := strings.Cut(text, "/")
-		name, err := document.ParseDomainName(host)
-		if err != nil {
+		name, err := registry.ParseTypedName(host)
+		if err = cmp.Or(err, registry.CheckHostName("ns", name)); err != nil {
 			return nil, err
 		}
 		at := slices.IndexFunc(servers, func(s *fsmpb.HostAttribute) bool { return s.GetName() == string(name) })

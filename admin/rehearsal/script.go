@@ -121,7 +121,7 @@ func parseLine(ctx context.Context, line string, commands Commands) (c Change, e
 		c.Args = words
 		c.Object, err = commands.Check(ctx, words)
 		if words[0] == "key" {
-			c.TLD, _ = document.ParseDomainName(c.Object) // the command itself refuses a wrong one
+			c.TLD, _ = registry.ParseTypedName(c.Object) // the command itself refuses a wrong one
 		}
 		return c, err
 	}
@@ -129,7 +129,7 @@ func parseLine(ctx context.Context, line string, commands Commands) (c Change, e
 		return c, fmt.Errorf("%q: write one of %s, and then only a TLD", c.Text, strings.Join(parentActions, ", "))
 	}
 	c.Action = "parent " + words[1]
-	c.TLD, err = document.ParseDomainName(words[2])
+	c.TLD, err = registry.ParseTypedName(words[2])
 	return c, err
 }
 

@@ -104,20 +104,31 @@ func showSearch(v *visit) (*page, error) {
 	return p, nil
 }
 
-// search tries a single label under each TLD.
-func (v *visit) search() (results []item, err error) {
-	typed := []string{strings.TrimPrefix(v.value("q"), "www.")}
-	if label := typed[0]; !strings.Contains(label, ".") {
-		typed = nil
-		for _, tld := range v.tlds {
-			typed = append(typed, label+"."+idn.Display(string(tld.Name)))
-		}
+// searchedNames returns the name in the entry, or a single label under each TLD.
+func (v *visit) searchedNames() (names []registry.DomainName, err error) {
+	typed, err := v.nameIn("q", hostIn(v.value("q")))
+	if err != nil {
+		return nil, err
 	}
-	for _, text := range typed {
-		name, err := v.nameIn("q", text)
-		if err != nil {
-			return nil, err
-		}
+	isRegistrable := slices.ContainsFunc(v.tlds, func(tld *registry.TLD) bool { return tld.Name == typed.Parent() })
+	if typed.FirstLabel() == "www" && typed.Labels() > 1 && !isRegistrable {
+		typed = typed.Parent()
+	}
+	if typed.Labels() > 1 {
+		return []registry.DomainName{typed}, nil
+	}
+	for _, tld := range v.tlds {
+		names = append(names, typed+"."+tld.Name)
+	}
+	return names, nil
+}
+
+func (v *visit) search() (results []item, err error) {
+	names, err := v.searchedNames()
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
 		o, err := v.offerOf(name)
 		if err != nil {
 			return nil, err

@@ -8,6 +8,7 @@ import (
 	"cadastre/epp/orders"
 	"cadastre/query/disclose"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -79,6 +80,9 @@ func (v *visit) createContact() (id string, err error) {
 	create := &eppxml.ContactCreate{ID: "w" + strings.ToLower(newReference()), PostalInfos: []eppxml.PostalInfo{postal}, AuthInfo: &eppxml.AuthInfo{}}
 	if create.Email, err = v.parseAddress("email"); err != nil {
 		return "", err
+	}
+	if !unicode15.IsASCII(create.Email) { // EPP has no room for it in a contact's first address
+		return "", v.invalid("email", "contacts.email_ascii")
 	}
 	if voice != "" {
 		create.Voice = &eppxml.Phone{Number: voice}

@@ -64,6 +64,7 @@ type form struct {
 type field struct {
 	Name, Label, Hint, Value string
 	// Type is that of an input, or "textarea"; it is empty for text. Complete is its autocomplete.
+	// "email" becomes text with a keyboard for addresses, because browsers refuse internationalised ones.
 	Type, Complete        string
 	Options               []option
 	IsRequired, IsInvalid bool

@@ -13,7 +13,7 @@ import (
 )
 
 // The lengths of RFC 5733 section 4.
-const maxLineChars, maxPostalCodeChars, maxPhoneChars = 255, 16, 17
+const maxLineChars, maxPostalCodeChars = 255, 16
 
 // addressFields ask for a postal address and a telephone number. required has values of the policy's required_fields.
 func (v *visit) addressFields(c *registry.Contact, required []string) []field {
@@ -81,9 +81,10 @@ func (v *visit) checkEntries(fields []field) error {
 		switch value := v.value(f.Name); {
 		case value == "" && f.IsRequired, f.Options != nil && !slices.ContainsFunc(f.Options, func(o option) bool { return o.Value == value }):
 			return v.invalid(f.Name, "error.missing", "label", f.Label)
+		case f.Name == "voice": // address books put invisible marks around a number, which its parser drops
 		case utf8.RuneCountInString(value) > longest || strings.ContainsFunc(value, registry.IsDeceptive):
 			return v.invalid(f.Name, "error.text", "label", f.Label)
-		case strings.HasSuffix(f.Name, "country") && !registry.IsAssignedCountry(strings.ToUpper(value)):
+		case strings.HasSuffix(f.Name, "country") && !registry.IsContactCountry(strings.ToUpper(value)):
 			return v.invalid(f.Name, "error.country")
 		}
 	}
@@ -95,9 +96,10 @@ func (v *visit) parsePerson(fields []field) (postal eppxml.PostalInfo, voice str
 	if err := v.checkEntries(fields); err != nil {
 		return postal, "", err
 	}
-	voice, isPhone := orders.Phone(v.value("voice"))
-	if !isPhone || len(voice) > maxPhoneChars {
-		return postal, "", v.invalid("voice", "error.voice")
+	if typed := v.value("voice"); typed != "" {
+		if voice, err = registry.ParsePhoneNumber(typed); err != nil {
+			return postal, "", v.invalid("voice", "error.voice")
+		}
 	}
 	street := slices.DeleteFunc([]string{v.value("street"), v.value("street2"), v.value("street3")}, func(line string) bool { return line == "" })
 	return orders.WithPostalType(eppxml.PostalInfo{Name: v.value("person"), Org: v.value("org"), Addr: eppxml.PostalAddr{

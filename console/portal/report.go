@@ -61,10 +61,9 @@ func sendReport(v *visit) (*page, error) {
 	return v.message("report.done", "report.done_text", "id", result.GetAbuseReport(), "name", string(name)), nil
 }
 
-// reportedName returns the registered name in the entry, which may be a pasted address of a page or
-// of a mailbox.
-func (v *visit) reportedName() (registered registry.DomainName, err error) {
-	host := strings.ReplaceAll(v.value("name"), "[.]", ".") // security teams write dots so, to keep addresses from becoming links
+// hostIn returns the name in an entry that may be a pasted address of a page or of a mailbox.
+func hostIn(text string) string {
+	host := strings.ReplaceAll(text, "[.]", ".") // security teams write dots so, to keep addresses from becoming links
 	if _, rest, isURL := strings.Cut(host, "://"); isURL {
 		host = rest
 	}
@@ -72,7 +71,12 @@ func (v *visit) reportedName() (registered registry.DomainName, err error) {
 		host = host[:end]
 	}
 	host, _, _ = strings.Cut(host[strings.LastIndex(host, "@")+1:], ":")
-	name, err := v.nameIn("name", host)
+	return host
+}
+
+// reportedName returns the registered name that the entry is, or lies below.
+func (v *visit) reportedName() (registered registry.DomainName, err error) {
+	name, err := v.nameIn("name", hostIn(v.value("name")))
 	if err != nil {
 		return "", err
 	}

@@ -1,6 +1,7 @@
 package portal
 
 import (
+	"errors"
 	"net/netip"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
 	"cadastre/registry"
+	"cadastre/registry/idn"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -50,6 +52,9 @@ func (v *visit) parseServers() (servers []registry.HostAttribute, err error) {
 		name, err := v.nameIn("servers", word)
 		if err != nil {
 			return nil, err
+		}
+		if registry.CheckHostName("ns", name) != nil {
+			return nil, v.invalid("servers", "servers.not_host", "name", word)
 		}
 		if slices.ContainsFunc(servers, func(s registry.HostAttribute) bool { return s.Name == name }) {
 			return nil, v.invalid("servers", "servers.twice", "name", word)
@@ -155,22 +160,26 @@ func showSigners(v *visit) (*page, error) {
 	return v.namePage("dnssec.title", section{Warning: v.text("dnssec.warning"), Text: v.texts("dnssec.about"), Form: &form{Button: v.text("site.save"), Fields: []field{f}}}), nil
 }
 
-// setSigners also takes records as a zone file has them, since providers show them so.
+// parseSigners reads the records. An empty entry means none.
+func (v *visit) parseSigners() ([]string, error) {
+	if v.value("records") == "" {
+		return nil, nil
+	}
+	signers, err := orders.ParseSigners(v.tld, v.domain.Name, strings.ToValidUTF8(v.r.Form.Get("records"), "\uFFFD"))
+	switch refused, isRefused := errors.AsType[*registry.Error](err); {
+	case !isRefused:
+		return signers, err
+	case refused.Code == registry.CodeParameterPolicy:
+		return nil, v.invalid("records", "dnssec.other_name", "other", refused.Value, "name", idn.Display(string(v.domain.Name)))
+	default:
+		return nil, v.invalid("records", "dnssec.invalid", "line", refused.Value)
+	}
+}
+
 func setSigners(v *visit) (*page, error) {
-	var want []string
-	for _, words := range v.lines("records") {
-		words = words[1+slices.IndexFunc(words, func(word string) bool { return word == "DS" || word == "DNSKEY" }):]
-		const numbers = 3
-		if len(words) > numbers {
-			words = append(words[:numbers:numbers], strings.Join(words[numbers:], ""))
-		}
-		signer, isSigner := orders.Signer(v.tld, strings.Join(words, " "))
-		if !isSigner {
-			return nil, v.invalid("records", "dnssec.invalid", "line", strings.Join(words, " "))
-		}
-		if !slices.Contains(want, signer) {
-			want = append(want, signer)
-		}
+	want, err := v.parseSigners()
+	if err != nil {
+		return nil, err
 	}
 	if err := v.update(orders.Signers, want); err != nil {
 		return nil, err

@@ -16,7 +16,6 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/webserver"
-	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -97,23 +96,13 @@ func (v *visit) value(name string) string {
 	return strings.Join(strings.Fields(strings.ToValidUTF8(v.r.Form.Get(name), "\uFFFD")), " ")
 }
 
-// lines returns the words of each line of an entry that has any.
-func (v *visit) lines(name string) (lines [][]string) {
-	for line := range strings.Lines(strings.ToValidUTF8(v.r.Form.Get(name), "\uFFFD")) {
-		if words := strings.Fields(line); len(words) > 0 {
-			lines = append(lines, words)
-		}
-	}
-	return lines
-}
-
 // parseName reads an entry as a domain name.
 func (v *visit) parseName(field string) (registry.DomainName, error) {
 	return v.nameIn(field, v.value(field))
 }
 
 func (v *visit) nameIn(field, text string) (registry.DomainName, error) {
-	name, err := disclose.ParseName(strings.TrimSuffix(text, "."))
+	name, err := registry.ParseTypedName(text)
 	if err != nil {
 		return "", v.invalid(field, "error.name", "name", text)
 	}
@@ -121,7 +110,7 @@ func (v *visit) nameIn(field, text string) (registry.DomainName, error) {
 }
 
 func (v *visit) parseAddress(field string) (string, error) {
-	address, err := registry.ParseMailAddress(v.value(field))
+	address, err := registry.ParseTypedMailAddress(v.value(field))
 	if err != nil {
 		return "", v.invalid(field, "error.email")
 	}

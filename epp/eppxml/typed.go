@@ -9,13 +9,14 @@ import (
 	"strings"
 )
 
-// ParseDS reads the data of a DS record as zone files have it (RFC 4034 section 5.3).
+// ParseDS reads the data of a DS record as FormatDS writes it (RFC 4034 section 5.3). What people
+// paste is read by zone.ParseDS.
 func ParseDS(text string) (DSData, bool) {
 	n, digest, ok := recordFields(text, hex.DecodeString)
 	return DSData{KeyTag: uint16(n[0]), Alg: uint8(n[1]), DigestType: uint8(n[2]), Digest: digest}, ok
 }
 
-// ParseKey reads the data of a DNSKEY record as zone files have it (RFC 4034 section 2.2).
+// ParseKey reads the data of a DNSKEY record as FormatKey writes it (RFC 4034 section 2.2).
 func ParseKey(text string) (KeyData, bool) {
 	n, key, ok := recordFields(text, base64.StdEncoding.DecodeString)
 	return KeyData{Flags: uint16(n[0]), Protocol: uint8(n[1]), Alg: uint8(n[2]), PublicKey: key}, ok

@@ -10,6 +10,7 @@ import (
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/store"
+	"cadastre/zone"
 )
 
 // The parts of a domain that are lists.
@@ -68,16 +69,22 @@ func Server(name registry.DomainName, addresses []netip.Addr) string {
 	return strings.Join(words, " ")
 }
 
-// Signer returns a record in the spelling of Parts, or false if it is not of the kind that the TLD
-// takes.
+// Signer is ParseSigners for one record without a name.
 func Signer(tld *registry.TLD, text string) (string, bool) {
-	if key, isKey := eppxml.ParseKey(text); isKey && tld.Policy.KeyDataInterface {
-		return eppxml.FormatKey(&key), true
+	signers, err := ParseSigners(tld, "", text)
+	return strings.Join(signers, ""), err == nil && len(signers) == 1
+}
+
+// ParseSigners returns the records that somebody pasted for a domain in the spelling of Parts. They
+// are of the kind that the TLD takes. The error is that of zone.ParseDS.
+func ParseSigners(tld *registry.TLD, domain registry.DomainName, texts ...string) (_ []string, err error) {
+	var d registry.Domain
+	if tld.Policy.KeyDataInterface {
+		d.Keys, err = zone.ParseKeys(domain, texts...)
+	} else {
+		d.DS, err = zone.ParseDS(domain, texts...)
 	}
-	if ds, isDS := eppxml.ParseDS(text); isDS && !tld.Policy.KeyDataInterface {
-		return eppxml.FormatDS(&ds), true
-	}
-	return "", false
+	return PartsOf(&d)[Signers], err
 }
 
 // elements turns parts that were checked into elements.

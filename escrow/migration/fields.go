@@ -13,8 +13,6 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/timetext"
 	"cadastre/registry"
-	"cadastre/registry/idn"
-	"cadastre/registry/idn/unicode15"
 )
 
 // All readers say what they find as facts, with the names and in the forms that `cadastre show
@@ -132,13 +130,10 @@ func items(value string) []string {
 
 // canonicalName leaves what is no name to the check of the object's shape.
 func canonicalName(name string) string {
-	name = strings.TrimSuffix(strings.ToLower(name), ".")
-	if !unicode15.IsASCII(name) {
-		if ascii, err := idn.ASCII(name); err == nil {
-			return ascii
-		}
+	if canonical, err := registry.ParseTypedName(name); err == nil {
+		return string(canonical)
 	}
-	return name
+	return strings.TrimSuffix(strings.ToLower(name), ".")
 }
 
 func (r *record) setCommon(field, value string) bool {

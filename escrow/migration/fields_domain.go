@@ -1,13 +1,14 @@
 package migration
 
 import (
-	"encoding/base64"
-	"encoding/hex"
+	"errors"
 	"strings"
 
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	policydoc "cadastre/registry/policy/document"
+	"cadastre/zone"
 )
 
 const (
@@ -112,8 +113,12 @@ func (r *record) period(status registry.RGPStatus) *fsmpb.ImportedPeriod {
 
 func (r *record) signer(value string) *fsmpb.DelegationSigner {
 	text, key, hasKey := strings.Cut(value, " "+keyMark+" ")
-	numbers, digest := r.rdata("ds", text, hex.DecodeString, "key tag, algorithm, digest type and the digest in hexadecimal")
-	ds := &fsmpb.DelegationSigner{KeyTag: numbers[0], Algorithm: numbers[1], DigestType: numbers[2], Digest: digest}
+	signers, err := zone.ParseDS(registry.DomainName(r.GetKey()), text)
+	if err != nil || len(signers) != 1 {
+		r.fail("ds", text, wantedRecord(err, "key tag, algorithm, digest type and the digest in hexadecimal"))
+		return &fsmpb.DelegationSigner{}
+	}
+	ds := fsm.SignersToProto(signers)[0]
 	if hasKey {
 		ds.Key = r.publicKey(key)
 	}
@@ -121,20 +126,18 @@ func (r *record) signer(value string) *fsmpb.DelegationSigner {
 }
 
 func (r *record) publicKey(value string) *fsmpb.PublicKey {
-	numbers, data := r.rdata("key", value, base64.StdEncoding.DecodeString, "flags, protocol, algorithm and the key in base 64")
-	return &fsmpb.PublicKey{Flags: numbers[0], Protocol: numbers[1], Algorithm: numbers[2], Data: data}
+	keys, err := zone.ParseKeys(registry.DomainName(r.GetKey()), value)
+	if err != nil || len(keys) != 1 {
+		r.fail("key", value, wantedRecord(err, "flags, protocol, algorithm and the key in base 64"))
+		return &fsmpb.PublicKey{}
+	}
+	return &fsmpb.PublicKey{Flags: uint32(keys[0].Flags), Protocol: uint32(keys[0].Protocol), Algorithm: uint32(keys[0].Algorithm), Data: keys[0].Data}
 }
 
-// rdata reads three numbers and bytes, as zone files have them for DS records and keys.
-func (r *record) rdata(field, value string, decode func(string) ([]byte, error), want string) (numbers [3]uint32, data []byte) {
-	words := strings.Fields(value)
-	data, err := decode(strings.Join(words[min(len(numbers), len(words)):], ""))
-	if err != nil || len(data) == 0 {
-		r.fail(field, value, want)
-		return numbers, nil
+// wantedRecord says what was expected in the place of a record that has the error.
+func wantedRecord(err error, data string) string {
+	if errors.Is(err, registry.CodeParameterPolicy) {
+		return "a record of the domain whose name is in an earlier column"
 	}
-	for i := range numbers {
-		numbers[i] = r.number(field, words[i])
-	}
-	return numbers, data
+	return data
 }

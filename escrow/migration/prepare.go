@@ -78,7 +78,7 @@ func (m *importer) prepareServers(r *record) {
 				name = renamed.name
 			}
 		}
-		if server, err := registry.ParseDomainName(name); err != nil || server.Labels() == 1 { // such as "none"
+		if server, err := registry.ParseDomainName(name); err != nil || registry.CheckHostName("ns", server) != nil { // such as "none"
 			m.loseNamed(fsm.LossNameServers, r, "without its name server %.*s, which names no host", maxQuotedChars, name)
 		} else if !slices.Contains(servers, name) {
 			servers = append(servers, name)

@@ -8,6 +8,7 @@ import (
 
 	"cadastre/escrow"
 	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
 )
 
@@ -39,6 +40,8 @@ func (m *importer) prepareContact(r *record) bool {
 	}
 	if !escrow.IsEmail(c.GetEmail()) {
 		m.loseNamed(lossEmail, r, "%.*q is no e-mail address, which escrow agents object to (CONTACT_HAS_INVALID_EMAIL)", maxQuotedChars, c.GetEmail())
+	} else if _, err := registry.ParseMailAddress(c.GetEmail()); err != nil {
+		m.note(r, "its e-mail address is kept, but the registry sends no mail there: %v", err)
 	}
 	if p := c.GetPostal()[0]; len(c.GetPostal()) == 1 && // the international form is ASCII (RFC 5733 section 2.4)
 		!unicode15.IsASCII(p.GetName()+p.GetOrganization()+strings.Join(p.GetStreet(), "")+p.GetCity()+p.GetStateProvince()+p.GetPostalCode()) {
@@ -68,6 +71,10 @@ func (m *importer) standIn(r *record, field string, value *string) (missing stri
 // two (RFC 9873).
 func (m *importer) prepareEmail(r *record) {
 	c := r.GetContact()
+	if address, err := registry.ParseTypedMailAddress(c.GetEmail()); err == nil && !escrow.IsEmail(c.GetEmail()) {
+		m.note(r, "its e-mail address %.*q becomes %s", maxQuotedChars, c.GetEmail(), address)
+		c.Email = address
+	}
 	addresses := strings.FieldsFunc(c.GetEmail(), func(c rune) bool { return c == ',' || c == ';' || unicode.IsSpace(c) })
 	if len(addresses) == 0 || escrow.IsEmail(c.GetEmail()) || slices.ContainsFunc(addresses, func(a string) bool { return !escrow.IsEmail(a) }) {
 		return
@@ -89,44 +96,10 @@ func (m *importer) preparePhones(r *record, numbers ...*string) {
 		if number == nil || *number == "" {
 			continue
 		}
-		written := eppPhone(*number)
-		if written == "" {
+		written, err := registry.ParsePhoneNumber(*number)
+		if err != nil {
 			m.loseNamed(lossPhone, r, "without the number %.*q, which is not of the form +49.2211234 (RFC 5733 section 2.5)", maxQuotedChars, *number)
 		}
 		*number = written
-	}
-}
-
-// eppPhone returns "" for what is no international number.
-func eppPhone(number string) string {
-	const maxCountryDigits, minDigits, maxDigits = 3, 7, 15                     // of E.164; the shortest are those of small islands
-	rest, hasCountry := strings.CutPrefix(strings.TrimPrefix(number, "'"), "+") // spreadsheets keep texts from being formulas so
-	groups := strings.FieldsFunc(strings.Replace(rest, "(0)", " ", 1), func(c rune) bool { return strings.ContainsRune(" .-/()", c) })
-	digits := strings.Join(groups, "")
-	if !hasCountry || len(digits) > maxDigits || strings.Trim(digits, "0123456789") != "" {
-		return ""
-	}
-	switch {
-	case len(groups) > 1 && len(groups[0]) <= maxCountryDigits:
-		return "+" + groups[0] + "." + digits[len(groups[0]):]
-	case len(digits) >= minDigits && digits[0] != '0':
-		country := countryDigits(digits)
-		return "+" + digits[:country] + "." + digits[country:]
-	default:
-		return ""
-	}
-}
-
-// countryDigits returns the length of the country code with which a number begins. In the plan of
-// ITU-T E.164 no code begins another.
-func countryDigits(digits string) int {
-	const twoDigits = "20 27 30 31 32 33 34 36 39 40 41 43 44 45 46 47 48 49 51 52 53 54 55 56 57 58 60 61 62 63 64 65 66 81 82 84 86 90 91 92 93 94 95 98"
-	switch {
-	case digits[0] == '1' || digits[0] == '7':
-		return 1
-	case strings.Contains(twoDigits, digits[:2]):
-		return 2
-	default:
-		return 3
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"cadastre/internal/timetext"
-	"cadastre/query/disclose"
 	"cadastre/registry"
 )
 
@@ -74,11 +73,11 @@ func (f *Filter) Set(name, value string) (err error) {
 	}
 	switch name {
 	case "tld":
-		f.tld, err = disclose.ParseName(value)
+		f.tld, err = registry.ParseTypedName(value)
 	case "registrar":
 		f.registrar, err = registry.ParseRegistrarID(value)
 	case "ns":
-		f.nameServer, err = disclose.ParseName(value)
+		f.nameServer, err = registry.ParseTypedName(value)
 	case "contact":
 		f.contact, err = registry.ParseContactID(value)
 	case "contains":

@@ -9,7 +9,6 @@ import (
 	"cadastre/internal/rowfile"
 	"cadastre/internal/timetext"
 	"cadastre/registry"
-	"cadastre/registry/idn"
 )
 
 // NamedDomain is a row of a file of names, with what the file says beside the name.
@@ -56,7 +55,7 @@ func readNames(in io.Reader, file string, limit int, second rowfile.Column, take
 			return nil, nil, fmt.Errorf("%s: %w", file, err)
 		}
 		var d NamedDomain
-		if d.Name, err = ParseName(row[0]); err == nil && row[1] != "" {
+		if d.Name, err = registry.ParseTypedName(row[0]); err == nil && row[1] != "" {
 			err = take(&d, row[1])
 		}
 		if err != nil {
@@ -74,13 +73,4 @@ func readNames(in io.Reader, file string, limit int, second rowfile.Column, take
 		return nil, nil, fmt.Errorf("%s names no domain", file)
 	}
 	return names, rows.Notes(file), nil
-}
-
-// ParseName reads the name of a domain or host as people type it, in Unicode too.
-func ParseName(text string) (registry.DomainName, error) {
-	ascii, err := idn.ASCII(text)
-	if err != nil {
-		return "", fmt.Errorf("%s: %w", text, err)
-	}
-	return registry.ParseDomainName(ascii)
 }

@@ -18,7 +18,6 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
-	"cadastre/query/disclose"
 	"cadastre/query/report"
 	"cadastre/registry"
 	"cadastre/store"
@@ -135,7 +134,7 @@ func (m *Meter) add(s subject, count uint64) {
 func nearestTLD(tx *store.ReadTx, name string) (nearest registry.DomainName) {
 	name = strings.ToLower(strings.TrimSuffix(name, "."))
 	if strings.ContainsFunc(name, func(r rune) bool { return r > '~' }) {
-		if ascii, err := disclose.ParseName(name); err == nil {
+		if ascii, err := registry.ParseTypedName(name); err == nil {
 			name = string(ascii)
 		}
 	}

@@ -2,9 +2,7 @@ package search
 
 import (
 	"slices"
-	"strings"
 
-	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -27,7 +25,7 @@ type Offer struct {
 // Offers returns the name that the text is, or those of which it is the label, as far as they can
 // be registered now without a token. A registrar's people get that registrar's TLDs and prices.
 func Offers(tx *store.ReadTx, p *registry.Person, text string) (offers []Offer) {
-	typed, err := disclose.ParseName(strings.TrimSpace(text))
+	typed, err := registry.ParseTypedName(text)
 	if err != nil {
 		return nil
 	}

@@ -91,7 +91,7 @@ func rules() []rule {
 		{"outbox/mail", with(machine, "query/invoice"), "mail is made from the state, and gets findings and the way to the log through functions of its own"},
 		{"epp", with(services, "epp/eppxml"), edge},
 		{"epp/eppxml", types, "the console uses the codec too, which must not bring the server along"},
-		{"epp/orders", with(machine, "epp/eppxml"), "the console and the API give the same orders, without bringing the server along"},
+		{"epp/orders", with(machine, "epp/eppxml", "zone"), "the console and the API give the same orders, without bringing the server along"},
 		{"epp/sandbox", with(services, "epp", "epp/eppxml"), "a test registry is the state machine behind EPP, without a cluster or a prober"},
 		{"whois", services, edge},
 		{"rdap", services, edge},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/rand"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -11,15 +12,14 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"cadastre/epp/eppxml"
-	"cadastre/query/listing"
 	"cadastre/registry"
+	"cadastre/zone"
 )
 
 // ParseName returns the canonical form of a domain or host name that somebody typed: labels
 // that are not ASCII become A-labels.
 func ParseName(text string) (string, error) {
-	name, err := listing.ParseName(text)
+	name, err := registry.ParseTypedName(text)
 	return string(name), err
 }
 
@@ -61,17 +61,19 @@ func ParseRole(s string) (registry.NodeRole, error) {
 // DSFormat is how the flags write a DS record: as zone files do.
 const DSFormat = "'KEYTAG ALGORITHM DIGESTTYPE DIGEST'"
 
-// ParseDS reads DS records as zone files have them.
-func ParseDS(flag string, values []string) ([]eppxml.DSData, error) {
-	var records []eppxml.DSData
-	for _, value := range values {
-		record, ok := eppxml.ParseDS(value)
-		if !ok {
-			return nil, &UsageError{fmt.Sprintf("--%s %q: want %s, such as '12345 13 2 49FD46E6…'", flag, value, DSFormat)}
+// ParseDS reads the DS records of a domain as zone files have them. The name is empty if they are
+// for many domains.
+func ParseDS(flag, name string, values []string) ([]registry.DelegationSigner, error) {
+	domain, _ := registry.ParseTypedName(name) // the command refuses what is no name
+	records, err := zone.ParseDS(domain, values...)
+	if refused, isRefused := errors.AsType[*registry.Error](err); isRefused {
+		reason := refused.Reason
+		if refused.Code == registry.CodeParameterSyntax {
+			reason = "want " + DSFormat + ", such as '12345 13 2 49FD46E6…'"
 		}
-		records = append(records, record)
+		return nil, &UsageError{fmt.Sprintf("--%s %q: %s", flag, refused.Value, reason)}
 	}
-	return records, nil
+	return records, err
 }
 
 // RandomID returns the unique part of an object identifier.

@@ -108,7 +108,7 @@ func (o *devOptions) policies() ([]*registry.TLD, error) {
 	}
 	var tlds []*registry.TLD
 	for _, text := range o.tlds {
-		name, err := registry.ParseDomainName(text)
+		name, err := registry.ParseTypedName(text)
 		if err != nil {
 			return nil, fmt.Errorf("--tld: %w", err)
 		}

@@ -44,7 +44,7 @@ func newEPPCreateDomainCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			elements, err := extras.ofCreate()
+			elements, err := extras.ofCreate(args[0])
 			if err != nil {
 				return err
 			}
@@ -115,7 +115,7 @@ func newEPPCreateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 			info.Type = postalType(info.Type, append([]string{info.Name, info.Org, info.Addr.City, info.Addr.SP, info.Addr.PC}, info.Addr.Street...)...)
 			return withAuthInfo(a, auth, func(auth *eppxml.AuthInfo) error {
 				return eppSend(cmd.Context(), a, flags, &eppxml.ContactCreate{
-					ID: args[0], PostalInfos: []eppxml.PostalInfo{info}, Voice: optionalPhone(voice), Email: email, AuthInfo: auth,
+					ID: args[0], PostalInfos: []eppxml.PostalInfo{info}, Voice: optionalPhone(voice), Email: canonicalEmail(email), AuthInfo: auth,
 				}, extensions...)
 			})
 		},

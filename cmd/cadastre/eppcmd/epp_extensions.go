@@ -90,9 +90,9 @@ func (x *eppExtras) common(verb string) [][]byte {
 }
 
 // ofCreate returns the elements for the create of a domain.
-func (x *eppExtras) ofCreate() ([][]byte, error) {
+func (x *eppExtras) ofCreate(name string) ([][]byte, error) {
 	elements := x.common("create")
-	records, err := cli.ParseDS("ds", x.ds)
+	records, err := parseDS("ds", name, x.ds)
 	if err != nil {
 		return nil, err
 	}

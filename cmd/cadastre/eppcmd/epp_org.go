@@ -23,7 +23,7 @@ func newEPPCreateOrgCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 			if len(roles) == 0 {
 				return &cli.UsageError{Reason: "missing: --role, one of registrar, reseller, privacyproxy and dns-operator"}
 			}
-			create := &eppxml.OrgCreate{ID: args[0], Parent: parent, Email: email}
+			create := &eppxml.OrgCreate{ID: args[0], Parent: parent, Email: canonicalEmail(email)}
 			for _, role := range roles {
 				create.Roles = append(create.Roles, eppxml.OrgRole{Type: role})
 			}

@@ -64,7 +64,7 @@ or of an application that is named by --phase and --application.` + manyHelp,
 			if err != nil {
 				return err
 			}
-			security, err := updateOfDS(addDS, remDS, remAllDS)
+			security, err := updateOfDS(update.Name, addDS, remDS, remAllDS)
 			if err != nil {
 				return err
 			}
@@ -101,16 +101,16 @@ func updateDomains(a *cli.App, cmd *cobra.Command, flags *eppFlags, many *eppMan
 }
 
 // updateOfDS returns the element that changes DS records, none if nothing changes.
-func updateOfDS(add, remove []string, removeAll bool) ([][]byte, error) {
+func updateOfDS(name string, add, remove []string, removeAll bool) ([][]byte, error) {
 	if removeAll && len(remove) > 0 {
 		return nil, &cli.UsageError{Reason: "give --rem-ds or --rem-all-ds, not both"}
 	}
 	update := &eppxml.SecDNSUpdate{}
-	added, err := cli.ParseDS("add-ds", add)
+	added, err := parseDS("add-ds", name, add)
 	if err != nil {
 		return nil, err
 	}
-	removed, err := cli.ParseDS("rem-ds", remove)
+	removed, err := parseDS("rem-ds", name, remove)
 	if err != nil {
 		return nil, err
 	}
@@ -182,7 +182,7 @@ func newEPPUpdateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			update := &eppxml.ContactUpdate{ID: args[0], Add: eppxml.StatusesOf(addStatus), Rem: eppxml.StatusesOf(remStatus)}
 			if voice+email+auth != "" {
-				update.Chg = &eppxml.ContactChg{Voice: optionalPhone(voice), Email: email, AuthInfo: optionalAuthInfo(auth)}
+				update.Chg = &eppxml.ContactChg{Voice: optionalPhone(voice), Email: canonicalEmail(email), AuthInfo: optionalAuthInfo(auth)}
 			}
 			extensions, err := registrant.elements(cmd.Flags(), "update")
 			if err != nil {

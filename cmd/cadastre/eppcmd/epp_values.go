@@ -14,6 +14,7 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/epp/eppxml"
+	"cadastre/registry"
 )
 
 // parsePeriod reads a period such as 2y or 18m; "" is the server's default.
@@ -110,9 +111,26 @@ func optionalAuthInfo(password string) *eppxml.AuthInfo {
 	return &eppxml.AuthInfo{Password: password}
 }
 
-func optionalPhone(number string) *eppxml.Phone {
-	if number == "" {
+// optionalPhone returns nil for no number. What is no number is sent as it is, and the server judges it.
+func optionalPhone(text string) *eppxml.Phone {
+	if text == "" {
 		return nil
 	}
-	return &eppxml.Phone{Number: number}
+	number, _ := registry.ParsePhoneNumber(text)
+	return &eppxml.Phone{Number: cmp.Or(number, text)}
+}
+
+// canonicalEmail leaves what is no address to the server.
+func canonicalEmail(text string) string {
+	address, _ := registry.ParseTypedMailAddress(text)
+	return cmp.Or(address, text)
+}
+
+// parseDS returns the records that a flag gives for a domain.
+func parseDS(flag, name string, values []string) (records []eppxml.DSData, err error) {
+	signers, err := cli.ParseDS(flag, name, values)
+	for _, ds := range signers {
+		records = append(records, eppxml.DSData{KeyTag: ds.KeyTag, Alg: ds.Algorithm, DigestType: ds.DigestType, Digest: ds.Digest})
+	}
+	return records, err
 }

@@ -215,7 +215,7 @@ func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 	if o.tldFile != "" {
 		return tldcmd.ReadTLDFile((&cli.App{}), o.tldFile)
 	}
-	name, err := document.ParseDomainName(strings.TrimPrefix(o.tld, "."))
+	name, err := registry.ParseTypedName(strings.TrimPrefix(o.tld, "."))
 	if err != nil {
 		return nil, fmt.Errorf("--tld: %w", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -115,7 +116,7 @@ its registrar should have agreed; with '' it costs the usual prices. That also n
 					}
 				}
 				if changed("ds") {
-					if c.Ds, err = ParseDelegationSigners(ds); err != nil {
+					if c.Ds, err = ParseDelegationSigners(name, ds); err != nil {
 						return nil, "", err
 					}
 				}
@@ -195,22 +196,14 @@ func ParseNameServers(servers []string) (*fsmpb.NameServerSet, error) {
 	return set, nil
 }
 
-// ParseDelegationSigners reads the values of --ds; a single empty one means no records.
-func ParseDelegationSigners(values []string) (*fsmpb.DelegationSignerSet, error) {
-	set := &fsmpb.DelegationSignerSet{}
+// ParseDelegationSigners reads the values of --ds for a domain, or for many if the name is empty. A
+// single empty value means no records.
+func ParseDelegationSigners(name string, values []string) (*fsmpb.DelegationSignerSet, error) {
 	if len(values) == 1 && values[0] == "" {
-		return set, nil
+		return &fsmpb.DelegationSignerSet{}, nil
 	}
-	records, err := cli.ParseDS("ds", values)
-	if err != nil {
-		return nil, err
-	}
-	for _, record := range records {
-		set.Records = append(set.Records, &fsmpb.DelegationSigner{
-			KeyTag: uint32(record.KeyTag), Algorithm: uint32(record.Alg), DigestType: uint32(record.DigestType), Digest: record.Digest,
-		})
-	}
-	return set, nil
+	records, err := cli.ParseDS("ds", name, values)
+	return &fsmpb.DelegationSignerSet{Records: fsm.SignersToProto(records)}, err
 }
 
 // decide sends what an operator decided about a domain. The command is made for the name in its

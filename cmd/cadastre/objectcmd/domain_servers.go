@@ -8,7 +8,7 @@ import (
 	"cadastre/admin/diagnose"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/registry/policy/document"
+	"cadastre/registry"
 )
 
 func newDomainTestCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -29,7 +29,7 @@ Exits with status 0 if nothing fails, and 3 if something fails or the test could
   cadastre domain test shop.example --ds ''`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := document.ParseDomainName(args[0])
+			name, err := registry.ParseTypedName(args[0])
 			if err != nil {
 				return err
 			}
@@ -37,7 +37,7 @@ Exits with status 0 if nothing fails, and 3 if something fails or the test could
 			if req.Servers, err = diagnose.ParseServers(servers); err != nil {
 				return &cli.UsageError{Reason: "--ns: " + err.Error()}
 			}
-			records, err := ParseDelegationSigners(ds)
+			records, err := ParseDelegationSigners(string(name), ds)
 			if err != nil {
 				return err
 			}

@@ -11,7 +11,7 @@ import (
 	"cadastre/admin/diagnose"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/registry/policy/document"
+	"cadastre/registry"
 )
 
 func newDomainWhyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -31,7 +31,7 @@ Exits with status 0 if the name resolves, 3 if it does not or if none of its ser
 		Example: "  cadastre domain why shop.example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := document.ParseDomainName(args[0])
+			name, err := registry.ParseTypedName(args[0])
 			if err != nil {
 				return err
 			}

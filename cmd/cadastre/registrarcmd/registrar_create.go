@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
 	"cadastre/registry/policy/document"
@@ -49,7 +50,10 @@ certificate, password or deposit.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			spec.ID = args[0]
 			spec.publicMessage = spec.public.message(cmd.Flags().Changed)
-			var err error
+			err := fsm.ParseRegistrarContacts(&spec.Email, spec.publicMessage)
+			if err != nil {
+				return &cli.UsageError{Reason: err.Error()}
+			}
 			if !spec.isHouse || passwordFile != "" {
 				if spec.Password, err = a.ReadPassword(passwordFile); err != nil {
 					return err

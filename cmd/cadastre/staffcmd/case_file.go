@@ -319,7 +319,7 @@ func caseAct(id, what string, servers, ds []string) (*fsmpb.CaseAct, error) {
 		if len(act.GetRedirect().GetNames()) == 0 {
 			return nil, &cli.UsageError{Reason: "--ns is missing: the servers to which the names point"}
 		}
-		signers, err := objectcmd.ParseDelegationSigners(ds)
+		signers, err := objectcmd.ParseDelegationSigners("", ds)
 		if err != nil {
 			return nil, err
 		}

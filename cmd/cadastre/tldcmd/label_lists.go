@@ -35,7 +35,7 @@ func (l *listFlags) require(withFile bool) error {
 	case withFile && l.file == "":
 		return &cli.UsageError{Reason: "-f FILE is required"}
 	}
-	name, err := document.ParseDomainName(strings.TrimPrefix(l.tld, "."))
+	name, err := registry.ParseTypedName(strings.TrimPrefix(l.tld, "."))
 	if err != nil {
 		return fmt.Errorf("--tld: %w", err)
 	}

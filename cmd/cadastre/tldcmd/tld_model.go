@@ -24,7 +24,7 @@ registrants unless the TLD ends in a country's code. The command needs no cluste
 		Example: "  cadastre tld model city example --server a.nic.example=192.0.2.1 --server ns.provider.test > example.toml",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(_ *cobra.Command, args []string) error {
-			name, err := document.ParseDomainName(strings.TrimPrefix(args[1], "."))
+			name, err := registry.ParseTypedName(strings.TrimPrefix(args[1], "."))
 			if err != nil {
 				return err
 			}
@@ -55,7 +55,7 @@ func parseApexServers(values []string) ([]registry.ApexServer, error) {
 	var servers []registry.ApexServer
 	for _, value := range values {
 		host, addresses, _ := strings.Cut(value, "=")
-		name, err := document.ParseDomainName(host)
+		name, err := registry.ParseTypedName(host)
 		if err != nil {
 			return nil, &cli.UsageError{Reason: fmt.Sprintf("--server %s: %v", value, err)}
 		}

@@ -35,7 +35,7 @@ func newKeyImportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre key import example Kexample.+013+*\n  cadastre key import example --public old.dnskey",
 		Args:    cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			tld, err := registry.ParseDomainName(strings.TrimSuffix(args[0], "."))
+			tld, err := registry.ParseTypedName(args[0])
 			if err != nil {
 				return err
 			}

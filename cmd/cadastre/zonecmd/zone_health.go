@@ -10,7 +10,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/registry/policy/document"
+	"cadastre/registry"
 )
 
 // healthDocument is the output of "cadastre zone health --json".
@@ -36,7 +36,7 @@ Exits with status 3 if the policy asks for tests and no running node has a probe
 		Example: "  cadastre zone health example\n  cadastre zone health example --registrar registrar-a --json",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			tld, err := document.ParseDomainName(strings.TrimPrefix(args[0], "."))
+			tld, err := registry.ParseTypedName(strings.TrimPrefix(args[0], "."))
 			if err != nil {
 				return err
 			}

@@ -74,7 +74,7 @@ func recordEmpty(keys map[string]any, p *registry.TLDPolicy) {
 
 // parse converts the document and checks the policy as the cluster will.
 func parse(doc reflect.Value) (*registry.TLD, error) {
-	name, err := ParseDomainName(strings.TrimPrefix(doc.FieldByName(nameField).String(), "."))
+	name, err := registry.ParseTypedName(strings.TrimPrefix(doc.FieldByName(nameField).String(), "."))
 	if err != nil {
 		return nil, fmt.Errorf("key %q: %w", "name", err)
 	}

@@ -80,7 +80,7 @@ func parseOptionalName(text string) (registry.DomainName, error) {
 	if text == "" {
 		return "", nil
 	}
-	return registry.ParseDomainName(text)
+	return registry.ParseTypedName(text)
 }
 
 func staffNeeds(needs []registry.StaffNeed) []string {
@@ -136,7 +136,7 @@ func apexServers(servers []registry.ApexServer) (documents []apexServer) {
 func parseApexServers(key string, input []apexServer) ([]registry.ApexServer, error) {
 	var servers []registry.ApexServer
 	for _, s := range input {
-		name, err := registry.ParseDomainName(s.Name)
+		name, err := registry.ParseTypedName(s.Name)
 		if err != nil {
 			return nil, fmt.Errorf("key %q: %w", key+".name", err)
 		}

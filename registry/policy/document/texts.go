@@ -22,7 +22,7 @@ func ParseDomainName(text string) (registry.DomainName, error) {
 // ParseLabel returns the label of the TLD that an operator means, who may have written the whole
 // name.
 func ParseLabel(text string, tld registry.DomainName) (string, error) {
-	name, err := ParseDomainName(text)
+	name, err := registry.ParseTypedName(text)
 	if err != nil {
 		return "", err
 	}
