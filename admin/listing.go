@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"fmt"
 
 	"google.golang.org/grpc"
 
@@ -15,8 +14,10 @@ import (
 
 const (
 	// maxLists bounds the lists at a time: each keeps old versions of rows on disk and a processor
-	// busy.
+	// busy. Staff may have as many, whatever registrars do.
 	maxLists = 4
+	// maxListsOfRegistrar leaves room for other registrars.
+	maxListsOfRegistrar = 2
 	// maxListTime bounds one list, as that of an export of a zone.
 	maxListTime = maxZoneExportTime
 )
@@ -65,12 +66,11 @@ func (s *Service) CountDomains(ctx context.Context, req *clusterpb.CountDomainsR
 // overRegister runs fn, which may take minutes, over one state that holds everything acknowledged
 // before the call.
 func (s *Service) overRegister(ctx context.Context, fn func(ctx context.Context, tx *store.ReadTx) error) error {
-	select {
-	case s.lists <- struct{}{}:
-		defer func() { <-s.lists }()
-	default:
-		return cluster.Refuse(registry.CodeUnavailable, "", "", fmt.Sprintf("this node is making %d lists already; ask another node, or try again later", maxLists))
+	party := cluster.CallerRoles(ctx).Registrar
+	if !s.lists.Take(party) {
+		return cluster.Refuse(registry.CodeUnavailable, "", "", "this node is making as many lists as it can for you; ask another node, or try again later")
 	}
+	defer s.lists.Release(party)
 	ctx, cancel := context.WithTimeout(ctx, maxListTime)
 	defer cancel()
 	if err := s.forwarder.Linearizable(ctx); err != nil {

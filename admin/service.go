@@ -10,6 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/escrow"
+	"cadastre/internal/shares"
 	"cadastre/outbox/webhook"
 	"cadastre/query/ledger"
 	"cadastre/registry"
@@ -72,7 +73,8 @@ type Service struct {
 	depositMemory escrow.Memory
 
 	// Semaphores that bound how many of the long calls run at once.
-	zoneExports, lists, deposits, reporting, checks, eventWaiters chan struct{}
+	zoneExports, deposits, reporting, checks, eventWaiters chan struct{}
+	lists                                                  *shares.Places[registry.RegistrarID]
 }
 
 // New returns the Admin service for a server. The server answers with it once it
@@ -99,7 +101,7 @@ func New(server *cluster.Server, cfg Config) *Service {
 		ledger:       cmp.Or(cfg.Ledger, &ledger.Ledger{}),
 		eventWaiters: make(chan struct{}, maxEventWaiters),
 		zoneExports:  make(chan struct{}, maxZoneExports),
-		lists:        make(chan struct{}, maxLists),
+		lists:        shares.New[registry.RegistrarID](maxLists, maxListsOfRegistrar, maxLists),
 		deposits:     make(chan struct{}, maxDeposits),
 		reporting:    make(chan struct{}, maxReports),
 		checks:       make(chan struct{}, maxChecks),

@@ -17,6 +17,8 @@ func abuseRoutes() []route {
 		handle("GET /v1/abuse-reports/{id}", "getAbuseReport", "Show an abuse report", readers, getAbuseReport),
 		handle("POST /v1/abuse-reports/{id}/decision", "decideAbuseReport", "Open a case for a report, refer it or dismiss it",
 			calls.AccessToSend(&fsmpb.AbuseReportDecide{}), decideAbuseReport),
+		handle("POST /v1/abuse-reports/dismissal", "dismissAbuseReports", "Dismiss many reports at once",
+			calls.AccessToSend(&fsmpb.AbuseReportsDismiss{}), dismissAbuseReports),
 		handle("POST /v1/abuse-reports/{id}/erasure", "eraseAbuseReport", "Erase what the reporter wrote",
 			calls.AccessToSend(&fsmpb.AbuseReportErase{}), eraseAbuseReport),
 	}

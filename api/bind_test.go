@@ -163,6 +163,12 @@ func TestOneCallerCannotUseUpTheNode(t *testing.T) {
 	if leave(); status(l.enter(colleague)) != http.StatusOK {
 		t.Error("a request that has ended keeps its place")
 	}
+	for i := range maxRequests {
+		_, _ = l.enter(&registry.Person{Registrar: registry.RegistrarID(fmt.Sprint("r", i)), Name: "x"})
+	}
+	if got := [2]int{status(l.enter(other)), status(l.enter(&registry.Person{Name: "ann"}))}; got[0] == http.StatusOK || got[1] != http.StatusOK {
+		t.Errorf("at a node that registrars have filled, a registrar and a member of staff get %v", got)
+	}
 	l = newLimits(1)
 	admitted := 0
 	for range 2 * burstSeconds {

@@ -71,7 +71,7 @@ func (l *limits) enter(p *registry.Person) (leave func(), err error) {
 	switch {
 	case l.running[party] >= maxRequestsOfParty:
 		return nil, tooMany(fmt.Sprintf("you may have %d requests under way at one node", maxRequestsOfParty))
-	case l.total >= maxRequests:
+	case l.total >= maxRequests && p.Registrar != "": // registrars do not keep staff out
 		return nil, refuse(registry.CodeOverloaded, "", "", "this node is answering too many requests; try again, or ask another node")
 	case !l.rates[person].Allow():
 		return nil, tooMany(fmt.Sprintf("a person may make %d requests a second at one node", l.perSecond))

@@ -21,6 +21,9 @@ func portalRoutes() []route {
 		handle("POST /v1/portal-requests/{id}/refuse", "refusePortalRequest", "Refuse an application or a request for erasure",
 			calls.AccessToSend(&fsmpb.PortalDecide{}), decideRequest(fsmpb.PortalDecide_REFUSE)).
 			explained("The reason is mailed to who asked."),
+		handle("POST /v1/portal-requests/dismiss", "dismissApplications", "Dismiss many applications at once",
+			calls.AccessToSend(&fsmpb.ApplicationsDismiss{}), dismissApplications).
+			explained("Those that are not confirmed are deleted. Those that wait for staff are refused, and the reason is mailed to who applied."),
 		handle("POST /v1/portal-requests/{id}/erase", "erasePortalRequest", "Delete a request with its personal data, and tell nobody",
 			calls.AccessToSend(&fsmpb.PortalDecide{}), decideRequest(fsmpb.PortalDecide_ERASE)),
 	}

@@ -23,6 +23,7 @@ func abuseRoutes() []route {
 		{Path: abusePath, Access: readers, List: listAbuseReports},
 		{Path: abusePath + "/figures", Access: readers, List: listAbuseFigures},
 		{Path: abusePath + "/new", Access: calls.AccessToSend(&fsmpb.AbuseReportAdd{}), Change: addAbuseReport},
+		{Path: abusePath + "/dismiss", Access: calls.AccessToSend(&fsmpb.AbuseReportsDismiss{}), Change: dismissAbuseReports},
 		{Path: abusePath + "/reports/{id}", Access: readers, Page: showAbuseReport},
 		{Path: abusePath + "/reports/{id}/decide", Access: calls.AccessToSend(&fsmpb.AbuseReportDecide{}), Change: decideAbuseReport},
 		{Path: abusePath + "/reports/{id}/erase", Access: calls.AccessToSend(&fsmpb.AbuseReportErase{}), Change: eraseAbuseReport},
@@ -62,7 +63,9 @@ func listAbuseReports(req *request) (*list, error) {
 			{Name: "category", Label: "Kind"}, {Name: "state", Label: "Decision"},
 		},
 	}
-	if isDecided {
+	if !isDecided {
+		l.Bulk = []link{{Text: "Dismiss", URL: abusePath + "/dismiss"}}
+	} else {
 		l.Tabs, l.Empty, l.Filters = abuseTabs(1), "No report has been decided.", []field{{Name: "show", Kind: fieldHidden}}
 	}
 	l.Each = func(after string, yield func(row) bool) error {
@@ -72,7 +75,7 @@ func listAbuseReports(req *request) (*list, error) {
 				if !isDecided && req.may(openCaseURL(r)) {
 					state.Text, state.URL = "Open a case", openCaseURL(r)
 				}
-				if !yield(row{Cursor: r.Cursor(), Cells: []cell{
+				if !yield(row{Cursor: r.Cursor(), Key: r.ID, Cells: []cell{
 					{Text: r.ID, URL: abuseReportURL(r), Class: "m"}, minuteCell(r.ReceivedAt), objectCell(registry.KindDomain, string(r.Name)),
 					objectCell(registry.KindRegistrar, string(r.Registrar)), {Text: keyText(r.Category), Value: r.Category}, state,
 				}}) {

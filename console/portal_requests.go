@@ -22,6 +22,7 @@ const (
 func portalRequestRoutes() []route {
 	return []route{
 		{Path: portalRequestsPath, Access: access{Staff: registry.ViewerRole}, List: listPortalRequests},
+		{Path: portalRequestsPath + "/dismiss", Access: calls.AccessToSend(&fsmpb.ApplicationsDismiss{}), Change: dismissApplications},
 		{Path: portalRequestsPath + "/{id}/show", Access: calls.AccessTo(clusterpb.Admin_PortalRequestShow_FullMethodName), Change: showPortalRequest},
 		{Path: portalRequestsPath + "/{id}/approve", Access: calls.AccessToSend(&fsmpb.PortalDecide{}), Change: approvePortalRequest},
 		{Path: portalRequestsPath + "/{id}/refuse", Access: calls.AccessToSend(&fsmpb.PortalDecide{}), Change: refusePortalRequest},
@@ -41,6 +42,7 @@ func listPortalRequests(req *request) (*list, error) {
 	l := &list{
 		Head:    head{Title: "Applications", Subtitle: "People apply for names, and ask for erasure, on the site for registrants. Approve an application once it is paid."},
 		Empty:   "There is no " + req.such() + "request.",
+		Bulk:    []link{{Text: "Dismiss", URL: portalRequestsPath + "/dismiss"}},
 		Filters: []field{{Name: "show", Label: "State", Kind: fieldSelect, Options: []option{{"", "Waiting"}, {"others", "Unconfirmed or ended"}}}, {Name: "q", Label: "Reference or name"}},
 		Columns: []column{
 			{Name: "id", Label: "Reference"}, {Name: "request", Label: "Request"}, {Name: "price", Label: "Price"}, {Name: "state", Label: "State"},
@@ -74,7 +76,7 @@ func (req *request) portalRequestRow(r *visible.SiteRequest) row {
 		}
 	}
 	accept.Blank, reject.Blank = true, true
-	return row{Cells: []cell{{Text: r.ID, URL: action(r.ID, "show").URL, Class: "m"}, {Text: portalRequestText(r)}, price, state, minuteCell(r.CreatedAt), accept, reject}}
+	return row{Key: r.ID, Cells: []cell{{Text: r.ID, URL: action(r.ID, "show").URL, Class: "m"}, {Text: portalRequestText(r)}, price, state, minuteCell(r.CreatedAt), accept, reject}}
 }
 
 func portalRequestText(r *visible.SiteRequest) string {

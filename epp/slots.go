@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"sync"
 
+	"cadastre/internal/prefixlimit"
 	"cadastre/registry"
 )
 
@@ -14,12 +15,12 @@ type slots struct {
 
 	mu          sync.Mutex // guards what follows
 	total       int
-	byAddress   map[netip.Addr]int
+	byAddress   *prefixlimit.Connections
 	byRegistrar map[registry.RegistrarID]int
 }
 
 func newSlots(limits Limits) *slots {
-	return &slots{limits: limits, byAddress: map[netip.Addr]int{}, byRegistrar: map[registry.RegistrarID]int{}}
+	return &slots{limits: limits, byAddress: prefixlimit.NewConnections(limits.ConnectionsPerAddress), byRegistrar: map[registry.RegistrarID]int{}}
 }
 
 // addressOf returns the address of the other end.
@@ -34,12 +35,10 @@ func addressOf(remote net.Addr) netip.Addr {
 func (s *slots) takeConnection(client netip.Addr) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	crowded := s.byAddress[client] >= s.limits.ConnectionsPerAddress && !client.IsLoopback()
-	if s.total >= s.limits.Connections || crowded {
+	if s.total >= s.limits.Connections || !s.byAddress.Enter(client) {
 		return false
 	}
 	s.total++
-	s.byAddress[client]++
 	return true
 }
 
@@ -47,9 +46,7 @@ func (s *slots) releaseConnection(client netip.Addr) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.total--
-	if s.byAddress[client]--; s.byAddress[client] == 0 {
-		delete(s.byAddress, client)
-	}
+	s.byAddress.Leave(client)
 }
 
 func (s *slots) takeSession(registrar registry.RegistrarID) bool {

@@ -78,6 +78,18 @@ func TestSlots(t *testing.T) {
 	}
 }
 
+func TestSlotsOfOneNetwork(t *testing.T) {
+	s, taken := newSlots(Limits{Connections: 100, ConnectionsPerAddress: 2}), 0
+	for i := range byte(100) {
+		if s.takeConnection(netip.AddrFrom4([4]byte{192, 0, 2, i})) {
+			taken++
+		}
+	}
+	if taken != 16 || !s.takeConnection(netip.MustParseAddr("198.51.100.1")) {
+		t.Errorf("one network has %d connections, want eight times those of an address, and room for others", taken)
+	}
+}
+
 func TestObjectIdentifiers(t *testing.T) {
 	seen := map[string]bool{}
 	for range 1000 {

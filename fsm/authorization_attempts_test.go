@@ -99,6 +99,7 @@ func operatorAttempts() []attempt {
 		{"data_request_answer", "a request", rightOperator, `{"id": "R-KNOWN"}`},
 		{"abuse_report_add", "a registered name", rightAutomatic, `{"name": "plain.example", "category": "spam", "details": "seen"}`},
 		{"abuse_report_decide", "an open report", rightOperator, `{"id": "OPENREPORT", "decision": "dismissed"}`},
+		{"abuse_reports_dismiss", "an open report", rightOperator, `{"ids": ["OPENREPORT"]}`},
 		{"abuse_report_erase", "a decided report", rightOperator, `{"id": "DECIDEDREPORT"}`},
 		{"contact_disclose", "a contact", rightOperator, `{"id": "c-linked"}`},
 		{"host_server_update", "a host", rightOperator, `{"name": "ns3.parent.example", "add_statuses": ["serverDeleteProhibited"]}`},

@@ -55,6 +55,12 @@ var caseCommands = map[protoreflect.Name]commandRow{
 		second:  never(changesNoObject),
 		rules:   rulesOf((*checker).abuseReportDecide, (*applier).abuseReportDecide),
 	},
+	"abuse_reports_dismiss": {
+		title: "Abuse reports dismissed", since: 7, from: fromOperator | forSupport,
+		subject: named(dismissedText[*fsmpb.AbuseReportsDismiss]),
+		second:  never(changesNoObject),
+		rules:   rulesOf((*checker).abuseReportsDismiss, (*applier).abuseReportsDismiss),
+	},
 	"abuse_report_erase": {
 		title: "Abuse report erased", since: 6, from: fromOperator | forSupport,
 		subject: named((*fsmpb.AbuseReportErase).GetId),

@@ -2,6 +2,8 @@ package fsm
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"cadastre/registry"
@@ -27,15 +29,21 @@ func (r *applier) requireRenameCapacity(host *registry.Host, users int) error {
 		return nil
 	}
 	window := r.tx.LeaderNow().Truncate(renameWindow).Unix()
+	note, _ := r.tx.Task(store.TaskHostsRenamed, "") // the window, the count, and then the registrars
+	counts, registrars, _ := strings.Cut(note, " ")
 	start, renamed := int64(0), 0
-	if note, found := r.tx.Task(store.TaskHostsRenamed, ""); found {
-		if _, err := fmt.Sscanf(note, "%d/%d", &start, &renamed); err != nil || start != window {
-			renamed = 0
-		}
+	if _, err := fmt.Sscanf(counts, "%d/%d", &start, &renamed); err != nil || start != window {
+		renamed, registrars = 0, ""
 	}
-	if renamed+users > maxRenamedInWindow {
+	room, others := maxRenamedInWindow, strings.Fields(registrars)
+	if slices.Contains(others, string(host.Sponsor)) {
+		room -= maxRenameUsers // which is kept for a registrar that has had no turn
+	} else if r.has(registry.LevelSharedBounds) {
+		others = append(others, string(host.Sponsor))
+	}
+	if renamed+users > room {
 		return refuse(registry.CodeConflict, "name", string(host.Name), "other hosts of many domains have just been renamed; send the command again in %s", renameWindow)
 	}
-	r.tx.PutTask(store.TaskHostsRenamed, "", fmt.Sprintf("%d/%d", window, renamed+users))
+	r.tx.PutTask(store.TaskHostsRenamed, "", strings.TrimSpace(fmt.Sprintf("%d/%d %s", window, renamed+users, strings.Join(others, " "))))
 	return nil
 }

@@ -43,6 +43,12 @@ var portalCommands = map[protoreflect.Name]commandRow{
 		subject: named((*fsmpb.PortalWithdraw).GetId),
 		rules:   rulesOf((*checker).portalWithdraw, (*applier).portalWithdraw),
 	},
+	"applications_dismiss": {
+		title: "Applications dismissed", since: 7, from: fromOperator | forSupport,
+		subject: named(dismissedText[*fsmpb.ApplicationsDismiss]),
+		second:  never(changesNoObject),
+		rules:   rulesOf((*checker).applicationsDismiss, (*applier).applicationsDismiss),
+	},
 	"portal_decide": {
 		title: "Request from the site decided", since: 6, from: fromOperator | forSupport,
 		subject: named((*fsmpb.PortalDecide).GetId),

@@ -87,7 +87,8 @@ func (r *applier) newWebhook(c *fsmpb.WebhookSet) (*registry.Webhook, error) {
 	if _, found := r.tx.Webhook(owner, c.GetName()); found {
 		return nil, refuse(registry.CodeObjectExists, "name", c.GetName(), "there is a webhook of this name; change it with: cadastre webhook set")
 	}
-	if len(r.tx.WebhooksOf(owner)) >= registry.MaxWebhooksPerOwner || len(r.tx.Webhooks()) >= registry.MaxWebhooks {
+	sharesTotal := owner != "" || !r.has(registry.LevelSharedBounds) // registrars do not keep staff out
+	if len(r.tx.WebhooksOf(owner)) >= registry.MaxWebhooksPerOwner || sharesTotal && len(r.tx.Webhooks()) >= registry.MaxWebhooks {
 		return nil, refuse(registry.CodeParameterPolicy, "name", c.GetName(),
 			"an owner can have %d webhooks and the registry %d: remove one first", registry.MaxWebhooksPerOwner, registry.MaxWebhooks)
 	}

@@ -18,6 +18,9 @@ import (
 )
 
 const (
+	// maxReports is few, because each keeps a processor busy, and more than one, so that a registrar
+	// that reads slowly does not keep the others waiting.
+	maxReports = 2
 	// maxReportTime bounds a report: ten million names over 20 Mbit/s take a quarter of it when
 	// they are compressed.
 	maxReportTime = 10 * time.Minute
@@ -37,13 +40,12 @@ func (s *Server) routeReport(path []string) query {
 	return query{report: s.reportDomains, cost: searchCost}
 }
 
-// reportDomains sends a registrar the list of its names. One is made at a time: it keeps a
-// processor busy.
+// reportDomains sends a registrar the list of its names. Each may have one at a time.
 func (s *Server) reportDomains(rw http.ResponseWriter, r *http.Request) {
 	var filter *listing.Filter
-	err := s.cfg.Viewer.View(func(tx *store.ReadTx) error {
-		registrar, err := s.pinnedRegistrar(tx, r)
-		if err == nil {
+	var registrar registry.RegistrarID
+	err := s.cfg.Viewer.View(func(tx *store.ReadTx) (err error) {
+		if registrar, err = s.pinnedRegistrar(tx, r); err == nil {
 			filter, err = reportFilter(r, registrar)
 		}
 		return err
@@ -52,15 +54,13 @@ func (s *Server) reportDomains(rw http.ResponseWriter, r *http.Request) {
 		s.reportFailed(rw, r, err)
 		return
 	}
-	select {
-	case s.reports <- struct{}{}:
-		defer func() { <-s.reports }()
-	default:
+	if !s.reports.Take(registrar) {
 		s.counters.limited.Add(1)
 		rw.Header().Set("Retry-After", strconv.Itoa(int(reportRetry/time.Second)))
 		s.answerFailure(rw, r, fail(http.StatusTooManyRequests, "this node is making another report; try again later, or another node"))
 		return
 	}
+	defer s.reports.Release(registrar)
 	out := newReport(rw, r)
 	_ = out.control.SetReadDeadline(time.Time{}) // net/http ends the context of a request at the deadline for reading it
 	ctx, cancel := context.WithTimeout(r.Context(), maxReportTime)

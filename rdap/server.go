@@ -25,6 +25,7 @@ import (
 	"cadastre/internal/openid"
 	"cadastre/internal/panics"
 	"cadastre/internal/prefixlimit"
+	"cadastre/internal/shares"
 	"cadastre/query/meter"
 	"cadastre/registry"
 	"cadastre/store"
@@ -105,8 +106,8 @@ type Server struct {
 	redactions sync.Map
 	pages      *pages
 	panics     *panics.Guard
-	// reports has the one place for a report that is being made.
-	reports chan struct{}
+	// reports has the places for the reports that are being made.
+	reports *shares.Places[registry.RegistrarID]
 	drops   dropLists
 }
 
@@ -123,7 +124,10 @@ func New(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the address of the RDAP service: %w", err)
 	}
-	s := &Server{cfg: cfg, root: cmp.Or(base.EscapedPath(), "/"), limiter: prefixlimit.New(cfg.Limit), pages: pages, panics: panics.New(cfg.Logger), reports: make(chan struct{}, 1)}
+	s := &Server{
+		cfg: cfg, root: cmp.Or(base.EscapedPath(), "/"), limiter: prefixlimit.New(cfg.Limit), pages: pages, panics: panics.New(cfg.Logger),
+		reports: shares.New[registry.RegistrarID](maxReports, 1, 0),
+	}
 	s.buffers.New = func() any { return &writer{b: make([]byte, 0, usualAnswerOctet), kept: &s.redactions} }
 	s.answers.New = func() any { return new([]byte) }
 	s.zippers.New = newZipper

@@ -24,6 +24,12 @@ func abuseGenerators() []generator {
 		{"abuse_report_decide", "cases", 2, support, func(g *dice) proto.Message {
 			return &fsmpb.AbuseReportDecide{Id: g.abuseReport(false), Decision: pick(g, registry.AbuseDecisions()...)}
 		}},
+		{"abuse_reports_dismiss", "cases", 1, support, func(g *dice) proto.Message {
+			return &fsmpb.AbuseReportsDismiss{Ids: []string{g.abuseReport(false), g.abuseReport(g.oneIn(2))}}
+		}},
+		{"applications_dismiss", "people", 1, support, func(g *dice) proto.Message {
+			return &fsmpb.ApplicationsDismiss{Ids: []string{g.portalRequestIn(registry.RequestUnconfirmed).ID, g.portalRequestIn(registry.RequestWaiting).ID}}
+		}},
 		{"abuse_report_erase", "cases", 1, support, func(g *dice) proto.Message { return &fsmpb.AbuseReportErase{Id: g.abuseReport(true)} }},
 	}
 }
@@ -40,6 +46,14 @@ func (g *dice) abuseReport(isDecided bool) string {
 func (b *books) abuseReports(e *event) {
 	if e.does == "abuse_report_add" || e.does == "abuse_report_erase" {
 		b.require(e, len(e.domains) == 0, reports, "%d names have changed", len(e.domains))
+	}
+	for _, id := range e.executed.GetAbuseReportsDismiss().GetIds() {
+		r, found := e.tx.AbuseReport(id)
+		b.require(e, !found || r.Decision != "", reports, "the report %s is still open", id)
+	}
+	for _, id := range e.executed.GetApplicationsDismiss().GetIds() {
+		r, found := e.tx.PortalRequest(id)
+		b.require(e, !found || r.Kind != registry.RequestApplication || !r.IsOpen(), portal, "the application %s is still open", id)
 	}
 	if decide := e.executed.GetAbuseReportDecide(); decide != nil {
 		r, _ := e.tx.AbuseReport(decide.GetId())

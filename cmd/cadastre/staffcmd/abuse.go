@@ -26,6 +26,7 @@ to the name; a case can. "cadastre report show abuse" gives a month's figures by
 	}
 	flags.AddFlags(cmd)
 	cmd.AddCommand(newAbuseAddCommand(a, flags), newAbuseListCommand(a, flags), newAbuseShowCommand(a, flags), newAbuseDecideCommand(a, flags), newAbuseEraseCommand(a, flags))
+	cmd.AddCommand(newAbuseDismissCommand(a, flags))
 	return cmd
 }
 

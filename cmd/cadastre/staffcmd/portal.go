@@ -28,7 +28,7 @@ requests wait here for staff with the role support.`,
 		Example: "  cadastre portal list\n  cadastre portal approve K7M2QX9ABC --reason 'paid on 3 March'",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(newPortalListCommand(a, flags), newPortalShowCommand(a, flags), newPortalTextsCommand(a))
+	cmd.AddCommand(newPortalListCommand(a, flags), newPortalShowCommand(a, flags), newPortalTextsCommand(a), newPortalDismissCommand(a, flags))
 	cmd.AddCommand(
 		withPortalDecision(a, flags, fsmpb.PortalDecide_APPROVE, "approved", &cobra.Command{
 			Use:     "approve REFERENCE",
