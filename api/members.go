@@ -88,7 +88,9 @@ func (m *member) rules() rules {
 	}
 }
 
-func (r rules) ofItems() rules { return rules{enum: r.enum, pattern: r.pattern, needsValue: true} }
+func (r rules) ofItems() rules {
+	return rules{enum: r.enum, pattern: r.pattern, needsValue: true, hasLines: r.hasLines}
+}
 
 // largest returns the bound of an integer of the type. JSON is exact up to 2^53.
 func (r rules) largest(t reflect.Type) int64 {

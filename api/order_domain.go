@@ -50,11 +50,11 @@ func (p priced) agreement(command eppxml.FeeCommandName) [][]byte {
 type domainLists struct {
 	Contacts    []DomainContact `json:"contacts,omitempty"`
 	NameServers []NameServer    `json:"name_servers,omitempty"`
-	DNSSEC      []string        `json:"dnssec,omitempty" doc:"DS records, or DNSKEY records where the TLD takes keys, as in a zone file."`
+	DNSSEC      []string        `json:"dnssec,omitempty" lines:"true" doc:"DS records, or DNSKEY records where the TLD takes keys, as in a zone file."`
 }
 
 // replace puts the lists that are given in the place of those in the parts.
-func (l *domainLists) replace(parts *orders.Parts, tld *registry.TLD) error {
+func (l *domainLists) replace(parts *orders.Parts, name registry.DomainName, tld *registry.TLD) error {
 	if l.Contacts != nil {
 		parts[orders.Contacts] = converted(l.Contacts, func(c DomainContact) string { return c.Role + ":" + string(c.ID) })
 	}
@@ -64,16 +64,14 @@ func (l *domainLists) replace(parts *orders.Parts, tld *registry.TLD) error {
 		}
 		parts[orders.Servers] = converted(l.NameServers, func(s NameServer) string { return orders.Server(s.Name, s.Addresses) })
 	}
-	if l.DNSSEC != nil {
-		parts[orders.Signers] = nil
+	if l.DNSSEC == nil {
+		return nil
 	}
-	for _, text := range l.DNSSEC {
-		signer, isSigner := orders.Signer(tld, text)
-		if !isSigner {
-			return invalid("dnssec", "this TLD takes "+map[bool]string{true: "DNSKEY", false: "DS"}[tld.Policy.KeyDataInterface]+" records, each as three numbers and then its data")
-		}
-		parts[orders.Signers] = append(parts[orders.Signers], signer)
+	signers, err := orders.ParseSigners(tld, name, l.DNSSEC...)
+	if err != nil {
+		return invalid("dnssec", err.Error())
 	}
+	parts[orders.Signers] = signers
 	return nil
 }
 
@@ -110,7 +108,7 @@ func createDomain(c *call, in *createDomainInput) (*Outcome, error) {
 		if tld, err = tldOf(tx, in.Name); err != nil {
 			return err
 		}
-		if err := in.replace(&r.Parts, tld); err != nil || tx.HasDomain(in.Name) {
+		if err := in.replace(&r.Parts, in.Name, tld); err != nil || tx.HasDomain(in.Name) {
 			return err
 		}
 		newHosts, _ = orders.MissingHosts(tx, tld, r.Parts[orders.Servers])
@@ -157,7 +155,7 @@ func updateDomain(c *call, in *updateDomainInput) (*Outcome, error) {
 		if in.ClientStatuses != nil {
 			want[orders.Statuses] = in.ClientStatuses
 		}
-		if err := in.replace(&want, tld); err != nil || registrant == d.Registrant && want.Equal(orders.PartsOf(d)) {
+		if err := in.replace(&want, d.Name, tld); err != nil || registrant == d.Registrant && want.Equal(orders.PartsOf(d)) {
 			return err
 		}
 		newHosts, _ = orders.MissingHosts(tx, tld, want[orders.Servers])

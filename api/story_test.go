@@ -212,6 +212,8 @@ func (s *site) checkDomains(staff, a *client) {
 	a.call("PATCH"+path, `{"name_servers": [{"name": "ns1.meadow.example"}, {"name": "ns.new.invalid"}], "contacts": [{"role": "tech", "id": "holder-a"}], "dnssec": ["`+ds+`"]}`).is(200)
 	a.call("PATCH"+path, `{"name_servers": [{"name": "ns1.meadow.example"}]}`).is(200)
 	a.call("PATCH"+path, `{"name_servers": [{"name": "ns1.meadow.example"}]}`).is(200, `{"raft_index": null}`)
+	a.call("PATCH"+path, `{"dnssec": ["far.example. IN DS `+ds+`"]}`).is(400)
+	a.call("PATCH"+path, `{"dnssec": ["IN\tds (\n`+ds+` ) ; the same"]}`).is(200)
 	a.call("GET"+path, "").is(200, `{"name_servers": [{"name": "ns1.meadow.example"}], "contacts": [{"role": "tech"}], "dnssec": ["`+ds+`"]}`)
 	a.call("PATCH /v1/hosts/ns1.meadow.example", `{"addresses": ["198.51.100.8"], "new_name": "ns9.meadow.example", "client_statuses": ["clientDeleteProhibited"]}`).is(200)
 	a.call("GET /v1/hosts/ns9.meadow.example", "").is(200, `{"addresses": ["198.51.100.8"], "statuses": ["clientDeleteProhibited", "linked"]}`)

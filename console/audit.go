@@ -9,7 +9,6 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/disclose"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -93,7 +92,7 @@ func (req *request) auditQuery(after string) (q *history.Query, err error) {
 	if !req.seesEverything() {
 		q.MaxRead /= 2 // each change is read with its object
 	}
-	if name, err := disclose.ParseName(q.Object); err == nil && strings.Contains(string(name), "xn--") {
+	if name, err := registry.ParseTypedName(q.Object); err == nil && strings.Contains(string(name), "xn--") {
 		q.Object = string(name)
 	}
 	for _, kind := range auditedKinds {

@@ -284,7 +284,7 @@ func (k *checker) holder(h *fsmpb.PortalHolder) {
 		k.require(!strings.ContainsFunc(text, isOdd) && utf8.RuneCountInString(text) <= maxTextChars, "postalInfo", "", "each part of an address is one line of at most %d characters", maxTextChars)
 	}
 	k.require(utf8.RuneCountInString(p.GetPostalCode()) <= maxPostalCodeChars, "pc", "", "a postal code has at most %d characters", maxPostalCodeChars)
-	k.require(registry.IsAssignedCountry(p.GetCountryCode()), "cc", "", "want the code of a country, such as DE")
+	k.require(registry.IsContactCountry(p.GetCountryCode()) && k.knowsCountry(p.GetCountryCode()), "cc", "", "want the code of a country, such as DE")
 }
 
 func (k *checker) portalConfirm(c *fsmpb.PortalConfirm) {

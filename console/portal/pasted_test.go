@@ -5,6 +5,9 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"cadastre/registry"
+	"cadastre/store"
 )
 
 func TestLoginReachesBothSpellingsOfAMailbox(t *testing.T) {
@@ -49,4 +52,18 @@ func TestSearchTakesNamesAsPeopleWriteThem(t *testing.T) {
 		w.client().get("/?q="+typed).is(http.StatusOK, "free.example Available").lacks("www.free.example<")
 	}
 	w.client().get("/?q=www.example").is(http.StatusOK, "www.example Available")
+}
+
+func TestApplicationFromKosovoWithAPastedNumber(t *testing.T) {
+	w := newWorld(t)
+	c := w.client()
+	c.post("/apply", person("name", "new.example", "years", "1", "country", "xk", "voice", "\u202a+38338123456\u202c", "email", "mailto:arta@mail.test")...).is(http.StatusOK)
+	c.post(w.link("arta@mail.test", "/confirm")).is(http.StatusOK, "We have your application")
+	must(t, w.decide(w.requests(registry.RequestWaiting)[0].ID, "APPROVE"))
+	registrant := w.domain("new.example").Registrant
+	w.View(func(tx *store.ReadTx) {
+		if holder, _ := tx.Contact(registrant); holder.Voice.Number != "+383.38123456" || holder.Postal[0].CountryCode != "XK" || holder.Email != "arta@mail.test" {
+			t.Errorf("the holder is %+v", holder)
+		}
+	})
 }

@@ -69,12 +69,6 @@ func Server(name registry.DomainName, addresses []netip.Addr) string {
 	return strings.Join(words, " ")
 }
 
-// Signer is ParseSigners for one record without a name.
-func Signer(tld *registry.TLD, text string) (string, bool) {
-	signers, err := ParseSigners(tld, "", text)
-	return strings.Join(signers, ""), err == nil && len(signers) == 1
-}
-
 // ParseSigners returns the records that somebody pasted for a domain in the spelling of Parts. They
 // are of the kind that the TLD takes. The error is that of zone.ParseDS.
 func ParseSigners(tld *registry.TLD, domain registry.DomainName, texts ...string) (_ []string, err error) {

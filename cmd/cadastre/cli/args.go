@@ -33,6 +33,19 @@ func ParseKey(text string) (string, error) {
 	return text, nil
 }
 
+// ParseMailAddress replaces the e-mail address of a flag by its canonical form, unless it is empty.
+func ParseMailAddress(flag string, value *string) error {
+	if *value == "" {
+		return nil
+	}
+	address, err := registry.ParseTypedMailAddress(*value)
+	if err != nil {
+		return &UsageError{fmt.Sprintf("--%s: %v", flag, err)}
+	}
+	*value = address
+	return nil
+}
+
 // ParseSpan reads a span such as 45d, 1y or 1d12h and returns what it does to a time.
 func ParseSpan(s string) (func(time.Time) time.Time, error) {
 	parts := regexp.MustCompile(`^(?:(\d{1,3})y)?(?:(\d{1,6})d)?((?:\d{1,9}[hms])*)$`).FindStringSubmatch(s)

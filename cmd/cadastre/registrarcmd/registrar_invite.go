@@ -36,6 +36,9 @@ somebody who has lost a passkey.`,
 			if given.baseURL != "" && (given.email != "" || !strings.HasPrefix(given.baseURL, "https://")) {
 				return &cli.UsageError{Reason: "--base-url begins with https://, and is only for a link that is printed, without --email"}
 			}
+			if err := cli.ParseMailAddress("email", &given.email); err != nil {
+				return err
+			}
 			set := &fsmpb.PersonSet{Registrar: args[0], Name: args[1], Invitation: &fsmpb.Invitation{Email: given.email}}
 			for _, text := range given.roles {
 				role, err := registry.ParsePersonRole(text)

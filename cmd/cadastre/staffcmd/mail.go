@@ -159,6 +159,9 @@ it at the e-mail address in its record.`,
 		Example: "  cadastre mail set staff:alice --address alice@nic.example\n  cadastre mail set registrar:acme --language de --digest",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := cli.ParseMailAddress("address", &address); err != nil {
+				return err
+			}
 			set := &fsmpb.MailSet{Recipient: args[0]}
 			if cmd.Flags().Changed("address") {
 				set.Address = &address
