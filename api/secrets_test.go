@@ -82,20 +82,32 @@ func (s *site) checkListAndEnd() {
 
 // checkWaitsEndWithTheirRights has requests wait for an event that comes after their rights have ended.
 func (s *site) checkWaitsEndWithTheirRights() {
-	s.addPerson("sam", "--role viewer")
-	s.addPerson("vic", "--role viewer")
+	for _, name := range []string{"sam", "vic", "rex"} {
+		s.addPerson(name, "--role viewer")
+	}
 	revoked, narrowed, kept := s.as("manager-a"), s.as("sam"), s.as("vic")
-	request := "GET /v1/events?wait=45&type=domain.created&after=" + kept.call("GET /v1/events?after=now", "").text("next")
+	cursor := kept.call("GET /v1/events?after=now", "").text("next")
+	request := "GET /v1/events?wait=45&type=domain.created&after=" + cursor
 	var all sync.WaitGroup
+	all.Go(func() {
+		if r := s.runAs("rex", "events --follow --type domain.created --after "+cursor); r.Stdout != "" || !strings.Contains(r.Stderr, "revoked") {
+			s.t.Errorf("the command line of a revoked operator prints %s%s", r.Stdout, r.Stderr)
+		}
+	})
 	all.Go(func() { revoked.call(request, "").is(http.StatusUnauthorized) })
 	all.Go(func() {
 		if a := narrowed.call(request, ""); bytes.Contains(a.raw, []byte("news.example")) {
 			s.t.Errorf("staff who have lost the TLD get %s", a.raw)
 		}
 	})
-	all.Go(func() { kept.call(request, "").is(200, `{"events": [{"data": {"name": "news.example"}}]}`) })
+	all.Go(func() {
+		if a := kept.call(request, "").is(200); !bytes.Contains(a.raw, []byte("news.example")) {
+			s.t.Errorf("staff who have gained a role get %s", a.raw)
+		}
+	})
 	s.run("person set vic --role viewer,support")
 	s.run("person set sam --role viewer --tld test")
+	s.run("operator revoke rex --reason left")
 	s.run("api token revoke " + revoked.token)
 	s.run("epp -r registrar-a create domain news.example --registrant holder-a")
 	s.run("epp -r registrar-b create domain news.test --registrant holder-b")

@@ -22,7 +22,10 @@ func secretList(req *request) (*list, error) {
 		kinds = append(kinds, option{Value: string(kind)})
 	}
 	l := &list{
-		Head: head{Title: "Secrets", Subtitle: "Links, invitations, tokens and transfer codes that still work. To see the code of a registrar's name, enter the name."},
+		Head: head{
+			Title:    "Secrets",
+			Subtitle: "Links, invitations, tokens and transfer codes that still work. For the code of a registrar's domain, enter its name.",
+		},
 		Filters: []field{
 			{Name: "about", Label: "Person, contact, registrar or domain"}, {Name: "kind", Label: "Kind", Kind: fieldSelect, Options: kinds},
 		},

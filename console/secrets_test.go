@@ -15,7 +15,7 @@ func TestSecretIsListedAndEnded(t *testing.T) {
 		t.Fatalf("somebody who may only read sees: %s", listed.Text)
 	}
 	id, _, _ := strings.Cut(rest, "<")
-	s.as(t, "operator").get("/secrets/end?id=token:" + id).submit("End the secret", "reason", "it has leaked")
+	s.as(t, "operator").get("/secrets/end?id=token:"+id).submit("End the secret", "reason", "it has leaked")
 	if left := s.run(t, "api", "token", "list"); strings.Contains(left, "leaked-one") {
 		t.Errorf("the token is still there: %s", left)
 	}

@@ -27,7 +27,8 @@ func TestInvitationEndsForGood(t *testing.T) {
 		"its maker loses the role":  {"reg-a/mia", []string{asTechnician, asManager}, registry.CodeAuthentication},
 		"its holder's roles change": {"staff", []string{fmt.Sprintf(tom, registry.ManagerRole), fmt.Sprintf(tom, registry.BillingRole)}, registry.CodeAuthentication},
 		"the registrar is disabled": {
-			"staff", []string{`staff registrar_update {"id": "reg-a", "disable": true}`, `staff registrar_update {"id": "reg-a", "state": 1}`}, registry.CodeAuthentication,
+			"staff", []string{`staff registrar_update {"id": "reg-a", "disable": true}`, `staff registrar_update {"id": "reg-a", "state": 1}`},
+			registry.CodeAuthentication,
 		},
 		"a namesake of its maker leaves": {"reg-a/mia", []string{`staff operator_revoke {"name": "mia"}`}, granted},
 		"nothing of it changes":          {"staff", []string{keeper, asTechnician, fmt.Sprintf(tom, registry.BillingRole)}, granted},

@@ -13,7 +13,8 @@ const jane = `reg-a contact_create {"id": "jane", "auth_info": ` + code + `, "em
 
 func TestRegistrarHearsOfTheErasureOfItsCopy(t *testing.T) {
 	w := newWorld(t)
-	w.Must(putTLD(`"contacts_at_transfer": 2`), `staff registrar_update {"id": "reg-a", "add_tlds": ["new"]}`, `staff registrar_update {"id": "reg-b", "add_tlds": ["new"]}`)
+	w.Must(putTLD(`"contacts_at_transfer": 2`))
+	w.Must(`staff registrar_update {"id": "reg-a", "add_tlds": ["new"]}`, `staff registrar_update {"id": "reg-b", "add_tlds": ["new"]}`)
 	w.Must(jane, `reg-a domain_create {"name": "shop.new", "period_years": 1, "registrant": "jane"}`)
 	w.Must(`staff domain_server_transfer {"name": "shop.new", "to": "reg-b"}`)
 	var copied registry.ContactID

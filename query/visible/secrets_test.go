@@ -30,7 +30,8 @@ func withSecrets(t *testing.T) *world {
 	w.Must(`reg-a/staff:ann domain_update {"name": "shop.other", `+code+`}`, `reg-b domain_update {"name": "shop.example", `+code+`}`,
 		`reg-a contact_update {"id": "jane", `+code+`}`)
 	w.Must(`reg-a domain_update {"name": "shop.other", "add_statuses": ["clientHold"]}`)
-	w.Must(fmt.Sprintf(`staff person_set {"name": "tom", "registrar": "reg-b", "roles": [%d], "invitation": {"link_sha256": %q}}`, registry.BillingRole, hashOf("i")),
+	w.Must(fmt.Sprintf(`staff person_set {"name": "tom", "registrar": "reg-b", "roles": [%d], "invitation": {"link_sha256": %q}}`,
+		registry.BillingRole, hashOf("i")),
 		fmt.Sprintf(`staff api_token_create {"name": "tom", "registrar": "reg-b", "label": "books", "lifetime_seconds": 3600, "token_sha256": %q}`, hashOf("t")),
 		fmt.Sprintf(`system session_open {"name": "ann", "way": 1, "is_ticket": true, "token_sha256": %q, "proof": %q}`, hashOf("s"), hashOf("p")))
 	const notice = `"recipient": "contact:jane", "kind": "verification", "key": "k", "subject": "shop.other"`
