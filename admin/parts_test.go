@@ -67,7 +67,7 @@ func fillTables(tx *store.Tx) {
 		tx.PutPortalRequest(nil, &registry.PortalRequest{ID: id[len(id)-5:] + "AAAAA", State: registry.RequestWaiting, Name: name, DecidedBy: text[:250], CreatedAt: at})
 		tx.PutDataRequest(nil, &registry.DataRequest{ID: id, Purpose: text[:250], ReceivedAt: at})
 		tx.BeginErasure(&registry.Erasure{ROID: registry.ROID("C" + id), At: at}, text[:250])
-		tx.PutLogins(&registry.Logins{Name: id, APITokens: []registry.APIToken{{SHA256: sum[:], Label: text[:250], ExpiresAt: at}}})
+		tx.PutLogins(&registry.Logins{Name: id, APITokens: []registry.APIToken{{SHA256: sum[:], Label: text[:250], ExpiresAt: at.AddDate(100, 0, 0)}}})
 		tx.PutWebhook(&registry.Webhook{Name: id, URL: "https://hooks.example/" + text[:250]})
 		if i < 500 { // long rows, of which a fixed number does not fit
 			tx.AddDisclosure(&registry.Disclosure{At: at, GrantID: id, Requester: text, Purpose: text, QueryPurpose: text})
@@ -92,6 +92,7 @@ type list struct {
 func filledLists() map[protoreflect.Name]list {
 	return map[protoreflect.Name]list{
 		"APITokens":        {request: &clusterpb.APITokensRequest{}, field: "tokens", rows: listedRows},
+		"Secrets":          {request: &clusterpb.SecretsRequest{}, field: "secrets", rows: listedRows},
 		"Webhooks":         {request: &clusterpb.WebhooksRequest{All: true}, field: "webhooks", rows: listedRows},
 		"AllocationTokens": {request: &clusterpb.AllocationTokensRequest{}, field: "tokens", rows: listedRows},
 		"Applications":     {request: &clusterpb.ApplicationsRequest{}, field: "applications", rows: 500},
