@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"strings"
 
 	"cadastre/admin/jsondoc"
@@ -68,7 +69,7 @@ func (req *request) portalRequestRow(r *visible.SiteRequest) row {
 		state.Class, reject = "st wait", linkCell(action("Refuse", "refuse"))
 		switch {
 		case r.Kind == registry.RequestErasure:
-			accept = linkCell(req.allowedLink("Erase", withQuery(erasuresPath+"/new", "contact", string(r.Contact))))
+			accept = linkCell(req.allowedLink("Erase", withQuery(erasuresPath+"/new", "contact", cmp.Or(string(r.ContactROID), string(r.Contact)))))
 		case r.IsTaken:
 			state.Text, state.Class = "Name is taken", "st warn"
 		default:
