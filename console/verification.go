@@ -299,6 +299,9 @@ func verifyContact(req *request, c *registry.Contact) *change {
 				Notes:    []string{"Once all that was requested is verified, its names lose their deadline and their hold."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactVerify{ContactVerify: &fsmpb.ContactVerify{Id: id, Check: report}}}},
 			}
+			if c.HasUnconfirmedEmail && slices.Contains(report.GetFields(), string(registry.CheckedEmail)) {
+				p.Notes = append(p.Notes, "Another registrar set this e-mail address. Whoever reads its mail can then manage the contact's names on the site.")
+			}
 			if report.GetFailed() {
 				arguments = append(arguments, "--failed")
 				p.Notes, err = req.deadlineNotes()

@@ -90,6 +90,9 @@ func (c *content) contact(contact *registry.Contact, isUsed bool) {
 	w.disclose(contact.Disclose)
 	w.additionalEmail(contact.AdditionalEmail)
 	w.checks(contact.Checks)
+	if contact.HasUnconfirmedEmail {
+		w.extra("has_unconfirmed_email", "true")
+	}
 	w.extra("kind", string(contact.Kind))
 	w.extra("identity", contact.Identity.String())
 	w.close("contact")

@@ -78,11 +78,11 @@ func (r *applier) findEqualContact(c *registry.Contact, sponsor registry.Registr
 		return ""
 	}
 	var equal registry.ContactID
-	examined := 0
+	examined, isUnconfirmed := 0, r.isEmailUnconfirmedAt(c, sponsor) // another registrar must not choose among the contacts that have rights
 	r.tx.EachContactNamed(store.NamesSponsoredBy(sponsor), names[0].Name+"\x00", "", func(_ string, id registry.ContactID) bool {
 		examined++
 		other, found := r.tx.Contact(id)
-		if found && hasSameData(c, other) && (hasSameChecks(c, other) || !r.has(registry.LevelCopiesKeepChecks)) {
+		if found && other.HasUnconfirmedEmail == isUnconfirmed && hasSameData(c, other) && (hasSameChecks(c, other) || !r.has(registry.LevelCopiesKeepChecks)) {
 			equal = other.ID
 		}
 		return equal == "" && examined < r.bound(maxEqualContacts)
@@ -101,6 +101,7 @@ func (r *applier) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 	created.Provenance = registry.Provenance{ROID: roid, Sponsor: sponsor, Creator: sponsor, CreatedAt: r.now}
 	created.ID, created.Statuses, created.IsCopy = id, contactServerStatuses(c), true
 	created.AuthInfo, created.Transfer, created.Orgs = registry.AuthInfo{}, nil, nil
+	created.HasUnconfirmedEmail = r.isEmailUnconfirmedAt(c, sponsor)
 	r.putContact(nil, &created)
 	r.tx.NoteCopy(c.ROID, roid)
 	return id

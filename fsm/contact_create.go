@@ -106,7 +106,7 @@ func phoneFromProto(p *fsmpb.Phone) registry.Phone {
 
 // newContactAuthInfo is newAuthInfo for a contact, which belongs to no TLD.
 func (r *applier) newContactAuthInfo(a *fsmpb.AuthInfo) registry.AuthInfo {
-	info := registry.AuthInfo{Salt: a.GetSalt(), Hash: a.GetHash()}
+	info := r.codeFrom(r.actor, a)
 	if a.GetExpires() && len(info.Hash) > 0 {
 		tlds := r.tx.TLDs()
 		info.ExpiresAt = policy.ContactAuthInfoExpiry(r.now, r.tx.TLDRules(), tlds)
@@ -116,7 +116,7 @@ func (r *applier) newContactAuthInfo(a *fsmpb.AuthInfo) registry.AuthInfo {
 
 // newAuthInfo is authorisation information that is set now, for a domain of the TLD.
 func (r *applier) newAuthInfo(a *fsmpb.AuthInfo, tld *registry.TLD) registry.AuthInfo {
-	info := registry.AuthInfo{Salt: a.GetSalt(), Hash: a.GetHash()}
+	info := r.codeFrom(r.actor, a)
 	if a.GetExpires() && len(info.Hash) > 0 {
 		info.ExpiresAt = policy.AuthInfoExpiry(r.now, tld)
 	}

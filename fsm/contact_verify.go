@@ -151,6 +151,9 @@ func (r *applier) recordCheck(next *registry.Contact, fields []registry.CheckedF
 			next.Verified = registry.Verification{}
 		}
 	}
+	if r.party != byRegistry && confirmsEmail(report) { // a link shows that the mailbox is read, but not by whom
+		next.HasUnconfirmedEmail = false
+	}
 	return nil
 }
 
@@ -207,12 +210,13 @@ func ContactReach(tx *store.ReadTx, id registry.ContactID, tlds []registry.Domai
 }
 
 // checkStaysWithin reports whether staff whose roles are limited to the TLDs may send a command
-// about the checks of a contact. What starts or withdraws a deadline must reach no name elsewhere.
+// about the checks of a contact. What starts or withdraws a deadline, or gives control of names,
+// must reach no name elsewhere.
 func checkStaysWithin(tx *store.ReadTx, _ string, tlds []registry.DomainName, command *fsmpb.Command) bool {
 	if tx.FeatureLevel() < registry.LevelVerification {
 		return false
 	}
-	needsAll := command.GetContactVerificationRequest() != nil || command.GetContactVerify().GetCheck().GetFailed()
+	needsAll := command.GetContactVerificationRequest() != nil || command.GetContactVerify().GetCheck().GetFailed() || opensNames(tx, command.GetContactVerify())
 	isAny, isAll := ContactReach(tx, registry.ContactID(commandSubject(command)), tlds)
 	return isAll || isAny && !needsAll
 }

@@ -62,6 +62,7 @@ var domainCommands = map[protoreflect.Name]commandRow{
 	"domain_transfer_reject": {
 		title: "Transfer refused", since: 4, from: fromRegistrar, traits: MayChangeSponsor,
 		subject: about(registry.KindDomain, (*fsmpb.DomainTransferReject).GetName),
+		site:    siteOrder{may: contactMayRejectTransfer, changes: changesOfTransferReject},
 		rules:   rulesOf(checkName, (*applier).domainTransferReject),
 	},
 	"domain_transfer_cancel": {

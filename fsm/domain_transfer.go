@@ -239,8 +239,11 @@ func (r *applier) domainTransferReject(c *fsmpb.DomainTransferReject) (*fsmpb.Re
 	if err := r.requireAnswerable(&domain.Provenance, domain.Transfer, "name", c.GetName()); err != nil {
 		return nil, err
 	}
-	result := transferResult(r.failDomainTransfer(domain, registry.TransferClientRejected, r.now).Transfer)
-	return r.accounted(result, tld, r.balance(tld)), nil
+	kept := r.failDomainTransfer(domain, registry.TransferClientRejected, r.now)
+	if r.actor.GetContact() != "" { // whoever asked against the holder's will knows the code
+		r.removeDomainCode(kept)
+	}
+	return r.accounted(transferResult(kept.Transfer), tld, r.balance(tld)), nil
 }
 
 // domainTransferCancel takes the request for a domain back (RFC 5731 section 3.2.4), and with it

@@ -19,6 +19,7 @@ func (r *applier) putDomain(old, next *registry.Domain) {
 		r.pauseOrResume(old, next)
 	}
 	r.noteManualDS(old, next)
+	r.endSecretsOfName(old, next)
 	if old != nil && old.Pending != nil && (next == nil || next.Pending == nil || next.Pending.Proposal != old.Pending.Proposal) {
 		r.endProposal(old.Pending.Proposal, registry.ProposalVoid, registry.CodeConflict) // unless it has ended
 	}
@@ -179,9 +180,16 @@ func (c *hostChange) write(tx *store.Tx) {
 	}
 }
 
-type contactChange struct{ old, next *registry.Contact }
+type contactChange struct {
+	old, next *registry.Contact
+	// changesLogin is set if another mailbox can act as the contact on the site, which for its names
+	// is a change of registrant.
+	changesLogin bool
+}
 
-func (c *contactChange) effects() effect { return contactEffects(c.old, c.next) }
+func (c *contactChange) effects() effect {
+	return contactEffects(c.old, c.next) | when(c.changesLogin, effectLogin|effectRegistrant)
+}
 
 func (c *contactChange) validate(r *applier) error { return r.requireEligibleUsers(c.old, c.next) }
 

@@ -41,7 +41,11 @@ func (r *applier) putContact(old, next *registry.Contact, reports ...*fsmpb.Chec
 
 // writeContact passes a contact through the gate, and leaves its checks and its names as they are.
 func (r *applier) writeContact(old, next *registry.Contact) {
-	r.gate(&contactChange{old: old, next: next})
+	if old != nil && next != nil {
+		r.changeContact(old, next)
+	} else {
+		r.gate(&contactChange{old: old, next: next})
+	}
 	r.followLinks(old, next)
 }
 

@@ -34,7 +34,7 @@ func (r *applier) judgeSecondPerson(c change) error {
 	case *domainChange:
 		instead = "decide it as the registry, for example with: cadastre domain delete"
 	case *contactChange:
-		if e := r.effectsInState(c); e.has(effectUnlock) {
+		if e := r.effectsInState(c); e.has(effectUnlock) || c.changesLogin && !r.changesMailbox(c.old, c.next) {
 			instead = "record the check as the registry, with: cadastre contact verify"
 		} else if e != 0 {
 			instead = "the change would start a deadline for the contact's names; check the new value, and report that in the same order"

@@ -57,8 +57,7 @@ func rankForUpdate(c *fsmpb.DomainUpdate) contactRank {
 
 // requireContactMay refuses an order for the house registrar that is beyond the contact's roles.
 func (r *applier) requireContactMay(house *registry.Registrar, id registry.ContactID, command *fsmpb.Command) error {
-	// Another registrar could give a contact of its own to anybody.
-	if c, found := r.tx.Contact(id); !found || c.Sponsor != house.ID || !r.contactMay(house, id, command) {
+	if c, found := r.tx.Contact(id); !found || !actsFor(c, house.ID) || !r.contactMay(house, id, command) {
 		return refuse(registry.CodeAuthorization, "contact", string(id), "the roles of this contact do not allow this")
 	}
 	return nil

@@ -201,5 +201,6 @@ func contactFacts() []fact[registry.Contact] {
 		valueFact(FactIdentity, func(c *contact) *registry.ContactKind { return &c.Kind }),
 		valueFact(FactIdentity, func(c *contact) *registry.IdentityNumber { return &c.Identity }),
 		listFact(FactChecks, func(c *contact) *registry.ContactChecks { return &c.Checks }),
+		valueFact(FactChecks, func(c *contact) *bool { return &c.HasUnconfirmedEmail }),
 	)
 }

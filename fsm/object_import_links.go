@@ -47,6 +47,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		Provenance: m.provenance(o, roid), ID: id, Statuses: m.statuses(o), Transfer: m.transfer(o), Voice: phoneFromProto(c.GetVoice()),
 		Fax: phoneFromProto(c.GetFax()), Email: c.GetEmail(), AdditionalEmail: additionalEmailFromProto(c.GetAdditionalEmail()), Disclose: discloseFromProto(c.GetDisclose()),
 		Kind: registry.ContactKind(c.GetKind()), Identity: identityFromProto(c.GetIdentity()), Checks: importedChecks(o),
+		HasUnconfirmedEmail: o.GetHasUnconfirmedEmail(),
 	}
 	for _, p := range c.GetPostal() {
 		contact.Postal = append(contact.Postal, postalFromProto(p))

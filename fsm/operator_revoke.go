@@ -13,5 +13,6 @@ func (r *applier) operatorRevoke(c *fsmpb.OperatorRevoke) (*fsmpb.Result, error)
 		r.tx.RecordClusterChange(c.GetName())
 	}
 	r.voidProposalsOf(c.GetName())
+	r.endCodesMadeBy("", c.GetName())
 	return ok(), nil
 }

@@ -41,6 +41,7 @@ func (r *applier) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	}
 	r.followIdentity(person)
 	r.tx.PutPerson(person)
+	r.endCodesBeyondRoles()
 	if c.GetInvitation() != nil {
 		r.invite(person, c.GetInvitation())
 	}
@@ -130,6 +131,7 @@ func (r *applier) personRemove(c *fsmpb.PersonRemove) (*fsmpb.Result, error) {
 	}
 	r.tx.PutLogins(&registry.Logins{Registrar: person.Registrar, Name: person.Name})
 	r.tx.DeletePerson(person)
+	r.endCodesMadeBy(person.Registrar, person.Name)
 	r.endSecretsCreatedBy(person.Registrar, person.Name)
 	if person.Registrar == "" {
 		r.tx.PutMailSettings(registry.MailSettings{Recipient: registry.StaffRecipient(person.Name)})

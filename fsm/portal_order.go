@@ -23,6 +23,8 @@ type PortalRights struct {
 	Contact registry.ContactID
 	// Each of these includes those before it. All are false for names of other registrars.
 	ChangesServers, ChangesContacts, IsHolder bool
+	// AwaitsConfirmation is set if the address would have rights once staff have confirmed it.
+	AwaitsConfirmation bool
 }
 
 // RightsOn returns what the address may do with the name.
@@ -38,8 +40,10 @@ func RightsOn(tx *store.ReadTx, d *registry.Domain, address registry.AddressKey)
 			continue
 		}
 		rank := rankNone
-		if isHouse && c.Sponsor == d.Sponsor { // another registrar could give its contact any address
+		if isHouse && actsFor(c, d.Sponsor) {
 			rank = rankOf(d, c.ID)
+		} else if isHouse && c.HasUnconfirmedEmail && rankOf(d, c.ID) != rankNone {
+			rights.AwaitsConfirmation = true
 		}
 		if rights.Contact == "" || rank > best {
 			rights.Contact, best = c.ID, rank
@@ -81,7 +85,7 @@ func (r *applier) order(command *fsmpb.Command) (*fsmpb.Result, error) {
 func (r *applier) holderContact(request *registry.PortalRequest, h *registry.Holder) (id registry.ContactID, err error) {
 	seen := 0
 	r.tx.EachContactWithAddress(r.tx.AddressKeyOf(request.Address), func(c *registry.Contact) bool {
-		if seen++; c.Sponsor == r.registrarID() && c.Voice == h.Voice && c.Kind == h.Kind && c.Identity == h.Identity && len(c.Postal) == 1 && samePostal(&c.Postal[0], &h.Postal) {
+		if seen++; actsFor(c, r.registrarID()) && c.Voice == h.Voice && c.Kind == h.Kind && c.Identity == h.Identity && len(c.Postal) == 1 && samePostal(&c.Postal[0], &h.Postal) {
 			id = c.ID
 		}
 		return id == "" && seen < maxReusableContacts
@@ -213,11 +217,11 @@ func (r *applier) acceptHandover(offer *registry.PortalRequest, holder *fsmpb.Po
 			update.AddContacts = append(update.AddContacts, &fsmpb.DomainContact{Role: string(link.Role), Id: string(contact)})
 		}
 	}
+	r.tx.DeletePortalRequest(offer) // before the gate would end it
 	result, err := r.order(&fsmpb.Command{Body: &fsmpb.Command_DomainUpdate{DomainUpdate: update}})
 	if err != nil {
 		return nil, err
 	}
-	r.tx.DeletePortalRequest(offer)
 	r.tellOfChange(d, registry.SiteChange{Parts: []string{"holder"}, By: d.Registrant, IsPending: registry.Code(result.GetCode()) == registry.CodeOKPending})
 	return result, nil
 }

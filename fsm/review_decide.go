@@ -78,7 +78,7 @@ func (r *applier) grantRequest(tld *registry.TLD, d *registry.Domain, p *registr
 		case registry.NeedTransfer:
 			err = r.grantTransfer(tld, d)
 		default:
-			err = r.grantUpdate(tld, d)
+			err = r.grantUpdate(tld, d, proposedCommand(p).GetActor())
 		}
 	}
 	r.behalf, r.isApproved = "", false
@@ -182,7 +182,7 @@ func (r *applier) grantTransfer(tld *registry.TLD, d *registry.Domain) error {
 }
 
 // grantUpdate does an update as if its registrar sent it now.
-func (r *applier) grantUpdate(tld *registry.TLD, d *registry.Domain) error {
+func (r *applier) grantUpdate(tld *registry.TLD, d *registry.Domain, sender *fsmpb.Actor) error {
 	if len(d.Pending.Update) == 0 {
 		return refuse(registry.CodeParameterMissing, "name", string(d.Name), "the request was imported without its details: refuse it, so that the registrar can send it again")
 	}
@@ -193,6 +193,9 @@ func (r *applier) grantUpdate(tld *registry.TLD, d *registry.Domain) error {
 	next, err := r.updatedDomain(tld, withoutRequest(d), update)
 	if err != nil {
 		return err
+	}
+	if update.AuthInfo != nil {
+		next.AuthInfo.MadeBy = r.codeFrom(sender, update.GetAuthInfo()).MadeBy
 	}
 	r.endProposal(d.Pending.Proposal, registry.ProposalApproved, registry.CodeOK)
 	r.putUpdate(d, next)

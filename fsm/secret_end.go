@@ -45,7 +45,11 @@ func (r *applier) endRequestWithLink(id registry.SecretID) bool {
 	if !found || request.State != registry.RequestUnconfirmed || request.SecretID() != id {
 		return false
 	}
-	r.tx.DeletePortalRequest(request)
+	if request.Kind == registry.RequestHandover {
+		r.endOffer(request)
+	} else {
+		r.tx.DeletePortalRequest(request)
+	}
 	return true
 }
 
@@ -54,11 +58,8 @@ func (r *applier) endCodeOfDomain(name registry.DomainName) bool {
 	if !found || len(old.AuthInfo.Hash) == 0 {
 		return false
 	}
-	next := *old
-	next.AuthInfo = registry.AuthInfo{}
-	r.serverUpdated(&next.Provenance)
-	r.putDomain(old, &next)
-	r.notifyChange(registry.KindDomain, &next.Provenance, string(next.Name), nil)
+	r.removeDomainCode(old)
+	r.notifyChange(registry.KindDomain, &old.Provenance, string(old.Name), nil)
 	return true
 }
 
@@ -67,11 +68,8 @@ func (r *applier) endCodeOfContact(id registry.ContactID) bool {
 	if !found || len(old.AuthInfo.Hash) == 0 {
 		return false
 	}
-	next := *old
-	next.AuthInfo = registry.AuthInfo{}
-	r.serverUpdated(&next.Provenance)
-	r.putContact(old, &next)
-	r.notifyChange(registry.KindContact, &next.Provenance, string(next.ID), nil)
+	r.removeContactCode(old)
+	r.notifyChange(registry.KindContact, &old.Provenance, string(old.ID), nil)
 	return true
 }
 

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -44,6 +46,10 @@ func contactMayDeleteDomain(u siteUser, command *fsmpb.Command) bool {
 	return u.has(rankRegistrant, subjectName(command))
 }
 
+func contactMayRejectTransfer(u siteUser, command *fsmpb.Command) bool {
+	return u.tx.FeatureLevel() >= registry.LevelHolderStopsTransfer && u.has(rankRegistrant, subjectName(command))
+}
+
 func contactMayCreateHost(u siteUser, command *fsmpb.Command) bool {
 	above, isInside := nameAbove(u.tx, subjectName(command))
 	return !isInside || u.has(rankTechnical, above)
@@ -61,11 +67,23 @@ func contactMayCreateContact(_ siteUser, command *fsmpb.Command) bool {
 
 func contactMayUpdateContact(u siteUser, command *fsmpb.Command) bool {
 	c := command.GetContactUpdate()
+	if (c.Email != nil || c.AdditionalEmail != nil || c.AuthInfo != nil) && u.tx.FeatureLevel() >= registry.LevelConfirmedEmail {
+		return false // each of these opens the contact's names
+	}
 	return registry.ContactID(c.GetId()).Key() == u.id.Key() && len(c.GetAddStatuses())+len(c.GetRemoveStatuses())+len(c.GetChecks()) == 0
 }
 
-func changesOfDomainUpdate(_ *store.ReadTx, command *fsmpb.Command) (names []registry.DomainName, parts []string) {
-	return []registry.DomainName{subjectName(command)}, updatedParts(command.GetDomainUpdate())
+func changesOfDomainUpdate(tx *store.ReadTx, command *fsmpb.Command) (names []registry.DomainName, parts []string) {
+	c := command.GetDomainUpdate()
+	parts = updatedParts(c)
+	if at := slices.Index(parts, "code"); at >= 0 && len(c.GetAuthInfo().GetHash()) == 0 && tx.FeatureLevel() >= registry.LevelHolderStopsTransfer {
+		parts[at] = registry.ChangeCodeEnded
+	}
+	return []registry.DomainName{subjectName(command)}, parts
+}
+
+func changesOfTransferReject(_ *store.ReadTx, command *fsmpb.Command) (names []registry.DomainName, parts []string) {
+	return []registry.DomainName{subjectName(command)}, []string{registry.ChangeTransferRejected}
 }
 
 func changesOfDomainDelete(_ *store.ReadTx, command *fsmpb.Command) (names []registry.DomainName, parts []string) {

@@ -75,6 +75,14 @@ var tickJobs = []job{
 		since: registry.LevelTickTasks, tasks: tasks(store.TaskContactLeft), run: step((*applier).carryOnLeftContacts),
 	},
 	{
+		name: "contact_secrets", title: "ending the transfer codes of the names whose registrant has changed",
+		since: registry.LevelSecretsFollowHolder, tasks: tasks(store.TaskSecretsOfContact), run: step((*applier).continueSecretsOfContact),
+	},
+	{
+		name: "person_codes", title: "ending the transfer codes of somebody who has lost access",
+		since: registry.LevelCodeMakers, tasks: tasks(store.TaskCodesOfPerson), run: step((*applier).continueCodesOfPerson),
+	},
+	{
 		name: "host_adoption", title: "looking for hosts that now lie in one of the registry's TLDs",
 		since: registry.LevelTickTasks, tasks: tasks(store.TaskHostsAdopt), run: step((*applier).carryOnAdoption),
 	},

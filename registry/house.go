@@ -2,6 +2,12 @@ package registry
 
 import "strings"
 
+// The parts of a SiteChange with which the holder of a name of the house registrar stops a transfer.
+const (
+	ChangeCodeEnded        = "code_ended"
+	ChangeTransferRejected = "transfer_rejected"
+)
+
 // Agent is somebody who gives an order for the house registrar without being one of its people.
 // At most one field is set.
 type Agent struct {

@@ -69,6 +69,15 @@ type AuthInfo struct {
 	Hash []byte
 	// ExpiresAt is from when on it counts as unset; zero: never.
 	ExpiresAt time.Time
+	// MadeBy is zero if the registrar's software made it, or if it is older than LevelCodeMakers.
+	MadeBy CodeMaker
+}
+
+// CodeMaker is who made a transfer code. At most one field is set.
+type CodeMaker struct {
+	Agent
+	// Person is one of the people of the object's registrar.
+	Person string
 }
 
 // IsSet says whether there is anything to compare with at the given time.
@@ -326,6 +335,9 @@ type Contact struct {
 	// IsCopy says that the registry made it at a transfer and its registrar never changed it since: it goes with the last
 	// name that uses it.
 	IsCopy bool
+	// HasUnconfirmedEmail is set for a contact of the house registrar whose e-mail address another
+	// registrar set. Until that is confirmed or replaced, the contact can only look on the site.
+	HasUnconfirmedEmail bool
 	// Verified is a check of who it is.
 	Verified Verification
 	// Checks say how far each field is verified.

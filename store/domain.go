@@ -109,7 +109,7 @@ func domainIndexKeys(d *registry.Domain) []key {
 	if at := d.FirstDueAt(); !at.IsZero() {
 		keys = append(keys, dueKey(at, d.Name))
 	}
-	return keys
+	return appendCodeKey(keys, &d.AuthInfo, d.Sponsor, registry.KindDomain, name)
 }
 
 func encodeDomain(d *registry.Domain) []byte {

@@ -19,6 +19,9 @@ func authInfo(f *fields, a *registry.AuthInfo) {
 		f.bytes(1, &a.Salt)
 		f.bytes(2, &a.Hash)
 		f.time(140, &a.ExpiresAt)
+		text(f, 141, &a.MadeBy.Staff)
+		text(f, 142, &a.MadeBy.Contact)
+		text(f, 143, &a.MadeBy.Person)
 	})
 }
 

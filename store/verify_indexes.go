@@ -93,6 +93,7 @@ func indexes() []index {
 		{tableApplicationName, "applications by name", last(registry.KindApplication)},
 		{tableLockedUse, "locked domains by host and contact", last(registry.KindDomain)},
 		{tableAwaitedChecks, "deadlines for verification by registrant", objectOfAwaitedChecksRow},
+		{tableCodeMaker, "transfer codes by who made them", objectOfCodeRow},
 		{tableExternalHost, "external hosts by the names above them", last(registry.KindHost)},
 		{tableAttributeAbove, "domains by the name above a host attribute", last(registry.KindDomain)},
 		{tableDeletedDomain, "deleted domains by TLD", last(registry.KindDomain)},
@@ -173,7 +174,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		}},
 		{tableContact, registry.KindContact, func(_, value []byte) []key {
 			c := decodeContact(value)
-			keys := slices.Concat(contactOrgKeys(c), tx.contactSearchKeys(c), requestedContactKeys(c))
+			keys := slices.Concat(contactOrgKeys(c), tx.contactSearchKeys(c), requestedContactKeys(c), contactCodeKeys(c))
 			if at := c.NextDueAt(); !at.IsZero() && !tx.awaitsThaw(dueContactKey(at, c.ID), Due{Contact: c.ID}) {
 				keys = append(keys, dueContactKey(at, c.ID))
 			}

@@ -29,7 +29,7 @@ func TestSweep(t *testing.T) {
 		"billing": {""},
 		"tech":    {"", "/servers", "/dnssec"},
 		"admin":   {"", "/servers", "/dnssec", "/contacts"},
-		"holder":  {"", "/servers", "/dnssec", "/contacts", "/code", "/handover", "/delete"},
+		"holder":  {"", "/servers", "/dnssec", "/contacts", "/code", "/transfer", "/handover", "/delete"},
 	}
 	open := []string{"/{$}", "/apply", "/confirm", "/accept", "/login", "/enter", "/confirm-email"}
 	for id, allowed := range rights {

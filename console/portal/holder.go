@@ -15,6 +15,7 @@ import (
 func holderRoutes() []route {
 	return []route{
 		{Path: "/names/{name}/code", Access: holder, Show: showCode, Submit: makeCode},
+		{Path: "/names/{name}/transfer", Access: holder, Show: showTransfer, Submit: rejectTransfer},
 		{Path: "/names/{name}/handover", Access: holder, Show: showHandover, Submit: handOver},
 		{Path: "/names/{name}/delete", Access: holder, Show: showDeletion, Submit: deleteName},
 		{Path: "/accept", Access: public, Limit: limitLinks, Show: showOffer, Submit: acceptName},
@@ -29,11 +30,20 @@ func (v *visit) transferWarning() string {
 }
 
 func showCode(v *visit) (*page, error) {
-	return v.namePage("code.title", section{Warning: v.transferWarning(), Text: v.texts("code.about"), Form: &form{Button: v.text("code.make")}}), nil
+	p := v.namePage("code.title", section{Warning: v.transferWarning(), Text: v.texts("code.about"), Form: &form{Button: v.text("code.make")}})
+	return p, v.view(func(tx *store.ReadTx) error {
+		if v.domain.AuthInfo.IsSet(tx.ValidityTime()) {
+			p.Sections = append(p.Sections, section{Text: v.texts("code.open"), Form: &form{Button: v.text("code.end"), Fields: []field{hidden("end", "yes")}}})
+		}
+		return nil
+	})
 }
 
 // makeCode shows the code in its answer, since the registry keeps only its hash.
 func makeCode(v *visit) (*page, error) {
+	if v.value("end") != "" {
+		return seeOther(v.namePath() + "?done=code_ended"), v.order(&eppxml.DomainUpdate{Name: string(v.domain.Name), Chg: &eppxml.DomainChg{AuthInfo: &eppxml.AuthInfo{}}})
+	}
 	code, body := orders.NewTransferCode(registry.KindDomain, string(v.domain.Name), []*registry.TLD{v.tld})
 	err := v.order(body)
 	shown := section{Warning: v.transferWarning(), Text: v.texts("code.made"), Code: code}
@@ -41,6 +51,27 @@ func makeCode(v *visit) (*page, error) {
 		shown.Warning = v.text("done.pending")
 	}
 	return v.namePage("code.title", shown), err
+}
+
+func showTransfer(v *visit) (*page, error) {
+	t := v.domain.Transfer
+	if !t.IsPending() {
+		return v.namePage("transfer.title", section{Text: v.texts("transfer.none")}), nil
+	}
+	s := section{Form: &form{Button: v.text("transfer.reject")}}
+	err := v.view(func(tx *store.ReadTx) error {
+		s.Text = []string{v.text("transfer.open", "registrar", registrarFacts(tx, t.Requester)[0], "date", v.date(t.ActAt)), v.text("transfer.about")}
+		return nil
+	})
+	return v.namePage("transfer.title", s), err
+}
+
+func rejectTransfer(v *visit) (*page, error) {
+	err := v.order(orders.Transfer(registry.KindDomain, string(v.domain.Name), eppxml.TransferReject, 0, nil))
+	if errors.Is(err, registry.CodeNotPendingTransfer) {
+		return nil, v.invalid("", "transfer.none")
+	}
+	return seeOther(v.namePath() + "?done=rejected"), err
 }
 
 func showHandover(v *visit) (*page, error) {

@@ -7,9 +7,13 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// setCheck takes a check of a contact as a deposit of Cadastre has it. No finding repeats it, because
-// its reference may be personal data.
+// setCheck takes a check of a contact as a deposit of Cadastre has it, or the mark of an address that
+// awaits one. No finding repeats a check, because its reference may be personal data.
 func (r *record) setCheck(field, value string) bool {
+	if field == "has_unconfirmed_email" {
+		r.HasUnconfirmedEmail = r.flag(field, value)
+		return true
+	}
 	if field != "check" {
 		return false
 	}

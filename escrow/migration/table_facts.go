@@ -20,7 +20,7 @@ func factOf(kind registry.ObjectKind, field string) fsm.ImportFacts {
 		{fsm.FactTerm, "expir"}, {fsm.FactRegistrant, "registrant"}, {fsm.FactContacts, "contact_"}, {fsm.FactNameServers, "name_servers host_attributes"},
 		{fsm.FactSecurity, "ds key max_sig_life"}, {fsm.FactTTLs, "ttl_"}, {fsm.FactIDN, "idn"}, {fsm.FactPrices, "price_class"},
 		{fsm.FactAddresses, "addresses"}, {fsm.FactVoice, "voice"}, {fsm.FactFax, "fax"}, {fsm.FactEmail, "email"},
-		{fsm.FactDisclosure, "disclosed not_disclosed"}, {fsm.FactIdentity, "kind identity"}, {fsm.FactChecks, "check"},
+		{fsm.FactDisclosure, "disclosed not_disclosed"}, {fsm.FactIdentity, "kind identity"}, {fsm.FactChecks, "check has_unconfirmed_email"},
 	} {
 		if slices.ContainsFunc(strings.Fields(f.prefixes), func(prefix string) bool { return strings.HasPrefix(field, prefix) }) {
 			return f.fact

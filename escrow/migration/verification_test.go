@@ -45,6 +45,17 @@ func TestADepositCarriesADeadline(t *testing.T) {
 	wantAll(t, w.zone(), "a.example.")
 }
 
+func TestADepositCarriesAnUnconfirmedAddress(t *testing.T) {
+	old := newWorld(t, date("2027-03-01"))
+	old.take(&migration.Tables{
+		Contacts: writeFile(t, "c.csv", "id,sponsor,email,name,city,country_code,has_unconfirmed_email\nholder,acme,a@b.test,Jo,Town,US,true\nadmin,acme,b@b.test,Al,Town,US,\n"),
+		Domains:  writeFile(t, "d.csv", "name,sponsor,expires_at,registrant,contact_admin\na.example,acme,2030-01-01,holder,admin\n"),
+	}, migration.Options{})
+	w := newWorld(t, old.now())
+	w.take(deposits(old.depositNow()), migration.Options{})
+	want(t, "true false", w.contact("holder").HasUnconfirmedEmail, w.contact("admin").HasUnconfirmedEmail)
+}
+
 func TestACorrectedValueLosesItsCheck(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))
 	w.take(&migration.Tables{Contacts: writeFile(t, "c.csv",

@@ -172,6 +172,9 @@ func (m *Model) altered(actor string, d *Domain, c *fsmpb.DomainUpdate) (*Domain
 	if c.AuthInfo != nil {
 		next.Secret = m.secret(c.GetAuthInfo())
 	}
+	if d.Registrant != "" && next.Registrant != d.Registrant && next.Secret == d.Secret { // the code ends with its holder
+		next.Secret = Secret{}
+	}
 	return next, registry.CodeOK
 }
 

@@ -81,6 +81,10 @@ func kindOfRequest(tx *store.ReadTx, n *registry.Notice) string {
 func describeChange(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	change, isKnown := registry.ParseSiteChange(n.Key)
 	item := Item{Name: n.Subject, Lines: change.Parts, Text: string(change.By), IsOver: !change.IsPending, Date: n.QueuedAt, Link: s.Portal}
+	item.EndsCode, item.RejectsTransfer = slices.Contains(change.Parts, registry.ChangeCodeEnded), slices.Contains(change.Parts, registry.ChangeTransferRejected)
+	item.Lines = slices.DeleteFunc(item.Lines, func(part string) bool {
+		return part == registry.ChangeCodeEnded || part == registry.ChangeTransferRejected
+	})
 	if tld, found := tx.TLDOf(registry.DomainName(n.Subject)); found {
 		item.language = tld.Policy.MailLanguage
 	}

@@ -48,6 +48,9 @@ type Item struct {
 	Lines  []string
 	Count  uint64
 	Link   string
+	// EndsCode and RejectsTransfer are changes on the site. They are not among the Lines, because a
+	// template of an earlier release takes a line that it does not know for a deletion.
+	EndsCode, RejectsTransfer bool
 	// RegistrarURL and RegistrarEmail are what the name's registrar publishes. Each may be empty.
 	RegistrarURL, RegistrarEmail string
 

@@ -104,6 +104,7 @@ func (v *View) transferCodes(about string, add func(registry.Secret)) {
 		}
 		s.Registrar, s.ExpiresAt = p.Sponsor, code.ExpiresAt
 		v.findMaker(&s, p.ROID, code.Hash)
+		s.CreatedBy = cmp.Or(code.MadeBy.Agent.String(), code.MadeBy.Person, s.CreatedBy) // the history of an order that waited has its approver
 		add(s)
 	}
 	addName := func(_ string, name registry.DomainName) bool {

@@ -19,7 +19,7 @@ The headings are the names of facts in "cadastre show --json"; * marks those tha
               transfer_expires_at expiry_grace_ends_at has_registry_lock price_class
   hosts       name* addresses ttl_a ttl_aaaa; hosts that appear only in domains are created automatically
   contacts    id* email* voice voice_extension fax fax_extension disclosed not_disclosed transfer...
-              kind (person, organisation) identity ("company:CH:CHE-123.456.789"),
+              kind (person, organisation) identity ("company:CH:CHE-123.456.789") has_unconfirmed_email,
               and with _int or _loc: name* organization street city* state_province postal_code
               country_code*, or address for the last five
   all three   sponsor* roid statuses creator created_at updater updated_at transferred_at

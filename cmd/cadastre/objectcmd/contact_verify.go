@@ -76,6 +76,9 @@ the evidence yourself. Once all that was requested is verified, the contact's na
 deadline and their hold. With --failed, the names get a deadline, as after a request. A changed value
 ends the check of that value.
 
+A contact that came to the house registrar from another one can manage its names on the site for
+registrants only after a check with --fields email. Make sure that the address is that person's own.
+
 With --until and --evidence, a check of the name also has an end date and the hash of a file. Until
 that date, the registrant skips manual review in TLDs whose policy sets verified_passes.`,
 		Example: `  cadastre contact verify sh8013 --fields name,address --method register --reference 'file 2027-113'

@@ -1,0 +1,67 @@
+package fsm
+
+import (
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// The e-mail address of a contact of the house registrar opens the contact's names on the site. It
+// does so only if that registrar, staff or the holder set or confirmed it. An address that came from
+// another registrar is marked, so a contact from before this rule keeps its rights.
+
+// actsFor reports whether the contact's address gives control of the names of the house registrar
+// in which the contact has a role.
+func actsFor(c *registry.Contact, house registry.RegistrarID) bool {
+	return c.Sponsor == house && !c.HasUnconfirmedEmail
+}
+
+func (r *applier) isHouse(id registry.RegistrarID) bool {
+	house, found := r.tx.HouseRegistrar()
+	return found && house.ID == id
+}
+
+// isEmailUnconfirmedAt reports whether the contact's address needs a confirmation once the contact,
+// or a copy of it, belongs to the registrar.
+func (r *applier) isEmailUnconfirmedAt(c *registry.Contact, sponsor registry.RegistrarID) bool {
+	return r.has(registry.LevelConfirmedEmail) && r.isHouse(sponsor) && !actsFor(c, sponsor)
+}
+
+// recordEmailOrigin marks the address of a contact that comes to the house registrar, and takes the
+// mark away when that registrar sets an address of its own. An import brings the mark as it is.
+func (r *applier) recordEmailOrigin(old, next *registry.Contact) {
+	switch {
+	case r.party == byImport:
+	case old.Sponsor != next.Sponsor:
+		next.HasUnconfirmedEmail = r.isEmailUnconfirmedAt(old, next.Sponsor)
+	case r.party == byRegistrar && next.HasUnconfirmedEmail:
+		address := r.tx.AddressKey(next) // the former registrar has also set the address that is not in use
+		next.HasUnconfirmedEmail = address == r.tx.AddressKeyOf(old.Email) || address == r.tx.AddressKeyOf(old.AdditionalEmail.Address)
+	}
+}
+
+// confirmsEmail reports whether a check by staff or the registrar confirms an address for the site.
+// It has to name the field, so that nobody hands out control in passing.
+func confirmsEmail(report *fsmpb.CheckReport) bool {
+	return !report.GetFailed() && slices.Contains(report.GetFields(), string(registry.CheckedEmail))
+}
+
+// opensNames reports whether a check by staff gives an address control of the contact's names.
+func opensNames(tx *store.ReadTx, c *fsmpb.ContactVerify) bool {
+	contact, found := tx.Contact(registry.ContactID(c.GetId()))
+	return found && contact.HasUnconfirmedEmail && confirmsEmail(c.GetCheck())
+}
+
+// changesLogin reports whether another mailbox than before can act as the contact on the site.
+func (r *applier) changesLogin(old, next *registry.Contact) bool {
+	if !r.has(registry.LevelConfirmedEmail) || old.Sponsor != next.Sponsor || !r.isHouse(old.Sponsor) {
+		return false
+	}
+	return r.changesMailbox(old, next) || old.HasUnconfirmedEmail && !next.HasUnconfirmedEmail
+}
+
+func (r *applier) changesMailbox(old, next *registry.Contact) bool {
+	return old.MailAddress() != next.MailAddress() && r.tx.AddressKey(old) != r.tx.AddressKey(next)
+}

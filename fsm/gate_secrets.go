@@ -1,0 +1,122 @@
+package fsm
+
+import (
+	"bytes"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// A transfer code, an offer of a name and an order from the site that waits for staff rest on who
+// held the name when they were made. The gate ends them when that changes, whichever command changes
+// it. They are removed from the state, so they stay ended when the former values come back.
+
+// secretStep bounds the names, or the codes, that one command or tick looks at to end secrets.
+const secretStep = 200
+
+// endSecretsOfName ends the offer and the transfer code of a name that changes hands. A code that
+// comes with the same change stays. next is nil for a name that is removed.
+func (r *applier) endSecretsOfName(old, next *registry.Domain) {
+	if old == nil || !r.has(registry.LevelSecretsFollowHolder) {
+		return
+	}
+	isReplaced := next != nil && old.Registrant != "" && old.Registrant.Key() != next.Registrant.Key()
+	if isReplaced && r.party != byRegistry && isSameCode(old.AuthInfo, next.AuthInfo) { // the registry itself only puts a copy in a contact's place
+		next.AuthInfo = registry.AuthInfo{}
+	}
+	if (isReplaced || next == nil || old.Sponsor != next.Sponsor || old.Phase != next.Phase) && r.isHouse(old.Sponsor) {
+		if offer := r.tx.HandoverOf(old.Name); offer != nil {
+			r.endOffer(offer)
+		}
+	}
+}
+
+func isSameCode(a, b registry.AuthInfo) bool {
+	return bytes.Equal(a.Hash, b.Hash) && a.ExpiresAt.Equal(b.ExpiresAt)
+}
+
+// endOffer ends an offer of a name that nobody has accepted.
+func (r *applier) endOffer(offer *registry.PortalRequest) { r.tx.DeletePortalRequest(offer) }
+
+// changeContact passes a new version of a contact through the gate. A contact of the house registrar
+// that gets another name or mailbox counts as somebody else, whose secrets end.
+func (r *applier) changeContact(old, next *registry.Contact) {
+	r.recordEmailOrigin(old, next)
+	isFollowed := r.has(registry.LevelSecretsFollowHolder) && r.isHouse(old.Sponsor)
+	isOther := isFollowed && (!keepsIdentity(old, next) || r.changesMailbox(old, next))
+	if isOther && isSameCode(old.AuthInfo, next.AuthInfo) {
+		next.AuthInfo = registry.AuthInfo{}
+	}
+	r.gate(&contactChange{old: old, next: next, changesLogin: r.changesLogin(old, next)})
+	if isOther || isFollowed && old.Sponsor != next.Sponsor {
+		for _, offer := range r.tx.HandoversBy(old.ID) {
+			r.endOffer(offer)
+		}
+	}
+	if isOther {
+		r.endSecretsOfContact(store.Task{Subject: old.ID.Key()})
+	}
+}
+
+func (r *applier) continueSecretsOfContact() {
+	if task, found := r.tx.FirstTask(store.TaskSecretsOfContact); found {
+		r.endSecretsOfContact(task)
+	}
+}
+
+// endSecretsOfContact ends the transfer codes of the names that a contact holds at the house registrar,
+// and its orders that wait for staff. Ticks go on with the names that are too many for one command.
+func (r *applier) endSecretsOfContact(task store.Task) {
+	defer r.as(byRegistry)()
+	id, most := registry.ContactID(task.Subject), r.bound(secretStep)
+	var names []registry.DomainName
+	r.tx.EachContactUser(id, task.Cursor, func(name registry.DomainName) bool {
+		names = append(names, name)
+		return len(names) < most
+	})
+	for _, name := range names {
+		d, found := r.tx.Domain(name)
+		if !found || !r.isHouse(d.Sponsor) {
+			continue
+		}
+		if r.waitsWithOrderOf(d, id) {
+			d = r.voidUpdate(d)
+		}
+		if d.Registrant.Key() == id.Key() {
+			r.removeDomainCode(d)
+		}
+	}
+	if len(names) < most {
+		r.tx.EndTask(store.TaskSecretsOfContact, task.Subject)
+		return
+	}
+	r.tx.PutTask(store.TaskSecretsOfContact, task.Subject, string(names[most-1]))
+}
+
+// waitsWithOrderOf reports whether an update that the contact ordered on the site waits for staff.
+func (r *applier) waitsWithOrderOf(d *registry.Domain, id registry.ContactID) bool {
+	if !d.Pending.IsUpdate() {
+		return false
+	}
+	p, found := r.tx.Proposal(d.Pending.Proposal)
+	return found && agentOf(proposedCommand(p).GetActor()).Contact.Key() == id.Key()
+}
+
+// removeDomainCode removes the transfer code of a name. That opens nothing, so no lock stops it.
+func (r *applier) removeDomainCode(d *registry.Domain) {
+	if len(d.AuthInfo.Hash) == 0 {
+		return
+	}
+	defer r.as(byRegistry)()
+	next := *d
+	next.AuthInfo = registry.AuthInfo{}
+	r.serverUpdated(&next.Provenance)
+	r.putDomain(d, &next)
+}
+
+func (r *applier) removeContactCode(c *registry.Contact) {
+	next := *c
+	next.AuthInfo = registry.AuthInfo{}
+	r.serverUpdated(&next.Provenance)
+	r.putContact(c, &next)
+}

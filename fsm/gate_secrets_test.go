@@ -1,0 +1,141 @@
+package fsm_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/test/logtest"
+)
+
+const (
+	setShopsCode = ` domain_update {"name": "shop.example", "auth_info": ` + houseCode + `}`
+	askForShop   = `reg-a domain_transfer_request {"name": "shop.example", "auth_proof": ` + houseCode + `}`
+)
+
+func domainIn(r *logtest.Registry, name string) (d *registry.Domain) {
+	r.View(func(tx *store.ReadTx) { d, _ = tx.Domain(registry.DomainName(name)) })
+	return d
+}
+
+func TestCodeEndsWithHolderOrMaker(t *testing.T) {
+	const works, ended = registry.CodeOK, registry.CodeInvalidAuthInfo
+	for _, test := range []struct {
+		maker   string
+		want    registry.Code
+		changes []string
+	}{
+		{"nic/contact:holder", ended, []string{`nic/staff:clerk domain_update {"name": "shop.example", "registrant": "stranger"}`}},
+		{"nic/contact:holder", ended, []string{`staff domain_server_set {"name": "shop.example", "registrant": "stranger"}`}},
+		{"nic", ended, []string{
+			`nic domain_update {"name": "shop.example", "registrant": "stranger"}`, `nic domain_update {"name": "shop.example", "registrant": "holder"}`,
+		}},
+		{"nic/contact:holder", ended, []string{
+			`nic contact_update {"id": "holder", "email": "new@b.test"}`, `nic contact_update {"id": "holder", "email": "a@b.test"}`,
+		}},
+		{"nic/staff:clerk", ended, []string{`nic contact_update {"id": "holder", "postal": [{"type": "int", "name": "Buyer"}]}`}},
+		{"nic/staff:clerk", ended, []string{`staff person_remove {"name": "clerk"}`}},
+		{"nic/staff:clerk", ended, []string{`staff operator_revoke {"name": "clerk"}`}},
+		{"nic/staff:clerk", ended, []string{`staff person_set {"name": "clerk", "roles": [1]}`}},
+		{"nic/tom", ended, []string{`staff person_remove {"name": "tom", "registrar": "nic"}`}},
+		{"nic/tom", works, []string{`staff person_set {"name": "tom", "registrar": "nic", "roles": [12]}`, `staff person_remove {"name": "clerk"}`}},
+		{"nic/contact:holder", works, []string{`nic contact_update {"id": "holder", "email": "A@b.test", "voice": {"number": "+41.1"}}`}},
+		{"nic/contact:holder", works, []string{`nic contact_update {"id": "tech", "email": "new@b.test"}`}},
+	} {
+		t.Run(test.changes[0], func(t *testing.T) {
+			r := withHouse(t)
+			r.Must(`staff person_set {"name": "tom", "registrar": "nic", "roles": [10]}`, test.maker+setShopsCode)
+			r.Must(test.changes...)
+			if strings.HasPrefix(test.changes[0], "staff person_") || strings.HasPrefix(test.changes[0], "staff operator_") {
+				r.Pass(time.Second)
+			}
+			expect(t, r, test.want, askForShop)
+		})
+	}
+}
+
+func TestCodeThatComesWithTheRegistrantStays(t *testing.T) {
+	r := withHouse(t)
+	r.Must(`nic domain_update {"name": "shop.example", "registrant": "stranger", "auth_info": ` + houseCode + `}`)
+	expect(t, r, granted, askForShop)
+}
+
+func TestApprovedCodeIsThatOfWhoOrderedIt(t *testing.T) {
+	r := withRule(t, registry.ApproveNames)
+	r.Must("nic/staff:clerk" + setShopsCode)
+	sendAs(t, r, "second", "", approveFirst)
+	if by := domainIn(r, "shop.example").AuthInfo.MadeBy; by.Staff != "clerk" {
+		t.Errorf("the code was made by %+v", by)
+	}
+}
+
+func TestContactsCodeEndsWithItsMaker(t *testing.T) {
+	r := withHouse(t)
+	r.Must(`nic/staff:clerk contact_update {"id": "holder", "auth_info": `+houseCode+`}`, `staff person_remove {"name": "clerk"}`)
+	r.Pass(time.Second)
+	expect(t, r, registry.CodeInvalidAuthInfo, `reg-a contact_transfer_request {"id": "holder", "auth_proof": `+houseCode+`}`)
+}
+
+func TestTicksEndTheCodesOfManyNames(t *testing.T) {
+	const names = 450
+	for _, change := range []string{`nic contact_update {"id": "holder", "email": "new@b.test"}`, `staff person_remove {"name": "clerk"}`} {
+		r := withHouse(t)
+		var creates []string
+		for i := range names {
+			creates = append(creates, fmt.Sprintf(`nic/staff:clerk domain_create {"name": "n%d.example", "registrant": "holder", "auth_info": %s}`, i, houseCode))
+		}
+		r.Must(creates...)
+		r.Must(change)
+		r.Pass(time.Second)
+		for i := range names {
+			if d := domainIn(r, fmt.Sprintf("n%d.example", i)); len(d.AuthInfo.Hash) > 0 {
+				t.Fatalf("after %s, %s has its code", change, d.Name)
+			}
+		}
+	}
+}
+
+func TestWaitingOrderEndsWithItsContactsAddress(t *testing.T) {
+	r := withHouse(t)
+	r.Must(`staff registrar_update {"id": "nic", "change_limit": 1}`, `nic domain_create {"name": "first.example", "registrant": "stranger"}`,
+		`nic domain_update {"name": "first.example", "auth_info": `+houseCode+`}`, "nic/contact:holder"+setShopsCode)
+	if domainIn(r, "shop.example").Pending == nil {
+		t.Fatal("the order does not wait")
+	}
+	r.Must(`staff registrar_update {"id": "nic", "change_limit": 0}`, `nic contact_update {"id": "holder", "email": "new@b.test"}`)
+	if d := domainIn(r, "shop.example"); d.Pending != nil || len(d.AuthInfo.Hash) > 0 {
+		t.Errorf("the order of the former mailbox still waits, or was carried out: %+v", d)
+	}
+}
+
+func TestAddressAtTheHouseCountsAsARegistrant(t *testing.T) {
+	r := withHouse(t)
+	r.Must(`staff registrar_update {"id": "nic", "change_limit": 1}`, `nic domain_create {"name": "second.example", "registrant": "holder"}`)
+	expect(t, r,
+		registry.CodeDataPolicy, `nic contact_update {"id": "holder", "email": "new@b.test"}`,
+		granted, `nic contact_update {"id": "holder", "voice": {"number": "+41.1"}}`,
+		denied, `nic/contact:tech contact_update {"id": "tech", "email": "new@b.test"}`,
+		denied, `nic/contact:tech contact_update {"id": "tech", "auth_info": `+houseCode+`}`,
+	)
+}
+
+func TestConfirmingAnAddressTakesASecondPerson(t *testing.T) {
+	const check = `{"fields": ["email"], "method": "document"}`
+	r := withRule(t, registry.ApproveNames, "reg-a "+houseContact("theirs"), `reg-a contact_update {"id": "theirs", "auth_info": `+houseCode+`}`,
+		`nic contact_transfer_request {"id": "theirs", "auth_proof": `+houseCode+`}`, `reg-a contact_transfer_approve {"id": "theirs"}`,
+		`nic domain_update {"name": "shop.example", "registrant": "theirs"}`, `nic domain_create {"name": "a.other", "registrant": "theirs"}`)
+	const verify = `staff contact_verify {"id": "theirs", "check": ` + check + `}`
+	if got := sendAs(t, r, "local", "", verify); got != denied {
+		t.Errorf("a clerk of only one of the contact's TLDs gets %v", got)
+	}
+	expect(t, r, registry.CodeStatusProhibits, `nic/staff:clerk contact_update {"id": "theirs", "checks": [`+check+`]}`)
+	if got := sendAs(t, r, "clerk", "", verify); got != registry.CodeOKPending {
+		t.Errorf("one clerk gets %v", got)
+	}
+	expect(t, r, denied, "nic/contact:theirs"+setShopsCode)
+	sendAs(t, r, "second", "", approveFirst)
+	expect(t, r, granted, "nic/contact:theirs"+setShopsCode)
+}
