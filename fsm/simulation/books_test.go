@@ -80,6 +80,7 @@ type books struct {
 	// openNotices is how many notices waited after the command before.
 	openNotices uint64
 	dropped     dropBooks
+	controls    controlBooks
 
 	// When, by the entries of the log, objects last changed, proposals were made, operators
 	// revoked.
@@ -140,7 +141,8 @@ func newBooks() *books {
 		changes: map[registry.RegistrarID][]counted{}, secret: map[string]bool{}, senders: map[string]sender{},
 		changedAt: map[object]uint64{}, proposedAt: map[uint64]uint64{}, revokedAt: map[string]uint64{},
 		proposedFor: map[uint64]*state{}, toldOfFailing: map[registry.ROID]time.Time{},
-		dropped: newDropBooks(), persons: map[person]*knownPerson{}, reporters: map[string]person{}, everNamed: map[registry.DomainName][]string{},
+		controls: newControlBooks(),
+		dropped:  newDropBooks(), persons: map[person]*knownPerson{}, reporters: map[string]person{}, everNamed: map[registry.DomainName][]string{},
 	}
 	for _, row := range generators() {
 		b.senders[row.verb] = row.from
@@ -208,6 +210,8 @@ func (b *books) judge(e *event) {
 	b.failing(e)
 	b.mail(e)
 	b.portal(e)
+	b.control(e)
+	b.warnings(e)
 	b.onboarding(e)
 	b.drops(e)
 	b.money(e)

@@ -30,6 +30,9 @@
 //
 // A new command needs a row in a table of generators, and a new setting a line in policyChanges.
 //
+// TestHostileParties has worlds of its own, in which a registrar and a clerk try to get the names of
+// registrants who use the site (hostile_test.go, control_test.go, warnings_test.go).
+//
 // In every second world, contacts are persons whose values have a marker, and free text quotes them.
 // The bytes of the store are searched for the markers before and after erasures (persons_test.go).
 // In half of the worlds, the bounds on the work of one command or tick are lowered to 2 or 3.

@@ -156,6 +156,11 @@ func (b *books) eligibility(e *event) {
 		if limit == 0 || d.Registrant == "" || old != nil && e.was.holderOf(old) == e.is.holderOf(d) || !isNewHolder && e.does != "contact_update" {
 			continue
 		}
+		before := e.was.contact(d.Registrant)
+		if allowed(!isNewHolder && before != nil && before.Identity.IsZero() && e.tx.FeatureLevel() >= registry.LevelFirstNumber, "staff/eligibility",
+			"The limit does not stop a transfer, nor a contact's first identity number") {
+			continue
+		}
 		names := e.is.namesBeside(d)
 		b.require(e, names <= limit || !isNewHolder && names <= e.was.namesBeside(old), eligible, "the registrant of %s has %d names", d.Name, names)
 	}

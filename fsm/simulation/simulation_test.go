@@ -74,7 +74,9 @@ type run struct {
 	thorough bool
 	// goesOn has a world go on after a breach.
 	goesOn bool
-	ended  outcomes
+	// isHostile gives the worlds the parties of hostile_test.go.
+	isHostile bool
+	ended     outcomes
 	// fromChanges counts the differential deposits that were made from changes, and compared.
 	fromChanges int
 }
@@ -89,6 +91,9 @@ func (r *run) world(number uint64, steps int, kept *keptlog.History) (script, []
 	defer w.close()
 	w.ended, w.checksAlways, w.kept = r.ended, r.thorough, kept
 	g := newDice(w, r.level, r.levels, r.seed, number)
+	if r.isHostile {
+		g.makeHostile()
+	}
 	var played script
 	w.survive(func() {
 		for g.number = 0; g.number < steps && (r.goesOn || len(w.books.breaches) == 0); g.number++ {
