@@ -88,8 +88,18 @@ func (w *world) checkFeed(tx *store.ReadTx) {
 	id := registrarIDs()[0]
 	for _, e := range follow(tx, &registry.Person{Registrar: id, Roles: registry.RegistrarRoles()}, 100) {
 		isForAll := e.Type == "periods.held" || e.Type == "periods.resumed"
-		if !ids[e.ID] || !isForAll && e.Data.Registrar != string(id) && (len(e.Data.Statuses) > 0 || e.Data.To == "" && !e.Data.Purged) {
+		wasOwn := allowed(e.Type == "contact.erased" && everSponsored(tx, id, registry.ROID(e.Data.ROID)), "events",
+			"every registrar that ever sponsored the contact gets it")
+		if !ids[e.ID] || !isForAll && !wasOwn && e.Data.Registrar != string(id) && (len(e.Data.Statuses) > 0 || e.Data.To == "" && !e.Data.Purged) {
 			w.books.fail(feed, "", "%s sees %+v", id, e)
 		}
 	}
+}
+
+func everSponsored(tx *store.ReadTx, id registry.RegistrarID, contact registry.ROID) (did bool) {
+	tx.History(contact, func(v *store.Version) bool {
+		did = !v.Deleted && v.Contact().Sponsor == id
+		return !did
+	})
+	return did
 }
