@@ -57,8 +57,10 @@ const (
 
 func (r *applier) recordFreeze(begun store.Freeze) {
 	hasEnded := func(f store.Freeze) bool { return !f.Until.IsZero() }
+	// Names that another freeze has stopped ever since have yet to get their time back for an old one.
+	isOwed := r.has(registry.LevelOwedFreezes) && slices.ContainsFunc(r.tx.Freezes(), func(f store.Freeze) bool { return !hasEnded(f) })
 	freezes := slices.DeleteFunc(r.tx.Freezes(), func(f store.Freeze) bool {
-		return hasEnded(f) && policy.AddYears(f.Until, freezeMemoryYears).Before(r.now)
+		return !isOwed && hasEnded(f) && policy.AddYears(f.Until, freezeMemoryYears).Before(r.now)
 	})
 	if at := slices.IndexFunc(freezes, hasEnded); len(freezes) >= maxFreezes && at >= 0 {
 		freezes = slices.Delete(freezes, at, at+1)

@@ -15,3 +15,6 @@ const (
 	// and tells the end of a transfer code from a new one in the holder's mail.
 	LevelHolderStopsTransfer uint32 = 7
 )
+
+// LevelOwedFreezes forgets no freeze that has ended while another one is in force.
+const LevelOwedFreezes uint32 = 7
