@@ -25,7 +25,10 @@ const (
 	// eventPollInterval is how often a waiting call looks for new changes.
 	eventPollInterval = 100 * time.Millisecond
 	// maxEventWaiters bounds the calls that wait on one node, to half of what the HTTP API has under way.
+	// Staff may have as many, whatever registrars do.
 	maxEventWaiters = 256
+	// maxEventWaitersOfRegistrar is as many requests as a registrar may have under way at the HTTP API.
+	maxEventWaitersOfRegistrar = 32
 )
 
 // Events returns the next events that the caller may see, and waits for some if asked to.
@@ -38,12 +41,10 @@ func (s *Service) Events(ctx context.Context, req *clusterpb.EventsRequest) (*cl
 		return nil, err
 	}
 	until := time.Now().Add(min(time.Duration(req.GetWaitSeconds())*time.Second, longestEventWait))
-	mayWait := true
-	select {
-	case s.eventWaiters <- struct{}{}:
-		defer func() { <-s.eventWaiters }()
-	default:
-		mayWait = false
+	party := cluster.CallerRoles(ctx).Registrar
+	mayWait := s.eventWaiters.Take(party)
+	if mayWait {
+		defer s.eventWaiters.Release(party)
 	}
 	var page *events.Page
 	for readAt := uint64(0); ; {

@@ -73,8 +73,8 @@ type Service struct {
 	depositMemory escrow.Memory
 
 	// Semaphores that bound how many of the long calls run at once.
-	zoneExports, deposits, reporting, checks, eventWaiters chan struct{}
-	lists                                                  *shares.Places[registry.RegistrarID]
+	zoneExports, deposits, reporting, checks chan struct{}
+	lists, eventWaiters                      *shares.Places[registry.RegistrarID]
 }
 
 // New returns the Admin service for a server. The server answers with it once it
@@ -99,7 +99,7 @@ func New(server *cluster.Server, cfg Config) *Service {
 		surveys:      newSurveys(),
 		webhookKey:   cfg.WebhookKey,
 		ledger:       cmp.Or(cfg.Ledger, &ledger.Ledger{}),
-		eventWaiters: make(chan struct{}, maxEventWaiters),
+		eventWaiters: shares.New[registry.RegistrarID](maxEventWaiters, maxEventWaitersOfRegistrar, maxEventWaiters),
 		zoneExports:  make(chan struct{}, maxZoneExports),
 		lists:        shares.New[registry.RegistrarID](maxLists, maxListsOfRegistrar, maxLists),
 		deposits:     make(chan struct{}, maxDeposits),

@@ -114,10 +114,10 @@ func downloadInvoice(req *request) error {
 	if ending != ".pdf" && ending != ".xml" {
 		return notFound("An invoice is a .pdf or an .xml file")
 	}
-	if !req.server.exports.take(req.Registrar) { // drawing takes a processor for a moment
+	if !req.server.exports.Take(req.Registrar) { // drawing takes a processor for a moment
 		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many downloads are under way. Try again when one has ended"}
 	}
-	defer req.server.exports.release(req.Registrar)
+	defer req.server.exports.Release(req.Registrar)
 	var d *invoice.InvoiceDocument
 	err := req.view(func(tx *store.ReadTx) (err error) {
 		d, err = invoice.Read(tx, registry.RegistrarID(req.path("registrar")), strings.TrimSuffix(name, ending))

@@ -26,10 +26,10 @@ type rowWriter interface {
 
 // export sends all rows of the filter.
 func (req *request) export(l *list, ending string) error {
-	if !req.server.exports.take(req.Registrar) {
+	if !req.server.exports.Take(req.Registrar) {
 		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many exports are under way. Try again when one has ended"}
 	}
-	defer req.server.exports.release(req.Registrar)
+	defer req.server.exports.Release(req.Registrar)
 	b, err := l.read("", rowsPerBatch)
 	if err != nil {
 		return err

@@ -128,15 +128,15 @@ func (req *request) serve(r *route, answer func(*request) error) (err error) {
 	if err := req.admit(r); err != nil {
 		return err
 	}
-	if !s.requests.take(req.Registrar) {
+	if !s.requests.Take(req.Registrar) {
 		return errTooManyPages()
 	}
-	defer s.requests.release(req.Registrar)
+	defer s.requests.Release(req.Registrar)
 	if req.r.ContentLength < 0 || req.r.ContentLength > smallFormBytes {
-		if !s.uploads.take(req.Registrar) {
+		if !s.uploads.Take(req.Registrar) {
 			return errTooManyPages()
 		}
-		defer s.uploads.release(req.Registrar)
+		defer s.uploads.Release(req.Registrar)
 	}
 	if err := req.readForm(maxFormBytes); err != nil {
 		return err
@@ -181,10 +181,10 @@ func (req *request) whileLoggedIn(answer func(*request) error) error {
 func (req *request) serveStranger(r *route, answer func(*request) error) error {
 	if req.r.ContentLength != 0 {
 		client := prefixlimit.Client(webserver.ClientAddr(req.r.RemoteAddr))
-		if !req.server.strangers.take(client) {
+		if !req.server.strangers.Take(client) {
 			return errTooManyPages()
 		}
-		defer req.server.strangers.release(client)
+		defer req.server.strangers.Release(client)
 	}
 	if !r.Access.Public {
 		return req.askToLogIn()

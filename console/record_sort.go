@@ -31,10 +31,10 @@ func (k recordKind) readWhole(req *request, fn func(*listing.Row)) error {
 	if err != nil {
 		return err
 	}
-	if !req.server.exports.take(req.Registrar) {
+	if !req.server.exports.Take(req.Registrar) {
 		return errTooManyPages()
 	}
-	defer req.server.exports.release(req.Registrar)
+	defer req.server.exports.Release(req.Registrar)
 	ctx, cancel := context.WithTimeout(req.ctx, wholeListTimeout)
 	defer cancel()
 	for isFirst := true; err == nil && (isFirst || part.After != ""); isFirst = false {

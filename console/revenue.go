@@ -26,7 +26,7 @@ type revenuePage struct {
 	Filters         []field
 	Currency        string
 	Months, Renewal *columnPlot
-	Shares          []shares
+	Shares          []revenueShares
 }
 
 // columnPlot has a column for each month.
@@ -44,8 +44,8 @@ type plotColumn struct {
 	IsOpen bool
 }
 
-// shares divides the revenue by TLD or by operation.
-type shares struct {
+// revenueShares divides the revenue by TLD or by operation.
+type revenueShares struct {
 	Title string
 	Rows  []share
 }
@@ -113,7 +113,7 @@ func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string,
 	for _, l := range lines {
 		page.Months.Figures.Rows = append(page.Months.Figures.Rows, row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: l.Operation}, priceCell(l.Minor)}})
 	}
-	page.Shares = []shares{
+	page.Shares = []revenueShares{
 		sharesOf("By TLD", sumsBy(lines, func(l ledger.RevenueLine) string { return cmp.Or(idn.Display(l.TLD), "fees and credits") })),
 		sharesOf("By operation", sumsBy(lines, func(l ledger.RevenueLine) string { return l.Operation })),
 	}
@@ -132,8 +132,8 @@ func largestFirst(sums map[string]int64) []string {
 	return slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return cmp.Or(cmp.Compare(sums[b], sums[a]), cmp.Compare(a, b)) })
 }
 
-func sharesOf(title string, sums map[string]int64) shares {
-	s, names := shares{Title: title}, largestFirst(sums)
+func sharesOf(title string, sums map[string]int64) revenueShares {
+	s, names := revenueShares{Title: title}, largestFirst(sums)
 	for _, name := range names {
 		s.Rows = append(s.Rows, share{name, formatAmount(sums[name]), int(shareWidth * float64(max(0, sums[name])) / float64(max(1, sums[names[0]])))})
 	}

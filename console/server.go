@@ -20,6 +20,7 @@ import (
 	"cadastre/internal/openid"
 	"cadastre/internal/panics"
 	"cadastre/internal/prefixlimit"
+	"cadastre/internal/shares"
 	"cadastre/internal/webserver"
 	"cadastre/query/ledger"
 	"cadastre/registry"
@@ -104,16 +105,18 @@ type Server struct {
 	assets    *assets
 	attempts  attempts
 
-	exports, requests, uploads *semaphore[registry.RegistrarID]
-	strangers                  *semaphore[netip.Addr]
+	exports, requests, uploads *shares.Places[registry.RegistrarID]
+	strangers                  *shares.Places[netip.Addr]
 }
 
 // New returns a console that does not serve yet.
 func New(cfg Config) (_ *Server, err error) {
 	s := &Server{
 		cfg: cfg, ledger: cmp.Or(cfg.Ledger, &ledger.Ledger{}), mux: http.NewServeMux(), routes: map[string]*route{},
-		exports: newSemaphore[registry.RegistrarID](maxExports, maxExportsPerParty), requests: newSemaphore[registry.RegistrarID](maxRequests, maxRequestsOfOne),
-		uploads: newSemaphore[registry.RegistrarID](maxUploads, maxUploadsOfOne), strangers: newSemaphore[netip.Addr](maxStrangers, maxRequestsOfOne),
+		exports:   shares.New[registry.RegistrarID](maxExports, maxExportsPerParty, maxExportsPerParty),
+		requests:  shares.New[registry.RegistrarID](maxRequests, maxRequestsOfOne, maxRequestsOfOne),
+		uploads:   shares.New[registry.RegistrarID](maxUploads, maxUploadsOfOne, maxUploadsOfOne),
+		strangers: shares.New[netip.Addr](maxStrangers, maxRequestsOfOne, maxRequestsOfOne),
 	}
 	s.loginRate = prefixlimit.New(prefixlimit.Config{PerSecond: loginsPerSecond, Burst: loginsAtOnce})
 	s.refusalRate = prefixlimit.New(prefixlimit.Config{PerSecond: refusalsPerSecond, Burst: refusalsAtOnce})
