@@ -34,7 +34,7 @@ func TestManyAbuseReportsAreDismissed(t *testing.T) {
 
 // siteWorld takes applications for the house registrar nic.
 func siteWorld(t *testing.T) *world {
-	w := verifyingWorld(t, `, "portal_enabled": true, "portal_applications": true, "portal_payment": "By bank transfer."`)
+	w := uncheckedVerifyingWorld(t, `, "portal_enabled": true, "portal_applications": true, "portal_payment": "By bank transfer."`)
 	w.must(`operator registrar_create {"id": "nic", "roid": "RN", "currency": "EUR", "tlds": ["example"], "house": true}`)
 	return w
 }
@@ -47,6 +47,7 @@ func applicationLine(id, address string) string {
 func TestManyApplicationsAreDismissed(t *testing.T) {
 	const unconfirmed, waiting, kept, address = "AAAAAAAAAA", "BBBBBBBBBB", "CCCCCCCCCC", "jane@example.net"
 	w := siteWorld(t)
+	t.Cleanup(w.checkInvariants)
 	for _, id := range []string{unconfirmed, kept, waiting} {
 		w.must(applicationLine(id, address))
 	}

@@ -29,21 +29,22 @@ func (r *applier) requireRenameCapacity(host *registry.Host, users int) error {
 		return nil
 	}
 	window := r.tx.LeaderNow().Truncate(renameWindow).Unix()
-	note, _ := r.tx.Task(store.TaskHostsRenamed, "") // the window, the count, and then the registrars
-	counts, registrars, _ := strings.Cut(note, " ")
+	note, _ := r.tx.Task(store.TaskHostsRenamed, "") // the window, the count, and a space before each registrar
+	counts, _, _ := strings.Cut(note, " ")
+	registrars := note[len(counts):]
 	start, renamed := int64(0), 0
 	if _, err := fmt.Sscanf(counts, "%d/%d", &start, &renamed); err != nil || start != window {
 		renamed, registrars = 0, ""
 	}
-	room, others := maxRenamedInWindow, strings.Fields(registrars)
-	if slices.Contains(others, string(host.Sponsor)) {
+	room := maxRenamedInWindow
+	if slices.Contains(strings.Split(registrars, " "), string(host.Sponsor)) {
 		room -= maxRenameUsers // which is kept for a registrar that has had no turn
 	} else if r.has(registry.LevelSharedBounds) {
-		others = append(others, string(host.Sponsor))
+		registrars += " " + string(host.Sponsor)
 	}
 	if renamed+users > room {
 		return refuse(registry.CodeConflict, "name", string(host.Name), "other hosts of many domains have just been renamed; send the command again in %s", renameWindow)
 	}
-	r.tx.PutTask(store.TaskHostsRenamed, "", strings.TrimSpace(fmt.Sprintf("%d/%d %s", window, renamed+users, strings.Join(others, " "))))
+	r.tx.PutTask(store.TaskHostsRenamed, "", fmt.Sprintf("%d/%d%s", window, renamed+users, registrars))
 	return nil
 }

@@ -151,6 +151,8 @@ func RecipientExists(tx *store.ReadTx, to registry.Recipient) (found bool) {
 		_, found = tx.Person("", id)
 	case registry.ToRequest:
 		_, found = tx.PortalRequest(id)
+	case registry.ToAddress:
+		_, found = tx.ContactBehind(to)
 	}
 	return found
 }
@@ -288,7 +290,8 @@ func (r *applier) endLinks(id registry.ContactID) {
 
 func (k *checker) recipient(text string) {
 	to, err := registry.ParseRecipient(text)
-	k.require(err == nil && string(to) == text, "recipient", text, "write contact:ID with the id in lower case, registrar:ID or staff:NAME")
+	_, isAddress := to.Address()
+	k.require(err == nil && string(to) == text && (!isAddress || k.level >= registry.LevelAddressLogins), "recipient", text, "write contact:ID with the id in lower case, registrar:ID or staff:NAME")
 }
 
 func (k *checker) mailStep(c *fsmpb.MailStep) {

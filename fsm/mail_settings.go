@@ -45,7 +45,7 @@ func (r *applier) requireRightToSetMail(c *fsmpb.MailSet) error {
 func (k *checker) mailSet(c *fsmpb.MailSet) {
 	k.recipient(c.GetRecipient())
 	kind, _ := registry.Recipient(c.GetRecipient()).Parts()
-	k.require(kind != registry.ToContact && kind != registry.ToRequest, "recipient", c.GetRecipient(), "a contact gets mail at its own address, which its registrar changes")
+	k.require(kind != registry.ToContact && kind != registry.ToRequest && kind != registry.ToAddress, "recipient", c.GetRecipient(), "a contact gets mail at its own address, which its registrar changes")
 	k.require(c.Address != nil || c.Language != nil || c.Digest != nil, "address", "", "give an address, a language or the choice of a digest")
 	k.require(!c.GetDigest() || kind == registry.ToRegistrar, "digest", "", "only registrars have poll messages")
 	k.require(c.GetLanguage() == "" || registry.IsLanguage(c.GetLanguage()), "language", c.GetLanguage(), "want a language tag in lower case, such as en, de or pt-br")

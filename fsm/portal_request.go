@@ -12,12 +12,6 @@ import (
 )
 
 const (
-	// MaxOpenRequests bounds the requests that wait for a link, and those that wait for staff.
-	MaxOpenRequests = 5000
-	// maxUnconfirmedOfAddress bounds the mail that strangers can have sent to one address.
-	maxUnconfirmedOfAddress = 5
-	// maxRequestsOfAddress is more than a customer makes by hand in the three months that they are kept.
-	maxRequestsOfAddress = 200
 	// maxRefusalBytes is what one value in a mail may have.
 	maxRefusalBytes = 1000
 )
@@ -41,7 +35,7 @@ func (r *applier) portalRequest(c *fsmpb.PortalRequest) (*fsmpb.Result, error) {
 	if err := complete(request, c); err != nil {
 		return nil, err
 	}
-	if err := r.requireRoomFor(request); err != nil {
+	if err := r.findRoomFor(request); err != nil {
 		return nil, err
 	}
 	r.tx.PutPortalRequest(nil, request)
@@ -53,22 +47,6 @@ func (r *applier) portalRequest(c *fsmpb.PortalRequest) (*fsmpb.Result, error) {
 
 func (r *applier) tellOfRequest(request *registry.PortalRequest, kind string) {
 	r.queuePrompt(&registry.Notice{Recipient: request.Recipient(), Kind: kind, Subject: string(request.Name)})
-}
-
-func (r *applier) requireRoomFor(request *registry.PortalRequest) error {
-	others := r.tx.PortalRequestsOf(r.tx.AddressKeyOf(request.Address))
-	unconfirmed := slices.DeleteFunc(slices.Clone(others), func(o *registry.PortalRequest) bool { return o.State != registry.RequestUnconfirmed })
-	if len(others) >= maxRequestsOfAddress || request.State == registry.RequestUnconfirmed && len(unconfirmed) >= maxUnconfirmedOfAddress {
-		return refuse(registry.CodeParameterPolicy, "limit", "", "too many requests are open for this address: follow the links in their mail first")
-	}
-	return r.requireRoomIn(request.State)
-}
-
-func (r *applier) requireRoomIn(state registry.RequestState) error {
-	if r.tx.CountPortalRequests(state, MaxOpenRequests) == MaxOpenRequests {
-		return refuse(registry.CodeParameterPolicy, "limit", "", "%d requests are %s, which is the most: try again later", MaxOpenRequests, state)
-	}
-	return nil
 }
 
 // completeErasure has a request wait for staff. It never lapses, since it must be answered.
@@ -124,7 +102,7 @@ func (r *applier) portalConfirm(c *fsmpb.PortalConfirm) (*fsmpb.Result, error) {
 	case old.Kind == registry.RequestHandover:
 		return r.acceptHandover(old, c.GetHolder())
 	}
-	if err := r.requireRoomIn(registry.RequestWaiting); err != nil {
+	if err := r.requireRoomIn(old.Queue, registry.RequestWaiting); err != nil {
 		return nil, err
 	}
 	if r.tx.HasDomain(old.Name) { // so that nobody is asked to pay for it

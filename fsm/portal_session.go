@@ -16,7 +16,7 @@ import (
 // have this address at the moment.
 
 const (
-	// maxLoginLinks bounds the unused links of a contact, and so the mail that a stranger can cause.
+	// maxLoginLinks bounds the unused links of an address, and so the mail that a stranger can cause.
 	// Whoever is refused another has one in the mailbox that still works.
 	maxLoginLinks = 3
 	// maxSessionsOfAddress is more than one person has devices.
@@ -51,9 +51,9 @@ func PortalServes(tx *store.ReadTx, c *registry.Contact) (isServed bool) {
 	return isServed || (users == 0 || isUnknown) && HasPortal(tx)
 }
 
-// loginNotices returns the contact's notices with a login link that works, or that is about to be sent.
-func loginNotices(tx *store.ReadTx, id registry.ContactID, now time.Time) (live []*registry.Notice) {
-	tx.EachNoticeOf(registry.ContactRecipient(id), func(n *registry.Notice) bool {
+// loginNotices returns the recipient's notices with a login link that works, or that is about to be sent.
+func loginNotices(tx *store.ReadTx, to registry.Recipient, now time.Time) (live []*registry.Notice) {
+	tx.EachNoticeOf(to, func(n *registry.Notice) bool {
 		if n.Kind == registry.NoticeLogin && now.Sub(n.QueuedAt) < registry.LoginLinkLife && (n.State == registry.NoticeWaiting || len(n.Links) > 0) {
 			live = append(live, n)
 		}
@@ -62,15 +62,41 @@ func loginNotices(tx *store.ReadTx, id registry.ContactID, now time.Time) (live 
 	return live
 }
 
-// MayGetLoginLink reports whether the contact would be mailed a link.
-func MayGetLoginLink(tx *store.ReadTx, c *registry.Contact, now time.Time) bool {
-	return PortalServes(tx, c) && len(loginNotices(tx, c.ID, now)) < maxLoginLinks
+// LoginLinkFor returns the command that mails a link to the address of a contact that the site
+// serves, nil if the address has enough links.
+func LoginLinkFor(tx *store.ReadTx, c *registry.Contact, language string, now time.Time) *fsmpb.PortalLink {
+	link := &fsmpb.PortalLink{Contact: string(c.ID), Language: language}
+	if address := tx.AddressKey(c); tx.FeatureLevel() >= registry.LevelAddressLogins {
+		link.Address = address[:]
+	}
+	if len(loginNotices(tx, recipientOfLink(link), now)) >= maxLoginLinks {
+		return nil
+	}
+	return link
+}
+
+// recipientOfLink is a contact only below LevelAddressLogins.
+func recipientOfLink(c *fsmpb.PortalLink) registry.Recipient {
+	if len(c.GetAddress()) > 0 {
+		return registry.AddressRecipient(registry.AddressKey(c.GetAddress()))
+	}
+	return registry.ContactRecipient(registry.ContactID(c.GetContact()))
 }
 
 // IsLoginLink reports whether the secret is that of a link by which the contact can log in.
 func IsLoginLink(tx *store.ReadTx, c *registry.Contact, secret string, now time.Time) bool {
+	return (isLinkOfAddress(tx, tx.AddressKey(c), secret, now) || isLinkOfContact(tx, c, secret, now)) && PortalServes(tx, c)
+}
+
+func isLinkOfAddress(tx *store.ReadTx, address registry.AddressKey, secret string, now time.Time) bool {
+	to := registry.AddressRecipient(address)
+	return slices.ContainsFunc(loginNotices(tx, to, now), func(n *registry.Notice) bool { return hasLink(n, secret, to.LinkedTo("")) })
+}
+
+// isLinkOfContact is about the links from before LevelAddressLogins.
+func isLinkOfContact(tx *store.ReadTx, c *registry.Contact, secret string, now time.Time) bool {
 	hasIt := func(n *registry.Notice) bool { return hasLink(n, secret, c.MailAddress()) }
-	return slices.ContainsFunc(loginNotices(tx, c.ID, now), hasIt) && PortalServes(tx, c)
+	return slices.ContainsFunc(loginNotices(tx, registry.ContactRecipient(c.ID), now), hasIt)
 }
 
 func hasLink(n *registry.Notice, secret, address string) bool {
@@ -99,26 +125,38 @@ func (r *applier) queuePrompt(n *registry.Notice) {
 	r.tx.SetPromptMailAt(r.tx.LeaderNow())
 }
 
+// portalLink queues a link. For one of an address, the contact only tells staff whose address it is:
+// its registrar may have changed it since the node looked.
 func (r *applier) portalLink(c *fsmpb.PortalLink) (*fsmpb.Result, error) {
-	contact, found := r.tx.Contact(registry.ContactID(c.GetContact()))
-	if !found || !MayGetLoginLink(&r.tx.ReadTx, contact, r.tx.LeaderNow()) {
+	n := &registry.Notice{Recipient: recipientOfLink(c), Kind: registry.NoticeLogin, Key: r.commandPlace() + "/" + c.GetLanguage()}
+	contact, mayLogIn := r.tx.Contact(registry.ContactID(c.GetContact()))
+	if len(c.GetAddress()) > 0 {
+		n.Subject, mayLogIn = c.GetContact(), RecipientExists(&r.tx.ReadTx, n.Recipient)
+	} else {
+		mayLogIn = mayLogIn && PortalServes(&r.tx.ReadTx, contact)
+	}
+	if !mayLogIn || len(loginNotices(&r.tx.ReadTx, n.Recipient, r.tx.LeaderNow())) >= maxLoginLinks {
 		return nil, refuse(registry.CodeParameterPolicy, "contact", c.GetContact(), "the contact cannot log in, or has enough links")
 	}
-	r.queuePrompt(&registry.Notice{Recipient: registry.ContactRecipient(contact.ID), Kind: registry.NoticeLogin, Key: r.commandPlace() + "/" + c.GetLanguage()})
+	r.queuePrompt(n)
 	return ok(), nil
 }
 
-// portalLogin spends all login links of the contact.
+// portalLogin spends all login links of the address.
 func (r *applier) portalLogin(c *fsmpb.PortalLogin) (*fsmpb.Result, error) {
 	now, key := r.tx.LeaderNow(), registry.SessionKey(c.GetSession())
-	contact, found := r.tx.Contact(registry.ContactID(c.GetContact()))
-	if !found || key.Address() != r.tx.AddressKey(contact) || !IsLoginLink(&r.tx.ReadTx, contact, c.GetSecret(), now) {
-		return nil, errNoLink()
+	links := loginNotices(&r.tx.ReadTx, registry.AddressRecipient(key.Address()), now)
+	if !isLinkOfAddress(&r.tx.ReadTx, key.Address(), c.GetSecret(), now) {
+		contact, found := r.tx.Contact(registry.ContactID(c.GetContact()))
+		if !found || key.Address() != r.tx.AddressKey(contact) || !IsLoginLink(&r.tx.ReadTx, contact, c.GetSecret(), now) {
+			return nil, errNoLink()
+		}
+		links = append(links, loginNotices(&r.tx.ReadTx, registry.ContactRecipient(contact.ID), now)...)
 	}
 	if _, isTaken := r.tx.PortalSession(key); isTaken {
 		return nil, refuse(registry.CodeObjectExists, "session", "", "the session is open already")
 	}
-	for _, n := range loginNotices(&r.tx.ReadTx, contact.ID, now) {
+	for _, n := range links {
 		n.Links = nil
 		r.tx.PutNotice(n)
 	}
@@ -231,6 +269,7 @@ func (k *checker) language(tag string) {
 func (k *checker) portalLink(c *fsmpb.PortalLink) {
 	k.contactID("contact", c.GetContact())
 	k.language(c.GetLanguage())
+	k.require(len(c.GetAddress()) == 0 || len(c.GetAddress()) == len(registry.AddressKey{}), "address", "", "the key of an address has %d bytes", len(registry.AddressKey{}))
 }
 
 func (k *checker) portalLogin(c *fsmpb.PortalLogin) {

@@ -7,7 +7,7 @@ import (
 )
 
 // Recipient names whom mail is for, without the address: "contact:ID", "registrar:ID",
-// "staff:NAME" or "request:ID". Stored.
+// "staff:NAME", "request:ID" or "address:KEY". Stored.
 type Recipient string
 
 // The kinds of recipients.
@@ -32,11 +32,12 @@ const maxRecipientBytes = 100
 // ParseRecipient reads a recipient.
 func ParseRecipient(text string) (Recipient, error) {
 	kind, id := Recipient(text).Parts()
+	_, isAddress := Recipient(text).Address()
 	switch {
 	case id == "" || len(text) > maxRecipientBytes || strings.ContainsFunc(id, IsDeceptive):
 	case kind == ToContact:
 		return ContactRecipient(ContactID(id)), nil
-	case kind == ToRegistrar, kind == ToStaff, kind == ToRequest:
+	case kind == ToRegistrar, kind == ToStaff, kind == ToRequest, isAddress:
 		return Recipient(text), nil
 	}
 	return "", &Error{Code: CodeParameterSyntax, Field: "recipient", Value: text, Reason: "write contact:ID, registrar:ID or staff:NAME"}

@@ -107,6 +107,9 @@ type PortalRequest struct {
 	ID    string
 	Kind  RequestKind
 	State RequestState
+	// Queue names the requests with which it shares a bound while it is open. It is empty for a
+	// handover, and below LevelRequestQueues.
+	Queue string
 	// Name is empty for an erasure.
 	Name DomainName
 	// Address and Language are those of its mail.

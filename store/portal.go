@@ -19,6 +19,7 @@ const (
 	requestsByAddress = 'a' // address key
 	requestsByEnd     = 'e' // time
 	requestsByName    = 'n' // name of a handover
+	requestsByQueue   = 'q' // queue, state, time of creation
 	requestsByState   = 's' // state, time of creation
 )
 
@@ -94,26 +95,6 @@ func (tx *Tx) PurgePortalSessions(now time.Time, limit int) int {
 	return len(over)
 }
 
-// endPortalSessions logs an address out when a contact gives it up, or when its last contact is
-// deleted. c is nil for a deletion, and old for a new contact.
-func (tx *Tx) endPortalSessions(old, c *registry.Contact) {
-	if old == nil || tx.FeatureLevel() < registry.LevelPortal || c != nil && tx.AddressKey(c) == tx.AddressKey(old) {
-		return
-	}
-	sessions, isOver := tx.PortalSessionsOf(tx.AddressKey(old)), true
-	if c == nil && len(sessions) > 0 {
-		tx.EachContactWithAddress(tx.AddressKey(old), func(*registry.Contact) bool {
-			isOver = false
-			return false
-		})
-	}
-	for _, s := range sessions {
-		if isOver {
-			tx.DeletePortalSession(s)
-		}
-	}
-}
-
 func portalIndex(mark byte) key { return append(tablePortalIndex.key(), mark) }
 
 func requestAddressRow(address registry.AddressKey, r *registry.PortalRequest) key {
@@ -130,6 +111,9 @@ func (tx *ReadTx) portalRequestKeys(r *registry.PortalRequest) []key {
 	}
 	if !r.EndsAt.IsZero() {
 		keys = append(keys, portalIndex(requestsByEnd).uint(uint64(r.EndsAt.UnixMilli())).tail(r.ID))
+	}
+	if r.Queue != "" && r.IsOpen() {
+		keys = append(keys, requestQueue(r.Queue, r.State).uint(uint64(r.CreatedAt.UnixMilli())).tail(r.ID))
 	}
 	if r.Kind == registry.RequestHandover {
 		keys = append(keys, portalIndex(requestsByName).str(string(r.Name)).tail(r.ID))
@@ -163,12 +147,34 @@ func (tx *ReadTx) EachPortalRequest(state registry.RequestState, fn func(*regist
 }
 
 // CountPortalRequests returns the number of requests in a state, up to limit.
-func (tx *ReadTx) CountPortalRequests(state registry.RequestState, limit int) (count int) {
-	tx.scan(portalIndex(requestsByState).str(string(state)), nil, func(_, _ []byte) bool {
+func (tx *ReadTx) CountPortalRequests(state registry.RequestState, limit int) int {
+	return tx.countPortalRequests(portalIndex(requestsByState).str(string(state)), limit)
+}
+
+func (tx *ReadTx) countPortalRequests(prefix key, limit int) (count int) {
+	tx.scan(prefix, nil, func(_, _ []byte) bool {
 		count++
 		return count < limit
 	})
 	return count
+}
+
+func requestQueue(queue string, state registry.RequestState) key {
+	return portalIndex(requestsByQueue).str(queue).str(string(state))
+}
+
+// CountQueuedRequests returns the number of open requests of a queue that are in a state, up to limit.
+func (tx *ReadTx) CountQueuedRequests(queue string, state registry.RequestState, limit int) int {
+	return tx.countPortalRequests(requestQueue(queue, state), limit)
+}
+
+// OldestQueuedRequest returns the first of those requests, nil if there is none.
+func (tx *ReadTx) OldestQueuedRequest(queue string, state registry.RequestState) (oldest *registry.PortalRequest) {
+	tx.eachPortalRequest(requestQueue(queue, state), func(r *registry.PortalRequest) bool {
+		oldest = r
+		return false
+	})
+	return oldest
 }
 
 // PortalRequestsOf returns the requests whose mail goes to the address.
@@ -246,6 +252,7 @@ func portalRequestFields(f *fields, r *registry.PortalRequest) {
 	text(f, 15, &r.DecidedBy)
 	text(f, 16, &r.Reason)
 	messages(f, 1300, &r.Bindings, bindingFields)
+	text(f, 1640, &r.Queue)
 	text(f, 1420, &r.ContactROID)
 }
 

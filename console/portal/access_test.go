@@ -13,6 +13,7 @@ import (
 
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/await"
 )
 
 // everyEntry would make any form of the site do something.
@@ -220,7 +221,10 @@ func TestLoginTellsNothingAndIsLimited(t *testing.T) {
 			t.Errorf("the answer for %s differs: %s", address, a.text())
 		}
 	}
-	w.link("tech@mail.test", "/enter") // so the others have been looked up
+	for _, address := range []string{"bert@mail.test", "bert@mail.test", "bert@mail.test", "tech@mail.test"} {
+		w.link(address, "/enter")
+	}
+	await.True(t, time.Minute, "all addresses are looked up", func() bool { return len(w.server.linkRequests) == 0 })
 	if got := w.writes.Load(); got != 3+1 {
 		t.Errorf("%d links were made, want three for bert and one for tech", got)
 	}

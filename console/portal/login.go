@@ -4,8 +4,10 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"errors"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 
 	"cadastre/fsm"
@@ -18,11 +20,9 @@ import (
 const (
 	// sessionCookie has the key of the address in hexadecimal, a dot, and a secret.
 	sessionCookie = "__Host-registrant"
-	// maxLinkRequests bounds the addresses that wait to be looked up.
-	maxLinkRequests = 256
-	// maxContactsOfAddress bounds the contacts that the site lists for one address.
-	maxContactsOfAddress = 1000
-	// linkTimeout bounds the command that queues one link.
+	// maxLinkRequests bounds the addresses that wait to be looked up. One network may send 80 at once.
+	maxLinkRequests = 1024
+	// linkTimeout bounds the search for an address, and the command that queues its link.
 	linkTimeout = 10 * time.Second
 )
 
@@ -48,16 +48,23 @@ func (v *visit) sessionCookie() (key registry.SessionKey, found bool) {
 	return registry.NewSessionKey(registry.AddressKey(address), secret), true
 }
 
-// contactsOf returns the contacts of an address that the site serves.
-func contactsOf(tx *store.ReadTx, address registry.AddressKey) (contacts []*registry.Contact, isAll bool) {
-	seen := 0
+// eachContactOf calls fn for the contacts of an address that are wanted and that the site serves, by
+// id, until it returns false. Any registrar can make contacts with the address, so it passes over any
+// number of others, for as long as ctx lasts.
+func eachContactOf(ctx context.Context, tx *store.ReadTx, address registry.AddressKey, isWanted, fn func(*registry.Contact) bool) error {
 	tx.EachContactWithAddress(address, func(c *registry.Contact) bool {
-		if seen++; seen <= maxContactsOfAddress && fsm.PortalServes(tx, c) {
-			contacts = append(contacts, c)
-		}
-		return seen <= maxContactsOfAddress
+		return ctx.Err() == nil && (!isWanted(c) || !fsm.PortalServes(tx, c) || fn(c))
 	})
-	return contacts, seen <= maxContactsOfAddress
+	return ctx.Err()
+}
+
+// firstContactOf returns nil if the site serves no contact of the address.
+func firstContactOf(ctx context.Context, tx *store.ReadTx, address registry.AddressKey) (first *registry.Contact, err error) {
+	err = eachContactOf(ctx, tx, address, func(*registry.Contact) bool { return true }, func(c *registry.Contact) bool {
+		first = c
+		return false
+	})
+	return first, err
 }
 
 func showLogin(v *visit) (*page, error) {
@@ -96,16 +103,37 @@ func askForLink(v *visit) (*page, error) {
 	}
 }
 
+// sendLinks works through all that waits at once, so that a crowd takes hardly longer than one visitor.
+// The requests for one address follow each other, so that none is proposed beyond its limit.
 func (s *Server) sendLinks(ctx context.Context) {
 	for {
+		byAddress := map[registry.AddressKey][]linkRequest{}
+		add := func(asked linkRequest) {
+			key := registry.AddressKeyOf(asked.address)
+			byAddress[key] = append(byAddress[key], asked)
+		}
 		select {
 		case <-ctx.Done():
 			return
 		case asked := <-s.linkRequests:
-			if err := s.sendLink(ctx, asked); err != nil && ctx.Err() == nil {
-				s.cfg.Logger.Warn("a login link was not queued", "error", err)
-			}
+			add(asked)
 		}
+		for range len(s.linkRequests) {
+			add(<-s.linkRequests)
+		}
+		var sending sync.WaitGroup
+		for _, requests := range byAddress {
+			sending.Go(func() {
+				ctx, cancel := context.WithTimeout(ctx, linkTimeout)
+				defer cancel()
+				for _, asked := range requests {
+					if err := s.sendLink(ctx, asked); err != nil && !errors.Is(err, context.Canceled) {
+						s.cfg.Logger.Warn("a login link was not queued", "error", err)
+					}
+				}
+			})
+		}
+		sending.Wait()
 	}
 }
 
@@ -113,36 +141,39 @@ func (s *Server) sendLinks(ctx context.Context) {
 // registry.LevelMailboxKeys.
 func (s *Server) sendLink(ctx context.Context, asked linkRequest) (err error) {
 	defer s.cfg.Panics.Catch(&err, "route", "login link")
-	link := &fsmpb.PortalLink{Language: asked.language}
+	var link *fsmpb.PortalLink
 	local, domain, _ := strings.Cut(asked.address, "@")
 	err = s.cfg.State.View(func(tx *store.ReadTx) error {
-		contacts, _ := contactsOf(tx, tx.AddressKeyOf(asked.address))
-		if len(contacts) == 0 {
-			contacts, _ = contactsOf(tx, tx.AddressKeyOf(local+"@"+idn.Display(domain)))
+		c, err := firstContactOf(ctx, tx, tx.AddressKeyOf(asked.address))
+		if c == nil && err == nil && tx.FeatureLevel() < registry.LevelMailboxKeys {
+			c, err = firstContactOf(ctx, tx, tx.AddressKeyOf(local+"@"+idn.Display(domain)))
 		}
-		if len(contacts) > 0 && fsm.MayGetLoginLink(tx, contacts[0], s.cfg.Now()) {
-			link.Contact = string(contacts[0].ID)
+		if c != nil {
+			link = fsm.LoginLinkFor(tx, c, asked.language, s.cfg.Now())
 		}
-		return nil
+		return err
 	})
-	if err != nil || link.GetContact() == "" {
+	if err != nil || link == nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, linkTimeout)
-	defer cancel()
 	_, err = s.propose(ctx, &fsmpb.Command{Body: &fsmpb.Command_PortalLink{PortalLink: link}})
 	return err
 }
 
-// linkedContact returns the contact of a link that works. Nothing is proposed for any other, so
-// strangers cannot write to the log.
+// linkedContact returns the contact of a link that works, or the first one of its address. Nothing is
+// proposed for any other link, so strangers cannot write to the log.
 func (v *visit) linkedContact(works func(*store.ReadTx, *registry.Contact) bool) (c *registry.Contact, err error) {
 	err = v.view(func(tx *store.ReadTx) error {
-		var found bool
-		if c, found = tx.Contact(registry.ContactID(v.value("id"))); !found || !works(tx, c) {
+		var err error
+		if address, isAddress := registry.Recipient(registry.ToAddress + ":" + v.value("id")).Address(); isAddress { // too long for the id of a contact
+			c, err = firstContactOf(v.ctx, tx, address)
+		} else {
+			c, _ = tx.Contact(registry.ContactID(v.value("id")))
+		}
+		if err == nil && (c == nil || !works(tx, c)) {
 			return v.deadLink()
 		}
-		return nil
+		return err
 	})
 	return c, err
 }

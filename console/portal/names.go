@@ -19,6 +19,8 @@ const (
 	namesOfPage = 50
 	// maxNamesLookedAt bounds the names of one contact that are read for a page.
 	maxNamesLookedAt = 5000
+	// maxContactsOfRegistrar bounds the contacts of one address and one registrar whose names are listed.
+	maxContactsOfRegistrar = 1000
 )
 
 func nameRoutes() []route {
@@ -53,10 +55,30 @@ func namesOf(tx *store.ReadTx, contacts []*registry.Contact, after string) (name
 	return names, next
 }
 
+// listedContacts returns the contacts of the session. Each registrar has a share, so that none can
+// crowd out another's names.
+func (v *visit) listedContacts(tx *store.ReadTx) (contacts []*registry.Contact, isAll bool, err error) {
+	seen := map[registry.RegistrarID]int{}
+	hasRoom := func(c *registry.Contact) bool { return seen[c.Sponsor] <= maxContactsOfRegistrar }
+	isAll = true
+	err = eachContactOf(v.ctx, tx, v.session.Address(), hasRoom, func(c *registry.Contact) bool {
+		if seen[c.Sponsor]++; hasRoom(c) {
+			contacts = append(contacts, c)
+		} else {
+			isAll = false
+		}
+		return true
+	})
+	return contacts, isAll, err
+}
+
 func listNames(v *visit) (*page, error) {
 	p, list := &page{Title: v.text("names.title")}, section{}
 	err := v.view(func(tx *store.ReadTx) error {
-		contacts, isAll := contactsOf(tx, v.session.Address())
+		contacts, isAll, err := v.listedContacts(tx)
+		if err != nil {
+			return err
+		}
 		if !isAll {
 			list.Warning = v.text("names.not_all")
 		}

@@ -3,7 +3,6 @@ package portal
 import (
 	"encoding/json"
 	"net/url"
-	"slices"
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm"
@@ -30,11 +29,15 @@ func showOwnData(v *visit) (*page, error) {
 	p := &page{Title: v.text("data.title")}
 	last := section{Text: v.texts("data.about")}
 	err := v.view(func(tx *store.ReadTx) error {
-		contacts, isAll := contactsOf(tx, v.session.Address())
-		if !isAll {
-			last.Warning = v.text("names.not_all")
+		var contacts []*registry.Contact
+		after := v.value("after")
+		err := eachContactOf(v.ctx, tx, v.session.Address(), func(c *registry.Contact) bool { return c.ID.Key() > after }, func(c *registry.Contact) bool {
+			contacts = append(contacts, c)
+			return len(contacts) <= contactsOfPage
+		})
+		if err != nil {
+			return err
 		}
-		contacts = slices.DeleteFunc(contacts, func(c *registry.Contact) bool { return c.ID.Key() <= v.value("after") })
 		if len(contacts) > contactsOfPage {
 			contacts = contacts[:contactsOfPage]
 			last.Links = []link{{Text: v.text("site.next"), URL: "/data?" + url.Values{"after": {contacts[contactsOfPage-1].ID.Key()}}.Encode()}}

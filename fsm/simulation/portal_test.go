@@ -1,6 +1,7 @@
 package simulation_test
 
 import (
+	"cmp"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -10,8 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// portal: a contact that changes its address ends the sessions of the old one, a link is spent by
-// its use, a request changes no contact, and an ended one keeps no holder.
+// portal: sessions end when the house registrar or the last contact gives up their address, a link
+// is spent by its use, a request changes no contact, and an ended one keeps no holder.
 const portal invariant = "portal"
 
 func portalGenerators() []generator {
@@ -64,6 +65,9 @@ func (g *dice) portalLink() proto.Message {
 		c = g.ownContact(false)
 	}
 	link := &fsmpb.PortalLink{Contact: string(c.ID), Language: "en"}
+	if address := registry.AddressKeyOf(c.MailAddress()); g.level >= registry.LevelAddressLogins {
+		link.Address = address[:]
+	}
 	if g.level < registry.LevelPortal || c.Sponsor == "" || g.oneIn(3) {
 		return link
 	}
@@ -83,13 +87,14 @@ func (g *dice) portalLink() proto.Message {
 
 func (g *dice) portalLogin() proto.Message {
 	c := g.ownContact(false)
+	to := registry.ContactRecipient(c.ID)
 	for _, n := range g.notices() {
 		if _, id := n.Recipient.Parts(); n.Kind == registry.NoticeLogin {
-			c = g.contact(registry.ContactID(id))
+			c, to = g.contact(registry.ContactID(cmp.Or(n.Subject, id))), n.Recipient
 		}
 	}
 	login := &fsmpb.PortalLogin{Contact: string(c.ID), Secret: linkSecret, Session: sessionOf(c)}
-	return g.afterLink(registry.ContactRecipient(c.ID), c.MailAddress(), login, "portal_login")
+	return g.afterLink(to, to.LinkedTo(c.MailAddress()), login, "portal_login")
 }
 
 // afterLink plans a command after the mail with its link, if one waits.
@@ -181,14 +186,20 @@ func (e *event) portalOrder() (order *fsmpb.Command) {
 func (b *books) portal(e *event) {
 	for _, c := range e.contacts {
 		if c.old != nil && c.next != nil && c.old.AddressKey() != c.next.AddressKey() {
-			b.require(e, len(e.tx.PortalSessionsOf(c.old.AddressKey())) == 0, portal, "a session has outlived the address of %s", c.old.ID)
+			_, isShared := e.tx.ContactBehind(registry.AddressRecipient(c.old.AddressKey()))
+			mayStay := isShared && !e.was.registrar(c.old.Sponsor).House && e.tx.FeatureLevel() >= registry.LevelAddressLogins
+			b.require(e, mayStay || len(e.tx.PortalSessionsOf(c.old.AddressKey())) == 0, portal, "a session has outlived the address of %s", c.old.ID)
 		}
 	}
 	if !e.isDone() {
 		return
 	}
 	if login := e.command.GetPortalLogin(); login != nil {
-		e.tx.EachNoticeOf(registry.ContactRecipient(registry.ContactID(login.GetContact())), func(n *registry.Notice) bool {
+		to := registry.ContactRecipient(registry.ContactID(login.GetContact()))
+		if e.tx.FeatureLevel() >= registry.LevelAddressLogins {
+			to = registry.AddressRecipient(registry.SessionKey(login.GetSession()).Address())
+		}
+		e.tx.EachNoticeOf(to, func(n *registry.Notice) bool {
 			isLive := n.Kind == registry.NoticeLogin && e.tx.LeaderNow().Sub(n.QueuedAt) < registry.LoginLinkLife
 			b.require(e, !isLive || len(n.Links) == 0, portal, "a login link of %s can be used again", login.GetContact())
 			return true

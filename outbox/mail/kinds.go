@@ -64,6 +64,10 @@ func (k *kind) addresseeOf(tx *store.ReadTx, n *registry.Notice) (to addressee) 
 		if request, found := tx.PortalRequest(id); found {
 			to.Address, to.party = request.Address, request.Contact.Key()
 		}
+	case registry.ToAddress: // without a name, which any registrar could have chosen
+		if c, found := tx.ContactBehind(n.Recipient); found {
+			to.Address = c.MailAddress()
+		}
 	case registry.ToContact:
 		if c, found := tx.AddresseeOf(n); found && !tx.IsErased(c.ROID) { // the ticks of an erasure may not have come to the history yet
 			to = addresseeOfContact(c)

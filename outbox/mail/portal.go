@@ -122,7 +122,7 @@ func decidesOnRequests(person *registry.Person) bool {
 	return person.Has(registry.SupportRole) && len(person.TLDs) == 0
 }
 
-// findWaitingRequests reads at most fsm.MaxOpenRequests.
+// findWaitingRequests reads at most fsm.MaxOpenRequests applications, and fewer requests for erasure of each registrar.
 func findWaitingRequests(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	staff := slices.DeleteFunc(mailedStaff(tx), func(person *registry.Person) bool { return !decidesOnRequests(person) })
 	if len(staff) == 0 {

@@ -116,7 +116,7 @@ func (s *Sender) draft(g *group) (*draft, error) {
 			}
 			if now.item.linkWithoutSecret != "" {
 				secret := rand.Text()
-				now.item.Link, ref.LinkSha256 = now.item.linkWithoutSecret+secret, registry.LinkHash(secret, now.to.Address)
+				now.item.Link, ref.LinkSha256 = now.item.linkWithoutSecret+secret, registry.LinkHash(secret, n.Recipient.LinkedTo(now.to.Address))
 			}
 			if now.item.makeLink != nil {
 				now.item.Link, ref.LinkSha256 = now.item.makeLink()

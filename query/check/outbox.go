@@ -59,6 +59,10 @@ func (o *objectCheck) mail() {
 				} else if _, found := o.tx.AddresseeOf(n); !found {
 					o.problem(MissingReference, "a notice of the kind "+n.Kind, "the history lacks its recipient %s", n.Event.Contact)
 				}
+			case registry.ToAddress:
+				if _, found := o.tx.ContactBehind(n.Recipient); !found {
+					o.problem(MissingReference, "a notice of the kind "+n.Kind, "no contact has its address")
+				}
 			case registry.ToRequest:
 				if _, found := o.tx.PortalRequest(id); !found {
 					o.problem(MissingReference, "a notice of the kind "+n.Kind, "its request %s does not exist", id)

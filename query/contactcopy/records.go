@@ -73,6 +73,12 @@ func (g *gathering) addMail() {
 		}
 		return true
 	})
+	if g.deletedAt.IsZero() {
+		g.tx.EachLoginNoticeOf(g.id, func(n *registry.Notice) bool { // its subject may be another contact
+			g.out.Mail = append(g.out.Mail, Mail{At: n.At, Kind: n.Kind, State: string(n.State), Problem: n.Problem()})
+			return true
+		})
+	}
 	slices.SortStableFunc(g.out.Mail, func(a, b Mail) int { return a.At.Compare(b.At) })
 }
 

@@ -37,12 +37,16 @@ func Notices(tx *store.ReadTx, recipient, state string, limit int) (notices []*r
 		if err != nil {
 			return nil, false, err
 		}
-		tx.EachNoticeOf(to, func(n *registry.Notice) bool {
+		add := func(n *registry.Notice) bool {
 			if slices.Contains(queues, store.QueueOfNotice(n)) {
 				notices = append(notices, n)
 			}
 			return true
-		})
+		}
+		tx.EachNoticeOf(to, add)
+		if kind, id := to.Parts(); kind == registry.ToContact {
+			tx.EachLoginNoticeOf(registry.ContactID(id), add)
+		}
 	}
 	slices.SortStableFunc(notices, func(a, b *registry.Notice) int { return b.At.Compare(a.At) })
 	return notices[:min(len(notices), limit)], len(notices) > limit, nil
