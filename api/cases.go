@@ -6,10 +6,11 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/epp/eppxml"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone"
 )
 
 func caseRoutes() []route {
@@ -151,7 +152,7 @@ type actOnCaseInput struct {
 	casePath
 	Action      string                `json:"action" enum:"lock,hold,redirect,renew"`
 	NameServers []registry.DomainName `json:"name_servers,omitempty" doc:"For redirect: the servers to which the names point."`
-	DS          []string              `json:"ds,omitempty" doc:"For redirect: DS records as in a zone file."`
+	DS          []string              `json:"ds,omitempty" lines:"true" doc:"For redirect: DS records as in a zone file."`
 	reasoned
 	urgency
 }
@@ -164,19 +165,13 @@ func actOnCase(c *call, in *actOnCaseInput) (*Outcome, error) {
 	case isRedirect:
 		act.Redirect = &fsmpb.NameServerSet{Names: texts(in.NameServers)}
 	}
-	for _, text := range in.DS {
-		ds, isDS := eppxml.ParseDS(text)
-		if !isDS {
-			return nil, errDS()
-		}
-		act.Ds = append(act.Ds, &fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Alg), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
+	signers, err := zone.ParseDS("", in.DS...)
+	if err != nil {
+		return nil, invalid("ds", err.Error())
 	}
+	act.Ds = fsm.SignersToProto(signers)
 	c.isUrgent = in.Urgent
 	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_CaseAct{CaseAct: act}})
-}
-
-func errDS() error {
-	return invalid("ds", "a DS record is its key tag, algorithm, digest type and digest, with spaces between them")
 }
 
 type releaseFromCaseInput struct {

@@ -12,6 +12,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
 	"cadastre/internal/streams"
@@ -102,6 +103,9 @@ type NewRegistrar struct {
 
 func createRegistrar(c *call, in *createRegistrarInput) (*NewRegistrar, error) {
 	const chars = 16 // the longest password of RFC 5730, and 80 bits
+	if err := fsm.ParseRegistrarContacts(&in.Email, nil); err != nil {
+		return nil, invalid("email", err.Error())
+	}
 	password, hash := "", ""
 	if !in.House {
 		password = rand.Text()[:chars]
@@ -136,6 +140,9 @@ type updateRegistrarInput struct {
 }
 
 func updateRegistrar(c *call, in *updateRegistrarInput) (*Outcome, error) {
+	if err := fsm.ParseRegistrarContacts(in.Email, nil); err != nil {
+		return nil, invalid("email", err.Error())
+	}
 	update := &fsmpb.RegistrarUpdate{
 		Id: string(in.ID), Name: in.Name, Email: in.Email, Url: in.URL, AddTlds: texts(in.AddTLDs), RemoveTlds: texts(in.RemoveTLDs), Disable: in.State == "disabled",
 	}

@@ -8,7 +8,6 @@ import (
 
 	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/disclose"
 	"cadastre/query/report"
 	"cadastre/query/visible"
 	"cadastre/registry"
@@ -175,7 +174,7 @@ func addAbuseReport(req *request) (*change, error) {
 			{Name: "details", Label: "What was seen, where and when", Kind: fieldLines, Required: true}, {Name: "reporter", Label: "Who reports", Hint: "With a way to reach them."},
 		},
 		Plan: func() (*plan, error) {
-			name, err := disclose.ParseName(req.value("name"))
+			name, err := registry.ParseTypedName(req.value("name"))
 			add := &fsmpb.AbuseReportAdd{Name: string(name), Category: req.value("category"), Details: registry.PlainLines(req.value("details")), Reporter: req.value("reporter")}
 			return &plan{
 				Button: "Record the report", Done: "The report is recorded.", NoReason: true,

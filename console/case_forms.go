@@ -171,7 +171,7 @@ func actInCase(req *request, c *visible.Case) *change {
 			var flags []string
 			if measure == "redirect" {
 				servers, serversErr := req.serverSet()
-				signers, err := req.signerSet()
+				signers, err := req.signerSet("")
 				if err = cmp.Or(serversErr, err); err != nil {
 					return nil, err
 				}

@@ -7,7 +7,6 @@ import (
 
 	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/disclose"
 	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
@@ -74,7 +73,7 @@ func addDataRequest(req *request) (*change, error) {
 		},
 		Plan: func() (*plan, error) {
 			add := &fsmpb.DataRequestAdd{Id: req.value("id"), Requester: req.value("from"), Subject: req.value("about"), Purpose: req.value("purpose")}
-			if name, err := disclose.ParseName(add.GetSubject()); err == nil && name.Labels() > 1 {
+			if name, err := registry.ParseTypedName(add.GetSubject()); err == nil && name.Labels() > 1 {
 				add.Subject = string(name)
 			}
 			received, err := req.dayFilter("received", time.Time{})

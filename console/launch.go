@@ -13,7 +13,6 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 
@@ -111,7 +110,7 @@ func (req *request) eachApplication(tx *store.ReadTx, after string, yield func(r
 	if a, found := tx.Application(afterID); found {
 		afterName = string(a.Domain.Name)
 	}
-	if name, err := document.ParseDomainName(prefix); err == nil {
+	if name, err := registry.ParseTypedName(prefix); err == nil {
 		prefix = string(name)
 	}
 	tx.EachApplicationByName(prefix, afterName, afterID, func(a *registry.Application) bool {

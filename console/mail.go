@@ -123,9 +123,11 @@ func (req *request) changeMail(to registry.Recipient, h head, back, hint string,
 		}, digest...),
 		Plan: func() (*plan, error) {
 			set := &fsmpb.MailSet{Recipient: string(to), Address: new(req.value("address")), Language: new(req.value("language")), Digest: new(len(digest) > 0 && req.value("digest") == "true")}
-			if _, err := registry.ParseMailAddress(set.GetAddress()); err != nil && set.GetAddress() != "" {
+			address, err := registry.ParseTypedMailAddress(set.GetAddress())
+			if err != nil && set.GetAddress() != "" {
 				return nil, invalid("address", "Give one e-mail address without a name, such as info@nic.example")
 			}
+			set.Address = &address
 			yes := map[bool]string{false: "No", true: "Yes"}
 			rows := slices.DeleteFunc([]difference{
 				{Subject: "E-mail address", Before: old.Address, After: set.GetAddress()}, {Subject: "Language", Before: old.Language, After: set.GetLanguage()},

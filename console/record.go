@@ -9,7 +9,6 @@ import (
 
 	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -52,7 +51,7 @@ func (k recordKind) readers() access {
 // keyOf returns what somebody typed in the form in which names or ids are compared.
 func (k recordKind) keyOf(text string) (key string, isValid bool) {
 	if k.isNamed() {
-		name, err := disclose.ParseName(text)
+		name, err := registry.ParseTypedName(text)
 		return string(name), err == nil
 	}
 	id, err := registry.ParseContactID(text)

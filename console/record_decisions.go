@@ -10,11 +10,11 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/cluster/calls"
-	"cadastre/epp/eppxml"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone"
 )
 
 // decisionRoutes returns the routes by which staff change a domain regardless of its registrar and
@@ -192,7 +192,7 @@ func decideSet(req *request, r *record) *change {
 				case f.Name == "ns":
 					c.NameServers, err = req.serverSet()
 				default:
-					c.Ds, err = req.signerSet()
+					c.Ds, err = req.signerSet(registry.DomainName(r.Key))
 				}
 				if err != nil {
 					return nil, err
@@ -208,10 +208,11 @@ func decideSet(req *request, r *record) *change {
 	}
 }
 
-// flagForEachLine is flagEach for a field of which nothing is a value too.
+// flagForEachLine is flagEach for a field of which nothing is a value too. Text with parentheses or
+// comments stays whole, since its lines are not records.
 func (req *request) flagForEachLine(name string) []string {
-	if req.value(name) == "" {
-		return []string{"--" + name, ""}
+	if text := req.value(name); text == "" || strings.ContainsAny(text, "(;") {
+		return []string{"--" + name, text}
 	}
 	return flagEach("--"+name, splitLines(req.value(name)))
 }
@@ -219,7 +220,7 @@ func (req *request) flagForEachLine(name string) []string {
 func (req *request) serverSet() (*fsmpb.NameServerSet, error) {
 	set := &fsmpb.NameServerSet{}
 	for _, line := range splitLines(req.value("ns")) {
-		name, err := disclose.ParseName(line)
+		name, err := registry.ParseTypedName(line)
 		if err != nil {
 			return nil, invalid("ns", err.Error())
 		}
@@ -228,14 +229,11 @@ func (req *request) serverSet() (*fsmpb.NameServerSet, error) {
 	return set, nil
 }
 
-func (req *request) signerSet() (*fsmpb.DelegationSignerSet, error) {
-	set := &fsmpb.DelegationSignerSet{}
-	for _, line := range splitLines(req.value("ds")) {
-		ds, isValid := eppxml.ParseDS(line)
-		if !isValid {
-			return nil, invalid("ds", "“"+line+"” is not a DS record, such as 12345 13 2 49FD46E6…")
-		}
-		set.Records = append(set.Records, &fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Alg), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
+// signerSet reads the DS records of a domain, or of many if the name is empty.
+func (req *request) signerSet(name registry.DomainName) (*fsmpb.DelegationSignerSet, error) {
+	if req.value("ds") == "" {
+		return &fsmpb.DelegationSignerSet{}, nil
 	}
-	return set, nil
+	signers, err := zone.ParseDS(name, req.value("ds"))
+	return &fsmpb.DelegationSignerSet{Records: fsm.SignersToProto(signers)}, invalidEntry("ds", err)
 }

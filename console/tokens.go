@@ -128,7 +128,7 @@ func makeToken(req *request) (*change, error) {
 func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 	t = &registry.AllocationToken{Registrar: registry.RegistrarID(req.value("registrar")), HasPrice: req.value("price") != "",
 		Unlimited: slices.Contains(req.values("also"), "unlimited"), UnlocksReserved: slices.Contains(req.values("also"), "unlocks-reserved")}
-	if t.Name, err = document.ParseDomainName(strings.TrimPrefix(req.value("name"), ".")); err != nil {
+	if t.Name, err = registry.ParseTypedName(strings.TrimPrefix(req.value("name"), ".")); err != nil {
 		return nil, invalid("name", err.Error())
 	}
 	if t.PriceMinor, err = document.ParseAmount(cmp.Or(req.value("price"), "0")); err != nil {

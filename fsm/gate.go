@@ -105,7 +105,7 @@ func (r *applier) judge(c change) error {
 	if e == 0 {
 		return nil
 	}
-	if err := c.validate(r); err != nil && r.party != byRollback {
+	if err := cmp.Or(r.requireHostNames(c), c.validate(r)); err != nil && r.party != byRollback {
 		return err
 	}
 	switch r.party {

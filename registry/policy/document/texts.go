@@ -5,19 +5,9 @@ import (
 	"strings"
 
 	"cadastre/registry"
-	"cadastre/registry/idn"
 	"cadastre/registry/idn/unicode15"
 	"cadastre/registry/policy"
 )
-
-// ParseDomainName reads a name in any case and script.
-func ParseDomainName(text string) (registry.DomainName, error) {
-	ascii, err := idn.ASCII(strings.TrimSpace(text))
-	if err != nil {
-		return "", fmt.Errorf("%q is no domain name: %w", text, err)
-	}
-	return registry.ParseDomainName(ascii)
-}
 
 // ParseLabel returns the label of the TLD that an operator means, who may have written the whole
 // name.
