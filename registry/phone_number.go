@@ -25,7 +25,7 @@ func ParsePhoneNumber(text string) (string, error) {
 	refusal := func(reason string) (string, error) {
 		return "", &Error{Code: CodeParameterSyntax, Field: "phone", Value: text, Reason: reason}
 	}
-	plain := strings.TrimSpace(strings.Map(plainPhoneRune, idn.MapTyped(text)))
+	plain := strings.Trim(strings.Map(plainPhoneRune, idn.MapTyped(text)), " ")
 	plain = strings.TrimLeft(strings.TrimPrefix(plain, "tel:"), "'( ") // an apostrophe keeps a spreadsheet from reading a formula
 	rest, hasPlus := strings.CutPrefix(plain, "+")
 	before, after, hasTrunkZero := strings.Cut(rest, "(0)")

@@ -9,6 +9,7 @@ import (
 	"github.com/miekg/dns"
 
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 // ParseDS reads the DS records of a domain as people paste them: as a zone file has them, or only
@@ -36,13 +37,13 @@ func ParseKeys(domain registry.DomainName, texts ...string) ([]registry.PublicKe
 
 func parseTyped[R dns.RR, T any](domain registry.DomainName, texts []string, rrtype, want string, convert func(R) (T, bool)) (values []T, err error) {
 	refusal := func(text string) error {
-		return &registry.Error{Code: registry.CodeParameterSyntax, Field: strings.ToLower(rrtype), Value: text, Reason: want}
+		return &registry.Error{Code: registry.CodeParameterSyntax, Field: unicode15.Lower(rrtype), Value: text, Reason: want}
 	}
 	isSeen := map[string]bool{}
 	for _, text := range texts {
 		records := typedRecords(text)
 		if len(records) == 0 { // such as the output of a query without an answer, which must not switch DNSSEC off
-			return nil, refusal(strings.TrimSpace(text))
+			return nil, refusal(strings.TrimFunc(text, unicode15.IsSpace))
 		}
 		for _, words := range records {
 			owner, rest := cutOwner(words, rrtype)
@@ -72,7 +73,7 @@ func typedRecords(text string) (records [][]string) {
 	open := 0
 	for line := range strings.Lines(text) {
 		line, _, _ = strings.Cut(line, ";")
-		words := strings.Fields(line)
+		words := strings.FieldsFunc(line, unicode15.IsSpace)
 		if open > 0 {
 			records[len(records)-1] = append(records[len(records)-1], words...)
 		} else if len(words) > 0 {
@@ -99,14 +100,14 @@ func cutOwner(words []string, rrtype string) (owner string, rest []string) {
 	const mostBeforeType = 3 // the name, the TTL and the class
 	typeAt := -1
 	for i, word := range words[:min(len(words), mostBeforeType+1)] {
-		if strings.EqualFold(word, rrtype) {
+		if unicode15.EqualFold(word, rrtype) {
 			typeAt = i
 		}
 	}
 	switch first := words[0]; {
 	case typeAt < 0:
 		return "", append([]string{rrtype}, words...)
-	case typeAt == 0 || strings.EqualFold(first, "IN") || strings.Trim(first, "0123456789") == "":
+	case typeAt == 0 || unicode15.EqualFold(first, "IN") || strings.Trim(first, "0123456789") == "":
 		return "", words
 	default:
 		return first, words[1:]
@@ -125,5 +126,5 @@ func checkOwner(domain registry.DomainName, owner, rrtype string) error {
 	if domain == "" {
 		reason = "the record belongs to this name alone, but the command can be for several; to use it all the same, leave out its name"
 	}
-	return &registry.Error{Code: registry.CodeParameterPolicy, Field: strings.ToLower(rrtype), Value: owner, Reason: reason}
+	return &registry.Error{Code: registry.CodeParameterPolicy, Field: unicode15.Lower(rrtype), Value: owner, Reason: reason}
 }
