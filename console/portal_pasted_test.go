@@ -76,7 +76,8 @@ func (p *portalStory) pastesServersAndRecords(t *testing.T) {
 	half := strings.Repeat("a1", 16)
 	submit("servers", "servers", "ns1.hoster.invalid and ns2.hoster.invalid", "“and” is not the full name of a name server")
 	submit("servers", "servers", "NS1.Hoster.invalid.,\u00a0\n\n\tns2.hoster.invalid.\u200b\n", "Your change is saved")
-	submit("dnssec", "records", ";; ANSWER SECTION:\nbakery.example.\t3600 IN\tds 11111 13 2 (\n\t\t"+half+"\n\t\t"+half+" ) ; the new key\n", "Your change is saved")
+	submit("dnssec", "records", ";; ANSWER SECTION:\nbakery.example.\t3600 IN\tds 11111 13 2 (\n\t\t"+half+"\n\t\t"+half+" ) ; the new key\n",
+		"Your change is saved")
 	submit("dnssec", "records", "blog.example. 3600 IN DS 22222 13 2 "+half+half, "belongs to blog.example.")
 	eventually(t, "the delegation has what was pasted", func() bool {
 		answer, err := dns.Exchange(new(dns.Msg).SetQuestion("www.bakery.example.", dns.TypeA).SetEdns0(1232, true), p.info.Nodes[0].DNS)

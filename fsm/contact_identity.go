@@ -14,7 +14,8 @@ func identityFromProto(n *fsmpb.IdentityNumber) registry.IdentityNumber {
 // contactIdentity checks the kind and the identity number of a contact. Both may be empty.
 func (k *checker) contactIdentity(kind string, number *fsmpb.IdentityNumber) {
 	k.err = cmp.Or(k.err, registry.ContactKind(kind).Check(), identityFromProto(number).Check())
-	k.require(k.knowsCountry(number.GetCountry()), "identity", "", "an identity number can be of the country XK only from feature level %d on", registry.LevelKosovo)
+	k.require(k.knowsCountry(number.GetCountry()), "identity", "",
+		"an identity number can be of the country XK only from feature level %d on", registry.LevelKosovo)
 }
 
 // knowsCountry reports false for a country that contacts can have only at a later level.

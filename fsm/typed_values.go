@@ -8,7 +8,9 @@ import (
 // SignersToProto returns DS records as commands have them, without the keys that they may carry.
 func SignersToProto(signers []registry.DelegationSigner) (records []*fsmpb.DelegationSigner) {
 	for _, ds := range signers {
-		records = append(records, &fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Algorithm), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
+		records = append(records, &fsmpb.DelegationSigner{
+			KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Algorithm), DigestType: uint32(ds.DigestType), Digest: ds.Digest,
+		})
 	}
 	return records
 }

@@ -111,7 +111,8 @@ func (k *checker) importedContact(c *fsmpb.ContactCreate) {
 	k.contactIdentity(c.GetKind(), c.GetIdentity())
 	for _, phone := range []*fsmpb.Phone{c.GetVoice(), c.GetFax()} {
 		k.lines("voice", phone.GetExtension())
-		k.require(phone.GetNumber() == "" || registry.IsPhoneNumber(phone.GetNumber()), "voice", phone.GetNumber(), "a telephone number is +, country code, dot, number")
+		k.require(phone.GetNumber() == "" || registry.IsPhoneNumber(phone.GetNumber()), "voice", phone.GetNumber(),
+			"a telephone number is +, country code, dot, number")
 	}
 	for _, p := range c.GetPostal() {
 		k.lines("postalInfo", p.GetName(), p.GetOrganization(), p.GetCity(), p.GetStateProvince(), p.GetPostalCode())

@@ -58,7 +58,8 @@ func ParseTypedMailAddress(text string) (string, error) {
 		address = rest
 	}
 	if strings.ContainsFunc(address, isBlank) {
-		return "", &Error{Code: CodeParameterSyntax, Field: "address", Value: text, Reason: "want one e-mail address without spaces or invisible characters, such as info@nic.example"}
+		const reason = "want one e-mail address without spaces or invisible characters, such as info@nic.example"
+		return "", &Error{Code: CodeParameterSyntax, Field: "address", Value: text, Reason: reason}
 	}
 	return ParseMailAddress(address)
 }

@@ -15,7 +15,8 @@ const maxCountryDigits, minPhoneDigits, maxPhoneDigits = 3, 7, 15
 func IsPhoneNumber(text string) bool {
 	digits, hasPlus := strings.CutPrefix(text, "+")
 	country, rest, _ := strings.Cut(digits, ".")
-	return hasPlus && country != "" && len(country) <= maxCountryDigits && rest != "" && len(rest) < maxPhoneDigits && strings.Trim(country+rest, "0123456789") == ""
+	return hasPlus && country != "" && len(country) <= maxCountryDigits && rest != "" && len(rest) < maxPhoneDigits &&
+		strings.Trim(country+rest, "0123456789") == ""
 }
 
 // ParsePhoneNumber returns the canonical form, such as +49.301234567, of an international number as

@@ -43,8 +43,10 @@ func FuzzTypedName(f *testing.F) {
 	}
 	fuzzParser(f, typedName, isCanonical, map[string]string{
 		"shop.example": "shop.example", " Shop.EXAMPLE.\u00a0": "shop.example", "\ufeffshop.example\u200b": "shop.example", "example": "example",
-		"Bücher.example": "xn--bcher-kva.example", "bu\u0308cher.example": "xn--bcher-kva.example", "free。example": "free.example", "ｓｈｏｐ．ｅｘａｍｐｌｅ。": "shop.example",
-		"": "", ".": "", "shop..example": "", "shop.example..": "", "a b.example": "", "-a.example": "", "i❤u.example": "", "sh\u200bop.example": "", "a\x00": "",
+		"Bücher.example": "xn--bcher-kva.example", "bu\u0308cher.example": "xn--bcher-kva.example",
+		"free。example": "free.example", "ｓｈｏｐ．ｅｘａｍｐｌｅ。": "shop.example",
+		"": "", ".": "", "shop..example": "", "shop.example..": "", "a b.example": "", "-a.example": "",
+		"i❤u.example": "", "sh\u200bop.example": "", "a\x00": "",
 	})
 }
 
@@ -76,7 +78,8 @@ func FuzzTypedMailAddress(f *testing.F) {
 		`"jo@mail.test" <jo@mail.test>`: jo, "Jo <mailto:jo@mail.test>": jo,
 		"Jo+x@mail.test": "Jo+x@mail.test", "o'neil@mail.test": "o'neil@mail.test", "jürg@Bücher.test": "jürg@xn--bcher-kva.test",
 		"": "", "jo": "", "jo@": "", "jo@mail": "", "@mail.test": "", "j..o@mail.test": "", "j o@mail.test": "", "j\u200bo@mail.test": "", `"jo"@mail.test`: "",
-		"al@mail.test, jo@mail.test": "", "al@mail.test, Jo <jo@mail.test>": "", "Al <al@mail.test>, Jo <jo@mail.test>": "", "mailto:jo@mail.test?subject=x": "",
+		"al@mail.test, jo@mail.test": "", "al@mail.test, Jo <jo@mail.test>": "",
+		"Al <al@mail.test>, Jo <jo@mail.test>": "", "mailto:jo@mail.test?subject=x": "",
 		"jo%other.test@mail.test": "", "other!jo@mail.test": "", strings.Repeat("j", 65) + "@mail.test": "",
 	})
 }
@@ -84,7 +87,8 @@ func FuzzTypedMailAddress(f *testing.F) {
 func FuzzPhoneNumber(f *testing.F) {
 	const berlin, longest = "+49.301234567", 17 // RFC 5733 section 4
 	fuzzParser(f, registry.ParsePhoneNumber, func(number string) bool { return registry.IsPhoneNumber(number) && len(number) <= longest }, map[string]string{
-		berlin: berlin, "+49 30 1234567": berlin, "+49301234567": berlin, "+49 (0)30 / 123 45-67": berlin, "(+49) 30 1234567": berlin, "'+49 30 1234567": berlin,
+		berlin: berlin, "+49 30 1234567": berlin, "+49301234567": berlin, "+49 (0)30 / 123 45-67": berlin,
+		"(+49) 30 1234567": berlin, "'+49 30 1234567": berlin,
 		"tel:+49-30-1234567": berlin, "\u202a+49\u00a030\u2011123\u202f4567\u202c": berlin, "＋４９ ３０ １２３４５６７": berlin, "+493 01234567": berlin,
 		"+3545554321": "+354.5554321", "+1 (703) 555.0100": "+1.7035550100", "+1268 555 0100": "+1.2685550100", "+74951234567": "+7.4951234567",
 		"+383 38 123456": "+383.38123456", "+٢٠ ٢ ١٢٣٤٥٦٧٨": "+20.212345678", "+39 06 1234": "+39.061234", "+39 (0)6 1234": "+39.061234",

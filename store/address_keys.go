@@ -66,7 +66,8 @@ func (tx *Tx) CarryOnAddressKeys() {
 		}
 	}
 	if cursor, found := tx.Task(TaskAddressKeys, indexOfRequests); found {
-		for _, r := range nextWithOlderKey(tx, indexOfRequests, tablePortalRequest, cursor, decodePortalRequest, func(r *registry.PortalRequest) string { return r.Address }) {
+		addressOf := func(r *registry.PortalRequest) string { return r.Address }
+		for _, r := range nextWithOlderKey(tx, indexOfRequests, tablePortalRequest, cursor, decodePortalRequest, addressOf) {
 			tx.moveRow(requestAddressRow(registry.AddressKeyAsWritten(r.Address), r), requestAddressRow(registry.AddressKeyOf(r.Address), r))
 		}
 	}

@@ -13,7 +13,8 @@ const unicodeAddress, asciiAddress = "jo@bücher.test", "Jo@xn--bcher-kva.test"
 
 func contactWithAddress(n int, address string) *registry.Contact {
 	return &registry.Contact{
-		Provenance: registry.Provenance{ROID: registry.ROID(fmt.Sprint("C", n, "-X")), Sponsor: "reg-a"}, ID: registry.ContactID(fmt.Sprintf("c%04d", n)), Email: address,
+		Provenance: registry.Provenance{ROID: registry.ROID(fmt.Sprint("C", n, "-X")), Sponsor: "reg-a"},
+		ID:         registry.ContactID(fmt.Sprintf("c%04d", n)), Email: address,
 	}
 }
 

@@ -44,8 +44,10 @@ func FuzzParseDS(f *testing.F) {
 			"ds IN DS " + oneRecord, oneRecord + "\nblog.example. DS 8 8 1 FF",
 		},
 		wrongSyntax: {
-			"", "; no answer", "DS", "shop.example. IN DS", "7 13 2", "7 13 2 A1B", "7 13 2 A1\nB2", "65536 13 2 A1", "7 13 2 ( A1", "7 13 2 A1 )", "shop.example. CH DS " + oneRecord,
-			"shop.example. IN DNSKEY 257 3 13 AAAA", "shop.example. IN CDS " + oneRecord, "shop.example. IN TXT DS " + oneRecord, "$TTL 60", "blog.example. " + oneRecord,
+			"", "; no answer", "DS", "shop.example. IN DS", "7 13 2", "7 13 2 A1B", "7 13 2 A1\nB2", "65536 13 2 A1",
+			"7 13 2 ( A1", "7 13 2 A1 )", "shop.example. CH DS " + oneRecord,
+			"shop.example. IN DNSKEY 257 3 13 AAAA", "shop.example. IN CDS " + oneRecord, "shop.example. IN TXT DS " + oneRecord,
+			"$TTL 60", "blog.example. " + oneRecord,
 		},
 	} {
 		for _, text := range texts {
@@ -73,7 +75,8 @@ func TestOwnerOfAPastedRecord(t *testing.T) {
 
 func FuzzParseKeys(f *testing.F) {
 	const pasted = "shop.example. 3600 IN dnskey 257 3 13 (\n  AQID\n  BAU= ) ; KSK"
-	if keys, err := zone.ParseKeys("shop.example", pasted); len(keys) != 1 || keys[0].Flags != 257 || keys[0].Algorithm != 13 || string(keys[0].Data) != "\x01\x02\x03\x04\x05" {
+	if keys, err := zone.ParseKeys("shop.example", pasted); len(keys) != 1 || keys[0].Flags != 257 ||
+		keys[0].Algorithm != 13 || string(keys[0].Data) != "\x01\x02\x03\x04\x05" {
 		f.Errorf("got %+v, %v", keys, err)
 	}
 	f.Add(pasted)

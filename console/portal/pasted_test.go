@@ -38,8 +38,10 @@ func TestSingleWordsAreNoNameServers(t *testing.T) {
 func TestPastedDSRecords(t *testing.T) {
 	w := newWorld(t)
 	c, half := w.as("tech"), strings.Repeat("a1", 16)
-	c.post(shop+"/dnssec", "records", fmt.Sprintf("shop.example. in ds 1 13 2 %s%[1]s ; old\r\nshop.example. 3600 IN DS 2 13 2 (\r\n  %[1]s\r\n  %[1]s )", half)).leadsTo(saved)
-	c.post(shop+"/dnssec", "records", "blog.example. 3600 IN DS 3 13 2 "+half+half).is(http.StatusUnprocessableEntity, "belongs to blog.example., and not to shop.example")
+	c.post(shop+"/dnssec", "records",
+		fmt.Sprintf("shop.example. in ds 1 13 2 %s%[1]s ; old\r\nshop.example. 3600 IN DS 2 13 2 (\r\n  %[1]s\r\n  %[1]s )", half)).leadsTo(saved)
+	c.post(shop+"/dnssec", "records", "blog.example. 3600 IN DS 3 13 2 "+half+half).
+		is(http.StatusUnprocessableEntity, "belongs to blog.example., and not to shop.example")
 	c.post(shop+"/dnssec", "records", "; no answer").is(http.StatusUnprocessableEntity, "“; no answer” is not such a record")
 	if ds := w.domain("shop.example").DS; len(ds) != 2 || ds[0].KeyTag != 1 || ds[1].KeyTag != 2 || len(ds[1].Digest) != 32 {
 		t.Errorf("the name has the records %+v", ds)
@@ -57,12 +59,14 @@ func TestSearchTakesNamesAsPeopleWriteThem(t *testing.T) {
 func TestApplicationFromKosovoWithAPastedNumber(t *testing.T) {
 	w := newWorld(t)
 	c := w.client()
-	c.post("/apply", person("name", "new.example", "years", "1", "country", "xk", "voice", "\u202a+38338123456\u202c", "email", "mailto:arta@mail.test")...).is(http.StatusOK)
+	c.post("/apply", person("name", "new.example", "years", "1", "country", "xk",
+		"voice", "\u202a+38338123456\u202c", "email", "mailto:arta@mail.test")...).is(http.StatusOK)
 	c.post(w.link("arta@mail.test", "/confirm")).is(http.StatusOK, "We have your application")
 	must(t, w.decide(w.requests(registry.RequestWaiting)[0].ID, "APPROVE"))
 	registrant := w.domain("new.example").Registrant
 	w.View(func(tx *store.ReadTx) {
-		if holder, _ := tx.Contact(registrant); holder.Voice.Number != "+383.38123456" || holder.Postal[0].CountryCode != "XK" || holder.Email != "arta@mail.test" {
+		if holder, _ := tx.Contact(registrant); holder.Voice.Number != "+383.38123456" ||
+			holder.Postal[0].CountryCode != "XK" || holder.Email != "arta@mail.test" {
 			t.Errorf("the holder is %+v", holder)
 		}
 	})
