@@ -12,7 +12,7 @@ import (
 
 // PortalRequests lists the requests that wait for staff, oldest first, and if asked the others after them.
 func (s *Service) PortalRequests(ctx context.Context, req *clusterpb.PortalRequestsRequest) (*clusterpb.PortalRequestsResponse, error) {
-	states, out := []registry.RequestState{registry.RequestWaiting}, &clusterpb.PortalRequestsResponse{}
+	states, out := registry.RequestStatesForStaff(), &clusterpb.PortalRequestsResponse{}
 	if req.GetAll() {
 		states = registry.RequestStates()
 	}

@@ -36,9 +36,9 @@ func countPortalRequests(req *request, tx *store.ReadTx) int {
 }
 
 func listPortalRequests(req *request) (*list, error) {
-	states := []registry.RequestState{registry.RequestWaiting}
+	states := registry.RequestStatesForStaff()
 	if req.value("show") == "others" {
-		states = registry.RequestStates()[1:]
+		states = registry.RequestStates()[len(states):]
 	}
 	l := &list{
 		Head:    head{Title: "Applications", Subtitle: "People apply for names, and ask for erasure, on the site for registrants. Approve an application once it is paid."},
@@ -64,6 +64,9 @@ func (req *request) portalRequestRow(r *visible.SiteRequest) row {
 	accept, reject := cell{}, linkCell(action("Delete", "erase"))
 	if r.Kind == registry.RequestApplication {
 		price.Text = registry.FormatMinorUnits(r.PriceMinor) + " " + r.Currency
+	}
+	if r.State == registry.RequestRefundDue {
+		state.Class, reject = "st warn", linkCell(action("Paid back", "refuse"))
 	}
 	if r.State == registry.RequestWaiting {
 		state.Class, reject = "st wait", linkCell(action("Refuse", "refuse"))

@@ -36,7 +36,10 @@ func isSameCode(a, b registry.AuthInfo) bool {
 }
 
 // endOffer ends an offer of a name that nobody has accepted.
-func (r *applier) endOffer(offer *registry.PortalRequest) { r.tx.DeletePortalRequest(offer) }
+func (r *applier) endOffer(offer *registry.PortalRequest) {
+	r.tellOfEndedOffer(offer, registry.OutcomeVoid)
+	r.tx.DeletePortalRequest(offer)
+}
 
 // changeContact passes a new version of a contact through the gate. A contact of the house registrar
 // that gets another name or mailbox counts as somebody else, whose secrets end.

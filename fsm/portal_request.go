@@ -141,11 +141,13 @@ func (r *applier) portalDecide(c *fsmpb.PortalDecide) (*fsmpb.Result, error) {
 	case c.GetDecision() == fsmpb.PortalDecide_ERASE:
 		r.tx.EraseRecord(&registry.Erasure{Kind: registry.ErasureOfPortalRequest, Subject: request.ID, At: later(r.now, request.CreatedAt)}, r.actor.GetId())
 		return ok(), nil
-	case request.State != registry.RequestWaiting:
+	case !request.WaitsForStaff():
 		return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the request is %s, and does not wait for staff", request.State)
 	case c.GetDecision() == fsmpb.PortalDecide_REFUSE:
 		r.endPortalRequest(request, registry.RequestRefused, request.Contact)
 		return ok(), nil
+	case request.State == registry.RequestRefundDue:
+		return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the registration has not passed its review: pay the money back, and then refuse the request")
 	case request.Kind == registry.RequestErasure:
 		return nil, refuse(registry.CodeParameterPolicy, "id", c.GetId(), "erasing the contact answers this request; see: cadastre contact erase --help")
 	}
@@ -166,6 +168,9 @@ func (r *applier) endPortalRequest(old *registry.PortalRequest, state registry.R
 	}
 	if state == registry.RequestRefused {
 		next.Reason = r.reason
+	}
+	if r.isUnderReview(&next) {
+		next.EndsAt = time.Time{}
 	}
 	r.tx.PutPortalRequest(old, &next)
 	r.tellOfRequest(&next, registry.NoticeDecided)
@@ -197,7 +202,7 @@ func (r *applier) eraseRequestsOf(roid registry.ROID) {
 		for _, request := range r.tx.PortalRequestsOf(address) {
 			asksForErasure := request.AsksToErase(id, roid)
 			switch {
-			case request.State == registry.RequestWaiting && !asksForErasure:
+			case request.WaitsForStaff() && !asksForErasure:
 			case !isKept:
 				r.tx.DeletePortalRequest(request)
 			case asksForErasure:
@@ -222,7 +227,7 @@ func (r *applier) eraseRequestsOfVersions(e *registry.Erasure) {
 	for _, address := range erased {
 		for _, request := range r.tx.PortalRequestsOf(address) {
 			asksForErasure := request.Kind == registry.RequestErasure && request.Contact.Key() == versions[0].contact.ID.Key()
-			if (request.State != registry.RequestWaiting || asksForErasure) && !slices.Contains(kept, address) {
+			if (!request.WaitsForStaff() || asksForErasure) && !slices.Contains(kept, address) {
 				r.tx.DeletePortalRequest(request)
 			}
 		}

@@ -215,6 +215,9 @@ func (r *applier) carryOnPortal() bool {
 		case request.State == registry.RequestWaiting:
 			r.endPortalRequest(request, registry.RequestLapsed, request.Contact)
 		default:
+			if request.Kind == registry.RequestHandover && IsHandoverValid(&r.tx.ReadTx, request) {
+				r.tellOfEndedOffer(request, registry.OutcomeLapsed)
+			}
 			r.tx.DeletePortalRequest(request)
 		}
 	}
@@ -250,7 +253,7 @@ func (r *applier) endPortalAccess() {
 		return true
 	})
 	for _, offer := range offers {
-		r.tx.DeletePortalRequest(offer)
+		r.endOffer(offer)
 	}
 }
 

@@ -256,4 +256,5 @@ func (r *applier) endsUngranted(tld *registry.TLD, d *registry.Domain) bool {
 
 func (r *applier) tellDecision(d *registry.Domain, isGranted bool) {
 	r.notifyDomain(d.Sponsor, d, registry.PollMessage{Kind: registry.PollDecision, Action: d.Pending.Action, ActAt: r.now, IsRefused: !isGranted})
+	r.tellSiteOfReview(d)
 }

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"slices"
 	"strings"
@@ -47,6 +48,7 @@ const (
 	NoticeApplied  = "applied"
 	NoticeHandover = "handover"
 	NoticeDecided  = "decided"
+	NoticeOutcome  = "outcome"
 )
 
 // RequestKind is what somebody asks for on the site. Stored.
@@ -74,12 +76,17 @@ const (
 	RequestApproved RequestState = "approved"
 	RequestRefused  RequestState = "refused"
 	RequestLapsed   RequestState = "lapsed"
+	// RequestRefundDue was approved, but its registration did not pass review. It waits for staff to pay the money back.
+	RequestRefundDue RequestState = "refund_due"
 )
 
 // RequestStates lists the states in the order in which staff see them.
 func RequestStates() []RequestState {
-	return []RequestState{RequestWaiting, RequestUnconfirmed, RequestApproved, RequestRefused, RequestLapsed}
+	return append(RequestStatesForStaff(), RequestUnconfirmed, RequestApproved, RequestRefused, RequestLapsed)
 }
+
+// RequestStatesForStaff lists the states in which a request waits for staff.
+func RequestStatesForStaff() []RequestState { return []RequestState{RequestWaiting, RequestRefundDue} }
 
 // RequestIDLetters are those of a request's id, which people copy into a bank transfer. None can be
 // taken for another.
@@ -129,7 +136,7 @@ type PortalRequest struct {
 	Bindings  []Binding
 	Basis     []byte
 	CreatedAt time.Time
-	// EndsAt is when it lapses or is deleted. It is zero while an erasure waits.
+	// EndsAt is when it lapses or is deleted. It is zero while an erasure, a review or a refund waits.
 	EndsAt    time.Time
 	DecidedBy string
 	// Reason is why it was refused.
@@ -149,6 +156,23 @@ func (r *PortalRequest) IsOpen() bool {
 	return r.State == RequestUnconfirmed || r.State == RequestWaiting
 }
 
+// WaitsForStaff reports whether staff have to act on the request.
+func (r *PortalRequest) WaitsForStaff() bool {
+	return slices.Contains(RequestStatesForStaff(), r.State)
+}
+
+// Outcome is how an offer, or an order that waited for review, has ended. Stored.
+type Outcome string
+
+// The outcomes.
+const (
+	OutcomeApproved Outcome = "approved"
+	OutcomeRefused  Outcome = "refused"
+	OutcomeLapsed   Outcome = "lapsed"
+	// OutcomeVoid means that a change of the name or a contact has made it impossible.
+	OutcomeVoid Outcome = "void"
+)
+
 // SiteChange is what a registrant is told of a change that was made on the site.
 type SiteChange struct {
 	// Place tells it from other changes.
@@ -158,11 +182,13 @@ type SiteChange struct {
 	// IsPending is set if it waits for manual review.
 	IsPending bool
 	By        ContactID
+	// Outcome is set in a notice of the kind NoticeOutcome.
+	Outcome Outcome
 }
 
 // NoticeKey returns the change as the key of its notice.
 func (c *SiteChange) NoticeKey() string {
-	state := "done"
+	state := cmp.Or(string(c.Outcome), "done")
 	if c.IsPending {
 		state = "pending"
 	}
@@ -175,5 +201,9 @@ func ParseSiteChange(key string) (SiteChange, bool) {
 	if len(parts) < 4 {
 		return SiteChange{}, false
 	}
-	return SiteChange{Place: parts[0], Parts: strings.Split(parts[1], ","), IsPending: parts[2] == "pending", By: ContactID(parts[3])}, true
+	change := SiteChange{Place: parts[0], Parts: strings.Split(parts[1], ","), IsPending: parts[2] == "pending", By: ContactID(parts[3])}
+	if !change.IsPending && parts[2] != "done" {
+		change.Outcome = Outcome(parts[2])
+	}
+	return change, true
 }

@@ -12,7 +12,7 @@ import (
 type PortalRequest struct {
 	ID        string `json:"id" doc:"The reference that an applicant gives with the payment."`
 	Kind      string `json:"kind" enum:"application,handover,erasure"`
-	State     string `json:"state" enum:"waiting,unconfirmed,approved,refused,lapsed"`
+	State     string `json:"state" enum:"waiting,unconfirmed,approved,refused,lapsed,refund_due"`
 	Name      string `json:"name,omitempty"`
 	Contact   string `json:"contact,omitempty" doc:"The contact to erase, the one that offers the name, or the one that has got it."`
 	Years     uint32 `json:"years,omitempty"`

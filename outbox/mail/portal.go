@@ -22,6 +22,7 @@ func portalKinds() []kind {
 	return []kind{
 		{name: registry.NoticeLogin, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeLogin},
 		{name: registry.NoticeChanged, isUrgent: true, daily: maxDailyToOthers, causedBy: changingContact, describe: describeChange},
+		{name: registry.NoticeOutcome, isAlone: true, isUrgent: true, daily: maxDailyToOthers, causedBy: changingContact, describe: describeOutcome},
 		{name: registry.NoticeApply, isAlone: true, isPrompt: true, daily: 2 * maxDailyToContact, describe: describeRequest},
 		{name: registry.NoticeHandover, isAlone: true, isPrompt: true, daily: 2 * maxDailyToContact, describe: describeRequest},
 		{name: registry.NoticeApplied, isAlone: true, isPrompt: true, daily: maxDailyToOthers, describe: describeRequest},
@@ -80,7 +81,7 @@ func kindOfRequest(tx *store.ReadTx, n *registry.Notice) string {
 // describeChange tells of a name that may be gone, or have another holder.
 func describeChange(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	change, isKnown := registry.ParseSiteChange(n.Key)
-	item := Item{Name: n.Subject, Lines: change.Parts, Text: string(change.By), IsOver: !change.IsPending, Date: n.QueuedAt, Link: s.Portal}
+	item := Item{Name: n.Subject, Lines: change.Parts, Text: string(change.By), IsOver: !change.IsPending, State: string(change.Outcome), Date: n.QueuedAt, Link: s.Portal}
 	item.EndsCode, item.RejectsTransfer = slices.Contains(change.Parts, registry.ChangeCodeEnded), slices.Contains(change.Parts, registry.ChangeTransferRejected)
 	item.Lines = slices.DeleteFunc(item.Lines, func(part string) bool {
 		return part == registry.ChangeCodeEnded || part == registry.ChangeTransferRejected
@@ -89,6 +90,14 @@ func describeChange(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool
 		item.language = tld.Policy.MailLanguage
 	}
 	return item, isKnown
+}
+
+// describeOutcome tells a contact of an offer or an order, or an applicant of a registration that has failed.
+func describeOutcome(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
+	if kind, _ := n.Recipient.Parts(); kind == registry.ToRequest {
+		return describeRequest(s, tx, n)
+	}
+	return describeChange(s, tx, n)
 }
 
 func describeRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
@@ -111,10 +120,13 @@ func describeRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 			item.Text = tld.Policy.PortalPayment
 		}
 		return item, r.State == registry.RequestWaiting
+	case registry.NoticeOutcome:
+		item.State = string(registry.OutcomeRefused)
+		return item, true
 	default:
 		d, found := tx.Domain(r.Name)
 		item.State, item.Text, item.Link, item.IsOver = string(r.State), r.Reason, s.Portal, !found || !d.Statuses.Has(registry.StatusPendingCreate)
-		return item, true
+		return item, r.State != registry.RequestRefundDue
 	}
 }
 
@@ -128,12 +140,18 @@ func findWaitingRequests(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	if len(staff) == 0 {
 		return nil
 	}
-	tx.EachPortalRequest(registry.RequestWaiting, func(r *registry.PortalRequest) bool {
-		for _, person := range staff {
-			found = append(found, occasion{registry.StaffRecipient(person.Name), r.ID, r.ID})
-		}
-		return true
-	})
+	for _, state := range registry.RequestStatesForStaff() {
+		tx.EachPortalRequest(state, func(r *registry.PortalRequest) bool {
+			key := r.ID
+			if state == registry.RequestRefundDue { // staff have had a mail about the application itself
+				key += "/refund"
+			}
+			for _, person := range staff {
+				found = append(found, occasion{registry.StaffRecipient(person.Name), key, r.ID})
+			}
+			return true
+		})
+	}
 	return found
 }
 
@@ -142,8 +160,8 @@ func describeWaitingRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (It
 	_, name := n.Recipient.Parts()
 	r, found := tx.PortalRequest(n.Subject)
 	person, isKnown := tx.Person("", name)
-	if !found || !isKnown || r.State != registry.RequestWaiting || !decidesOnRequests(person) {
+	if !found || !isKnown || !r.WaitsForStaff() || !decidesOnRequests(person) {
 		return Item{}, false
 	}
-	return Item{Name: string(r.Name), Reference: r.ID, Date: r.CreatedAt}, true
+	return Item{Name: string(r.Name), Reference: r.ID, Date: r.CreatedAt, State: string(r.State)}, true
 }

@@ -50,11 +50,14 @@ func (v *View) SiteRequests(states ...registry.RequestState) iter.Seq[*SiteReque
 }
 
 // CountWaitingSiteRequests returns the number of requests that wait for staff, up to limit.
-func (v *View) CountWaitingSiteRequests(limit int) int {
+func (v *View) CountWaitingSiteRequests(limit int) (count int) {
 	if !v.seesAllTLDs() {
 		return 0
 	}
-	return v.tx.CountPortalRequests(registry.RequestWaiting, limit)
+	for _, state := range registry.RequestStatesForStaff() {
+		count += v.tx.CountPortalRequests(state, limit)
+	}
+	return min(count, limit)
 }
 
 // OpenSiteRequest records the look at a request, and then returns it with its personal data.
