@@ -35,9 +35,11 @@ func TestFormerRegistrarDoesNotChooseTheHolder(t *testing.T) {
 	w.setPolicy(copyContacts)
 	w.transferFar(`reg-a contact_update {"id": "holder-far", "email": "desk@mail.test"}`)
 	copied, desk := w.domain("far.example").Registrant, w.as("desk")
+	desk.get(far).is(http.StatusOK, "our staff have to confirm")
 	desk.post("/data/" + string(copied) + "/confirm").leadsTo("/data?done=confirmed")
 	w.Must(fmt.Sprintf(`staff contact_verify {"id": %q, "check": {"fields": ["name"], "method": "document"}}`, copied))
 	desk.post(far + "/code").is(http.StatusNotFound)
+	desk.get("/data/" + string(copied) + "/change").is(http.StatusNotFound)
 	if err := w.Try(fmt.Sprintf(`nic/contact:%s domain_delete {"name": "far.example"}`, copied)); !errors.Is(err, registry.CodeAuthorization) {
 		t.Errorf("the state machine answers %v", err)
 	}
@@ -120,6 +122,7 @@ func TestHolderRejectsATransfer(t *testing.T) {
 		t.Errorf("the administrative contact gets %v", err)
 	}
 	holder := w.as("holder")
+	holder.get(shop).is(http.StatusOK, "Transfer to another registrar")
 	holder.get(shop+"/transfer").is(http.StatusOK, "reg-a has asked to take over this name")
 	holder.post(shop + "/transfer").leadsTo(shop + "?done=rejected")
 	holder.post(shop+"/transfer").is(http.StatusUnprocessableEntity, "No transfer of this name is under way.")

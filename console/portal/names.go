@@ -184,7 +184,9 @@ func showName(v *visit) (*page, error) {
 func (v *visit) actions() section {
 	s := section{Title: v.text("name.actions")}
 	if !v.rights.ChangesServers || v.domain.Phase != registry.PhaseNone {
-		s.Text = v.texts("name.ask_registrar")
+		if s.Text = v.texts("name.ask_registrar"); v.rights.AwaitsConfirmation && v.domain.Phase == registry.PhaseNone {
+			s.Text = v.texts("name.unconfirmed")
+		}
 		return s
 	}
 	add := func(isAllowed bool, below ...string) {
@@ -194,6 +196,7 @@ func (v *visit) actions() section {
 			}
 		}
 	}
+	add(v.rights.IsHolder && v.domain.Transfer.IsPending(), "transfer")
 	add(true, "servers", "dnssec")
 	add(v.rights.ChangesContacts, "contacts")
 	add(v.rights.IsHolder, "code", "handover", "delete")

@@ -70,10 +70,10 @@ func (v *visit) contactSection(tx *store.ReadTx, c *registry.Contact) section {
 	return s
 }
 
-// isEditable reports whether the contact is the house registrar's, with one form of its address.
+// isEditable reports whether the contact can act for the house registrar, and has one form of its address.
 func isEditable(tx *store.ReadTx, c *registry.Contact) bool {
 	sponsor, found := tx.Registrar(c.Sponsor)
-	return found && sponsor.House && len(c.Postal) == 1
+	return found && sponsor.House && !c.HasUnconfirmedEmail && len(c.Postal) == 1
 }
 
 func download(v *visit) (*page, error) {
