@@ -79,3 +79,63 @@ const LevelAllTexts uint32 = 7
 
 // LevelKeptTexts erases the texts that an open case has kept from an erasure when that case closes.
 const LevelKeptTexts uint32 = 7
+
+// The rules of level 7 on bounds that parties would otherwise share.
+const (
+	// LevelSharedBounds keeps room for a second registrar among the renames of hosts, and for staff
+	// among the webhooks.
+	LevelSharedBounds uint32 = 7
+	// LevelRequestQueues gives applications, offers and each registrar's requests for erasure room of their own.
+	LevelRequestQueues uint32 = 7
+	// LevelAddressLogins has the links and sessions of the site belong to an address, so that no
+	// registrar ends them by changing or deleting one of several contacts.
+	LevelAddressLogins uint32 = 7
+)
+
+// LevelFixedRecipients has a notice go to the address that its contact had at the event, whatever
+// becomes of the contact, and tells of a transfer whoever held the name before it.
+const LevelFixedRecipients uint32 = 7
+
+// LevelToldEnds tells whoever has applied, offered or ordered on the site how that has ended, and keeps
+// a paid application whose registration a review has stopped before staff.
+const LevelToldEnds uint32 = 7
+
+// The rules of level 7 on who controls a name.
+const (
+	// LevelConfirmedEmail gives a contact that came to the house registrar from another one no rights on
+	// the site until its e-mail address is confirmed, and counts a change of that address at the house
+	// registrar as a change of registrant.
+	LevelConfirmedEmail uint32 = 7
+	// LevelSecretsFollowHolder ends transfer codes, offers and waiting orders from the site when the
+	// holder of their name changes.
+	LevelSecretsFollowHolder uint32 = 7
+	// LevelCodeMakers records who made a transfer code, and ends the code with that person's access.
+	LevelCodeMakers uint32 = 7
+	// LevelHolderStopsTransfer lets the holder of a name of the house registrar reject its transfer,
+	// and tells the end of a transfer code from a new one in the holder's mail.
+	LevelHolderStopsTransfer uint32 = 7
+)
+
+// LevelOwedFreezes forgets no freeze that has ended while another one is in force.
+const LevelOwedFreezes uint32 = 7
+
+// The rules of level 7 on links, invitations and tokens, and on the promises of the API.
+const (
+	// LevelSecretsEnd records who made an invitation, and ends invitations, tokens and links for good
+	// when their maker, their holder or their object changes.
+	LevelSecretsEnd uint32 = 7
+	// LevelAllEffects records in the history the effects of a command that make no version: each
+	// contact that is erased, the end of a hold, and proposals that nobody has decided.
+	LevelAllEffects uint32 = 7
+	// LevelErasureOfROID has a request for erasure name its contact by the ROID too, since an id can be given out again.
+	LevelErasureOfROID uint32 = 7
+)
+
+// LevelMailboxKeys gives an e-mail address the same key in whichever script its domain is written.
+const LevelMailboxKeys uint32 = 7
+
+// LevelHostNames refuses a new name server whose name is one label or ends in a number.
+const LevelHostNames uint32 = 7
+
+// LevelKosovo accepts XK as the country of an applicant and of an identity number.
+const LevelKosovo uint32 = 7
