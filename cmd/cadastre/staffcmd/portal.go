@@ -39,7 +39,7 @@ requests wait here for staff with the role support.`,
 		withPortalDecision(a, flags, fsmpb.PortalDecide_REFUSE, "refused", &cobra.Command{
 			Use:     "refuse REFERENCE --reason TEXT",
 			Short:   "Refuse an application or a request for erasure",
-			Long:    "Refuses a request that waits. The reason is mailed to who asked.",
+			Long:    "Refuses a request that waits. The reason is mailed to who asked.\nIt also closes an application in the state refund_due, once you have paid the money back.",
 			Example: "  cadastre portal refuse K7M2QX9ABC --reason 'Somebody else paid for the name first.'",
 		}),
 		withPortalDecision(a, flags, fsmpb.PortalDecide_ERASE, "erased", &cobra.Command{
