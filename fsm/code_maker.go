@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -18,13 +20,17 @@ func (r *applier) codeFrom(actor *fsmpb.Actor, a *fsmpb.AuthInfo) registry.AuthI
 	return code
 }
 
-// endCodesBeyondRoles ends the transfer codes that their makers could no longer make.
-func (r *applier) endCodesBeyondRoles() {
+// endCodesBeyondRoles ends the transfer codes that their makers could no longer make, now that a person
+// is set. hadTLDs are the TLDs to which that person was limited before. Losing one ends all their codes.
+func (r *applier) endCodesBeyondRoles(set *registry.Person, hadTLDs []registry.DomainName) {
 	if !r.has(registry.LevelCodeMakers) {
 		return
 	}
+	isLost := func(tld registry.DomainName) bool { return !slices.Contains(set.TLDs, tld) }
+	losesTLD := set.Registrar == "" && len(set.TLDs) > 0 && (len(hadTLDs) == 0 || slices.ContainsFunc(hadTLDs, isLost))
 	for _, maker := range r.tx.CodeMakers() {
-		if !r.mayMakeCodes(maker) {
+		person, found := r.tx.StaffPerson(maker.Name)
+		if !r.mayMakeCodes(maker) || losesTLD && maker.Registrar == "" && found && person.Name == set.Name {
 			r.endCodesMadeBy(maker.Registrar, maker.Name)
 		}
 	}

@@ -36,7 +36,19 @@ func (r *applier) recordEmailOrigin(old, next *registry.Contact) {
 	case r.party == byImport:
 	case old.Sponsor != next.Sponsor:
 		next.HasUnconfirmedEmail = r.isEmailUnconfirmedAt(old, next.Sponsor)
-	case r.party == byRegistrar && next.HasUnconfirmedEmail:
+	case old.HasUnconfirmedEmail:
+		r.followUnconfirmedEmail(old, next)
+	}
+}
+
+// followUnconfirmedEmail completes the change of a contact whose address is marked. Staff confirm or
+// replace the first address, so an additional one of the former registrar then stops being the primary one.
+func (r *applier) followUnconfirmedEmail(old, next *registry.Contact) {
+	isReplaced := r.party == byRegistrar && r.tx.AddressKeyOf(old.Email) != r.tx.AddressKeyOf(next.Email)
+	if (isReplaced || !next.HasUnconfirmedEmail) && next.AdditionalEmail == old.AdditionalEmail {
+		next.AdditionalEmail.Primary = false
+	}
+	if r.party == byRegistrar && next.HasUnconfirmedEmail {
 		address := r.tx.AddressKey(next) // the former registrar has also set the address that is not in use
 		next.HasUnconfirmedEmail = address == r.tx.AddressKeyOf(old.Email) || address == r.tx.AddressKeyOf(old.AdditionalEmail.Address)
 	}

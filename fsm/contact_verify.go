@@ -154,6 +154,9 @@ func (r *applier) recordCheck(next *registry.Contact, fields []registry.CheckedF
 	if r.party != byRegistry && confirmsEmail(report) { // a link shows that the mailbox is read, but not by whom
 		next.HasUnconfirmedEmail = false
 	}
+	if report.GetFailed() && slices.Contains(fields, registry.CheckedEmail) && r.has(registry.LevelConfirmedEmail) && r.isHouse(next.Sponsor) {
+		next.HasUnconfirmedEmail = true
+	}
 	return nil
 }
 

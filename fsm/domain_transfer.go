@@ -241,7 +241,7 @@ func (r *applier) domainTransferReject(c *fsmpb.DomainTransferReject) (*fsmpb.Re
 	}
 	kept := r.failDomainTransfer(domain, registry.TransferClientRejected, r.now)
 	if r.actor.GetContact() != "" { // whoever asked against the holder's will knows the code
-		r.removeDomainCode(kept)
+		r.removeCodesThatOpen(kept)
 	}
 	return r.accounted(transferResult(kept.Transfer), tld, r.balance(tld)), nil
 }

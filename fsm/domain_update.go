@@ -13,6 +13,10 @@ func (r *applier) domainUpdate(c *fsmpb.DomainUpdate) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if r.isEndOfCodeOnSite(c) {
+		r.removeCodesThatOpen(old)
+		return r.accounted(ok(), tld, r.balance(tld)), nil
+	}
 	next, err := r.updatedDomain(tld, old, c)
 	if err != nil {
 		return nil, err

@@ -3,6 +3,9 @@ package fsm
 import (
 	"bytes"
 
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -42,11 +45,11 @@ func (r *applier) endOffer(offer *registry.PortalRequest) {
 }
 
 // changeContact passes a new version of a contact through the gate. A contact of the house registrar
-// that gets another name or mailbox counts as somebody else, whose secrets end.
+// that gets another name or mailbox, or whose mailbox is found wrong, counts as somebody else, whose secrets end.
 func (r *applier) changeContact(old, next *registry.Contact) {
 	r.recordEmailOrigin(old, next)
 	isFollowed := r.has(registry.LevelSecretsFollowHolder) && r.isHouse(old.Sponsor)
-	isOther := isFollowed && (!keepsIdentity(old, next) || r.changesMailbox(old, next))
+	isOther := isFollowed && (!keepsIdentity(old, next) || r.changesMailbox(old, next) || isEmailDisowned(old, next))
 	if isOther && isSameCode(old.AuthInfo, next.AuthInfo) {
 		next.AuthInfo = registry.AuthInfo{}
 	}
@@ -59,6 +62,10 @@ func (r *applier) changeContact(old, next *registry.Contact) {
 	if isOther {
 		r.endSecretsOfContact(store.Task{Subject: old.ID.Key()})
 	}
+}
+
+func isEmailDisowned(old, next *registry.Contact) bool {
+	return old.Sponsor == next.Sponsor && !old.HasUnconfirmedEmail && next.HasUnconfirmedEmail
 }
 
 func (r *applier) continueSecretsOfContact() {
@@ -103,6 +110,27 @@ func (r *applier) waitsWithOrderOf(d *registry.Domain, id registry.ContactID) bo
 	}
 	p, found := r.tx.Proposal(d.Pending.Proposal)
 	return found && agentOf(proposedCommand(p).GetActor()).Contact.Key() == id.Key()
+}
+
+// isEndOfCodeOnSite reports whether an update is a holder's order that does nothing but end the code.
+func (r *applier) isEndOfCodeOnSite(c *fsmpb.DomainUpdate) bool {
+	return r.actor.GetContact() != "" && r.has(registry.LevelHolderStopsTransfer) && c.AuthInfo != nil && len(c.GetAuthInfo().GetHash()) == 0 &&
+		proto.Equal(c, &fsmpb.DomainUpdate{Name: c.GetName(), AuthInfo: c.GetAuthInfo()})
+}
+
+// removeCodesThatOpen removes the code of a name, and those of its contacts, which open it as well.
+func (r *applier) removeCodesThatOpen(d *registry.Domain) {
+	r.removeDomainCode(d)
+	defer r.as(byRegistry)()
+	ids := []registry.ContactID{d.Registrant}
+	for _, link := range d.Contacts {
+		ids = append(ids, link.ID)
+	}
+	for _, id := range ids {
+		if c, found := r.tx.Contact(id); found && c.Sponsor == d.Sponsor && len(c.AuthInfo.Hash) > 0 {
+			r.removeContactCode(c)
+		}
+	}
 }
 
 // removeDomainCode removes the transfer code of a name. That opens nothing, so no lock stops it.

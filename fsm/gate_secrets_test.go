@@ -13,6 +13,7 @@ import (
 
 const (
 	setShopsCode = ` domain_update {"name": "shop.example", "auth_info": ` + houseCode + `}`
+	endShopsCode = `nic/contact:holder domain_update {"name": "shop.example", "auth_info": {}}`
 	askForShop   = `reg-a domain_transfer_request {"name": "shop.example", "auth_proof": ` + houseCode + `}`
 )
 
@@ -40,6 +41,11 @@ func TestCodeEndsWithHolderOrMaker(t *testing.T) {
 		{"nic/staff:clerk", ended, []string{`staff person_remove {"name": "clerk"}`}},
 		{"nic/staff:clerk", ended, []string{`staff operator_revoke {"name": "clerk"}`}},
 		{"nic/staff:clerk", ended, []string{`staff person_set {"name": "clerk", "roles": [1]}`}},
+		{"nic/staff:clerk", ended, []string{`staff person_set {"name": "clerk", "roles": [2], "tlds": ["other"]}`}},
+		{"nic/staff:clerk", works, []string{`staff person_set {"name": "local", "roles": [2], "tlds": ["paid"]}`}},
+		{"nic/contact:holder", ended, []string{
+			`nic domain_update {"name": "shop.example", "add_statuses": ["clientUpdateProhibited"]}`, endShopsCode,
+		}},
 		{"nic/tom", ended, []string{`staff person_remove {"name": "tom", "registrar": "nic"}`}},
 		{"nic/tom", works, []string{`staff person_set {"name": "tom", "registrar": "nic", "roles": [12]}`, `staff person_remove {"name": "clerk"}`}},
 		{"nic/contact:holder", works, []string{`nic contact_update {"id": "holder", "email": "A@b.test", "voice": {"number": "+41.1"}}`}},
@@ -77,6 +83,42 @@ func TestContactsCodeEndsWithItsMaker(t *testing.T) {
 	r.Must(`nic/staff:clerk contact_update {"id": "holder", "auth_info": `+houseCode+`}`, `staff person_remove {"name": "clerk"}`)
 	r.Pass(time.Second)
 	expect(t, r, registry.CodeInvalidAuthInfo, `reg-a contact_transfer_request {"id": "holder", "auth_proof": `+houseCode+`}`)
+}
+
+func TestHolderEndsTheCodesOfHerNamesContacts(t *testing.T) {
+	r := withHouse(t)
+	r.Must(`nic contact_update {"id": "tech", "auth_info": `+houseCode+`}`, endShopsCode)
+	expect(t, r, registry.CodeInvalidAuthInfo, `reg-a contact_transfer_request {"id": "tech", "auth_proof": `+houseCode+`}`)
+}
+
+func TestAddressThatIsFoundWrongLosesControl(t *testing.T) {
+	r := withHouse(t)
+	r.Must("nic/contact:holder" + setShopsCode)
+	failed := r.Command(`staff contact_verify {"id": "holder", "check": {"fields": ["email"], "method": "document", "failed": true}}`)
+	failed.Reason = "not her mailbox"
+	if _, err := r.Propose(t.Context(), failed); err != nil {
+		t.Fatal(err)
+	}
+	expect(t, r, denied, "nic/contact:holder"+setShopsCode, registry.CodeInvalidAuthInfo, askForShop)
+	r.Must(`nic contact_update {"id": "holder", "email": "right@b.test"}`)
+	expect(t, r, granted, "nic/contact:holder"+setShopsCode)
+}
+
+func TestFormerRegistrarsAdditionalAddressGetsNoControl(t *testing.T) {
+	for change, address := range map[string]string{
+		`staff contact_verify {"id": "theirs", "check": {"fields": ["email"], "method": "document"}}`: "a@b.test",
+		`nic contact_update {"id": "theirs", "email": "jane@b.test"}`:                                 "jane@b.test",
+	} {
+		r := withHouse(t)
+		r.Must("reg-a "+houseContact("theirs"),
+			`reg-a contact_update {"id": "theirs", "additional_email": {"address": "desk@a.test", "primary": true}, "auth_info": `+houseCode+`}`,
+			`nic contact_transfer_request {"id": "theirs", "auth_proof": `+houseCode+`}`, `reg-a contact_transfer_approve {"id": "theirs"}`, change)
+		r.View(func(tx *store.ReadTx) {
+			if c, _ := tx.Contact("theirs"); c.HasUnconfirmedEmail || c.MailAddress() != address {
+				t.Errorf("after %s, the login is %s, unconfirmed: %t", change, c.MailAddress(), c.HasUnconfirmedEmail)
+			}
+		})
+	}
 }
 
 func TestTicksEndTheCodesOfManyNames(t *testing.T) {

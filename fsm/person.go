@@ -40,8 +40,12 @@ func (r *applier) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	r.followIdentity(person)
+	var hadTLDs []registry.DomainName
+	if former, found := r.tx.StaffPerson(person.Name); found {
+		hadTLDs = former.TLDs
+	}
 	r.tx.PutPerson(person)
-	r.endCodesBeyondRoles()
+	r.endCodesBeyondRoles(person, hadTLDs)
 	if c.GetInvitation() != nil {
 		r.invite(person, c.GetInvitation())
 	}

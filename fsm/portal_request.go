@@ -202,7 +202,7 @@ func (r *applier) eraseRequestsOf(roid registry.ROID) {
 		for _, request := range r.tx.PortalRequestsOf(address) {
 			asksForErasure := request.AsksToErase(id, roid)
 			switch {
-			case request.WaitsForStaff() && !asksForErasure:
+			case request.WaitsForStaff() && !asksForErasure, r.isUnderReview(request):
 			case !isKept:
 				r.tx.DeletePortalRequest(request)
 			case asksForErasure:
@@ -227,7 +227,7 @@ func (r *applier) eraseRequestsOfVersions(e *registry.Erasure) {
 	for _, address := range erased {
 		for _, request := range r.tx.PortalRequestsOf(address) {
 			asksForErasure := request.Kind == registry.RequestErasure && request.Contact.Key() == versions[0].contact.ID.Key()
-			if (!request.WaitsForStaff() || asksForErasure) && !slices.Contains(kept, address) {
+			if (!request.WaitsForStaff() || asksForErasure) && !r.isUnderReview(request) && !slices.Contains(kept, address) {
 				r.tx.DeletePortalRequest(request)
 			}
 		}

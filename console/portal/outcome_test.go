@@ -32,6 +32,11 @@ func TestApplicantHearsThatTheRegistrationFailed(t *testing.T) {
 	for name, end := range map[string]func(*world){
 		"refused": func(w *world) { w.review("new.example", false) },
 		"lapsed":  func(w *world) { w.pass(reviewTime) },
+		"refused after another contact of hers was erased": func(w *world) {
+			w.Must(`reg-a contact_create {"id": "old-1", "postal": [{"type": "int", "name": "Nora", "city": "Bern", "country_code": "CH"}], "email": "nora@mail.test"}`,
+				`staff contact_erase {"id": "old-1"}`)
+			w.review("new.example", false)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newReviewingWorld(t)
@@ -55,6 +60,23 @@ func TestApplicantHearsThatTheRegistrationFailed(t *testing.T) {
 			must(t, w.decide(id, "REFUSE"))
 			w.mail("nora@mail.test", "is refused", "a test")
 		})
+	}
+}
+
+func TestApplicantGetsNoContactWhoseCodeSomebodyKnows(t *testing.T) {
+	w := newWorld(t)
+	registrantOf := func(name string) registry.ContactID {
+		must(t, w.decide(w.apply(name, "nora@mail.test"), "APPROVE"))
+		return w.domain(name).Registrant
+	}
+	first := registrantOf("first.example")
+	if second := registrantOf("second.example"); second != first {
+		t.Errorf("the second name has the contact %s, want %s", second, first)
+	}
+	const code = `{"salt": "c2FsdC1vbmU=", "hash": "BwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwc="}`
+	w.Must(fmt.Sprintf(`%s contact_update {"id": %q, "auth_info": %s}`, w.domain("first.example").Sponsor, first, code))
+	if third := registrantOf("third.example"); third == first {
+		t.Errorf("the third name has the contact %s, whose code opens it", third)
 	}
 }
 
