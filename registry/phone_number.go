@@ -37,6 +37,8 @@ func ParsePhoneNumber(text string) (string, error) {
 	switch {
 	case !hasPlus || digits == "" || strings.Trim(digits, "0123456789") != "":
 		return refusal("write a telephone number as it is dialled from abroad, with a plus and the code of its country first: +49 30 1234567")
+	case hasAreaCodeWithZero(rest):
+		return refusal("leave out the 0 in the parentheses, or the parentheses if that 0 is dialled from abroad too")
 	case digits[0] == '0':
 		return refusal("no country code begins with 0 (E.164)")
 	case len(digits) <= maxPhoneDigits && IsPhoneNumber(plain):
@@ -46,6 +48,14 @@ func ParsePhoneNumber(text string) (string, error) {
 	}
 	country := countryDigits(digits)
 	return "+" + digits[:country] + "." + digits[country:], nil
+}
+
+// hasAreaCodeWithZero reports whether the country's code is followed by an area code as it is dialled
+// at home, such as (020). Most countries drop that zero for calls from abroad, and some keep it.
+func hasAreaCodeWithZero(number string) bool {
+	before, after, found := strings.Cut(number, "(0")
+	country := phoneDigits(before)
+	return found && !strings.HasPrefix(after, ")") && country != "" && country != "39" && len(country) <= maxCountryDigits
 }
 
 // plainPhoneRune maps blanks, dashes and Arabic-Indic digits to ASCII.
