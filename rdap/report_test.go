@@ -116,7 +116,7 @@ func (s *slow) LongView(ctx context.Context, fn func(context.Context, *store.Rea
 	return s.Store.LongView(ctx, fn)
 }
 
-// TestOneReportAtATime: another one is refused until the first is out.
+// TestOneReportAtATime: a registrar's second one is refused until its first is out. Another registrar need not wait.
 func TestOneReportAtATime(t *testing.T) {
 	state := &slow{begun: make(chan struct{}), goOn: make(chan struct{})}
 	w := newWorld(t, func(cfg *rdap.Config) {
@@ -127,15 +127,23 @@ func TestOneReportAtATime(t *testing.T) {
 	ask := func() { first <- w.ask(reportPath, "reg-a", registrarFingerprint).Code }
 	go ask()
 	<-state.begun
-	if out := w.ask(reportPath, "reg-b", otherFingerprint); out.Code != http.StatusTooManyRequests || out.Header().Get("Retry-After") == "" {
+	if out := w.ask(reportPath, "reg-a", registrarFingerprint); out.Code != http.StatusTooManyRequests || out.Header().Get("Retry-After") == "" {
 		t.Errorf("a second report is answered %d %v", out.Code, out.Header())
+	}
+	other := make(chan int)
+	go func() { other <- w.ask(reportPath, "reg-b", otherFingerprint).Code }()
+	select {
+	case <-state.begun:
+	case got := <-other:
+		t.Fatalf("another registrar is answered %d", got)
 	}
 	if out := w.ask(reportPath, "", nil); out.Code != http.StatusForbidden {
 		t.Errorf("the public is answered %d", out.Code)
 	}
 	state.goOn <- struct{}{}
-	if got := <-first; got != http.StatusOK {
-		t.Errorf("the first is answered %d", got)
+	state.goOn <- struct{}{}
+	if got, others := <-first, <-other; got != http.StatusOK || others != http.StatusOK {
+		t.Errorf("the first is answered %d, and the other registrar %d", got, others)
 	}
 	go ask()
 	<-state.begun
