@@ -45,7 +45,7 @@ const plainFields = `
 	BillingDetails.buyer_reference BillingTax.category,note BillingBook.kind,currency,reference,text BillingSettings.number_prefix,footer
 	BillingParty.name,street,postal_code,city,region,country,tax_number,registration_number,email,electronic_address
 	BillingBankAccount.currency,iban,bic BillingClose.month RecoveredInvoice.currency,month,text
-	BankPayment.day,currency,reference,creditor_references,payer,text
+	BankPayment.day,currency,reference,creditor_references,payer,text,other_references,account BankDay.account,currency,day BillingImport.accepted_account
 	TLDPolicy.roid_suffix,currency,reserved_labels,soa_mname,soa_rname,idn_tables,idn_custom_tables,required_contacts,required_fields
 	TLDPolicy.registrant_countries,local_contact,registrant_kinds,verify_fields,mail_registrants,mail_language,portal_payment
 	PremiumName.class PriceChange.class Promotion.name,operations TTLBounds.type LaunchPhaseName.type,name SigningPolicy.parent_server
