@@ -1,0 +1,148 @@
+package invoice_test
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/invoice"
+	"cadastre/query/invoice/pdf"
+	"cadastre/query/report"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/test/keptlog"
+)
+
+// releasedBooks lists the digests of the files that a release's program wrote from the states of its
+// kept logs. To make it, run this test in the sources of the release, with CADASTRE_KEEP_BOOKS=1.
+const releasedBooks = "books.txt"
+
+// TestStoryBooksOfReleases wants the invoices, exports and statements of closed months to stay as a
+// release wrote them, byte for byte, also after the feature level was raised.
+func TestStoryBooksOfReleases(t *testing.T) {
+	lists, err := filepath.Glob(filepath.Join("..", "..", "testdata", "upgrade", "*", releasedBooks))
+	if check(t, err); len(lists) == 0 {
+		t.Fatal("no release has a list of its books")
+	}
+	for _, list := range lists {
+		before, after := replayBooks(t, filepath.Dir(list))
+		if os.Getenv("CADASTRE_KEEP_BOOKS") != "" {
+			check(t, os.WriteFile(list, []byte(strings.Join(before, "\n")+"\n"), 0o600))
+		}
+		content, err := os.ReadFile(list)
+		check(t, err)
+		want := strings.Split(strings.TrimSpace(string(content)), "\n")
+		for when, have := range map[string][]string{"at its own level": before, "at the latest level": after} {
+			if len(have) != len(want) {
+				t.Errorf("%s: %s there are %d files, want %d", list, when, len(have), len(want))
+			}
+			for _, line := range want {
+				if !slices.Contains(have, line) {
+					t.Errorf("%s: %s, this file has changed: %s", list, when, line)
+				}
+			}
+		}
+	}
+}
+
+func closesMonth(e keptlog.Entry) bool {
+	var envelope fsmpb.Envelope
+	closes := func(c *fsmpb.Command) bool { return c.GetBillingClose() != nil }
+	return proto.Unmarshal(e.Data, &envelope) == nil && slices.ContainsFunc(envelope.GetCommands(), closes)
+}
+
+// replayBooks returns the digests at the end of each history that closes a month, before and after the level is raised.
+func replayBooks(t *testing.T, release string) (before, after []string) {
+	files, err := filepath.Glob(filepath.Join(release, keptlog.Pattern))
+	check(t, err)
+	printer := pdf.NewPrinter()
+	for _, file := range files {
+		check(t, keptlog.Each(file, func(h *keptlog.History) {
+			if !slices.ContainsFunc(h.Entries, closesMonth) {
+				return
+			}
+			st, err := store.Open(store.InMemory)
+			check(t, err)
+			defer func() { check(t, st.Close()) }()
+			w := &world{t: t, store: st, machine: fsm.New(st)}
+			for _, e := range h.Entries {
+				w.machine.Apply([]fsm.Entry{{Index: e.Index, Term: 1, Data: e.Data}})
+				w.index = e.Index
+			}
+			before = append(before, w.digests(h.Name, printer)...)
+			w.raiseLevel()
+			after = append(after, w.digests(h.Name, printer)...)
+		}))
+	}
+	return before, after
+}
+
+// raiseLevel raises the feature level, whatever roles and nodes the history has left.
+func (w *world) raiseLevel() {
+	raise := w.command("operator", "feature_level_raise", `"level": %d`, registry.MaxFeatureLevel)
+	raise.Actor.Id = "upgrader"
+	check(w.t, w.store.Update(func(tx *store.Tx) error {
+		if _, hasRoles := tx.StaffPerson("upgrader"); hasRoles {
+			tx.PutPerson(&registry.Person{Name: "upgrader", Roles: []registry.PersonRole{registry.KeeperRole}})
+		}
+		for _, node := range tx.Nodes() {
+			raise.GetFeatureLevelRaise().NodeIds = append(raise.GetFeatureLevelRaise().NodeIds, node.ID)
+		}
+		tx.Keep()
+		return nil
+	}))
+	w.apply(raise)
+}
+
+// digests has a line for each document, and one for each kind of export over all closed months.
+func (w *world) digests(history string, printer *pdf.Printer) (lines []string) {
+	add := func(name string, content []byte) {
+		digest := sha256.Sum256(content)
+		lines = append(lines, fmt.Sprintf("%x %s %s", digest[:8], history, name))
+	}
+	w.view(func(tx *store.ReadTx) error {
+		for _, what := range []string{"lines", "balances", "revenue", "rows"} {
+			var out bytes.Buffer
+			for _, closed := range tx.ClosedMonths() {
+				check(w.t, invoice.Export(w.t.Context(), tx, what, closed.Month, "", &out))
+			}
+			add(what, out.Bytes())
+		}
+		var statements bytes.Buffer
+		for _, closed := range tx.ClosedMonths() {
+			tx.EachAccountMonth(closed.Month, func(a *store.AccountMonth) bool {
+				if _, found := tx.Registrar(a.Registrar); found {
+					request := &report.Request{Kind: report.AccountStatement, Registrar: a.Registrar, Currency: a.Currency, Month: closed.Month}
+					check(w.t, report.Write(w.t.Context(), tx, request, &statements))
+				}
+				return true
+			})
+		}
+		add("statements", statements.Bytes())
+		tx.InvoicesBack("", func(i *store.Invoice) bool {
+			if i.IsRecovered {
+				return true
+			}
+			d, err := invoice.Read(tx, "", i.Number)
+			check(w.t, err)
+			add(i.Number+".xml", d.UBL())
+			if !bytes.ContainsFunc(d.UBL(), func(r rune) bool { return r > 0x7f }) { // other letters may come from the machine's fonts
+				drawn, _, err := printer.Print(d)
+				check(w.t, err)
+				add(i.Number+".pdf", drawn)
+			}
+			return true
+		})
+		return nil
+	})
+	return lines
+}
