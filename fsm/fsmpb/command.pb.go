@@ -5046,9 +5046,11 @@ type BankPayment struct {
 	// The sum of the batch that it is a part of.
 	BatchMinor int64 `protobuf:"varint,13,opt,name=batch_minor,json=batchMinor,proto3" json:"batch_minor,omitempty"`
 	// The registry's account, if the file names it.
-	Account       string `protobuf:"bytes,14,opt,name=account,proto3" json:"account,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Account string `protobuf:"bytes,14,opt,name=account,proto3" json:"account,omitempty"`
+	// The bank's amount in thousandths, if the ledger cannot hold it and amount_minor is rounded.
+	ExactThousandths int64 `protobuf:"varint,15,opt,name=exact_thousandths,json=exactThousandths,proto3" json:"exact_thousandths,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *BankPayment) Reset() {
@@ -5177,6 +5179,13 @@ func (x *BankPayment) GetAccount() string {
 		return x.Account
 	}
 	return ""
+}
+
+func (x *BankPayment) GetExactThousandths() int64 {
+	if x != nil {
+		return x.ExactThousandths
+	}
+	return 0
 }
 
 // BillingDecide assigns an imported payment to a registrar, or dismisses it.
@@ -23405,7 +23414,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x03day\x18\x03 \x01(\tR\x03day\x12\x12\n" +
 	"\x04page\x18\x04 \x01(\rR\x04page\x12#\n" +
 	"\ropening_minor\x18\x05 \x01(\x03R\fopeningMinor\x12#\n" +
-	"\rclosing_minor\x18\x06 \x01(\x03R\fclosingMinor\"\xa2\x03\n" +
+	"\rclosing_minor\x18\x06 \x01(\x03R\fclosingMinor\"\xcf\x03\n" +
 	"\vBankPayment\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\tR\x03day\x12\x1a\n" +
@@ -23423,7 +23432,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10other_references\x18\f \x03(\tR\x0fotherReferences\x12\x1f\n" +
 	"\vbatch_minor\x18\r \x01(\x03R\n" +
 	"batchMinor\x12\x18\n" +
-	"\aaccount\x18\x0e \x01(\tR\aaccount\"\xac\x01\n" +
+	"\aaccount\x18\x0e \x01(\tR\aaccount\x12+\n" +
+	"\x11exact_thousandths\x18\x0f \x01(\x03R\x10exactThousandths\"\xac\x01\n" +
 	"\rBillingDecide\x12\x1c\n" +
 	"\tregistrar\x18\x01 \x01(\tR\tregistrar\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12!\n" +
