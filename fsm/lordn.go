@@ -55,7 +55,7 @@ func (r *applier) lordnStep(c *fsmpb.LordnStep) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	s := r.tx.LordnSeries(registry.DomainName(c.GetTld()), registry.LordnKind(c.GetKind()))
-	isOpenFile := s.InFile > 0 && s.FileAt.UnixMilli() == c.GetFileAtMs()
+	isOpenFile, askedForLog := s.InFile > 0 && s.FileAt.UnixMilli() == c.GetFileAtMs(), s.LogPath != ""
 	switch step := c.GetStep(); {
 	case step == fsmpb.LordnStep_OPEN && s.InFile == 0 && s.IsDue(r.now):
 		r.openLordnFile(s)
@@ -74,8 +74,26 @@ func (r *applier) lordnStep(c *fsmpb.LordnStep) (*fsmpb.Result, error) {
 	default:
 		return nil, refuse(registry.CodeConflict, "tld", c.GetTld(), "this is not the next step of these reports")
 	}
+	if askedForLog && r.has(registry.LevelLogsInTurn) {
+		r.passTurnForLog(s)
+	}
 	r.tx.PutLordnSeries(s)
 	return ok(), nil
+}
+
+// passTurnForLog follows a request for a log, of which the clearinghouse allows a TLD one in a minute.
+// The TLD's other reports that await a log wait for that minute, and then have their turns before this one.
+func (r *applier) passTurnForLog(asked *registry.LordnSeries) {
+	for _, other := range r.tx.AllLordnSeries() {
+		if other.TLD != asked.TLD || other.Kind == asked.Kind || other.LogPath == "" {
+			continue
+		}
+		other.NextAt = later(other.NextAt, r.now.Add(policy.LordnPollInterval))
+		r.tx.PutLordnSeries(other)
+		if asked.LogPath != "" {
+			asked.NextAt = asked.NextAt.Add(policy.LordnPollInterval)
+		}
+	}
 }
 
 // openLordnFile fixes the lines of the next file. One whose registrar has no IANA ID would have the
@@ -134,10 +152,15 @@ func (k *checker) lordnDecide(c *fsmpb.LordnDecide) {
 	for _, name := range c.GetNames() {
 		k.name("name", name)
 	}
+	k.optionalLine("file", c.GetFile())
+	k.require(c.GetFile() == "" || c.GetDismiss() || len(c.GetNames()) == 0, "name", "", "a file is sent again as a whole, so give no names")
 }
 
 // lordnDecide has rejected lines sent again, or gives them up.
 func (r *applier) lordnDecide(c *fsmpb.LordnDecide) (*fsmpb.Result, error) {
+	if c.GetFile() != "" {
+		return r.withdrawLordnFile(c)
+	}
 	isFound, left, result := map[string]bool{}, MaxLordnLines, ok()
 	for _, name := range c.GetNames() {
 		isFound[name] = false
@@ -164,6 +187,33 @@ func (r *applier) lordnDecide(c *fsmpb.LordnDecide) (*fsmpb.Result, error) {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "tld", c.GetTld(), "no report of this TLD is rejected; see: cadastre tmch status")
 	}
 	return result, nil
+}
+
+// withdrawLordnFile ends an open file without its log. The lines that are not given up go into a new file.
+func (r *applier) withdrawLordnFile(c *fsmpb.LordnDecide) (*fsmpb.Result, error) {
+	s := r.tx.LordnSeries(registry.DomainName(c.GetTld()), registry.LordnKind(c.GetFile()))
+	if s.InFile == 0 {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "file", c.GetFile(), "no file of these reports is open; see: cadastre tmch status")
+	}
+	isFound := map[string]bool{}
+	for _, name := range c.GetNames() {
+		isFound[name] = false
+	}
+	for _, line := range r.tx.LordnLines(s, registry.LordnInFile, MaxLordnLines) {
+		r.tx.RemoveLordnLine(s, registry.LordnInFile, line)
+		if _, isNamed := isFound[string(line.Name)]; c.GetDismiss() && (isNamed || len(c.GetNames()) == 0) {
+			s.Dismissed, isFound[string(line.Name)] = s.Dismissed+1, true
+		} else {
+			r.tx.AddLordnLine(s, registry.LordnWaiting, line)
+		}
+	}
+	if at := slices.IndexFunc(c.GetNames(), func(name string) bool { return !isFound[name] }); at >= 0 {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "name", c.GetNames()[at], "the open file has no line of this name")
+	}
+	// The next file needs another creation time, so that nothing that is said of this one counts for it.
+	s.LogPath, s.NextAt, s.DeliveryFailures = "", s.FileAt.Add(policy.LordnPollInterval), registry.DeliveryFailures{}
+	r.tx.PutLordnSeries(s)
+	return ok(), nil
 }
 
 func (r *applier) decideLordnLines(s *registry.LordnSeries, lines []*registry.LordnLine, dismisses bool) {

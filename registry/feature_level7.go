@@ -6,6 +6,16 @@ const LevelRestoreHolds uint32 = 7
 // LevelDepartures is that from which on each zone counts the names that leave it, by cause.
 const LevelDepartures uint32 = 7
 
+// The rules of level 7 on the months of the books.
+const (
+	// LevelBookingDays has a payment count on the day on which the bank booked it.
+	LevelBookingDays uint32 = 7
+	// LevelFirstClosing refuses a first month before the ledger begins, and has one long ago confirmed.
+	LevelFirstClosing uint32 = 7
+	// LevelClosedDetails has a closed month keep each registrar's name and tax details, also without an invoice.
+	LevelClosedDetails uint32 = 7
+)
+
 // LevelStatedSubjects takes the subject of a command from its row, and not from its first field.
 const LevelStatedSubjects uint32 = 7
 
@@ -18,6 +28,12 @@ const (
 	// other commands of staff, and counts checks of registrants and parked names among the effects.
 	LevelOrdersAtGate uint32 = 7
 )
+
+// LevelDropFeeWaits keeps the days of a drop fee from passing while a create of the name waits for review.
+const LevelDropFeeWaits uint32 = 7
+
+// LevelLogsInTurn has all reports of a TLD together ask the clearinghouse for a log at most once a minute.
+const LevelLogsInTurn uint32 = 7
 
 // LevelLabelsAtGrant applies the rules on labels whenever a name is granted, also when staff approve
 // a registration that has waited.

@@ -27,6 +27,8 @@ func trademarkGenerators() []generator {
 			g.w.view(func(tx *store.ReadTx) {
 				if s := find(g, tx.AllLordnSeries(), func(s *registry.LordnSeries) bool { return s.Rejected > 0 }); s != nil {
 					c = &fsmpb.LordnDecide{Tld: string(s.TLD), Dismiss: g.oneIn(3)}
+				} else if s := find(g, tx.AllLordnSeries(), func(s *registry.LordnSeries) bool { return s.InFile > 0 }); s != nil && g.oneIn(3) {
+					c = &fsmpb.LordnDecide{Tld: string(s.TLD), Dismiss: g.oneIn(3), File: string(s.Kind)}
 				}
 			})
 			return c

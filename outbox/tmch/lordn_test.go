@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
+	"cadastre/test/await"
 	"cadastre/test/tmchtest"
 )
 
@@ -102,6 +104,69 @@ func TestRejectedLinesWaitForAnOperator(t *testing.T) {
 	w.wantAccepted(2)
 	if s := w.series(registry.LordnClaims); s.Rejected != 0 || s.Dismissed != 1 || w.db.Files() != 3 {
 		t.Errorf("%d files: %+v", w.db.Files(), s)
+	}
+}
+
+func TestStuckFileIsSentAgainOrGivenUp(t *testing.T) {
+	w := newWorld(t, phase("claims"))
+	w.listed("a", "b")
+	w.claim("reg-a", "a", "b")
+	var isMended atomic.Bool
+	for range 1000 {
+		w.db.At(tmchtest.BeforeUpload, func(*http.Request) int { return map[bool]int{false: http.StatusBadRequest}[isMended.Load()] })
+	}
+	failsAfter := func(earlier time.Time) time.Time {
+		w.await("a new file that fails", func(tx *store.ReadTx) bool {
+			s := tx.LordnSeries("example", registry.LordnClaims)
+			return s.Problem != 0 && s.FileAt.After(earlier)
+		})
+		return w.series(registry.LordnClaims).FileAt
+	}
+	w.startNode("n1", w.client.ReportJob, nil)
+	first := failsAfter(time.Time{})
+	for _, members := range []string{`"file": "sunrise"`, `"file": "claims", "dismiss": true, "names": ["c.example"]`} {
+		if err := w.Try(`staff lordn_decide {"tld": "example", ` + members + `}`); !errors.Is(err, registry.CodeObjectDoesNotExist) {
+			t.Errorf("with %s: %v", members, err)
+		}
+	}
+	w.Must(`staff lordn_decide {"tld": "example", "file": "claims"}`)
+	failsAfter(first)
+	w.Must(`staff lordn_decide {"tld": "example", "file": "claims", "dismiss": true, "names": ["a.example"]}`)
+	isMended.Store(true)
+	w.wantAccepted(1)
+	if s := w.series(registry.LordnClaims); s.Dismissed != 1 || s.Problem != 0 {
+		t.Errorf("%+v", s)
+	}
+}
+
+func TestReportsOfATLDAskForLogsInTurn(t *testing.T) {
+	w := newWorld(t, phase("claims"))
+	kinds := []registry.LordnKind{registry.LordnClaims, registry.LordnSunrise, registry.LordnClaimsQLP}
+	err := w.Store.Update(func(tx *store.Tx) error {
+		for _, kind := range kinds {
+			s := &registry.LordnSeries{TLD: "example", Kind: kind, FileAt: tx.Now(), NextAt: tx.Now(), LogPath: "/log/1"}
+			tx.AddLordnLine(s, registry.LordnInFile, &registry.LordnLine{ROID: "D-EX", Name: "a.example", RegisteredAt: tx.Now()})
+			tx.PutLordnSeries(s)
+		}
+		tx.Keep()
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	asked := make(chan struct{}, 100)
+	for range cap(asked) {
+		w.db.At(tmchtest.BeforeLog, func(*http.Request) int { asked <- struct{}{}; return http.StatusNoContent })
+	}
+	w.startNode("n1", w.client.ReportJob, nil)
+	for minute := 1; minute <= 2*len(kinds); minute++ {
+		await.True(t, time.Minute, "no report is due", func() bool {
+			return !slices.ContainsFunc(kinds, func(kind registry.LordnKind) bool { return w.series(kind).IsDue(w.now()) })
+		})
+		if len(asked) != minute {
+			t.Fatalf("%d requests in %d minutes", len(asked), minute)
+		}
+		w.Pass(time.Minute)
 	}
 }
 
