@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"slices"
 	"time"
 
 	"cadastre/fsm/fsmpb"
@@ -20,6 +21,10 @@ const purgeStepsOfCreate = 10
 // purges come all at once and at the busiest moment, and creates do not wait for them, so that short
 // ticks serve better than few.
 const announcedPurgeWork = 19
+
+// waitingVariants is how many registered variants of a released name are looked at. If there are that
+// many, the record of the release is kept as if one of them waited for review.
+const waitingVariants = 100
 
 // checkName is policy.CheckName for one who takes the name. If the time of its purge has come and no
 // tick has done that yet, it is done first.
@@ -138,10 +143,43 @@ func (r *applier) chargeDropFee(tld *registry.TLD, d *registry.Domain, amountMin
 	}
 }
 
+// postponeDropFee gives the drop fee of a name and its variants back the time for which a create has
+// waited that now comes to nothing. Nobody else could register them meanwhile.
+func (r *applier) postponeDropFee(d *registry.Domain) {
+	if d.Pending.DropFeeMinor == 0 || !r.has(registry.LevelDropFeeWaits) {
+		return
+	}
+	withFreezes, _ := r.tx.Postponed(d.TLD, d.CreatedAt, r.now)
+	waited := max(0, r.now.Sub(d.CreatedAt)-withFreezes.Sub(r.now)) // a freeze postpones the fee by itself
+	var names []registry.DomainName
+	r.tx.EachReleasedVariant(d.TLD, policy.VariantKey(d.Name, d.IDN), func(name registry.DomainName) bool {
+		names = append(names, name)
+		return true
+	})
+	for _, name := range names {
+		if released, found := r.tx.ReleasedName(name); found {
+			released.WaitedMs += waited.Milliseconds()
+			r.tx.PutReleasedName(released)
+		}
+	}
+}
+
+// holdsUpDropFee reports whether a create of the name or of a variant waits, so that its fee may go on.
+func (r *applier) holdsUpDropFee(n *registry.ReleasedName) bool {
+	if !r.has(registry.LevelDropFeeWaits) {
+		return false
+	}
+	variants := r.tx.RegisteredVariants(n.Name.Parent(), n.Name, n.VariantKey, waitingVariants)
+	return len(variants) == waitingVariants || slices.ContainsFunc(append(variants, n.Name), func(name registry.DomainName) bool {
+		d, found := r.tx.Domain(name)
+		return found && isUngranted(d)
+	})
+}
+
 // forgetReleases goes on with the daily walk over released names, and reports whether there are more.
 func (r *applier) forgetReleases() (more bool) {
 	return r.tx.WalkReleasedNames(r.now, tickRetentionLimit, func(n *registry.ReleasedName) {
-		if tld, found := r.tx.TLD(n.Name.Parent()); !found || policy.ForgetsRelease(r.tx, tld, n) {
+		if tld, found := r.tx.TLD(n.Name.Parent()); !found || policy.ForgetsRelease(r.tx, tld, n) && !r.holdsUpDropFee(n) {
 			r.tx.DeleteReleasedName(n)
 		}
 	})

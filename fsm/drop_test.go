@@ -250,6 +250,28 @@ func TestDropFeeOfAReviewedCreateIsThatOfTheRequest(t *testing.T) {
 	want(s, "what a deletion leaves paid", before-s.balance("reg-b"), 50000)
 }
 
+func TestDropFeeDoesNotFallWhileACreateWaits(t *testing.T) {
+	s := newDropScenario(t, fallingPrice)
+	s.now = s.deleteAfterGrace("gold.example")
+	s.jump(12 * time.Hour)
+	s.setPolicy(fallingPrice + `, "registrant_required": false, "approval": {"needed_for": [1], "is_given": true}`)
+	s.expect(answerWaits, "%s", catch("gold.example", fee(51000)))
+	for range 4 { // beyond the last step, and the daily walk that forgets releases
+		s.jump(days(1))
+	}
+	s.do(`operator! approval_decide {"number": 1}`)
+	for _, step := range []struct {
+		after time.Duration
+		minor int64
+	}{{12*time.Hour - time.Millisecond, 50000}, {time.Millisecond, 7000}, {days(2) - time.Millisecond, 7000}, {time.Millisecond, 0}} {
+		s.jump(step.after)
+		s.view(func(tx *store.ReadTx) {
+			tld, _ := tx.TLD("example")
+			want(s, fmt.Sprint("the fee at ", s.now), policy.DropFeeMinor(tx, tld, "gold.example"), step.minor)
+		})
+	}
+}
+
 func TestEarlyPurgeHasNeitherFeeNorAuction(t *testing.T) {
 	s := newDropScenario(t, fallingPrice, `"auction_days": 3`)
 	s.register("tasted.example", "ordered.example")

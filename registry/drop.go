@@ -21,6 +21,9 @@ type ReleasedName struct {
 	FreeAt time.Time
 	// AsOf is the time up to which FreeAt includes freezes.
 	AsOf time.Time
+	// WaitedMs is for how long creates that waited for review, and came to nothing, kept others from the
+	// name. The steps of its drop fee end that much later.
+	WaitedMs int64
 	// WinnerSHA256 is the hash of the only token that opens the name while it is held, if there is one.
 	WinnerSHA256 []byte
 }

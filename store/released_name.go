@@ -122,6 +122,7 @@ func releasedNameFields(f *fields, n *registry.ReleasedName) {
 	f.time(4, &n.FreeAt)
 	f.time(5, &n.AsOf)
 	f.bytes(6, &n.WinnerSHA256)
+	f.signed(70, &n.WaitedMs)
 }
 
 func policyDropFields(f *fields, p *registry.TLDPolicy) {

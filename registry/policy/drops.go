@@ -141,9 +141,14 @@ func HeldUntil(clock Clock, n *registry.ReleasedName) (time.Time, bool) {
 	return until, until.After(clock.Now())
 }
 
-// afterFree returns when so many days without a freeze have passed since the name became free.
+// afterFree returns when so many days have passed since the name became free, without those of a
+// freeze or of a create that waited for review.
 func afterFree(clock Clock, n *registry.ReleasedName, days uint32) time.Time {
-	end, _ := clock.Postponed(n.Name.Parent(), n.AsOf, AddDays(n.FreeAt, days))
+	end := AddDays(n.FreeAt, days)
+	if days > 0 {
+		end = end.Add(time.Duration(n.WaitedMs) * time.Millisecond)
+	}
+	end, _ = clock.Postponed(n.Name.Parent(), n.AsOf, end)
 	return end
 }
 
