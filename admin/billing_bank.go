@@ -43,7 +43,7 @@ func (s *Service) writeBilling(ctx context.Context, req *clusterpb.BillingReques
 			if err := s.ledger.Save(ledger.SaveRows); err != nil {
 				s.log.Warn("the next start will read more of the ledger", "error", err)
 			}
-			return s.ledger.Revenue(tx, cmp.Or(r.Month, registry.MonthOf(tx.Now()))), ctx.Err()
+			return s.ledger.Revenue(tx, cmp.Or(r.Month, tx.Calendar().MonthOf(tx.Now()))), ctx.Err()
 		}
 	default:
 		return s.store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error { return invoice.Write(ctx, tx, r, w) })

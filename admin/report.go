@@ -98,9 +98,9 @@ func (s *Service) reportRequest(ctx context.Context, req *clusterpb.ReportReques
 			return cluster.Refuse(registry.CodeFeatureLevel, "report", r.Kind.String(), "the nodes keep their counts until feature level 5: run cadastre cluster raise-level")
 		}
 		if req.GetMonth() == "" {
-			r.Month = report.MonthOf(tx.Now()).Add(-1)
+			r.Month = r.Calendar(tx).MonthOf(tx.Now()).Add(-1)
 		}
-		summary = &clusterpb.ReportSummary{FileName: r.FileName(), IsPartial: tx.Now().Before(r.Month.End())}
+		summary = &clusterpb.ReportSummary{FileName: r.FileName(), IsPartial: tx.Now().Before(r.Calendar(tx).End(r.Month))}
 		return r.Check()
 	})
 	return r, summary, err

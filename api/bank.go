@@ -159,7 +159,12 @@ type revenueInput struct {
 }
 
 func getRevenue(c *call, in *revenueInput) (*ledger.RevenueReport, error) {
-	stream, err := c.admin().Billing(c.ctx, &clusterpb.BillingRequest{What: invoice.WhatRevenue, Month: in.Month})
+	return askBilling[ledger.RevenueReport](c, invoice.WhatRevenue, in.Month)
+}
+
+// askBilling returns an answer about a month that may take long to work out.
+func askBilling[T any](c *call, what, month string) (*T, error) {
+	stream, err := c.admin().Billing(c.ctx, &clusterpb.BillingRequest{What: what, Month: month})
 	if err != nil {
 		return nil, err
 	}
@@ -167,6 +172,6 @@ func getRevenue(c *call, in *revenueInput) (*ledger.RevenueReport, error) {
 	if err := streams.Each(stream, func(chunk *clusterpb.ReportChunk) bool { content.Write(chunk.GetData()); return true }); err != nil {
 		return nil, err
 	}
-	report := &ledger.RevenueReport{}
-	return report, json.Unmarshal(content.Bytes(), report)
+	answer := new(T)
+	return answer, json.Unmarshal(content.Bytes(), answer)
 }

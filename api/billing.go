@@ -29,6 +29,9 @@ func billingRoutes() []route {
 		handle("POST /v1/billing/months/{month}/close", "closeMonth", "Close a month and issue its invoices",
 			calls.AccessToSend(&fsmpb.BillingClose{}), closeMonth).
 			explained("The answer says that the closing has begun. GET /v1/billing lists the month once it is closed, and says if the closing waits."),
+		handle("GET /v1/billing/months/{month}/dry-run", "planMonth", "Show the totals that closing a month would give", staff, planMonth).
+			explained("It changes nothing, and refuses what the closing would refuse."),
+		handle("GET /v1/billing/months/{month}", "getMonth", "Show the totals of a closed month", staff, getMonth),
 		handle("GET /v1/billing/months/{month}/exports/{what}", "exportMonth", "Get a closed month as CSV", staff, exportMonth).sends(csvType),
 		handle("POST /v1/billing/resume", "resumeInvoices", "Issue invoices again after a restore", calls.AccessToSend(&fsmpb.BillingResume{}), resumeInvoices).
 			explained("All lost documents must fit one request. The command line takes any number."),
@@ -80,11 +83,20 @@ type monthPath struct {
 
 type closeMonthInput struct {
 	monthPath
-	Reason string `json:"reason,omitempty"`
+	LongAgo bool   `json:"long_ago,omitempty" doc:"Confirms a first month after which three or more have ended."`
+	Reason  string `json:"reason,omitempty"`
 }
 
 func closeMonth(c *call, in *closeMonthInput) (*Outcome, error) {
-	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_BillingClose{BillingClose: &fsmpb.BillingClose{Month: in.Month}}})
+	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_BillingClose{BillingClose: &fsmpb.BillingClose{Month: in.Month, LongAgo: in.LongAgo}}})
+}
+
+func planMonth(c *call, in *monthPath) (*invoice.MonthTotals, error) {
+	return askBilling[invoice.MonthTotals](c, invoice.WhatDryRun, in.Month)
+}
+
+func getMonth(c *call, in *monthPath) (*invoice.MonthTotals, error) {
+	return askBilling[invoice.MonthTotals](c, invoice.WhatTotals, in.Month)
 }
 
 type exportMonthInput struct {
@@ -220,10 +232,12 @@ type bookInput struct {
 	Reference string  `json:"reference,omitempty" max:"140" doc:"It can be booked only once, ever."`
 	Invoice   string  `json:"invoice,omitempty" doc:"For a credit: the number of the invoice to correct."`
 	Undoes    uint64  `json:"undoes,omitempty" max:"9007199254740991" doc:"For a reversal: the number of the entry."`
+	BookedOn  string  `json:"booked_on,omitempty" doc:"For the reversal of a payment: the day on which the bank returned it. The default is the payment's own."`
 }
 
 func book(c *call, in *bookInput) (*Outcome, error) {
 	b := &fsmpb.BillingBook{Registrar: string(in.ID), Kind: in.Kind, Currency: in.Currency, Text: in.Reason, Reference: in.Reference, Invoice: in.Invoice, Undoes: in.Undoes}
+	b.BookedOn = in.BookedOn
 	if in.Amount != nil {
 		if b.AmountMinor = int64(*in.Amount); b.GetAmountMinor() <= 0 {
 			return nil, invalid("amount", "want an amount above zero")

@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"bytes"
+	"regexp"
 	"testing"
 	"time"
 
@@ -16,6 +17,8 @@ func rightsOfBilling() []right {
 		{"GET /v1/billing/settings", "", "billing settings", ""},
 		{"PUT /v1/billing/settings", `{"no_invoices": true}`, "/billing/settings", ""},
 		{"POST /v1/billing/months/2027-02/close", "", "/billing/close", ""},
+		{"GET /v1/billing/months/2027-02/dry-run", "", "billing close --month 2027-02 --dry-run", ""},
+		{"GET /v1/billing/months/2027-02", "", "billing status", ""},
 		{"GET /v1/billing/months/2027-03/exports/lines", "", "/billing/export", ""},
 		{"POST /v1/billing/resume", `{"last": "none"}`, "/billing/resume", ""},
 		{"GET /v1/invoices", "", "/billing/invoices", ""},
@@ -47,8 +50,15 @@ func TestStoryBillingByAPI(t *testing.T) {
 	staff.call("POST "+a+"/accounts", `{"currency": "USD"}`).is(201)
 	staff.call("POST "+a+"/bookings", `{"kind": "fee", "amount": "5", "currency": "USD", "reason": "Lock"}`).is(201)
 	s.run("clock set 2027-04-01")
+	planned := staff.call("GET /v1/billing/months/2027-03/dry-run", "").is(200).raw
+	staff.call("GET /v1/billing/months/2027-03", "").is(404)
 	staff.call("POST /v1/billing/months/2027-03/close", "").is(200)
 	await.True(t, time.Minute, "the month is closed", func() bool { return staff.call("GET /v1/billing", "").text("next_month") == "2027-04" })
+	for _, totals := range [][]byte{planned, staff.call("GET /v1/billing/months/2027-03", "").is(200).raw} {
+		if !regexp.MustCompile(`"due": ?"5.00"`).Match(totals) {
+			t.Errorf("the totals lack the fee: %s", totals)
+		}
+	}
 	unpaid := staff.all("/v1/unpaid-invoices?", "number")
 	if len(unpaid) != 1 || len(b.all("/v1/unpaid-invoices?", "number")) != 0 {
 		t.Fatalf("unpaid are %v, want one that the other registrar does not see", unpaid)

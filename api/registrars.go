@@ -207,6 +207,7 @@ type bookPaymentInput struct {
 	Amount    amount `json:"amount" example:"100.00" doc:"A negative amount is paid out."`
 	Currency  string `json:"currency" pattern:"^[A-Z]{3}$" example:"EUR"`
 	Reference string `json:"reference" max:"140" example:"R-1" doc:"Such as the bank's id of the transfer."`
+	BookedOn  string `json:"booked_on,omitempty" example:"2027-03-01" doc:"The day on which the bank booked it. The default is today."`
 	Text      string `json:"text,omitempty" doc:"What statements say about it."`
 	Reason    string `json:"reason,omitempty"`
 }
@@ -214,6 +215,7 @@ type bookPaymentInput struct {
 func bookPayment(c *call, in *bookPaymentInput) (*Outcome, error) {
 	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_BillingBook{BillingBook: &fsmpb.BillingBook{
 		Registrar: string(in.ID), Kind: "payment", AmountMinor: int64(in.Amount), Currency: in.Currency, Reference: in.Reference, Text: in.Text,
+		BookedOn: in.BookedOn,
 	}}})
 }
 

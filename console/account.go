@@ -201,10 +201,10 @@ func (req *request) accountMessages(r *registry.Registrar, a *ledger.Account) (t
 }
 
 func (req *request) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) *accountMoney {
-	month := report.MonthOf(req.now)
+	month := tx.Calendar().MonthOf(req.now)
 	m := &accountMoney{
 		Plot: plotBalance(r, a, req.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},
-		Month: sumsOfMonth(r, a.Month(month), req.now), Previous: month.Add(-1), Warning: registry.FormatMinorUnits(r.LowBalanceMinor),
+		Month: sumsOfMonth(r, a.Month(month), month), Previous: month.Add(-1), Warning: registry.FormatMinorUnits(r.LowBalanceMinor),
 	}
 	m.Others, m.Tasks = req.otherAccounts(tx, r), req.allowed([]link{
 		{Text: "Invoices", URL: accountPath(r, "invoices")}, {Text: "Billing details", URL: accountPath(r, "billing")},

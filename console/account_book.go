@@ -157,6 +157,7 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 		Head: accountHead(r, "Reverse an entry", "The opposite of a payment, fee or credit is booked. The entry and its reference stay in the ledger."), Back: accountPath(r),
 		Fields: []field{
 			{Name: "row", Label: "Number of the entry", Required: true},
+			{Name: "booked-on", Label: "Booking day", Hint: "Only if the bank returned a payment: its day, such as 2027-03-31."},
 			{Name: "text", Label: "Why", Hint: "The registrar sees this. Put no personal data here.", Required: true},
 		},
 		Plan: func() (p *plan, err error) {
@@ -168,7 +169,11 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 				}
 				what, _ := ledgerKindNames(row.Kind)
 				book := &fsmpb.BillingBook{Registrar: string(r.ID), Kind: fsm.BookReversal, Undoes: number, AmountMinor: row.AmountMinor, Currency: row.Currency, Text: req.value("text")}
-				p, err = bookingPlan(book, "Reversal of the "+strings.ToLower(what)+" of "+formatMinute(row.At), []string{"billing", "reverse", string(r.ID), fmt.Sprint(number)})
+				line := []string{"billing", "reverse", string(r.ID), fmt.Sprint(number)}
+				if book.BookedOn = req.value("booked-on"); book.GetBookedOn() != "" {
+					line = append(line, "--booked-on", book.GetBookedOn())
+				}
+				p, err = bookingPlan(book, "Reversal of the "+strings.ToLower(what)+" of "+formatMinute(row.At), line)
 				return err
 			})
 			return p, err

@@ -22,7 +22,8 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
 		Head: accountHead(r, "Pay in", "Book a payment that has arrived. Entries are never changed: a wrong one is reversed. A negative amount is a payout."),
 		Fields: currencyFields(r, field{Name: "amount", Label: "Amount in " + r.Currency, Required: true},
-			field{Name: "reference", Label: "Reference", Hint: "Such as the bank's. A reference is booked only once, ever."}),
+			field{Name: "reference", Label: "Reference", Hint: "Such as the bank's. A reference is booked only once, ever."},
+			field{Name: "booked-on", Label: "Booking day", Hint: "The day on which the bank booked it, such as 2027-03-31. Empty is today."}),
 		Back: accountPath(r), Subject: r.ROID,
 		Plan: func() (*plan, error) {
 			minor, err := req.parseAmount()
@@ -34,6 +35,9 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 			rows, flags := []difference{{Subject: "Payment", After: amount}}, currencyFlags(r, "--deposit="+registry.FormatMinorUnits(minor))
 			if reference := update.GetDepositReference(); reference != "" {
 				rows, flags = append(rows, difference{Subject: "Reference", After: reference}), append(flags, "--reference", reference)
+			}
+			if day := req.value("booked-on"); day != "" {
+				update.DepositBookedOn, rows, flags = day, append(rows, difference{Subject: "Booking day", After: day}), append(flags, "--booked-on", day)
 			}
 			p := registrarPlan(r, update, "Book "+amount, "Booked "+amount+".", rows, flags...)
 			p.Dangerous = true

@@ -3,7 +3,6 @@ package console
 import (
 	"strconv"
 	"strings"
-	"time"
 
 	"cadastre/query/ledger"
 	"cadastre/query/report"
@@ -197,8 +196,8 @@ type kindSum struct {
 	Count             int64
 }
 
-func sumsOfMonth(r *registry.Registrar, m ledger.Month, now time.Time) monthSums {
-	sums := monthSums{Month: m, IsOpen: m.End().After(now)}
+func sumsOfMonth(r *registry.Registrar, m ledger.Month, now registry.Month) monthSums {
+	sums := monthSums{Month: m, IsOpen: m.Month >= now}
 	for i, sum := range m.ByKind {
 		if kind := store.LedgerKind(i); sum.Count > 0 {
 			_, text := ledgerKindNames(kind)
@@ -214,11 +213,15 @@ func accountMonths(req *request, r *registry.Registrar) (*list, error) {
 	if err != nil {
 		return nil, err
 	}
+	calendar, err := req.calendar()
+	if err != nil {
+		return nil, err
+	}
 	l := &list{
-		Head: accountHead(r, "Statements", "One for each calendar month in UTC, in "+r.Currency+"."), NewestFirst: true,
+		Head: accountHead(r, "Statements", "One for each month of the registry's books, in "+r.Currency+"."), NewestFirst: true,
 		Columns: []column{{Name: "month", Label: "Month"}, {Name: "opening", Label: "Opening", Right: true}, {Name: "closing", Label: "Closing", Right: true}},
 	}
-	for month := report.MonthOf(req.now); month >= report.MonthOf(r.CreatedAt); month-- {
+	for month := calendar.MonthOf(req.now); month >= calendar.MonthOf(r.CreatedAt); month-- {
 		m := a.Month(month)
 		name := cell{Text: formatTime(m.Begin(), "January 2006"), Value: m.String(), URL: statementPath(r, month)}
 		l.Rows = append(l.Rows, row{Cells: []cell{name, priceCell(m.OpeningMinor), priceCell(m.ClosingMinor)}})

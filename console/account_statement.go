@@ -31,11 +31,21 @@ func statementPath(r *registry.Registrar, month report.Month) string {
 	return accountPath(r, "statements", strings.TrimSuffix(month.String()+"_"+otherCurrency(r), "_"))
 }
 
+// calendar returns where the months of the books end.
+func (req *request) calendar() (calendar registry.Calendar, err error) {
+	err = req.view(func(tx *store.ReadTx) error { calendar = tx.Calendar(); return nil })
+	return calendar, err
+}
+
 func accountStatement(req *request) error {
 	text, ending, _ := strings.Cut(req.path("month"), ".")
 	text, currency, _ := strings.Cut(text, "_")
+	calendar, err := req.calendar()
+	if err != nil {
+		return err
+	}
 	month, err := report.ParseMonth(text)
-	if err != nil || month.Begin().After(req.now) || !slices.Contains([]string{"", "csv", "json"}, ending) {
+	if err != nil || month > calendar.MonthOf(req.now) || !slices.Contains([]string{"", "csv", "json"}, ending) {
 		return notFound("There is no such statement. A month is written as 2027-03")
 	}
 	r, err := req.pathRegistrar()
@@ -58,7 +68,7 @@ func accountStatement(req *request) error {
 			return req.eachEntryOf(a, &m, after, func(e *report.Entry) bool { return yield(entryRow(e, false)) })
 		}}, ".json")
 	}
-	page := &statementView{Registrar: r, Month: sumsOfMonth(r, m, req.now), Path: statementPath(r, month)}
+	page := &statementView{Registrar: r, Month: sumsOfMonth(r, m, calendar.MonthOf(req.now)), Path: statementPath(r, month)}
 	page.Number = string(r.ID) + "/" + month.String() + "/" + r.Currency
 	err = req.view(func(tx *store.ReadTx) error {
 		if settings, found := tx.BillingSettings(0); found {
@@ -70,6 +80,9 @@ func accountStatement(req *request) error {
 		return err
 	}
 	subtitle := fmt.Sprintf("From %s to %s %s. Times are UTC.", formatAmount(m.OpeningMinor), formatAmount(m.ClosingMinor), r.Currency)
+	if page.Issuer != nil && page.Issuer.TimeZone != "" {
+		subtitle += " Months end at midnight in " + page.Issuer.TimeZone + "."
+	}
 	if page.Month.IsOpen {
 		subtitle += " The month has not ended."
 	}

@@ -134,35 +134,6 @@ func downloadExport(req *request) error {
 	return cmp.Or(err, unsent)
 }
 
-func closeMonth(req *request) (*change, error) {
-	status, err := req.billingStatus()
-	if err != nil {
-		return nil, err
-	}
-	return &change{
-		Head: head{Title: "Close a month", Subtitle: status.Summary, Crumbs: billingCrumbs()}, Back: "/billing",
-		Fields: []field{{Name: "month", Label: "Month", Hint: "YYYY-MM", Value: status.NextMonth, Required: true}},
-		Plan: func() (*plan, error) {
-			month, err := registry.ParseMonth(req.value("month"))
-			p := &plan{
-				Button: "Close " + month.String(), Done: month.String() + " is being closed.", Dangerous: true, NoReason: true,
-				Rows:     []difference{{Subject: formatTime(month.Begin(), "January 2006"), Before: "Open", After: "Closed for good"}},
-				Notes:    []string{"Each account's balance is recorded. Unless the settings say otherwise, each account with charges gets an invoice, and its tax is booked."},
-				Lines:    []string{commandLine("billing", "close", "--month", month.String())},
-				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_BillingClose{BillingClose: &fsmpb.BillingClose{Month: month.String()}}}},
-			}
-			if len(status.Months) == 0 {
-				p.Warnings = append(p.Warnings, "This is the first closing. What was charged before this month will be on no invoice.")
-			}
-			p.Warnings = append(p.Warnings, status.Warnings...)
-			if count := len(status.Incomplete); count > 0 {
-				p.Warnings = append(p.Warnings, counted(count, "registrar lacks", "registrars lack")+" billing details. The closing waits for those that have charges.")
-			}
-			return p, err
-		},
-	}, nil
-}
-
 func resumeInvoices(req *request) (*change, error) {
 	status, err := req.billingStatus()
 	if err != nil {

@@ -118,6 +118,7 @@ func settingsFields(s *invoice.BillingSettings) []field {
 		field{Name: "prefix", Label: "Prefix of the numbers", Hint: "Such as INV- or {year}-.", Mono: true, Value: s.NumberPrefix},
 		field{Name: "first", Label: "First number", Value: fmt.Sprint(max(1, s.FirstNumber))},
 		field{Name: "day", Label: "Close automatically on day", Hint: "Of the following month. With 0, months are closed by hand.", Value: fmt.Sprint(s.CloseOnDay)},
+		field{Name: "zone", Label: "Time zone", Hint: "Where days and months end, such as Europe/Amsterdam. Empty is UTC.", Value: s.TimeZone},
 		field{Name: "invoices", Label: "Invoices are issued", Kind: fieldSelect, Options: []option{{"here", "Here"}, {"elsewhere", "Elsewhere, by an accounting system"}},
 			Value: map[bool]string{false: "here", true: "elsewhere"}[s.NoInvoices]},
 		field{Name: "footer", Label: "Footer", Kind: fieldLines, Value: strings.Join(s.Footer, "\n")},
@@ -136,6 +137,7 @@ func (req *request) readSettings(logo []byte) (*invoice.BillingSettings, error) 
 	s := &invoice.BillingSettings{
 		Seller: invoice.BillingParty{Street: req.linesOf("street")}, TermsDays: numbers[0], CloseOnDay: numbers[1], FirstNumber: first,
 		NumberPrefix: req.value("prefix"), NoInvoices: req.value("invoices") == "elsewhere", Footer: req.linesOf("footer"), Logo: req.file("logo"),
+		TimeZone: req.value("zone"),
 	}
 	if len(s.Logo) == 0 && req.value("present-logo") != "remove" {
 		s.Logo = logo

@@ -30,7 +30,8 @@ func TestStoryBillingInTheConsole(t *testing.T) {
 	own.get(home + "/pay-in").has("USD: 12345")
 
 	s.run(t, "clock", "set", "2027-07-01T00:00:00Z")
-	finance.get("/billing").follow("Close a month").submit(showChanges).has("first closing").submit("Close 2027-06")
+	finance.get("/billing").follow("Close a month").submit(showChanges).has("first closing", "In USD: payments of 21.00 and charges of 100.00").
+		submit("Close 2027-06")
 	eventually(t, "the month is closed", func() bool { return strings.Contains(finance.get("/billing").Text, "2027-07 can be closed") })
 	finance.get("/billing").follow("lines.csv").has("registrar-a,USD,INV-000001,,fee").lacks(`,"=1+1`)
 	own.get(home+"/statements?currency=USD").follow("July 2027").has("From −79.00 to −100.00 USD", "Tax, INV-000001")

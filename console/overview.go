@@ -67,7 +67,8 @@ func showOverview(req *request) error {
 			page.addGrowth(req.server.ledger.Growth(tx, registry.MonthOf(req.now), tlds))
 		}
 		if unread == nil && req.may(revenuePath) {
-			page.addRevenue(req.server.ledger.Revenue(tx, registry.MonthOf(req.now)), registry.MonthOf(req.now))
+			month := tx.Calendar().MonthOf(req.now)
+			page.addRevenue(req.server.ledger.Revenue(tx, month), month)
 		}
 		return nil
 	})

@@ -56,7 +56,12 @@ type share struct {
 }
 
 func showRevenue(req *request) (err error) {
-	last := registry.MonthOf(req.now)
+	calendar, err := req.calendar()
+	if err != nil {
+		return err
+	}
+	now := calendar.MonthOf(req.now)
+	last := now
 	if req.value("month") != "" {
 		if last, err = registry.ParseMonth(req.value("month")); err != nil {
 			return err
@@ -81,8 +86,8 @@ func showRevenue(req *request) (err error) {
 		report.Revenue = slices.DeleteFunc(report.Revenue, func(l ledger.RevenueLine) bool { return l.TLD != tld })
 		report.Renewals = slices.DeleteFunc(report.Renewals, func(l ledger.RenewalLine) bool { return l.TLD != tld })
 	}
-	page := &revenuePage{Renewal: plotRenewals(report, registry.MonthOf(req.now))}
-	currencies, subtitle := page.addRevenue(report, req.value("currency"), registry.MonthOf(req.now))
+	page := &revenuePage{Renewal: plotRenewals(report, now)}
+	currencies, subtitle := page.addRevenue(report, req.value("currency"), now)
 	page.Filters = req.filled([]field{
 		{Name: "tld", Label: "TLD", Kind: fieldSelect, Options: tlds}, {Name: "currency", Label: "Currency", Kind: fieldSelect, Options: currencies},
 		{Name: "month", Label: "Twelve months up to", Hint: last.String()},

@@ -85,7 +85,7 @@ func operatorAttempts() []attempt {
 		{"contact_erase", "a linked contact", rightOperator, `{"id": "c-linked"}`},
 		{"billing_book", "a registrar", rightOperator, `{"registrar": "sponsor", "kind": "payment", "amount_minor": 100}`},
 		{"billing_settings", "the cluster", rightOperator, `{"no_invoices": true}`},
-		{"billing_close", "a month", rightOperator, `{"month": "1999-12"}`},
+		{"billing_close", "a month", rightOperator, `{"month": "2000-01"}`},
 		{"billing_resume", "the cluster", rightOperator, `{}`},
 		{"billing_import", "the cluster", rightOperator, `{"payments": [{"id": "AAAAAAAAAAAAAAAAAAAAAQ==", "day": "2000-01-01", "currency": "EUR", "amount_minor": 5, "reference": "B2"}]}`},
 		{"billing_decide", "a payment", rightOperator, `{"registrar": "sponsor", "number": 1, "amount_minor": 5}`},

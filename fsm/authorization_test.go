@@ -197,8 +197,13 @@ type attempt struct {
 }
 
 // prepareFor restores the registry for an attempt that ends a hold, and reports whether it did. The
-// holds would stand in the way of other attempts.
+// holds would stand in the way of other attempts, and so would the month that has to pass for a closing.
 func (w *world) prepareFor(a *attempt) bool {
+	if a.verb == "billing_close" {
+		w.now = registry.MonthOf(w.now).End()
+		w.apply(asOffline(w.command("operator", "tick", `{}`))) // refused, but the time of its entry counts
+		return true
+	}
 	if a.verb != "billing_resume" && a.verb != "periods_resume" {
 		return false
 	}

@@ -170,7 +170,7 @@ func (r *applier) bookBankPayment(p *store.BankPayment, id registry.RegistrarID)
 		reference = ""
 	}
 	p.State, p.Registrar = store.BankBooked, id
-	p.Row, err = r.bookPayment(registrar, p.Currency, p.AmountMinor, reference, "")
+	p.Row, err = r.bookPayment(registrar, p.Currency, p.AmountMinor, reference, "", p.Day)
 	return err
 }
 

@@ -1,8 +1,10 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -37,6 +39,10 @@ func (r *applier) billingBook(c *fsmpb.BillingBook) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	day, err := r.givenDay(c.GetBookedOn())
+	if err != nil {
+		return nil, err
+	}
 	row := store.LedgerRow{
 		From: store.RegistrarAccount(registrar.ID), To: store.AccountRevenue, AmountMinor: c.GetAmountMinor(),
 		Currency: account.Currency, Reference: c.GetReference(), Text: c.GetText(), At: r.now,
@@ -44,9 +50,9 @@ func (r *applier) billingBook(c *fsmpb.BillingBook) (*fsmpb.Result, error) {
 	result := ok()
 	switch {
 	case c.GetKind() == BookPayment:
-		row.Number, err = r.bookPayment(registrar, account.Currency, c.GetAmountMinor(), c.GetReference(), c.GetText())
+		row.Number, err = r.bookPayment(registrar, account.Currency, c.GetAmountMinor(), c.GetReference(), c.GetText(), day)
 	case c.GetKind() == BookReversal:
-		err = r.bookReversal(c, &row)
+		err = r.bookReversal(c, &row, day)
 	case c.GetInvoice() != "":
 		err = r.issueCreditNote(registrar, c, &row)
 	case c.GetKind() == BookCredit:
@@ -72,8 +78,8 @@ func (r *applier) postSigned(row store.LedgerRow) uint64 {
 }
 
 // bookPayment books money that the registrar paid in or, if negative, got back, and returns the
-// ledger row. An amount of zero books nothing.
-func (r *applier) bookPayment(registrar *registry.Registrar, currency string, amountMinor int64, reference, text string) (uint64, error) {
+// ledger row. An amount of zero books nothing. day is that of the bank's booking, or zero.
+func (r *applier) bookPayment(registrar *registry.Registrar, currency string, amountMinor int64, reference, text string, day time.Time) (uint64, error) {
 	account, err := registrar.RequireAccount(currency)
 	if err != nil || amountMinor == 0 {
 		return 0, err
@@ -81,10 +87,12 @@ func (r *applier) bookPayment(registrar *registry.Registrar, currency string, am
 	if err := r.requireNewReference(reference); err != nil {
 		return 0, err
 	}
-	return r.postSigned(store.LedgerRow{
+	row := store.LedgerRow{
 		Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount(registrar.ID),
 		AmountMinor: amountMinor, Currency: account.Currency, Reference: reference, Text: text, At: r.now,
-	}), nil
+	}
+	r.datePayment(&row, day)
+	return r.postSigned(row), nil
 }
 
 // requireNewReference refuses a reference that was ever booked, to whichever registrar.
@@ -104,8 +112,9 @@ func (r *applier) requireNewReference(reference string) error {
 	return refuse(registry.CodeObjectExists, "reference", reference, "this reference is already booked as ledger row %d%s; nothing was booked again", number, what)
 }
 
-// bookReversal undoes a row that staff booked, and completes the row that does so.
-func (r *applier) bookReversal(c *fsmpb.BillingBook, row *store.LedgerRow) error {
+// bookReversal undoes a row that staff booked, and completes the row that does so. Without a day,
+// the reversal of a payment has that payment's booking day.
+func (r *applier) bookReversal(c *fsmpb.BillingBook, row *store.LedgerRow, day time.Time) error {
 	value := fmt.Sprint(c.GetUndoes())
 	undone, found := r.tx.LedgerRow(c.GetUndoes())
 	if !found || undone.From != row.From && undone.To != row.From {
@@ -117,12 +126,14 @@ func (r *applier) bookReversal(c *fsmpb.BillingBook, row *store.LedgerRow) error
 	switch {
 	case !undone.IsReversible():
 		return refuse(registry.CodeParameterPolicy, "row", value, "only payments, fees, and credits without a credit note can be reversed; correct this %s with a credit or a fee", undone.Kind)
+	case !day.IsZero() && !undone.IsPayment():
+		return refuse(registry.CodeParameterPolicy, "booked_on", c.GetBookedOn(), "only a payment has a booking day")
 	case c.GetCurrency() != "" && c.GetCurrency() != undone.Currency, c.GetAmountMinor() != 0 && c.GetAmountMinor() != undone.AmountMinor:
 		return refuse(registry.CodeParameterPolicy, "amount", registry.FormatMinorUnits(c.GetAmountMinor()),
 			"a reversal undoes the whole row, which is of %s %s", registry.FormatMinorUnits(undone.AmountMinor), undone.Currency)
 	}
 	if undone.Kind == store.LedgerFee {
-		left, invoice := r.tx.UnreturnedMinor(registry.RegistrarID(c.GetRegistrar()), undone.Currency, registry.MonthOf(undone.At))
+		left, invoice := r.tx.UnreturnedMinor(registry.RegistrarID(c.GetRegistrar()), undone.Currency, r.tx.Calendar().MonthOf(undone.At))
 		if invoice != "" && undone.AmountMinor > left {
 			return refuse(registry.CodeParameterRange, "row", value,
 				"this fee of %s %s is on invoice %s, of which only %s %[2]s is left after credit notes and reversals; a credit note can give back what is left",
@@ -130,6 +141,7 @@ func (r *applier) bookReversal(c *fsmpb.BillingBook, row *store.LedgerRow) error
 		}
 	}
 	row.Kind, row.From, row.To, row.AmountMinor, row.Currency, row.Undoes = store.LedgerReversal, undone.To, undone.From, undone.AmountMinor, undone.Currency, undone.Number
+	r.datePayment(row, cmp.Or(day, undone.BookedOn))
 	row.Number = r.post(*row)
 	return nil
 }
@@ -163,4 +175,5 @@ func (k *checker) billingBook(c *fsmpb.BillingBook) {
 	k.require(c.GetText() != "" || kind == BookPayment, "reason", "", "say what the %s is for; the registrar sees this", kind)
 	k.optionalLine("reason", c.GetText())
 	k.reference(c.GetReference())
+	k.bookingDay(c.GetBookedOn(), kind == BookPayment || kind == BookReversal)
 }

@@ -18,6 +18,8 @@ const (
 	closeUndoingWork = 4
 	// closeAccountWork is for the rows that closing an account reads and writes.
 	closeAccountWork = 20
+	// longAgoMonths is how many whole months must have passed since a first month for it to need a confirmation.
+	longAgoMonths = 3
 )
 
 // billingClose begins to close a month.
@@ -28,6 +30,7 @@ func (r *applier) billingClose(c *fsmpb.BillingClose) (*fsmpb.Result, error) {
 		return nil, refuse(code, "month", c.GetMonth(), reason, args...)
 	}
 	_, isClosed := r.tx.ClosedMonth(month)
+	end := r.tx.Calendar().End(month)
 	switch {
 	case books.SettingsRevision == 0:
 		return wrong(registry.CodeStatusProhibits, "set the registry's details first: cadastre billing settings -f FILE")
@@ -37,16 +40,35 @@ func (r *applier) billingClose(c *fsmpb.BillingClose) (*fsmpb.Result, error) {
 		return nil, errAwaitsResume()
 	case books.Closing != nil:
 		return wrong(registry.CodeStatusProhibits, "%s is still being closed; see: cadastre billing status", books.Closing.Month)
-	case r.now.Before(month.End()):
-		return wrong(registry.CodeParameterRange, "the month is not over until %s", formatTime(month.End()))
+	case r.now.Before(end):
+		return wrong(registry.CodeParameterRange, "the month is not over until %s", formatTime(end))
 	case books.Closed != 0 && month != books.Closed.Add(1):
 		return wrong(registry.CodeParameterRange, "months are closed in order, and the next one is %s", books.Closed.Add(1))
 	case books.Closed == 0 && books.FirstRecovered != 0 && month > books.FirstRecovered:
 		return wrong(registry.CodeParameterRange, "invoices were issued for %s before the restore; close that month first", books.FirstRecovered)
 	}
+	if err := r.requireLikelyFirstMonth(&books, month, c.GetLongAgo()); err != nil {
+		return nil, err
+	}
 	r.beginClosing(&books, month, r.actor.GetId())
 	r.tx.PutBooks(&books)
 	return ok(), nil
+}
+
+// requireLikelyFirstMonth refuses a first month that is probably mistyped, since all later ones would
+// have to be closed after it. The month that the status names as the next one is always right.
+func (r *applier) requireLikelyFirstMonth(books *store.Books, month registry.Month, isConfirmed bool) error {
+	if books.Closed != 0 || !r.has(registry.LevelFirstClosing) || month == r.tx.NextMonth(books) {
+		return nil
+	}
+	if first := r.tx.FirstLedgerMonth(); month < first {
+		return refuse(registry.CodeParameterRange, "month", month.String(), "the ledger begins in %s, and no earlier month can be closed", first)
+	}
+	if later := int(r.tx.Calendar().MonthOf(r.now)-month) - 1; later >= longAgoMonths && !isConfirmed {
+		return refuse(registry.CodeParameterPolicy, "long_ago", month.String(),
+			"this would be the first closed month, and the %d months since must then be closed and billed too; if that is meant, confirm it (--long-ago)", later)
+	}
+	return nil
 }
 
 func (k *checker) billingClose(c *fsmpb.BillingClose) {
@@ -84,7 +106,7 @@ func (r *applier) carryOnClosing() (more bool) {
 func (r *applier) sumLedger(c *store.Closing) {
 	var lines []store.BillingLine
 	places, work := map[store.Product]int{}, 0
-	begin, end := c.Month.Begin(), c.Month.End()
+	begin, end := r.tx.Calendar().Begin(c.Month), r.tx.Calendar().End(c.Month)
 	c.IsSummed = true
 	r.tx.LedgerAfter(c.LastRow, func(row *store.LedgerRow) bool {
 		if !row.At.Before(end) {
@@ -131,6 +153,7 @@ func (r *applier) closeAccounts(books *store.Books) {
 				Month: c.Month, Registrar: id, Currency: currency, OpeningMinor: before.ClosingMinor, ClosingMinor: before.ClosingMinor, PaidMinor: before.PaidMinor,
 			}
 		}
+		a.Customer = r.customerOf(a.Registrar, settings)
 		r.tx.AccountLinesAfter(c.Month, a.Registrar, a.Currency, c.Line, func(cursor []byte, line *store.BillingLine) bool {
 			a.Add(line)
 			c.Line, work = cursor, work+1
@@ -171,6 +194,16 @@ func (r *applier) closeAccount(books *store.Books, settings *registry.BillingSet
 	r.tx.PutAccountMonth(a)
 	c.Accounts++
 	return true
+}
+
+// customerOf returns what a closed month keeps of a registrar, whether or not it gets an invoice.
+func (r *applier) customerOf(id registry.RegistrarID, settings *registry.BillingSettings) store.Customer {
+	registrar, found := r.tx.Registrar(id)
+	if !found || !r.has(registry.LevelClosedDetails) {
+		return store.Customer{}
+	}
+	details, _ := settings.DetailsOf(registrar)
+	return store.Customer{Name: details.Party.Name, TaxNumber: details.Party.TaxNumber, TaxCategory: details.Tax.Category}
 }
 
 // retryClosing lets a closing that waits for the details of a registrar look at them again.

@@ -28,8 +28,9 @@ func nextInvoice(books *store.Books, settings *registry.BillingSettings) uint64 
 
 // issue gives a document its number and its tax, and books the tax. The caller writes the books.
 func (r *applier) issue(books *store.Books, settings *registry.BillingSettings, invoice *store.Invoice) {
-	invoice.Sequence, invoice.IssuedAt, invoice.SettingsRevision = nextInvoice(books, settings), r.now, settings.Revision
-	invoice.Number, invoice.TaxMinor = settings.InvoiceNumber(invoice.Sequence, r.now), invoice.Details.Tax.On(invoice.NetMinor)
+	invoice.SetIssued(r.now, r.tx.Calendar())
+	invoice.Sequence, invoice.SettingsRevision = nextInvoice(books, settings), settings.Revision
+	invoice.Number, invoice.TaxMinor = settings.InvoiceNumber(invoice.Sequence, invoice.Day()), invoice.Details.Tax.On(invoice.NetMinor)
 	r.addInvoice(books, invoice)
 }
 
@@ -64,7 +65,7 @@ func (r *applier) issueCreditNote(registrar *registry.Registrar, c *fsmpb.Billin
 	}
 	settings, _ := r.tx.BillingSettings(0) // there is an invoice, so there are settings
 	note := &store.Invoice{
-		Registrar: registrar.ID, Currency: invoice.Currency, Month: registry.MonthOf(r.now), Details: invoice.Details,
+		Registrar: registrar.ID, Currency: invoice.Currency, Month: r.tx.Calendar().MonthOf(r.now), Details: invoice.Details,
 		NetMinor: -amount, Corrects: invoice.Number, Text: c.GetText(),
 	}
 	today, missing := settings.DetailsOf(registrar)
@@ -135,8 +136,9 @@ func errInvoiceMissing(sequence uint64) error {
 // recoverInvoice enters a lost document again, with its tax. A month's invoice is taken off the one
 // that closing the month again would issue, so that nothing is billed twice.
 func (r *applier) recoverInvoice(books *store.Books, settings *registry.BillingSettings, c *fsmpb.RecoveredInvoice) error {
-	invoice := &store.Invoice{Sequence: registry.InvoiceSequence(c.GetNumber()), Number: c.GetNumber(), Month: registry.MonthOf(r.now), IssuedAt: r.now, IsRecovered: true}
+	invoice := &store.Invoice{Sequence: registry.InvoiceSequence(c.GetNumber()), Number: c.GetNumber(), Month: r.tx.Calendar().MonthOf(r.now), IsRecovered: true}
 	if c.GetRegistrar() == "" {
+		invoice.SetIssued(r.now, r.tx.Calendar())
 		r.addInvoice(books, invoice)
 		return nil
 	}
@@ -153,7 +155,7 @@ func (r *applier) recoverInvoice(books *store.Books, settings *registry.BillingS
 		return nil
 	}
 	invoice.Month, _ = registry.ParseMonth(c.GetMonth())
-	if invoice.Month.End().After(r.now) {
+	if r.tx.Calendar().End(invoice.Month).After(r.now) {
 		return refuse(registry.CodeParameterRange, "invoice", c.GetNumber(), "it is for %s, which is not over", invoice.Month)
 	}
 	r.addInvoice(books, invoice)

@@ -40,8 +40,11 @@ func (r *applier) billingSettings(c *fsmpb.BillingSettings) (*fsmpb.Result, erro
 			return nil, refuse(registry.CodeStatusProhibits, "no_invoices", "", "this cannot change while %s is being closed", books.Closing.Month)
 		}
 	}
+	if err := r.changeCalendar(c); err != nil {
+		return nil, err
+	}
 	if books.CloseOnDay == 0 {
-		books.AutoFrom = registry.MonthOf(r.now)
+		books.AutoFrom = r.tx.Calendar().MonthOf(r.now)
 	}
 	if books.Closing != nil {
 		books.Closing.WaitsFor = ""
@@ -89,6 +92,7 @@ func changeAccounts(next *registry.Registrar, c *fsmpb.RegistrarUpdate) error {
 func (k *checker) registrarAccounts(c *fsmpb.RegistrarUpdate) {
 	k.count("currency", len(c.GetAddCurrencies()), maxAccounts)
 	k.reference(c.GetDepositReference())
+	k.bookingDay(c.GetDepositBookedOn(), c.GetDepositMinor() != 0)
 	k.require(c.GetDepositReference() == "" || c.GetDepositMinor() != 0, "reference", c.GetDepositReference(), "a reference belongs to a payment; give the amount too")
 	k.require(c.GetAccountCurrency() == "" || c.DepositMinor != nil || c.CreditLimitMinor != nil || c.LowBalanceMinor != nil,
 		"currency", c.GetAccountCurrency(), "this selects the account for a deposit, a credit limit or a low balance; give one of them")
@@ -161,6 +165,7 @@ func (k *checker) billingSettings(c *fsmpb.BillingSettings) {
 		"want at most %d letters, digits, hyphens, underscores or %s, neither beginning with a hyphen nor ending with a digit, such as INV-", maxPrefixBytes, registry.YearMark)
 	k.require(c.GetFirstNumber() <= maxFirstNumber, "first_number", fmt.Sprint(c.GetFirstNumber()), "want at most %d", uint64(maxFirstNumber))
 	k.require(c.GetCloseOnDay() <= maxCloseOnDay, "close_on_day", fmt.Sprint(c.GetCloseOnDay()), "want a day from 1 to %d, or 0 to close by hand", maxCloseOnDay)
+	k.timeZone(c)
 	k.count("footer", len(c.GetFooter()), maxFooterLines)
 	for _, line := range c.GetFooter() {
 		k.optionalLine("footer", line)
@@ -204,6 +209,7 @@ func billingSettingsFromProto(c *fsmpb.BillingSettings) *registry.BillingSetting
 	s := &registry.BillingSettings{
 		Seller: partyFromProto(c.GetSeller()), Tax: taxFromProto(c.GetTax()), TermsDays: c.GetTermsDays(), NumberPrefix: c.GetNumberPrefix(),
 		FirstNumber: c.GetFirstNumber(), CloseOnDay: c.GetCloseOnDay(), NoInvoices: c.GetNoInvoices(), Footer: c.GetFooter(), Logo: c.GetLogo(),
+		TimeZone: c.GetTimeZone(),
 	}
 	for _, a := range c.GetBankAccounts() {
 		s.BankAccounts = append(s.BankAccounts, registry.BankAccount{Currency: a.GetCurrency(), IBAN: a.GetIban(), BIC: a.GetBic()})

@@ -41,6 +41,7 @@ const plainFields = `
 	PersonSet.openid_issuer,openid_subject Invitation.email APITokenCreate.label,networks PinnedCertificate.subject
 	RegistrarCreate.name,email,url,password_hash,currency,sources RegistrarPassword.password_hash,shown_hash
 	RegistrarUpdate.name,email,url,password_hash,deposit_reference,add_currencies,account_currency,add_sources,remove_sources
+	RegistrarUpdate.deposit_booked_on BillingBook.booked_on BillingSettings.time_zone
 	RegistrarPublic.street,city,state_province,postal_code,country_code,phone,fax,abuse_email,abuse_phone,rdap_base_url,whois_server
 	BillingDetails.buyer_reference BillingTax.category,note BillingBook.kind,currency,reference,text BillingSettings.number_prefix,footer
 	BillingParty.name,street,postal_code,city,region,country,tax_number,registration_number,email,electronic_address

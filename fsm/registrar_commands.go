@@ -133,7 +133,7 @@ func versionOfAccount(tx *store.ReadTx, command *fsmpb.Command) string {
 // and on nothing else about it.
 func isPureDeposit(c *fsmpb.RegistrarUpdate) bool {
 	return c.GetDepositMinor() != 0 && proto.Equal(c, &fsmpb.RegistrarUpdate{
-		Id: c.GetId(), DepositMinor: c.DepositMinor,
+		Id: c.GetId(), DepositMinor: c.DepositMinor, DepositBookedOn: c.GetDepositBookedOn(),
 		DepositReference: c.GetDepositReference(), AccountCurrency: c.GetAccountCurrency(),
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strconv"
 	"strings"
+	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -56,7 +57,7 @@ func (r *applier) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 	changePublic(&registrar.Public, c.GetPublic())
 	r.watchBalance(id, registrar.Currency)
 	r.tx.PutRegistrar(registrar)
-	if _, err := r.bookPayment(registrar, "", c.GetOpeningDepositMinor(), "", ""); err != nil {
+	if _, err := r.bookPayment(registrar, "", c.GetOpeningDepositMinor(), "", "", time.Time{}); err != nil {
 		return nil, err
 	}
 	result := ok()

@@ -78,7 +78,10 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	r.tx.PutRegistrar(&next)
 	r.followRegistrarState(old, &next)
 	r.retryClosing(next.ID)
-	_, err = r.bookPayment(&next, c.GetAccountCurrency(), c.GetDepositMinor(), c.GetDepositReference(), "")
+	bookedOn, err := r.givenDay(c.GetDepositBookedOn())
+	if err == nil {
+		_, err = r.bookPayment(&next, c.GetAccountCurrency(), c.GetDepositMinor(), c.GetDepositReference(), "", bookedOn)
+	}
 	return ok(), err
 }
 

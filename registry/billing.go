@@ -101,6 +101,8 @@ type BillingSettings struct {
 	FirstNumber uint64
 	// CloseOnDay is the day of the month on which the month before closes by itself; 0: never.
 	CloseOnDay uint32
+	// TimeZone is the name of the zone that the Calendar follows; "" is UTC.
+	TimeZone string
 	// NoInvoices leaves invoices and tax to an accounting system.
 	NoInvoices bool
 	Footer     []string

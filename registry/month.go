@@ -5,6 +5,7 @@ import "time"
 const monthLayout = "2006-01"
 
 // Month is a calendar month in UTC, counted from January of the year 0. Zero stands for none.
+// The months of the books have their bounds in a Calendar.
 type Month int32
 
 // MonthOf returns the month of an instant.

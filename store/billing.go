@@ -86,24 +86,43 @@ func (b *Books) AwaitsResume() bool {
 // NextMonth returns the month to close next. Before the first closing that is a matter of choice,
 // unless months close by themselves or a restore has lost the invoices of one.
 func (tx *ReadTx) NextMonth(b *Books) registry.Month {
-	month := registry.MonthOf(tx.Now()).Add(-1)
+	month := tx.Calendar().MonthOf(tx.Now()).Add(-1)
 	switch {
 	case b.Closed != 0:
 		return b.Closed.Add(1)
 	case b.CloseOnDay != 0:
 		month = b.AutoFrom
+	default:
+		month = max(month, tx.FirstLedgerMonth())
 	}
 	return min(month, cmp.Or(b.FirstRecovered, month))
 }
 
-// ClosesAt returns when a month closes by itself, if months do.
-func (b *Books) ClosesAt(month registry.Month) time.Time {
+// FirstLedgerMonth returns the month in which the ledger begins; the present one if it is empty.
+func (tx *ReadTx) FirstLedgerMonth() registry.Month {
+	at := tx.Now()
+	if first, found := tx.LedgerRow(1); found {
+		at = first.At
+	}
+	return tx.Calendar().MonthOf(at)
+}
+
+// FirstOpenMonth returns the earliest month that is neither closed nor being closed.
+func (b *Books) FirstOpenMonth() registry.Month {
+	if b.Closing != nil {
+		return b.Closing.Month.Add(1)
+	}
+	return b.Closed.Add(1)
+}
+
+// ClosesOn returns the day on which a month closes by itself, if months do.
+func (b *Books) ClosesOn(month registry.Month) time.Time {
 	return month.End().AddDate(0, 0, int(b.CloseOnDay)-1)
 }
 
 // MonthToClose returns the month that is due to close by itself, 0 if there is none.
 func (tx *ReadTx) MonthToClose(b *Books) registry.Month {
-	if b.CloseOnDay == 0 || b.Closing != nil || b.AwaitsResume() || tx.Now().Before(b.ClosesAt(tx.NextMonth(b))) {
+	if b.CloseOnDay == 0 || b.Closing != nil || b.AwaitsResume() || tx.Calendar().Day(tx.Now()).Before(b.ClosesOn(tx.NextMonth(b))) {
 		return 0
 	}
 	return tx.NextMonth(b)
@@ -210,6 +229,7 @@ func billingSettingsFields(f *fields, s *registry.BillingSettings) {
 	text(f, 6, &s.NumberPrefix)
 	number(f, 7, &s.FirstNumber)
 	number(f, 8, &s.CloseOnDay)
+	text(f, 70, &s.TimeZone)
 	f.flag(9, &s.NoInvoices)
 	texts(f, 10, &s.Footer)
 	f.bytes(11, &s.Logo)

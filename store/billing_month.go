@@ -2,7 +2,6 @@ package store
 
 import (
 	"bytes"
-	"cmp"
 	"strings"
 	"time"
 
@@ -46,8 +45,16 @@ type AccountMonth struct {
 	Recovered      uint64
 	RecoveredMinor int64
 	HasCharges     bool
+	// Customer is who the registrar was at the closing, from registry.LevelClosedDetails on.
+	Customer Customer
 	// Invoice is the place in the sequence of the month's invoice, 0 if there is none.
 	Invoice uint64
+}
+
+// Customer is what an accounting system needs to know of a registrar to tax its charges.
+type Customer struct {
+	Name, TaxNumber string
+	TaxCategory     registry.TaxCategory
 }
 
 // LineGroup says in which sum of an AccountMonth a line counts. Stored.
@@ -105,7 +112,7 @@ func (tx *ReadTx) LineOf(row *LedgerRow, month registry.Month) (BillingLine, boo
 		line.Quantity, other = -1, row.From
 	}
 	line.Month, line.Registrar, line.Currency, line.SumMinor = month, id, row.Currency, line.Quantity*row.AmountMinor
-	switch isEarlier := row.At.Before(month.Begin()); {
+	switch isEarlier := row.At.Before(tx.Calendar().Begin(month)); {
 	case isEarlier && other == AccountBank:
 		line.Group = LinesEarlierPayments
 	case isEarlier && other == AccountRevenue && row.Invoice == "":
@@ -134,7 +141,7 @@ func (tx *ReadTx) describeCharge(row *LedgerRow, p *Product) {
 		charge, p.Undoing = undone, row.Kind
 	}
 	p.Group, p.Operation, p.Years, p.Class, p.UnitMinor = LinesCharges, charge.Kind, charge.Years, charge.Class, row.AmountMinor
-	p.ServiceFrom = registry.MonthOf(cmp.Or(charge.PaysFrom, charge.At))
+	p.ServiceFrom = registry.MonthOf(charge.TermBegins(tx.Calendar()))
 	if _, tld, isName := strings.Cut(charge.Object, "."); isName {
 		p.TLD = registry.DomainName(tld)
 		return
@@ -296,6 +303,9 @@ func accountMonthFields(f *fields, a *AccountMonth) {
 	number(f, 13, &a.Recovered)
 	f.signed(14, &a.RecoveredMinor)
 	f.flag(15, &a.HasCharges)
+	text(f, 70, &a.Customer.Name)
+	text(f, 71, &a.Customer.TaxNumber)
+	text(f, 72, &a.Customer.TaxCategory)
 	number(f, 16, &a.Invoice)
 }
 

@@ -19,6 +19,8 @@ type Invoice struct {
 	// Month is the one that it covers; for a correction, the one in which it was booked.
 	Month    registry.Month
 	IssuedAt time.Time
+	// LocalDay is the day of issue in the registry's calendar, if that is not the one in UTC.
+	LocalDay time.Time
 	// SettingsRevision and Details are the two parties as they were at the time of issue.
 	SettingsRevision uint64
 	Details          registry.BillingDetails
@@ -38,9 +40,25 @@ type Invoice struct {
 // GrossMinor returns the total with tax.
 func (i *Invoice) GrossMinor() int64 { return i.NetMinor + i.TaxMinor }
 
-// DueAt returns the first instant of the last day to pay it.
+// Day returns the day of issue.
+func (i *Invoice) Day() time.Time {
+	if i.LocalDay.IsZero() {
+		return i.IssuedAt.UTC().Truncate(24 * time.Hour)
+	}
+	return i.LocalDay
+}
+
+// SetIssued dates the document.
+func (i *Invoice) SetIssued(at time.Time, calendar registry.Calendar) {
+	i.IssuedAt, i.LocalDay = at, time.Time{}
+	if day := calendar.Day(at); !day.Equal(i.Day()) {
+		i.LocalDay = day
+	}
+}
+
+// DueAt returns the last day to pay it, as a registry.Calendar gives days.
 func (i *Invoice) DueAt() time.Time {
-	return i.IssuedAt.UTC().Truncate(24*time.Hour).AddDate(0, 0, int(i.Details.TermsDays))
+	return i.Day().AddDate(0, 0, int(i.Details.TermsDays))
 }
 
 func invoiceKeys(i *Invoice) []key {
@@ -145,21 +163,22 @@ func (tx *ReadTx) ReturnableMinor(invoice *Invoice) int64 {
 // for that and the later reversals of the month's rows. It also returns the number of the month's
 // invoice, "" if there is none. Only a restore can lead to several, and then it is the first.
 func (tx *ReadTx) UnreturnedMinor(id registry.RegistrarID, currency string, month registry.Month) (left int64, number string) {
+	calendar := tx.Calendar()
 	tx.InvoicesBack(id, func(i *Invoice) bool {
 		if i.Month == month && i.Currency == currency && i.Corrects == "" {
 			left, number = left+tx.CreditableMinor(i), i.Number
 		}
-		return !i.IssuedAt.Before(month.Begin()) || i.IsRecovered // whose date is what staff entered
+		return !i.IssuedAt.Before(calendar.Begin(month)) || i.IsRecovered // whose date is what staff entered
 	})
 	account := RegistrarAccount(id)
 	tx.scanBack(tableReversedRow.key(), tableReversedRow.key().uint(math.MaxUint64), func(rest, value []byte) bool {
 		row, found := tx.LedgerRow(decodeUint("reversed row", rest))
-		if !found || row.Currency != currency || row.IsPayment() || registry.MonthOf(row.At) != month {
-			return !found || !row.At.Before(month.Begin())
+		if !found || row.Currency != currency || row.IsPayment() || calendar.MonthOf(row.At) != month {
+			return !found || !row.At.Before(calendar.Begin(month))
 		}
 		reversal, found := tx.LedgerRow(decodeUint("number of a ledger row", value))
 		switch {
-		case found && reversal.At.Before(month.End()): // both are on the invoice
+		case found && reversal.At.Before(calendar.End(month)): // both are on the invoice
 		case row.From == account:
 			left -= row.AmountMinor
 		case row.To == account:
@@ -200,6 +219,7 @@ func invoiceFields(f *fields, i *Invoice) {
 	text(f, 4, &i.Currency)
 	monthField(f, 5, &i.Month)
 	f.time(6, &i.IssuedAt)
+	f.time(70, &i.LocalDay)
 	number(f, 7, &i.SettingsRevision)
 	message(f, 8, &i.Details, true, billingDetailsFields)
 	f.signed(9, &i.NetMinor)

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -111,6 +112,10 @@ type LedgerRow struct {
 	// begins, unless that is At. Both are recorded from registry.LevelBilling on.
 	Class    string
 	PaysFrom time.Time
+	// BookedOn is the day on which the bank booked a payment, if that is known. CountsIn is set if the
+	// exports have the payment in an earlier month than that of At: the first from that day on which was still open.
+	BookedOn time.Time
+	CountsIn registry.Month
 	// Reference is in no other row. Text is the reason of what staff booked.
 	Reference, Text string
 	// Invoice is the number of the document that tax or a credit note was booked for. Other charges
@@ -124,6 +129,11 @@ func (r *LedgerRow) Registrar() (registry.RegistrarID, bool) {
 		return id, true
 	}
 	return r.To.Registrar()
+}
+
+// TermBegins returns the first day of the term that a charge pays for.
+func (r *LedgerRow) TermBegins(calendar registry.Calendar) time.Time {
+	return calendar.DayAsOf(cmp.Or(r.PaysFrom, r.At), r.At)
 }
 
 // IsPayment reports whether the row is a payment, a payout, or the reversal of one.
@@ -158,6 +168,8 @@ func ledgerFields(f *fields, r *LedgerRow) {
 	number(f, 10, &r.Index)
 	text(f, 11, &r.Class)
 	f.time(12, &r.PaysFrom)
+	f.time(70, &r.BookedOn)
+	monthField(f, 71, &r.CountsIn)
 	text(f, 13, &r.Reference)
 	text(f, 14, &r.Text)
 	text(f, 15, &r.Invoice)

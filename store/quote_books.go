@@ -102,7 +102,7 @@ func (s *search) booking(row *LedgerRow) bool {
 	if row.Invoice != "" || !s.takes(r, Quote{Kind: QuoteBooking, Subject: string(registrar), At: row.At}, neverRelated) {
 		return false
 	}
-	own, _ := s.tx.LineOf(row, registry.MonthOf(row.At))
+	own, _ := s.tx.LineOf(row, s.tx.Calendar().MonthOf(row.At))
 	if value, isSummed := s.tx.get(own.key()); isSummed && own.Row != 0 {
 		account, _ := s.tx.AccountMonth(registrar, row.Currency, own.Month)
 		if invoice, isIssued := s.tx.InvoiceAt(account.Invoice); isIssued {

@@ -2,6 +2,7 @@ package simulation_test
 
 import (
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -18,10 +19,14 @@ func billingGenerators() []generator {
 	finance := byStaff(registry.FinanceRole)
 	return []generator{
 		{"billing_settings", "billing", 2, finance, func(g *dice) proto.Message {
-			return &fsmpb.BillingSettings{
+			settings := &fsmpb.BillingSettings{
 				Seller: &fsmpb.BillingParty{Name: "Registry", Country: "NL", TaxNumber: "NL1", RegistrationNumber: "1"}, Tax: &fsmpb.BillingTax{Category: "S", Rate: pick[uint32](g, 2100, 810)},
 				NumberPrefix: pick(g, "A-", "{year}-"), FirstNumber: 7, CloseOnDay: pick[uint32](g, 0, 0, 1, 5), NoInvoices: g.oneIn(10), TermsDays: 14,
 			}
+			if g.oneIn(2) {
+				settings.TimeZone, settings.Offsets = "Some/Zone", []*fsmpb.BillingOffset{{FromMs: g.now.UnixMilli(), Seconds: pick[int32](g, -12, 1, 14) * 3600}}
+			}
+			return settings
 		}},
 		{"registrar_update", "billing", 4, finance, func(g *dice) proto.Message {
 			return &fsmpb.RegistrarUpdate{Id: string(g.by), AddCurrencies: some(g, 3, "CHF"), Billing: &fsmpb.BillingDetails{
@@ -34,7 +39,7 @@ func billingGenerators() []generator {
 			if closed := g.billingBooks().Closed; closed != 0 && !g.oneIn(8) {
 				month = closed.Add(1)
 			}
-			return &fsmpb.BillingClose{Month: month.String()}
+			return &fsmpb.BillingClose{Month: month.String(), LongAgo: g.oneIn(4)}
 		}},
 		{"billing_resume", "billing", 3, finance, (*dice).billingResume},
 	}
@@ -58,6 +63,8 @@ func (g *dice) billingBook() proto.Message {
 				c.Undoes = row.Number
 				return !row.IsReversible() && !g.oneIn(10)
 			})
+		case c.GetKind() == fsm.BookPayment && g.oneIn(2):
+			c.BookedOn = g.now.AddDate(0, 0, -g.IntN(50)).Format(time.DateOnly)
 		case c.GetKind() == fsm.BookCredit && g.oneIn(2):
 			tx.InvoicesBack(g.by, func(i *store.Invoice) bool {
 				c.Invoice, c.Currency, c.AmountMinor = i.Number, "", pick[int64](g, 0, 33)
@@ -101,7 +108,7 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 	onDocument, references := map[string]int64{}, map[string]bool{}
 	tx.LedgerAfter(0, func(row *store.LedgerRow) bool {
 		id, _ := row.Registrar()
-		k, change := accountOfMonth{id, row.Currency, registry.MonthOf(row.At)}, row.AmountMinor
+		k, change := accountOfMonth{id, row.Currency, tx.Calendar().MonthOf(row.At)}, row.AmountMinor
 		if row.From == store.RegistrarAccount(id) {
 			change = -change
 		}

@@ -39,9 +39,10 @@ func (c *checker) closedMonths() {
 			}
 			return accounts[k], k
 		}
+		end := c.tx.Calendar().End(closed.Month)
 		lines := map[balanceKey]int64{} // the charges of the stored lines
 		c.tx.LedgerAfter(last, func(row *store.LedgerRow) bool {
-			if row.At.Before(closed.Month.End()) != (row.Number <= closed.LastRow) {
+			if row.At.Before(end) != (row.Number <= closed.LastRow) {
 				c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "its time does not fit the end of the closed month %s", closed.Month)
 			}
 			if line, counts := c.tx.LineOf(row, closed.Month); counts && row.Number <= closed.LastRow {
@@ -76,7 +77,7 @@ func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.A
 	object := fmt.Sprintf("account %s in %s", k.account, month)
 	have, _ := c.tx.AccountMonth(id, k.currency, month)
 	want.Month, want.Registrar, want.Currency, want.Invoice = month, id, k.currency, have.Invoice
-	if have != want || linesMinor != want.ChargesMinor {
+	if want.Customer = have.Customer; have != want || linesMinor != want.ChargesMinor {
 		c.problem(WrongLedger, object, "its recorded balances or lines differ from its ledger rows, which charge %s and end at %s",
 			formatMoney(want.ChargesMinor, k.currency), formatMoney(want.ClosingMinor, k.currency))
 	}

@@ -110,12 +110,13 @@ func (e *export) lines() {
 
 func (e *export) balances() {
 	e.row("month", "registrar", "name", "currency", "opening", "payments", "charges", "credit_notes", "tax_booked", "reserved", "closing", "invoice", "invoice_tax", "tax_category", "tax_number")
-	e.tx.EachAccountMonth(e.closed.Month, func(a *store.AccountMonth) bool {
+	eachAccount(e.tx, &e.closed, func(a *store.AccountMonth) bool {
 		i, found := e.tx.InvoiceAt(a.Invoice)
 		if !found {
 			i = &store.Invoice{}
+			i.Details.Party.TaxNumber, i.Details.Tax.Category = a.Customer.TaxNumber, a.Customer.TaxCategory
 		}
-		name := i.Details.Party.Name
+		name := cmp.Or(i.Details.Party.Name, a.Customer.Name)
 		if r, found := e.tx.Registrar(a.Registrar); found {
 			name = cmp.Or(name, r.Name)
 		}
@@ -153,22 +154,27 @@ func (e *export) revenue() {
 
 func (e *export) rows() {
 	e.row("number", "at", "registrar", "currency", "invoice", "kind", "object", "years", "price_class", "term_begins", "charged", "undoes", "reference", "reason")
+	calendar := e.tx.Calendar()
 	write := func(r *store.LedgerRow) bool {
-		if r.Number > e.closed.LastRow {
-			return false
-		}
 		line, _ := e.tx.LineOf(r, e.closed.Month)
 		begins := ""
 		if r.Years > 0 && r.Undoes == 0 {
-			begins = cmp.Or(r.PaysFrom, r.At).UTC().Format(time.DateOnly)
+			begins = r.TermBegins(calendar).Format(time.DateOnly)
 		}
-		return line.Group == store.LinesReserved || e.row(
-			unlessZero(r.Number), r.At.UTC().Format(time.RFC3339), string(line.Registrar), r.Currency, cmp.Or(r.Invoice, e.invoiceOf(&line)), r.Kind.String(), r.Object,
+		at := calendar.In(countsAt(calendar, r, e.closed.Month)).Format(time.RFC3339)
+		return line.Group == store.LinesReserved || !e.covers(line.Registrar) || e.row(
+			unlessZero(r.Number), at, string(line.Registrar), r.Currency, cmp.Or(r.Invoice, e.invoiceOf(&line)), r.Kind.String(), r.Object,
 			unlessZero(r.Years), line.Class, begins, amount(line.SumMinor), unlessZero(r.Undoes), r.Reference, r.Text)
 	}
+	entered := func(r *store.LedgerRow) bool { return r.Number <= e.closed.LastRow && (r.CountsIn != 0 || write(r)) }
 	if e.only == "" {
-		e.tx.LedgerAfter(e.closed.AfterRow, write)
+		e.tx.LedgerAfter(e.closed.AfterRow, entered)
 	} else {
-		e.tx.AccountRowsAfter(store.RegistrarAccount(e.only), e.closed.AfterRow, write)
+		e.tx.AccountRowsAfter(store.RegistrarAccount(e.only), e.closed.AfterRow, entered)
 	}
+	eachLatePayment(e.tx, &e.closed, func(r *store.LedgerRow) {
+		if r.CountsIn == e.closed.Month {
+			write(r)
+		}
+	})
 }

@@ -71,7 +71,7 @@ func amount(minor int64) string { return registry.FormatMinorUnits(minor) }
 // Summary returns a document as lists show it.
 func Summary(i *store.Invoice) Invoice {
 	s := Invoice{
-		Number: i.Number, Type: TypeInvoice, Registrar: string(i.Registrar), Month: i.Month.String(), IssuedOn: i.IssuedAt.UTC().Format(time.DateOnly), Currency: i.Currency,
+		Number: i.Number, Type: TypeInvoice, Registrar: string(i.Registrar), Month: i.Month.String(), IssuedOn: i.Day().Format(time.DateOnly), Currency: i.Currency,
 		Net: amount(i.NetMinor), Tax: amount(i.TaxMinor), Total: amount(i.GrossMinor()), Due: amount(i.DueMinor), Corrects: i.Corrects, Recovered: i.IsRecovered,
 	}
 	switch {

@@ -55,7 +55,7 @@ func Open(tx *store.ReadTx, id registry.RegistrarID) []OpenInvoice {
 }
 
 func openOf(tx *store.ReadTx, a account, owed int64) (open []OpenInvoice) {
-	credited := map[string]int64{}
+	credited, today := map[string]int64{}, tx.Calendar().Day(tx.Now())
 	tx.InvoicesBack(a.id, func(i *store.Invoice) bool {
 		if i.Corrects != "" {
 			credited[i.Corrects] -= i.GrossMinor()
@@ -63,7 +63,7 @@ func openOf(tx *store.ReadTx, a account, owed int64) (open []OpenInvoice) {
 		if part := min(owed, i.GrossMinor()-credited[i.Number]); part > 0 && i.Currency == a.currency {
 			owed -= part
 			open = append(open, OpenInvoice{
-				Number: i.Number, Registrar: string(a.id), DueOn: i.DueAt().Format(time.DateOnly), DaysOverdue: max(0, int(tx.Now().Sub(i.DueAt())/(24*time.Hour))),
+				Number: i.Number, Registrar: string(a.id), DueOn: i.DueAt().Format(time.DateOnly), DaysOverdue: max(0, int(today.Sub(i.DueAt())/(24*time.Hour))),
 				Currency: i.Currency, Total: amount(i.GrossMinor()), Open: amount(part),
 			})
 		}

@@ -23,7 +23,7 @@ import (
 )
 
 // releasedBooks lists the digests of the files that a release's program wrote from the states of its
-// kept logs. To make it, run this test in the sources of the release, with CADASTRE_KEEP_BOOKS=1.
+// kept logs. This test fills an empty one, if it is run in the release's sources with CADASTRE_KEEP_BOOKS=1.
 const releasedBooks = "books.txt"
 
 // TestStoryBooksOfReleases wants the invoices, exports and statements of closed months to stay as a
@@ -35,11 +35,11 @@ func TestStoryBooksOfReleases(t *testing.T) {
 	}
 	for _, list := range lists {
 		before, after := replayBooks(t, filepath.Dir(list))
-		if os.Getenv("CADASTRE_KEEP_BOOKS") != "" {
-			check(t, os.WriteFile(list, []byte(strings.Join(before, "\n")+"\n"), 0o600))
-		}
 		content, err := os.ReadFile(list)
-		check(t, err)
+		if check(t, err); len(content) == 0 && os.Getenv("CADASTRE_KEEP_BOOKS") != "" {
+			content = []byte(strings.Join(before, "\n") + "\n")
+			check(t, os.WriteFile(list, content, 0o600))
+		}
 		want := strings.Split(strings.TrimSpace(string(content)), "\n")
 		for when, have := range map[string][]string{"at its own level": before, "at the latest level": after} {
 			if len(have) != len(want) {

@@ -19,6 +19,8 @@ const (
 	WhatOpen     = "open"     // a list of OpenInvoice
 	WhatInvoices = "invoices" // a list of Invoice
 	WhatFiles    = "files"    // one File after the other
+	WhatTotals   = "totals"   // the MonthTotals of a closed month
+	WhatDryRun   = "dry-run"  // the MonthTotals that closing a month would give
 )
 
 // What else staff can ask a node for. Package admin answers these.
@@ -80,7 +82,7 @@ func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) (err 
 	}
 	var answer any
 	switch {
-	case r.Registrar != "" && (r.What == WhatStatus || r.What == WhatSettings):
+	case r.Registrar != "" && (r.What == WhatStatus || r.What == WhatSettings || r.What == WhatTotals || r.What == WhatDryRun):
 		return refuse(registry.CodeAuthorization, "registrar", string(r.Registrar), "you may see only your own data, and this is about the whole registry")
 	case r.What == WhatStatus:
 		answer = ReadStatus(tx)
@@ -92,10 +94,14 @@ func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) (err 
 		answer = Open(tx, r.Registrar)
 	case r.What == WhatInvoices:
 		answer, err = List(tx, r)
+	case r.What == WhatTotals:
+		answer, err = ReadTotals(tx, r.Month)
+	case r.What == WhatDryRun:
+		answer, err = DryRun(ctx, tx, r.Month)
 	case r.What == WhatFiles:
 		return writeFiles(ctx, tx, r, json.NewEncoder(w))
 	default:
-		return Export(ctx, tx, r.What, cmp.Or(r.Month, tx.Books().Closed, registry.MonthOf(tx.Now()).Add(-1)), r.Registrar, w)
+		return Export(ctx, tx, r.What, cmp.Or(r.Month, tx.Books().Closed, tx.Calendar().MonthOf(tx.Now()).Add(-1)), r.Registrar, w)
 	}
 	if err != nil {
 		return err

@@ -68,6 +68,7 @@ type BillingSettings struct {
 	NumberPrefix string               `json:"number_prefix,omitempty" toml:"number_prefix"`
 	FirstNumber  uint64               `json:"first_number,omitempty" toml:"first_number"`
 	CloseOnDay   uint32               `json:"close_on_day,omitempty" toml:"close_on_day"`
+	TimeZone     string               `json:"time_zone,omitempty" toml:"time_zone" example:"Europe/Amsterdam" doc:"Where days and months end. The default is UTC."`
 	NoInvoices   bool                 `json:"no_invoices,omitempty" toml:"no_invoices"`
 	Footer       []string             `json:"footer,omitempty" toml:"footer"`
 	Seller       BillingParty         `json:"seller,omitempty" toml:"seller"`
@@ -112,7 +113,7 @@ func ReadSettings(tx *store.ReadTx, revision uint64) (*BillingSettings, error) {
 	}
 	out := &BillingSettings{
 		TermsDays: s.TermsDays, NumberPrefix: s.NumberPrefix, FirstNumber: s.FirstNumber, CloseOnDay: s.CloseOnDay, NoInvoices: s.NoInvoices,
-		Footer: s.Footer, Seller: partyOf(&s.Seller), Tax: taxOf(s.Tax), Logo: s.Logo,
+		Footer: s.Footer, Seller: partyOf(&s.Seller), Tax: taxOf(s.Tax), Logo: s.Logo, TimeZone: s.TimeZone,
 	}
 	for _, a := range s.BankAccounts {
 		out.BankAccounts = append(out.BankAccounts, BillingBankAccount(a))
@@ -171,10 +172,17 @@ func (s *BillingSettings) Command() (*fsmpb.Command, error) {
 	if _, err := DecodeLogo(s.Logo); err != nil {
 		return nil, err
 	}
+	offsets, err := offsetsOf(s.TimeZone)
+	if err != nil {
+		return nil, err
+	}
 	tax, err := s.Tax.message()
 	c := &fsmpb.BillingSettings{
 		Seller: s.Seller.message(), Tax: tax, TermsDays: s.TermsDays, NumberPrefix: s.NumberPrefix, FirstNumber: s.FirstNumber,
 		CloseOnDay: s.CloseOnDay, NoInvoices: s.NoInvoices, Footer: s.Footer, Logo: s.Logo,
+	}
+	if len(offsets) > 0 {
+		c.TimeZone, c.Offsets = s.TimeZone, offsets
 	}
 	for _, a := range s.BankAccounts {
 		c.BankAccounts = append(c.BankAccounts, &fsmpb.BillingBankAccount{Currency: a.Currency, Iban: strings.ReplaceAll(a.IBAN, " ", ""), Bic: a.BIC})

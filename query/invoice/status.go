@@ -11,7 +11,7 @@ import (
 // BillingStatus says how far the bookkeeping has come.
 type BillingStatus struct {
 	Summary    string              `json:"summary" doc:"The state in a sentence or two."`
-	NextMonth  string              `json:"next_month" doc:"The month to close next. Before the first closing, the last one that is over."`
+	NextMonth  string              `json:"next_month" doc:"The month to close next. At first, the last one that is over, unless the ledger begins later."`
 	Closing    string              `json:"closing" doc:"The month that is being closed, if any."`
 	WaitsFor   string              `json:"waits_for" doc:"The registrar whose billing details the closing waits for."`
 	Held       bool                `json:"held" doc:"The registry was restored, and issues and closes nothing until billing is resumed."`
@@ -71,8 +71,8 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	case s.Closing != "":
 		s.Summary = fmt.Sprintf("%s is being closed: %d accounts are done.", s.Closing, books.Closing.Accounts)
 	case books.CloseOnDay != 0:
-		s.Summary = fmt.Sprintf("%s closes automatically on %s.", next, books.ClosesAt(next).Format(time.DateOnly))
-	case tx.Now().Before(next.End()):
+		s.Summary = fmt.Sprintf("%s closes automatically on %s.", next, books.ClosesOn(next).Format(time.DateOnly))
+	case tx.Now().Before(tx.Calendar().End(next)):
 		s.Summary = fmt.Sprintf("%s can be closed from %s on.", next, next.End().Format(time.DateOnly))
 	default:
 		s.Summary = fmt.Sprintf("%s is over and can be closed.", next)
@@ -85,16 +85,14 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 func warnings(tx *store.ReadTx, books *store.Books, next registry.Month) []string {
 	all := []string{}
 	settings, found := tx.BillingSettings(0)
+	if found {
+		all = append(all, zoneWarnings(tx, settings.TimeZone)...)
+	}
 	if !found || settings.NoInvoices {
 		return all
 	}
-	if books.Closed == 0 && books.Closing == nil {
-		tx.LedgerAfter(0, func(first *store.LedgerRow) bool {
-			if began := registry.MonthOf(first.At); began < next {
-				all = append(all, fmt.Sprintf("The ledger begins in %s. What was charged before the first month that is closed will be on no invoice.", began))
-			}
-			return false
-		})
+	if began := tx.FirstLedgerMonth(); books.Closed == 0 && books.Closing == nil && began < next {
+		all = append(all, fmt.Sprintf("The ledger begins in %s. What was charged before the first month that is closed will be on no invoice.", began))
 	}
 	hasAccount := map[string]bool{}
 	for _, a := range settings.BankAccounts {

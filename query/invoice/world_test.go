@@ -71,13 +71,19 @@ func (w *world) command(actor, verb, fields string, args ...any) *fsmpb.Command 
 	return c
 }
 
-// apply puts the commands into one entry, and returns the result of the last.
-func (w *world) apply(commands ...*fsmpb.Command) (last *fsmpb.Result) {
+// entry puts the commands into the next entry of the log.
+func (w *world) entry(commands ...*fsmpb.Command) fsm.Entry {
 	w.t.Helper()
 	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: commands})
 	check(w.t, err)
 	w.index++
-	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
+	return fsm.Entry{Index: w.index, Term: 1, Data: data}
+}
+
+// apply puts the commands into one entry, and returns the result of the last.
+func (w *world) apply(commands ...*fsmpb.Command) (last *fsmpb.Result) {
+	w.t.Helper()
+	results, _ := w.machine.Apply([]fsm.Entry{w.entry(commands...)})
 	for _, last = range results[0] {
 		check(w.t, fsm.ResultError(last))
 	}

@@ -100,13 +100,15 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 		b.revenue, b.renewed, b.registered = map[revenueKey]int64{}, map[termKey]int64{}, map[termKey]int64{}
 		b.load(tx)
 	}
+	calendar := tx.Calendar() // which never changes for a row that is there
 	tx.LedgerAfter(b.last, func(row *store.LedgerRow) bool {
 		if limit--; limit < 0 {
 			return false
 		}
 		// These two read the state. If that fails, the row must not count as read, or the file would lack it for ever.
 		b.followTransfer(tx, row)
-		b.addRevenue(tx, row)
+		month := calendar.MonthOf(row.At)
+		b.addRevenue(tx, row, month)
 		b.last, b.lastRow, b.unsaved = row.Number, *row, b.unsaved+1
 		for _, name := range [...]store.Account{row.From, row.To} {
 			if _, isRegistrar := name.Registrar(); !isRegistrar {
@@ -116,7 +118,7 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 			if b.accounts[key] == nil {
 				b.accounts[key] = &Account{accountKey: key}
 			}
-			b.accounts[key].add(row)
+			b.accounts[key].add(row, month)
 		}
 		return true
 	})
@@ -169,12 +171,12 @@ func (a *Account) changeMinor(row *store.LedgerRow) int64 {
 	return row.AmountMinor
 }
 
-func (a *Account) add(row *store.LedgerRow) {
+func (a *Account) add(row *store.LedgerRow, in registry.Month) {
 	if day := row.At.Truncate(24 * time.Hour); len(a.Days) == 0 || day.After(a.Days[len(a.Days)-1].Begin) {
 		a.Days = append(a.Days[max(0, len(a.Days)+1-RetainedDays):], Day{Begin: day, OpeningMinor: a.BalanceMinor})
-		if month := report.MonthOf(day); len(a.Months) == 0 || month > a.Months[len(a.Months)-1].Month {
-			a.Months = append(a.Months, Month{Month: month, After: a.Last, OpeningMinor: a.BalanceMinor})
-		}
+	}
+	if len(a.Months) == 0 || in > a.Months[len(a.Months)-1].Month {
+		a.Months = append(a.Months, Month{Month: in, After: a.Last, OpeningMinor: a.BalanceMinor})
 	}
 	change, day, month := a.changeMinor(row), &a.Days[len(a.Days)-1], &a.Months[len(a.Months)-1]
 	a.Last, a.BalanceMinor = row.Number, a.BalanceMinor+change

@@ -57,8 +57,9 @@ type termKey struct {
 	tld   string
 }
 
-// addRevenue counts a refund under the operation that it undoes.
-func (b *Ledger) addRevenue(tx *store.ReadTx, row *store.LedgerRow) {
+// addRevenue counts a refund under the operation that it undoes. month is that of the books;
+// names and their terms are counted in UTC.
+func (b *Ledger) addRevenue(tx *store.ReadTx, row *store.LedgerRow, month registry.Month) {
 	sign := int64(1)
 	if row.From == store.AccountRevenue {
 		sign = -1
@@ -74,7 +75,7 @@ func (b *Ledger) addRevenue(tx *store.ReadTx, row *store.LedgerRow) {
 		charge = undone
 	}
 	_, tld, _ := strings.Cut(charge.Object, ".")
-	b.revenue[revenueKey{registry.MonthOf(row.At), row.Currency, tld, charge.Kind}] += sign * row.AmountMinor
+	b.revenue[revenueKey{month, row.Currency, tld, charge.Kind}] += sign * row.AmountMinor
 	if row.Kind == store.LedgerCreate {
 		b.registered[termKey{registry.MonthOf(row.At), tld}]++
 	}

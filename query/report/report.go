@@ -75,12 +75,20 @@ func (r *Request) Check() error {
 	return nil
 }
 
+// Calendar returns the registry's own for a statement. The other reports are for ICANN, and in UTC.
+func (r *Request) Calendar(tx *store.ReadTx) registry.Calendar {
+	if r.Kind == AccountStatement {
+		return tx.Calendar()
+	}
+	return nil
+}
+
 // Write writes a report as CSV (RFC 4180). That of the present month reaches up to now.
 func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) error {
 	if err := r.Check(); err != nil {
 		return err
 	}
-	if tx.Now().Before(r.Month.Begin()) {
+	if tx.Now().Before(r.Calendar(tx).Begin(r.Month)) {
 		return refuse(registry.CodeParameterRange, "month", r.Month.String(), "registry time is "+tx.Now().UTC().Format(time.RFC3339)+": that month has not begun")
 	}
 	if r.Kind == AccountStatement {

@@ -83,10 +83,10 @@ func ContinueStatement(ctx context.Context, tx *store.ReadTx, id registry.Regist
 // takes the end of the last month that was closed by then, unless the present is nearer: from there
 // it goes back, so that an account whose months are not closed is not read from its first day.
 func placeBefore(ctx context.Context, tx *store.ReadTx, registrar *registry.Registrar, s Statement, at time.Time) (Place, error) {
-	closed, isClosed := tx.ClosedMonth(min(tx.Books().Closed, MonthOf(at).Add(-1)))
+	closed, isClosed := tx.ClosedMonth(min(tx.Books().Closed, tx.Calendar().MonthOf(at).Add(-1)))
 	known := registrar.CreatedAt
 	if isClosed {
-		known = closed.Month.End()
+		known = tx.Calendar().End(closed.Month)
 	}
 	if at.Sub(known) <= max(0, tx.Now().Sub(at)) {
 		before, _ := tx.AccountMonth(registrar.ID, s.Currency, closed.Month)
@@ -114,8 +114,10 @@ const timeLayout = "2006-01-02T15:04:05.000Z07:00"
 func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
+	calendar := tx.Calendar()
+	begin, end := calendar.Begin(r.Month), calendar.End(r.Month)
 	balance := func(kind string, at time.Time, minor int64, currency string) []string {
-		return []string{"", at.UTC().Format(timeLayout), kind, "", "", "", registry.FormatMinorUnits(minor), currency, "", "", "", ""}
+		return []string{"", calendar.In(at).Format(timeLayout), kind, "", "", "", registry.FormatMinorUnits(minor), currency, "", "", "", ""}
 	}
 	isOpen := false
 	open := func(minor int64, currency string) error {
@@ -125,15 +127,15 @@ func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writ
 		isOpen = true
 		return out.WriteAll([][]string{
 			{"number", "at", "kind", "object", "years", "amount", "balance", "currency", "undoes", "reference", "reason", "invoice"},
-			balance("opening balance", r.Month.Begin(), minor, currency),
+			balance("opening balance", begin, minor, currency),
 		})
 	}
-	s, err := ReadStatement(ctx, tx, r.Registrar, r.Currency, r.Month.Begin(), r.Month.End(), func(e *Entry) error {
+	s, err := ReadStatement(ctx, tx, r.Registrar, r.Currency, begin, end, func(e *Entry) error {
 		if err := open(e.BalanceMinor-e.ChangeMinor, e.Currency); err != nil {
 			return err
 		}
 		return out.Write([]string{
-			unlessZero(e.Number), e.At.UTC().Format(timeLayout), e.Kind.String(), listing.Inert(e.Object), unlessZero(uint64(e.Years)),
+			unlessZero(e.Number), calendar.In(e.At).Format(timeLayout), e.Kind.String(), listing.Inert(e.Object), unlessZero(uint64(e.Years)),
 			registry.FormatMinorUnits(e.ChangeMinor), registry.FormatMinorUnits(e.BalanceMinor), e.Currency, unlessZero(e.Undoes),
 			listing.Inert(e.Reference), listing.Inert(e.Text), e.Invoice,
 		})
@@ -144,7 +146,7 @@ func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writ
 	if err := open(s.OpeningMinor, s.Currency); err != nil {
 		return err
 	}
-	return out.WriteAll([][]string{balance("closing balance", earlier(r.Month.End(), tx.Now()), s.ClosingMinor, s.Currency)})
+	return out.WriteAll([][]string{balance("closing balance", earlier(end, tx.Now()), s.ClosingMinor, s.Currency)})
 }
 
 func unlessZero(n uint64) string {

@@ -55,6 +55,8 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 	if book.GetKind() != fsm.BookReversal {
 		cmd.Flags().StringVar(&amount, "amount", "", "amount without tax")
 		cmd.Flags().StringVar(&book.Currency, "currency", "", "currency of the account (default: the main account)")
+	} else {
+		cmd.Flags().StringVar(&book.BookedOn, "booked-on", "", "day on which the bank returned a payment (default: the payment's own booking day)")
 	}
 	cmd.Flags().StringVar(&book.Text, "reason", "", "what it is for; the registrar sees this on its statement and invoice")
 	cmd.Flags().StringVar(&book.Reference, "reference", "", "your own reference, which is booked only once, ever")

@@ -69,14 +69,16 @@ func statusText(status *invoice.BillingStatus) string {
 
 func newCloseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var month, reason string
+	var isDryRun, isLongAgo bool
 	cmd := &cobra.Command{
 		Use:   "close --month MONTH",
 		Short: "Close a month and issue its invoices",
 		Long: `Fixes a month for good, records each account's balance, and issues an invoice for each account with charges.
-Months are in UTC and are closed in order. What was charged before the first closed month is on no invoice.
+Months end in the time zone of the settings, and are closed in order. What was charged before the first closed
+month is on no invoice. Look at the totals with --dry-run first, because a closing cannot be undone.
 
 The cluster does the work in small steps, and goes on if this command is interrupted. Run it again to go on waiting.`,
-		Example: "  cadastre billing close --month 2027-03",
+		Example: "  cadastre billing close --month 2027-03 --dry-run\n  cadastre billing close --month 2027-03",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if month == "" {
@@ -85,9 +87,13 @@ The cluster does the work in small steps, and goes on if this command is interru
 			return withClient(cmd, flags, func(ctx context.Context, client *cli.Client) error {
 				ctx, cancel := context.WithTimeout(ctx, maxCloseWait)
 				defer cancel()
+				if isDryRun {
+					return showDryRun(ctx, a, client, month)
+				}
 				status, err := readStatus(ctx, client)
 				if err == nil && status.Closing != month {
-					_, err = client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_BillingClose{BillingClose: &fsmpb.BillingClose{Month: month}}})
+					closing := &fsmpb.BillingClose{Month: month, LongAgo: isLongAgo}
+					_, err = client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_BillingClose{BillingClose: closing}})
 				}
 				if err != nil {
 					return err
@@ -97,8 +103,45 @@ The cluster does the work in small steps, and goes on if this command is interru
 		},
 	}
 	cmd.Flags().StringVar(&month, "month", "", "such as 2027-03")
+	cmd.Flags().BoolVar(&isDryRun, "dry-run", false, "show the totals that the closing would give, and change nothing")
+	cmd.Flags().BoolVar(&isLongAgo, "long-ago", false, "confirm a first month after which three or more have ended")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log")
 	return cmd
+}
+
+func showDryRun(ctx context.Context, a *cli.App, client *cli.Client, month string) error {
+	t, err := read[*invoice.MonthTotals](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatDryRun, Month: month})
+	if err != nil {
+		return err
+	}
+	lines := []string{fmt.Sprintf("%s%s is from %s until %s.", totalsTable(t), month, t.From, t.Until)}
+	if len(t.Totals) > 0 {
+		lines = append(lines, fmt.Sprintf("Accounts to close: %d. Invoices and credit notes to issue: %d.", t.Accounts, t.Invoices))
+	}
+	return a.PrintResult(t, strings.Join(slices.Concat(lines, t.Warnings, []string{"This was a dry run: nothing has changed."}), "\n"))
+}
+
+func showClosed(ctx context.Context, a *cli.App, client *cli.Client, m *invoice.ClosedMonth) error {
+	t, err := read[*invoice.MonthTotals](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatTotals, Month: m.Month})
+	if err != nil {
+		return fmt.Errorf("%s is closed, but its totals cannot be read: %w", m.Month, err)
+	}
+	return a.PrintResult(struct {
+		*invoice.ClosedMonth
+		Totals []invoice.CurrencyTotals `json:"totals"`
+	}{m, t.Totals}, fmt.Sprintf("%sClosed %s. Accounts: %d. Invoices and credit notes: %d.", totalsTable(t), m.Month, m.Accounts, m.Invoices))
+}
+
+// totalsTable ends with a line break, unless it is empty.
+func totalsTable(t *invoice.MonthTotals) string {
+	if len(t.Totals) == 0 {
+		return ""
+	}
+	rows := [][]string{{"CURRENCY", "PAYMENTS", "CHARGES", "INVOICED", "TAX", "DUE"}}
+	for _, s := range t.Totals {
+		rows = append(rows, []string{s.Currency, s.Payments, s.Charges, s.Invoiced, s.Tax, s.Due})
+	}
+	return strings.TrimRight(cli.FormatTable(rows), "\n") + "\n"
 }
 
 func awaitClosed(ctx context.Context, a *cli.App, client *cli.Client, month string) error {
@@ -108,8 +151,7 @@ func awaitClosed(ctx context.Context, a *cli.App, client *cli.Client, month stri
 			return fmt.Errorf("the cluster goes on closing %s, but this command cannot follow it (%w); see: cadastre billing status", month, err)
 		}
 		if at := slices.IndexFunc(status.Months, func(m invoice.ClosedMonth) bool { return m.Month == month }); at >= 0 {
-			m := status.Months[at]
-			return a.PrintResult(m, fmt.Sprintf("Closed %s. Accounts: %d. Invoices and credit notes: %d.", month, m.Accounts, m.Invoices))
+			return showClosed(ctx, a, client, &status.Months[at])
 		}
 		if status.WaitsFor != "" || status.Held {
 			return errors.New(status.Summary + " See: cadastre billing status")

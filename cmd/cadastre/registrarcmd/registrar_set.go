@@ -28,6 +28,7 @@ type registrarChange struct {
 	addTLDs, removeTLDs                   []string
 	credit, deposit, changeReason         string
 	lowBalance, reference, currency       string
+	bookedOn                              string
 	addCurrencies                         []string
 	noAutomation, isHouse                 bool
 	addOwnCerts                           []string
@@ -91,6 +92,7 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringVar(&change.lowBalance, "low-balance", "", "tell the registrar when the balance falls below this; 0: never")
 	f.StringVar(&change.deposit, "deposit", "", "payment to book to the account; negative for a payout")
 	f.StringVar(&change.reference, "reference", "", "reference of the payment, which is then booked only once, ever")
+	f.StringVar(&change.bookedOn, "booked-on", "", "day on which the bank booked the payment, such as 2027-03-31 (default: today)")
 	f.StringVar(&change.currency, "currency", "", "currency of the account that --deposit, --credit-limit and --low-balance are for (default: the main account)")
 	f.StringSliceVar(&change.addCurrencies, "add-currency", nil, "currency in which to open a further account (repeatable)")
 	f.StringVar(&change.changeReason, "reason", "", "reason, recorded in the history")
@@ -127,6 +129,7 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 	update := &fsmpb.RegistrarUpdate{
 		Id: id, AddTlds: c.addTLDs, RemoveTlds: c.removeTLDs, AddThinTlds: c.addThin, RemoveThinTlds: c.removeThin,
 		AddSources: c.addSources, RemoveSources: c.removeSources, DepositReference: c.reference, AccountCurrency: c.currency, AddCurrencies: c.addCurrencies,
+		DepositBookedOn: c.bookedOn,
 	}
 	given := cmd.Flags().Changed
 	update.Public = c.public.message(given)

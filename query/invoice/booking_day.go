@@ -1,0 +1,56 @@
+package invoice
+
+import (
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// The ledger and the recorded balances are in the order of entry. A bookkeeper needs each payment in
+// the month in which the bank booked it, so exports and totals move those that were entered later.
+
+// eachLatePayment calls fn for the payments that count in a closed month or before it, and were entered in
+// a later month than they count in, from the beginning of this one on. None is added once a closing has begun.
+func eachLatePayment(tx *store.ReadTx, closed *store.ClosedMonth, fn func(*store.LedgerRow)) {
+	tx.AccountRowsAfter(store.AccountBank, closed.AfterRow, func(row *store.LedgerRow) bool {
+		if row.CountsIn != 0 && row.CountsIn <= closed.Month {
+			fn(row)
+		}
+		return !row.At.After(closed.ClosedAt)
+	})
+}
+
+// eachAccount calls fn for the accounts of a closed month, with their payments by booking day, until
+// it returns false.
+func eachAccount(tx *store.ReadTx, closed *store.ClosedMonth, fn func(*store.AccountMonth) bool) {
+	opening, closing := map[account]int64{}, map[account]int64{}
+	eachLatePayment(tx, closed, func(row *store.LedgerRow) {
+		line, _ := tx.LineOf(row, closed.Month)
+		k := account{line.Registrar, line.Currency}
+		if row.CountsIn < closed.Month {
+			opening[k] -= line.SumMinor
+		}
+		if row.Number > closed.LastRow {
+			closing[k] -= line.SumMinor
+		}
+	})
+	tx.EachAccountMonth(closed.Month, func(a *store.AccountMonth) bool {
+		k := account{a.Registrar, a.Currency}
+		a.OpeningMinor, a.ClosingMinor, a.PaymentsMinor = a.OpeningMinor+opening[k], a.ClosingMinor+closing[k], a.PaymentsMinor+closing[k]-opening[k]
+		return fn(a)
+	})
+}
+
+// countsAt returns the time of a row in the export of its month. That of a payment which was entered
+// after its booking day is the beginning of that day, or of the month if the day is in an earlier one.
+func countsAt(calendar registry.Calendar, row *store.LedgerRow, month registry.Month) time.Time {
+	switch {
+	case row.BookedOn.IsZero() || !row.BookedOn.Before(calendar.Day(row.At)):
+		return row.At
+	case row.BookedOn.Before(month.Begin()):
+		return calendar.Begin(month)
+	default:
+		return calendar.DayBegin(row.BookedOn)
+	}
+}

@@ -1,0 +1,59 @@
+package invoice
+
+import (
+	"fmt"
+	"time"
+	_ "time/tzdata" // for machines without the tables of time zones
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// The settings carry the changes of the clock in these years. The last offset holds for ever.
+const firstOffsetYear, lastOffsetYear = 2025, 2124
+
+// offsetsOf returns the changes of the clock in a time zone, none for UTC.
+func offsetsOf(name string) (offsets []*fsmpb.BillingOffset, err error) {
+	zone, err := time.LoadLocation(name)
+	if err != nil || name == "Local" || name == "localtime" { // which differ from one machine to the next
+		return nil, refuse(registry.CodeParameterSyntax, "time_zone", name, "want the name of a time zone, such as Europe/Amsterdam")
+	}
+	if zone == time.UTC {
+		return nil, nil
+	}
+	for at := time.Date(firstOffsetYear, 1, 1, 0, 0, 0, 0, zone); at.Year() <= lastOffsetYear; {
+		if _, seconds := at.Zone(); len(offsets) == 0 || int(offsets[len(offsets)-1].GetSeconds()) != seconds {
+			offsets = append(offsets, &fsmpb.BillingOffset{FromMs: at.UnixMilli(), Seconds: int32(seconds)})
+		}
+		_, end := at.ZoneBounds()
+		if end.IsZero() {
+			break
+		}
+		if !end.After(at) { // as Go answers on the last day of a leap year
+			end = at.Add(time.Hour)
+		}
+		at = end
+	}
+	return offsets, nil
+}
+
+// zoneWarnings says so if this node's tables end one of the next months at another time than the books.
+func zoneWarnings(tx *store.ReadTx, name string) []string {
+	const monthsAhead = 12
+	zone, err := time.LoadLocation(name)
+	if err != nil {
+		return nil
+	}
+	calendar := tx.Calendar()
+	now := calendar.MonthOf(tx.Now())
+	for month := now.Add(1); month <= now.Add(monthsAhead); month++ {
+		end := calendar.End(month)
+		_, kept := calendar.In(end).Zone()
+		if _, known := end.In(zone).Zone(); known != kept {
+			return []string{fmt.Sprintf("By this node's tables, %s ends at another time in %s than the books have on record. "+
+				"If the zone's rules have changed, set the settings again.", month, name)}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,94 @@
+package invoice
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// MonthTotals is what the closing of a month gave, or would give.
+type MonthTotals struct {
+	Month    string           `json:"month"`
+	From     string           `json:"from" doc:"Its first instant, in the registry's time zone."`
+	Until    string           `json:"until" doc:"The first instant after it."`
+	Accounts uint32           `json:"accounts"`
+	Invoices uint32           `json:"invoices" doc:"The invoices and credit notes that the closing issues."`
+	Totals   []CurrencyTotals `json:"totals" doc:"Empty if the closing would wait."`
+	Warnings []string         `json:"warnings" doc:"What to consider before the closing. Empty for a closed month."`
+}
+
+// CurrencyTotals are the sums over all accounts in one currency.
+type CurrencyTotals struct {
+	Currency string `json:"currency"`
+	Payments string `json:"payments" doc:"What the bank booked in the month."`
+	Charges  string `json:"charges" doc:"Without tax, and less refunds and credits."`
+	Invoiced string `json:"invoiced" doc:"The net amount of the documents that the closing issues."`
+	Tax      string `json:"tax" doc:"The tax on those."`
+	Due      string `json:"due" doc:"What they ask registrars to pay."`
+}
+
+// ReadTotals returns those of a closed month.
+func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
+	closed, isClosed := tx.ClosedMonth(month)
+	if !isClosed {
+		return nil, errNotClosed(month)
+	}
+	type sum struct{ payments, charges, invoiced, tax, due int64 }
+	sums, end := map[string]sum{}, tx.Calendar().End(month)
+	eachAccount(tx, &closed, func(a *store.AccountMonth) bool {
+		s := sums[a.Currency]
+		s.payments, s.charges = s.payments+a.PaymentsMinor, s.charges+a.ChargesMinor
+		sums[a.Currency] = s
+		return true
+	})
+	tx.InvoicesOf(month, func(i *store.Invoice) bool {
+		if s := sums[i.Currency]; !i.IsRecovered && !i.IssuedAt.Before(end) { // the others are corrections by staff
+			s.invoiced, s.tax, s.due = s.invoiced+i.NetMinor, s.tax+i.TaxMinor, s.due+i.DueMinor
+			sums[i.Currency] = s
+		}
+		return true
+	})
+	t := emptyTotals(tx, month)
+	t.Accounts, t.Invoices = closed.Accounts, closed.Invoices
+	for _, currency := range slices.Sorted(maps.Keys(sums)) {
+		s, text := sums[currency], amount
+		t.Totals = append(t.Totals, CurrencyTotals{currency, text(s.payments), text(s.charges), text(s.invoiced), text(s.tax), text(s.due)})
+	}
+	return t, nil
+}
+
+func emptyTotals(tx *store.ReadTx, month registry.Month) *MonthTotals {
+	calendar := tx.Calendar()
+	text := func(at time.Time) string { return calendar.In(at).Format(time.RFC3339) }
+	return &MonthTotals{
+		Month: month.String(), From: text(calendar.Begin(month)), Until: text(calendar.End(month)), Totals: []CurrencyTotals{}, Warnings: []string{},
+	}
+}
+
+// DryRun returns the totals that closing the month now would give, and refuses what the closing would.
+// A first month long ago needs no confirmation here, but gets a warning.
+func DryRun(ctx context.Context, tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
+	after, err := fsm.PreviewClosing(ctx, tx, &fsmpb.BillingClose{Month: month.String(), LongAgo: true})
+	if err != nil {
+		return nil, err
+	}
+	t := emptyTotals(tx, month)
+	if closing := after.Books().Closing; closing != nil {
+		t.Warnings = append(t.Warnings, "The closing would not finish, so there are no totals. "+ReadStatus(after).Summary)
+	} else if t, err = ReadTotals(after, month); err != nil {
+		return nil, err
+	}
+	books := tx.Books()
+	if later := int(tx.Calendar().MonthOf(tx.Now())-month) - 1; books.Closed == 0 && later > 0 {
+		t.Warnings = append(t.Warnings, fmt.Sprintf("This would be the first closed month. All that have ended since must then be closed too: %d.", later))
+	}
+	t.Warnings = append(t.Warnings, warnings(tx, &books, month)...)
+	return t, nil
+}
