@@ -19,7 +19,7 @@ func (s *Service) AllocationTokens(req *clusterpb.AllocationTokensRequest, strea
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out := newRowSender(ctx, stream)
 		tx.EachAllocationTokenAfter(req.GetAfter(), func(t *registry.AllocationToken) bool {
-			token := tokenMessage(t)
+			token := tokenMessage(tx, t)
 			chunk := out.chunkFor(token)
 			chunk.Tokens = append(chunk.Tokens, token)
 			return out.err == nil
@@ -29,7 +29,7 @@ func (s *Service) AllocationTokens(req *clusterpb.AllocationTokensRequest, strea
 	})
 }
 
-func tokenMessage(t *registry.AllocationToken) *clusterpb.AllocationToken {
+func tokenMessage(tx *store.ReadTx, t *registry.AllocationToken) *clusterpb.AllocationToken {
 	out := &clusterpb.AllocationToken{
 		TokenSha256: t.SHA256, Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar), Unlimited: t.Unlimited,
 		ValidFromMs: cluster.UnixMilli(t.ValidFrom), ValidUntilMs: cluster.UnixMilli(t.ValidUntil), DiscountPercent: t.DiscountPercent,
@@ -37,7 +37,7 @@ func tokenMessage(t *registry.AllocationToken) *clusterpb.AllocationToken {
 		Uses: t.Uses, LastUsedAtMs: cluster.UnixMilli(t.LastUsedAt), LastUsedBy: string(t.LastUsedBy), LastUsedFor: string(t.LastUsedFor),
 	}
 	if t.HasPrice {
-		out.PriceMinor = &t.PriceMinor
+		out.PriceMinor, out.Currency = &t.PriceMinor, tx.CurrencyOf(t.Name+t.TLD)
 	}
 	return out
 }
@@ -75,6 +75,7 @@ func applicationMessage(tx *store.ReadTx, a *registry.Application) *clusterpb.Ap
 	out := &clusterpb.Application{
 		Id: a.ID, Name: string(a.Domain.Name), Registrar: string(a.Domain.Sponsor), Phase: a.Phase.String(), Status: uint32(a.Status), StatusName: a.StatusName,
 		CreatedAtMs: cluster.UnixMilli(a.Domain.CreatedAt), StatusAtMs: cluster.UnixMilli(a.StatusAt), Registrant: string(a.Domain.Registrant), PeriodYears: a.PeriodYears,
+		Currency: tx.CurrencyOf(a.Domain.TLD),
 	}
 	if row, found := tx.LedgerRow(a.ReservedRow); found {
 		out.PriceMinor = row.AmountMinor

@@ -39,7 +39,7 @@ func (s *Service) Ledger(req *clusterpb.LedgerRequest, stream grpc.ServerStreami
 			entry := &clusterpb.LedgerEntry{
 				Number: e.Number, AtMs: e.At.UnixMilli(), Kind: uint32(e.Kind), AmountMinor: e.ChangeMinor, BalanceMinor: e.BalanceMinor,
 				Counterparty: string(e.Counterparty), Object: e.Object, Years: e.Years, Undoes: e.Undoes, Index: e.Index,
-				Reference: e.Reference, Text: e.Text, Invoice: e.Invoice,
+				Reference: e.Reference, Text: e.Text, Invoice: e.Invoice, Currency: e.Currency,
 			}
 			chunk := out.chunkFor(entry)
 			chunk.Entries = append(chunk.Entries, entry)

@@ -28,6 +28,7 @@ func (s *Service) ListLabels(ctx context.Context, req *clusterpb.ListLabelsReque
 		return !out.GetMore()
 	}
 	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		out.Currency = tx.CurrencyOf(name)
 		if _, ok := tx.TLD(name); !ok {
 			return cluster.Refuse(registry.CodeObjectDoesNotExist, "tld", string(name), "there is no such TLD here")
 		}

@@ -14,6 +14,7 @@ import (
 	"cadastre/internal/streams"
 	"cadastre/registry"
 	"cadastre/registry/policy"
+	"cadastre/store"
 )
 
 func allocationTokenRoutes() []route {
@@ -75,11 +76,18 @@ type NewAllocationToken struct {
 }
 
 func createAllocationToken(c *call, in *createAllocationTokenInput) (*NewAllocationToken, error) {
+	var price *int64
+	if err := c.view(func(tx *store.ReadTx) (err error) {
+		price, err = in.Price.in("price", tx.CurrencyOf(cmp.Or(in.Name, in.TLD)))
+		return err
+	}); err != nil {
+		return nil, err
+	}
 	token := rand.Text() // 130 bits, beyond guessing
 	sum := sha256.Sum256([]byte(token))
 	outcome, err := c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: &fsmpb.AllocationTokenCreate{
 		TokenSha256: sum[:], Name: string(in.Name), Tld: string(in.TLD), Registrar: string(in.Registrar), Unlimited: in.Unlimited,
-		ValidFromMs: in.ValidFrom.unixMilli(), ValidUntilMs: in.ValidUntil.unixMilli(), PriceMinor: (*int64)(in.Price),
+		ValidFromMs: in.ValidFrom.unixMilli(), ValidUntilMs: in.ValidUntil.unixMilli(), PriceMinor: price,
 		DiscountPercent: in.DiscountPercent, UnlocksReserved: in.UnlocksReserved, IncludesPremium: in.Premium, Auction: in.Auction,
 	}}})
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/streams"
 	"cadastre/query/invoice"
@@ -239,7 +240,14 @@ func book(c *call, in *bookInput) (*Outcome, error) {
 	b := &fsmpb.BillingBook{Registrar: string(in.ID), Kind: in.Kind, Currency: in.Currency, Text: in.Reason, Reference: in.Reference, Invoice: in.Invoice, Undoes: in.Undoes}
 	b.BookedOn = in.BookedOn
 	if in.Amount != nil {
-		if b.AmountMinor = int64(*in.Amount); b.GetAmountMinor() <= 0 {
+		if err := c.view(func(tx *store.ReadTx) error {
+			minor, err := in.Amount.in("amount", fsm.CurrencyOfBooking(tx, b))
+			b.AmountMinor = *minor
+			return err
+		}); err != nil {
+			return nil, err
+		}
+		if b.GetAmountMinor() <= 0 {
 			return nil, invalid("amount", "want an amount above zero")
 		}
 	}

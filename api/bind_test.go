@@ -41,7 +41,8 @@ func bindSample(query, body string) (*sampleInput, error) {
 func TestInputIsRead(t *testing.T) {
 	got, err := bindSample("all=true&kind=b&kind=a&limit=7&after=", `{"amount": "-1.5", "note": "", "others": [], "servers": [{"name": "ns.example", "addresses": ["::1"]}]}`)
 	want := &sampleInput{
-		Name: "xn--bcher-kva.example", All: true, Kinds: []string{"b", "a"}, paging: paging{Limit: 7}, Amount: -150, Note: new(""), Others: []DomainContact{},
+		Name: "xn--bcher-kva.example", All: true, Kinds: []string{"b", "a"}, paging: paging{Limit: 7}, Amount: amount{"-1.5"},
+		Note: new(""), Others: []DomainContact{},
 		Servers: []NameServer{{Name: "ns.example", Addresses: []netip.Addr{netip.IPv6Loopback()}}},
 	}
 	if err != nil || !reflect.DeepEqual(got, want) {
@@ -54,7 +55,7 @@ func TestBadInputNamesItsField(t *testing.T) {
 	for _, test := range []struct{ query, body, field string }{
 		{"", `{}`, "amount"},
 		{"", `{"amount": 1}`, "amount"},
-		{"", `{"amount": "1.001"}`, "amount"},
+		{"", `{"amount": "1.0001"}`, "amount"},
 		{"", `{"amount": "1", "amount": "2"}`, "amount"},
 		{"", `{"Amount": "1"}`, "Amount"},
 		{"", `{"amount": "1", "name": "x.example"}`, "name"},

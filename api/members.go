@@ -3,7 +3,9 @@ package api
 import (
 	"cmp"
 	"encoding"
+	"errors"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -108,16 +110,29 @@ func isText(t reflect.Type) bool {
 	return reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
 }
 
-// amount is money in minor units. It is written as a decimal string.
-type amount int64
+// amount is money, written as a decimal string. Its currency says how many decimals it may have.
+type amount struct{ text string }
 
-const amountPattern = `^-?[0-9]{1,15}(\.[0-9]{1,2})?$`
+const amountPattern = `^-?[0-9]{1,15}(\.[0-9]{1,3})?$`
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (a *amount) UnmarshalText(text []byte) error {
-	minor, err := registry.ParseMinorUnits(string(text))
-	*a = amount(minor)
-	return err
+	if a.text = string(text); !regexp.MustCompile(amountPattern).Match(text) {
+		return refuse(registry.CodeParameterSyntax, "amount", a.text, "an amount is digits with at most as many decimals as its currency has")
+	}
+	return nil
+}
+
+// in reads the amount of a member in a currency. It returns nil if the member was left out.
+func (a *amount) in(member, currency string) (*int64, error) {
+	if a == nil {
+		return nil, nil
+	}
+	minor, err := registry.ParseAmount(a.text, currency)
+	if refused, is := errors.AsType[*registry.Error](err); is {
+		refused.Field = member
+	}
+	return &minor, err
 }
 
 // instant is a time by RFC 3339, or a date, which stands for its beginning in UTC.

@@ -44,7 +44,7 @@ func (p priced) agreement(command eppxml.FeeCommandName) [][]byte {
 	if p.Fee == nil {
 		return nil
 	}
-	return [][]byte{orders.Agreement(command, int64(p.Fee.Amount), p.Fee.Currency)}
+	return [][]byte{orders.Agreement(command, p.Fee.Amount.text, p.Fee.Currency)}
 }
 
 type domainLists struct {

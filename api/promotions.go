@@ -43,7 +43,7 @@ type Promotion struct {
 }
 
 func promotionsOf(tld registry.DomainName, currency string, promotions []registry.Promotion) []Promotion {
-	return converted(document.Promotions(promotions), func(p document.Promotion) Promotion {
+	return converted(document.Promotions(promotions, currency), func(p document.Promotion) Promotion {
 		return Promotion{string(tld), p.Name, string(p.From), string(p.Until), p.Operations, p.Years, p.Price, currency, p.DiscountPercent, p.Premium, p.Registrars}
 	})
 }
@@ -115,7 +115,13 @@ func putPromotion(c *call, in *putPromotionInput) (*Outcome, error) {
 		Registrars: in.Registrars, DiscountPercent: in.DiscountPercent, IncludesPremium: in.Premium,
 	}
 	if in.Price != nil {
-		p.PriceMinor = int64(*in.Price)
+		if err := c.view(func(tx *store.ReadTx) error {
+			price, err := in.Price.in("price", tx.CurrencyOf(in.TLD))
+			p.PriceMinor = *price
+			return err
+		}); err != nil {
+			return nil, err
+		}
 	}
 	return in.replace(c, in.Reason, p)
 }

@@ -178,8 +178,8 @@ func listAccounts(c *call, in *registrarPath) (*Accounts, error) {
 	return out, c.withRegistrar(in.ID, func(tx *store.ReadTx, r *registry.Registrar) {
 		out.Accounts = converted(r.Accounts(), func(a registry.Account) Account {
 			return Account{
-				Currency: a.Currency, Balance: registry.FormatMinorUnits(tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency)),
-				CreditLimit: registry.FormatMinorUnits(a.CreditLimitMinor), LowBalance: registry.FormatMinorUnits(a.LowBalanceMinor),
+				Currency: a.Currency, Balance: registry.FormatAmount(tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency), a.Currency),
+				CreditLimit: registry.FormatAmount(a.CreditLimitMinor, a.Currency), LowBalance: registry.FormatAmount(a.LowBalanceMinor, a.Currency),
 			}
 		})
 	})
@@ -197,8 +197,13 @@ func updateAccount(c *call, in *updateAccountInput) (*Outcome, error) {
 	if in.CreditLimit == nil && in.LowBalance == nil {
 		return nil, refuse(registry.CodeParameterMissing, "", "", "give credit_limit or low_balance")
 	}
+	limit, badLimit := in.CreditLimit.in("credit_limit", in.Currency)
+	threshold, badThreshold := in.LowBalance.in("low_balance", in.Currency)
+	if err := cmp.Or(badLimit, badThreshold); err != nil {
+		return nil, err
+	}
 	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{
-		Id: string(in.ID), AccountCurrency: in.Currency, CreditLimitMinor: (*int64)(in.CreditLimit), LowBalanceMinor: (*int64)(in.LowBalance),
+		Id: string(in.ID), AccountCurrency: in.Currency, CreditLimitMinor: limit, LowBalanceMinor: threshold,
 	}}})
 }
 
@@ -213,8 +218,12 @@ type bookPaymentInput struct {
 }
 
 func bookPayment(c *call, in *bookPaymentInput) (*Outcome, error) {
+	minor, err := in.Amount.in("amount", in.Currency)
+	if err != nil {
+		return nil, err
+	}
 	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_BillingBook{BillingBook: &fsmpb.BillingBook{
-		Registrar: string(in.ID), Kind: "payment", AmountMinor: int64(in.Amount), Currency: in.Currency, Reference: in.Reference, Text: in.Text,
+		Registrar: string(in.ID), Kind: "payment", AmountMinor: *minor, Currency: in.Currency, Reference: in.Reference, Text: in.Text,
 		BookedOn: in.BookedOn,
 	}}})
 }

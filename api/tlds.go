@@ -55,8 +55,8 @@ type Prices struct {
 func pricesOf(tld *registry.TLD, p policy.Prices, years uint32) Prices {
 	return Prices{
 		Currency: tld.Policy.Currency, Class: cmp.Or(p.Class, "standard"),
-		Create: registry.FormatMinorUnits(p.CreateMinor(years)), Renew: registry.FormatMinorUnits(p.RenewMinor(years)),
-		Transfer: registry.FormatMinorUnits(p.TransferMinor(years)), Restore: registry.FormatMinorUnits(p.RestoreMinor()),
+		Create: registry.FormatAmount(p.CreateMinor(years), tld.Policy.Currency), Renew: registry.FormatAmount(p.RenewMinor(years), tld.Policy.Currency),
+		Transfer: registry.FormatAmount(p.TransferMinor(years), tld.Policy.Currency), Restore: registry.FormatAmount(p.RestoreMinor(), tld.Policy.Currency),
 	}
 }
 
@@ -118,7 +118,7 @@ func checkDomain(c *call, in *checkDomainInput) (*Availability, error) {
 		if out.Prices = pricesOf(tld, prices, out.Years); obstacle != nil || closed != nil {
 			out.Reason = problemOf(cmp.Or(obstacle, closed)).Detail
 		}
-		out.Prices.Create = registry.FormatMinorUnits(prices.CreateMinor(out.Years) + policy.DropFeeMinor(tx, tld, in.Name))
+		out.Prices.Create = registry.FormatAmount(prices.CreateMinor(out.Years)+policy.DropFeeMinor(tx, tld, in.Name), tld.Policy.Currency)
 		return nil
 	})
 	if err == nil && !c.isStaff() {
@@ -155,7 +155,7 @@ func (c *call) quote(out *Availability) error {
 	}
 	for _, quote := range name.Quotes {
 		if price := byCommand[quote.Command]; price != nil && quote.Reason == "" {
-			*price = registry.FormatMinorUnits(quote.PriceMinor)
+			*price = registry.FormatAmount(quote.PriceMinor, prices.Currency)
 		}
 	}
 	return nil

@@ -73,11 +73,11 @@ func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
 		ExpiresAt: jsondoc.Time(result.GetExpiresAtMs()), Currency: result.GetCurrency(), CheckedFields: result.GetCheckedFields(),
 	}
 	if out.Currency != "" {
-		out.Charged = registry.FormatMinorUnits(result.GetChargedMinor())
+		out.Charged = registry.FormatAmount(result.GetChargedMinor(), out.Currency)
 	}
 	out.CreditNote, out.AbuseReport = result.GetInvoice(), result.GetAbuseReport()
 	if out.LedgerRow = result.GetLedgerRow(); out.LedgerRow != 0 {
-		out.Balance, out.Currency = registry.FormatMinorUnits(result.GetAccount().GetBalanceMinor()), result.GetAccount().GetCurrency()
+		out.Balance, out.Currency = registry.FormatAmount(result.GetAccount().GetBalanceMinor(), result.GetAccount().GetCurrency()), result.GetAccount().GetCurrency()
 	}
 	for _, e := range result.GetErrors() {
 		out.LeftOut = append(out.LeftOut, jsondoc.LeftOut{Name: e.GetValue(), Message: e.GetReason()})

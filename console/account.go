@@ -122,7 +122,7 @@ func accountPage(req *request) error {
 		case !req.may(home + "/ledger"):
 			h.Title, h.Subtitle = counted(names, "name", "names")+", "+counted(page.Messages, "message waits", "messages wait"), page.Connection.Message+"."
 		case unread != nil:
-			h.Title, h.Subtitle = formatAmount(tx.Balance(r.ID))+" "+r.Currency, req.explain(unread)
+			h.Title, h.Subtitle = formatMoney(tx.Balance(r.ID), r.Currency), req.explain(unread)
 		default:
 			h.Title, h.Subtitle = req.accountMessages(r, account)
 			page.Money = req.accountMoney(tx, r, account)
@@ -175,10 +175,10 @@ func (page *accountView) readNames(req *request, tx *store.ReadTx) (sum uint64) 
 
 // accountMessages returns the balance and how long it will last, as text.
 func (req *request) accountMessages(r *registry.Registrar, a *ledger.Account) (title, subtitle string) {
-	title, subtitle = formatAmount(a.BalanceMinor)+" "+r.Currency, "Nothing was spent lately."
+	title, subtitle = formatMoney(a.BalanceMinor, r.Currency), "Nothing was spent lately."
 	dailySpend, left := a.DailySpendMinor(req.now), a.BalanceMinor+r.CreditLimit
 	if dailySpend > 0 {
-		subtitle = "Spending is about " + formatAmount(dailySpend) + " a day."
+		subtitle = "Spending is about " + formatAmount(dailySpend, r.Currency) + " a day."
 	}
 	switch {
 	case r.House:
@@ -192,19 +192,19 @@ func (req *request) accountMessages(r *registry.Registrar, a *ledger.Account) (t
 		title += ", enough until about " + formatTime(req.now.AddDate(0, 0, int(left/dailySpend)), "2 January")
 	}
 	if r.LowBalanceMinor > 0 && a.BalanceMinor < r.LowBalanceMinor {
-		subtitle += " The balance is below the warning level of " + formatAmount(r.LowBalanceMinor) + "."
+		subtitle += " The balance is below the warning level of " + formatAmount(r.LowBalanceMinor, r.Currency) + "."
 	}
 	if r.CreditLimit == 0 {
 		return title, subtitle + " Below zero nothing can be registered or renewed: no credit is agreed."
 	}
-	return title, subtitle + " With the agreed credit the balance may go down to " + formatAmount(-r.CreditLimit) + "."
+	return title, subtitle + " With the agreed credit the balance may go down to " + formatAmount(-r.CreditLimit, r.Currency) + "."
 }
 
 func (req *request) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) *accountMoney {
 	month := tx.Calendar().MonthOf(req.now)
 	m := &accountMoney{
 		Plot: plotBalance(r, a, req.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},
-		Month: sumsOfMonth(r, a.Month(month), month), Previous: month.Add(-1), Warning: registry.FormatMinorUnits(r.LowBalanceMinor),
+		Month: sumsOfMonth(r, a.Month(month), month), Previous: month.Add(-1), Warning: registry.FormatAmount(r.LowBalanceMinor, r.Currency),
 	}
 	m.Others, m.Tasks = req.otherAccounts(tx, r), req.allowed([]link{
 		{Text: "Invoices", URL: accountPath(r, "invoices")}, {Text: "Billing details", URL: accountPath(r, "billing")},

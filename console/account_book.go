@@ -75,7 +75,7 @@ func (req *request) otherAccounts(tx *store.ReadTx, r *registry.Registrar) (acco
 		} {
 			links = append(links, link{Text: page[0], URL: withQuery(accountPath(r, page[1]), "currency", a.Currency)})
 		}
-		accounts = append(accounts, otherAccount{formatAmount(tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency)) + " " + a.Currency, req.allowed(links)})
+		accounts = append(accounts, otherAccount{formatMoney(tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency), a.Currency), req.allowed(links)})
 	}
 	return accounts
 }
@@ -90,7 +90,7 @@ func accountOpen(req *request, r *registry.Registrar) (*change, error) {
 				return nil, invalid("code", "Name a currency in which the registrar has no account yet")
 			}
 			return registrarPlan(r, &fsmpb.RegistrarUpdate{AddCurrencies: []string{code}}, "Open the account", "The account is open.",
-				[]difference{{Subject: "Account in " + code, After: "0.00, without credit"}}, "--add-currency", code), nil
+				[]difference{{Subject: "Account in " + code, After: formatAmount(0, code) + ", without credit"}}, "--add-currency", code), nil
 		},
 	}, nil
 }
@@ -113,7 +113,7 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 				return nil, invalid("kind", "Choose a fee or a credit")
 			}
 			if req.value("amount") != "" || book.GetInvoice() == "" {
-				if book.AmountMinor, err = req.parseAmount(); err != nil || book.GetAmountMinor() <= 0 {
+				if book.AmountMinor, err = req.parseAmount(r.Currency); err != nil || book.GetAmountMinor() <= 0 {
 					return nil, cmp.Or(err, invalid("amount", "The amount is above zero"))
 				}
 			}
@@ -124,7 +124,8 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 					return nil, err
 				}
 			}
-			return bookingPlan(book, subject, append(line, "--amount", registry.FormatMinorUnits(book.GetAmountMinor()), "--currency", book.GetCurrency()))
+			return bookingPlan(book, subject,
+				append(line, "--amount", registry.FormatAmount(book.GetAmountMinor(), book.GetCurrency()), "--currency", book.GetCurrency()))
 		},
 	}, nil
 }
@@ -141,7 +142,7 @@ func (req *request) completeCreditNote(book *fsmpb.BillingBook) error {
 }
 
 func bookingPlan(book *fsmpb.BillingBook, subject string, line []string) (*plan, error) {
-	amount := formatAmount(book.GetAmountMinor()) + " " + book.GetCurrency()
+	amount := formatMoney(book.GetAmountMinor(), book.GetCurrency())
 	command := &fsmpb.Command{Reason: book.GetText(), Body: &fsmpb.Command_BillingBook{BillingBook: book}}
 	if book.GetReference() != "" {
 		line = append(line, "--reference", book.GetReference())

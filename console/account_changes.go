@@ -10,8 +10,8 @@ import (
 	"cadastre/store"
 )
 
-func (req *request) parseAmount() (int64, error) {
-	minor, err := document.ParseAmount(strings.Replace(req.value("amount"), "−", "-", 1))
+func (req *request) parseAmount(currency string) (int64, error) {
+	minor, err := document.ParseAmount(strings.Replace(req.value("amount"), "−", "-", 1), currency)
 	if err != nil {
 		return 0, invalid("amount", "An amount is written as 1500.00, without commas")
 	}
@@ -26,13 +26,13 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 			field{Name: "booked-on", Label: "Booking day", Hint: "The day on which the bank booked it, such as 2027-03-31. Empty is today."}),
 		Back: accountPath(r), Subject: r.ROID,
 		Plan: func() (*plan, error) {
-			minor, err := req.parseAmount()
+			minor, err := req.parseAmount(r.Currency)
 			if err != nil || minor == 0 {
 				return nil, cmp.Or(err, invalid("amount", "There is nothing to book"))
 			}
-			amount := signedAmount(minor) + " " + r.Currency
+			amount := signedAmount(minor, r.Currency) + " " + r.Currency
 			update := &fsmpb.RegistrarUpdate{DepositMinor: &minor, DepositReference: req.value("reference"), AccountCurrency: otherCurrency(r)}
-			rows, flags := []difference{{Subject: "Payment", After: amount}}, currencyFlags(r, "--deposit="+registry.FormatMinorUnits(minor))
+			rows, flags := []difference{{Subject: "Payment", After: amount}}, currencyFlags(r, "--deposit="+registry.FormatAmount(minor, r.Currency))
 			if reference := update.GetDepositReference(); reference != "" {
 				rows, flags = append(rows, difference{Subject: "Reference", After: reference}), append(flags, "--reference", reference)
 			}
@@ -43,7 +43,7 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 			p.Dangerous = true
 			return p, req.view(func(tx *store.ReadTx) error { // not a row, or every registration meanwhile would be a conflict
 				balance := tx.BalanceMinor(store.RegistrarAccount(r.ID), r.Currency)
-				p.Notes = []string{"The balance goes from " + formatAmount(balance) + " to " + formatAmount(balance+minor) + "."}
+				p.Notes = []string{"The balance goes from " + formatAmount(balance, r.Currency) + " to " + formatAmount(balance+minor, r.Currency) + "."}
 				return nil
 			})
 		},
@@ -66,16 +66,16 @@ func (req *request) accountLimit(r *registry.Registrar, what, subtitle, flag str
 	update.AccountCurrency = otherCurrency(r)
 	return &change{
 		Head: accountHead(r, "Change the "+what, subtitle), Back: accountPath(r), Subject: r.ROID,
-		Fields: currencyFields(r, field{Name: "amount", Label: "Amount in " + r.Currency, Value: registry.FormatMinorUnits(before), Required: true}),
+		Fields: currencyFields(r, field{Name: "amount", Label: "Amount in " + r.Currency, Value: registry.FormatAmount(before, r.Currency), Required: true}),
 		Plan: func() (_ *plan, err error) {
-			if *minor, err = req.parseAmount(); err != nil || *minor < 0 {
+			if *minor, err = req.parseAmount(r.Currency); err != nil || *minor < 0 {
 				return nil, cmp.Or(err, invalid("amount", "The amount cannot be negative"))
 			}
 			var rows []difference
 			if *minor != before {
-				rows = []difference{{Subject: "The " + what, Before: formatAmount(before), After: formatAmount(*minor)}}
+				rows = []difference{{Subject: "The " + what, Before: formatAmount(before, r.Currency), After: formatAmount(*minor, r.Currency)}}
 			}
-			p := registrarPlan(r, update, "Change the "+what, "The "+what+" is changed.", rows, currencyFlags(r, flag, registry.FormatMinorUnits(*minor))...)
+			p := registrarPlan(r, update, "Change the "+what, "The "+what+" is changed.", rows, currencyFlags(r, flag, registry.FormatAmount(*minor, r.Currency))...)
 			p.Dangerous = update.CreditLimitMinor != nil
 			return p, nil
 		},

@@ -49,7 +49,7 @@ func plotBalance(r *registry.Registrar, a *ledger.Account, now time.Time) *balan
 	y := func(minor int64) int {
 		return balanceBottom - int(float64(minor-low)/float64(high-low)*(balanceBottom-balanceTop))
 	}
-	short := func(minor int64) string { return strings.TrimSuffix(formatAmount(minor), ".00") }
+	short := func(minor int64) string { return strings.TrimSuffix(formatAmount(minor, r.Currency), ".00") }
 	p := &balancePlot{
 		Label: fmt.Sprintf("Balance since %s: between %s and %s %s, %s now",
 			formatDay(first), short(slices.Min(balances)), short(slices.Max(balances)), r.Currency, short(a.BalanceMinor)),
@@ -59,7 +59,7 @@ func plotBalance(r *registry.Registrar, a *ledger.Account, now time.Time) *balan
 	for i, minor := range balances {
 		points = append(points, fmt.Sprint(x(i), y(minor)))
 		if (balancePastDays-i)%7 == 0 {
-			p.Weeks.Rows = append(p.Weeks.Rows, row{Cells: []cell{{Text: formatDay(first.AddDate(0, 0, i))}, priceCell(minor)}})
+			p.Weeks.Rows = append(p.Weeks.Rows, row{Cells: []cell{{Text: formatDay(first.AddDate(0, 0, i))}, priceCell(minor, r.Currency)}})
 		}
 	}
 	p.Line = "M" + strings.Join(points, "L")

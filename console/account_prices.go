@@ -69,7 +69,8 @@ func accountPriceRows(tld *registry.TLD, from time.Time) (rows []row) {
 		rows = append(rows, row{Cells: []cell{
 			{Text: idn.Display(string(tld.Name)), Value: string(tld.Name), Class: "m"}, {Text: formatDay(c.From), Value: formatISO(c.From)},
 			{Text: cmp.Or(c.Class, "standard")}, {Text: tld.Policy.Currency},
-			priceCell(c.CreatePriceMinor), priceCell(c.RenewPriceMinor), priceCell(c.TransferPriceMinor), priceCell(c.RestorePriceMinor),
+			priceCell(c.CreatePriceMinor, tld.Policy.Currency), priceCell(c.RenewPriceMinor, tld.Policy.Currency),
+			priceCell(c.TransferPriceMinor, tld.Policy.Currency), priceCell(c.RestorePriceMinor, tld.Policy.Currency),
 		}})
 	}
 	return rows
@@ -108,7 +109,7 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 				name := accountNameCell(string(d.Name), isLinked)
 				at.sumMinor += price
 				return yield(row{Cursor: at.format(d.Name), Key: string(d.Name), Cells: []cell{
-					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, priceCell(price), priceCell(at.sumMinor),
+					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, priceCell(price, r.Currency), priceCell(at.sumMinor, r.Currency),
 				}})
 			})
 		},

@@ -38,11 +38,11 @@ func accountPromotions(req *request, r *registry.Registrar) (*list, error) {
 
 func promotionText(p *registry.Promotion, currency string) string {
 	listed := func(values any) string { return strings.ReplaceAll(strings.Trim(fmt.Sprint(values), "[]"), " ", ", ") }
-	price, names := formatAmount(p.PriceMinor)+" "+currency+" a year, or a restore,", "without"
+	price, names := formatMoney(p.PriceMinor, currency)+" a year, or a restore,", "without"
 	if p.DiscountPercent != 0 {
 		price = fmt.Sprintf("%d%% off", p.DiscountPercent)
 	} else if !strings.Contains(listed(p.Operations), string(registry.OperationRestore)) {
-		price = formatAmount(p.PriceMinor) + " " + currency + " a year"
+		price = formatMoney(p.PriceMinor, currency) + " a year"
 	}
 	if p.IncludesPremium {
 		names = "with"

@@ -76,10 +76,10 @@ func accountStatement(req *request) error {
 		}
 		return nil
 	})
-	if err := cmp.Or(err, page.readEntries(req, a)); err != nil {
+	if err := cmp.Or(err, page.readEntries(req, a, r.Currency)); err != nil {
 		return err
 	}
-	subtitle := fmt.Sprintf("From %s to %s %s. Times are UTC.", formatAmount(m.OpeningMinor), formatAmount(m.ClosingMinor), r.Currency)
+	subtitle := fmt.Sprintf("From %s to %s. Times are UTC.", formatAmount(m.OpeningMinor, r.Currency), formatMoney(m.ClosingMinor, r.Currency))
 	if page.Issuer != nil && page.Issuer.TimeZone != "" {
 		subtitle += " Months end at midnight in " + page.Issuer.TimeZone + "."
 	}
@@ -101,9 +101,9 @@ func (req *request) eachEntryOf(a *ledger.Account, m *ledger.Month, after string
 	})
 }
 
-func (page *statementView) readEntries(req *request, a *ledger.Account) error {
+func (page *statementView) readEntries(req *request, a *ledger.Account, currency string) error {
 	balance := func(text string, minor int64) row {
-		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: priceCell(minor), 11: {}}}
+		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: priceCell(minor, currency), 11: {}}}
 	}
 	m, first := &page.Month.Month, "Opening balance"
 	if req.value("after") != "" {

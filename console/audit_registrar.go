@@ -32,8 +32,8 @@ func registrarParts(r *registry.Registrar) []registrarPart {
 		{"State", policy, "change", "state", []string{r.State.String()}},
 		{"TLDs", policy, "change", "tld", asTexts(r.TLDs)},
 		{"TLDs without contacts", policy, "change", "thin-tld", asTexts(r.ThinTLDs)},
-		{"Credit limit", finance, "credit", "amount", []string{registry.FormatMinorUnits(r.CreditLimit)}},
-		{"Balance warning", finance, "warning", "amount", []string{registry.FormatMinorUnits(r.LowBalanceMinor)}},
+		{"Credit limit", finance, "credit", "amount", []string{registry.FormatAmount(r.CreditLimit, r.Currency)}},
+		{"Balance warning", finance, "warning", "amount", []string{registry.FormatAmount(r.LowBalanceMinor, r.Currency)}},
 		{"Networks", policy, "access/networks", "networks", []string{strings.Join(networkTexts(r), " ")}},
 		{"Automatic updates", policy, "access/automation", "automation", []string{automationChoice(r.NoAutomation)}},
 		{"Certificates", policy, "access", "", []string{fmt.Sprintf("%x", r.CertificateSHA256)}},
@@ -93,14 +93,14 @@ func (s *registrarStep) action() string {
 		case "State":
 			actions = append(actions, "State set to "+r.State.String())
 		case "Credit limit":
-			actions = append(actions, "Credit limit set to "+formatAmount(r.CreditLimit))
+			actions = append(actions, "Credit limit set to "+formatAmount(r.CreditLimit, r.Currency))
 		default:
 			actions = append(actions, part.label+" changed")
 		}
 	}
 	switch paid := s.paidMinor; {
 	case len(paid) == 1:
-		actions = append(actions, "Payment of "+signedAmount(paid[0])+" booked")
+		actions = append(actions, "Payment of "+signedAmount(paid[0], r.Currency)+" booked")
 	case len(paid) > 1: // the ledger does not say which command of an entry made a row
 		actions = append(actions, "Payment booked")
 	}
@@ -121,7 +121,7 @@ func (s *registrarStep) undoHint(tx *store.ReadTx) undoHint {
 	case len(changed) == 0 && (isAgain || !isKnown || len(paid) > 1): // it may be corrected already
 		return undoHint{text: "See the ledger", role: registry.FinanceRole, address: withQuery(accountPath(r, "ledger"), "kind", store.LedgerDeposit.String())}
 	case len(changed) == 0:
-		return byForm(registry.FinanceRole, withQuery(accountPath(r, "deposit"), "amount", registry.FormatMinorUnits(-paid[0]), "preview", "1"))
+		return byForm(registry.FinanceRole, withQuery(accountPath(r, "deposit"), "amount", registry.FormatAmount(-paid[0], r.Currency), "preview", "1"))
 	case isAgain:
 		return undoHint{text: changedAgain}
 	case !isKnown || len(paid) > 0 || slices.ContainsFunc(changed, func(p registrarPart) bool { return p.page != changed[0].page }):

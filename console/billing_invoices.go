@@ -81,7 +81,7 @@ func (req *request) invoiceRow(i *store.Invoice, open invoice.OpenInvoice) row {
 	}
 	return row{Cursor: fmt.Sprint(i.Sequence), Cells: []cell{
 		number, what, {Text: s.Registrar}, {Text: s.Month, Class: "nw"}, {Text: s.IssuedOn},
-		{Text: s.Net}, {Text: s.Tax}, priceCell(i.GrossMinor()), {Text: s.Currency}, state, ubl, correct,
+		{Text: s.Net}, {Text: s.Tax}, priceCell(i.GrossMinor(), i.Currency), {Text: s.Currency}, state, ubl, correct,
 	}}
 }
 

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"slices"
@@ -130,7 +131,7 @@ func effectsOfRenewal(tx *store.ReadTx, d *registry.Domain, c *fsmpb.DomainServe
 	term.After = formatDay(policy.AddYears(d.ExpiresAt, years))
 	price := difference{Subject: "Charge to " + sponsorName(tx, d.Sponsor), After: "Nothing"}
 	if !c.GetFree() {
-		price.After = registry.FormatMinorUnits(policy.Price(tx, tld, policy.Renewal(d, years, tx.Now())).Minor) + " " + tld.Policy.Currency
+		price.After = registry.FormatMoney(policy.Price(tx, tld, policy.Renewal(d, years, tx.Now())).Minor, tld.Policy.Currency)
 	}
 	return []difference{term, price}
 }
@@ -178,8 +179,12 @@ func effectsOnCase(c *visible.Case, body proto.Message) []difference {
 
 func factDifferences(before, after history.Facts) (rows []difference) {
 	for _, facts := range []history.Facts{before, after} {
+		currency := ""
+		if at := slices.IndexFunc(facts, func(f history.Fact) bool { return f.Name == "currency" }); at >= 0 {
+			currency = facts[at].Value
+		}
 		for i := range facts {
-			facts[i] = facts[i].Readable()
+			facts[i] = facts[i].Readable(currency)
 		}
 	}
 	for _, d := range history.Compare(before, after) {
@@ -187,6 +192,9 @@ func factDifferences(before, after history.Facts) (rows []difference) {
 	}
 	return rows
 }
+
+// accountInUse is the key under which presentFields gives the currency of the amounts. No field has this name.
+const accountInUse = "account in use"
 
 // presentFields returns what the state has now for the fields of a message, by their names.
 func presentFields(tx *store.ReadTx, body proto.Message) map[string]string {
@@ -202,9 +210,11 @@ func presentFields(tx *store.ReadTx, body proto.Message) map[string]string {
 		present["groups"], present["money_minor"] = strings.Trim(fmt.Sprint(rules.Groups), "[]"), fmt.Sprint(rules.MoneyMinor)
 		present["list_rows"], present["lapse_days"] = fmt.Sprint(rules.ListRows), fmt.Sprint(rules.LapseDays)
 	case *fsmpb.RegistrarUpdate:
-		if r, found := tx.Registrar(registry.RegistrarID(c.GetId())); found && c.CreditLimitMinor != nil {
+		if r, found := tx.Registrar(registry.RegistrarID(c.GetId())); found {
 			account, _ := r.Account(c.GetAccountCurrency())
-			present["credit_limit_minor"] = fmt.Sprint(account.CreditLimitMinor)
+			if present[accountInUse] = account.Currency; c.CreditLimitMinor != nil {
+				present["credit_limit_minor"] = fmt.Sprint(account.CreditLimitMinor)
+			}
 		}
 	}
 	return present
@@ -215,11 +225,15 @@ func fieldDifferences(present map[string]string, body proto.Message) (rows []dif
 	if body == nil {
 		return nil
 	}
-	message := body.ProtoReflect()
+	message, currency := body.ProtoReflect(), present[accountInUse]
+	if priced, is := body.(interface{ GetCurrency() string }); is {
+		currency = cmp.Or(priced.GetCurrency(), currency)
+	}
 	for i, fields := 0, message.Descriptor().Fields(); i < fields.Len(); i++ {
 		f, name := fields.Get(i), string(fields.Get(i).Name())
 		if message.Has(f) || present[name] != "" {
-			before, after := history.Fact{Name: name, Value: present[name]}.Readable(), history.Fact{Name: name, Value: fieldText(f, message.Get(f))}.Readable()
+			before := history.Fact{Name: name, Value: present[name]}.Readable(currency)
+			after := history.Fact{Name: name, Value: fieldText(f, message.Get(f))}.Readable(currency)
 			rows = append(rows, difference{Subject: keyText(after.Name), Before: before.Value, After: after.Value})
 		}
 	}
@@ -253,7 +267,7 @@ func fieldText(f protoreflect.FieldDescriptor, value protoreflect.Value) string 
 		case "roles":
 			return registry.PersonRole(known).String()
 		case "rate":
-			return registry.FormatMinorUnits(int64(known)) + " %"
+			return registry.FormatPercent(int64(known)) + " %"
 		case "groups":
 			return registry.ApprovalGroup(known).String()
 		}

@@ -35,8 +35,15 @@ func formatTime(t time.Time, layout string) string {
 	return t.UTC().Format(layout)
 }
 
-// formatAmount writes minor units as −4,114.00.
-func formatAmount(minor int64) string { return groupDigits(registry.FormatMinorUnits(minor)) }
+// formatAmount writes an amount as −4,114.00, with the decimals of its currency.
+func formatAmount(minor int64, currency string) string {
+	return groupDigits(registry.FormatAmount(minor, currency))
+}
+
+// formatMoney is formatAmount with the currency behind it.
+func formatMoney(minor int64, currency string) string {
+	return formatAmount(minor, currency) + " " + currency
+}
 
 type integer interface {
 	~int | ~int32 | ~int64 | ~uint32 | ~uint64

@@ -151,7 +151,7 @@ func showCompetitors(req *request) error {
 			}
 			r := competitor{Application: a, State: applicationState(a.Status, a.StatusName), Marks: marksOf(tx, a)}
 			if price, found := tx.LedgerRow(a.ReservedRow); found {
-				r.SetAside = formatAmount(price.AmountMinor) + " " + price.Currency
+				r.SetAside = formatMoney(price.AmountMinor, price.Currency)
 			}
 			for _, d := range launchDecisions {
 				if req.has(registry.PolicyRole) && d.blockingReason(tx, a) == "" {

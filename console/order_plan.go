@@ -160,13 +160,13 @@ func (o *ordering) quote(items []*orderItem) error {
 
 func (o *ordering) agree(i *orderItem, quote orders.Quote) {
 	i.problem, i.priceClass, i.priceMinor = cmp.Or(i.problem, quote.Reason), quote.Class, quote.PriceMinor
-	amount, currency := registry.FormatMinorUnits(i.priceMinor), i.tld.Policy.Currency
-	price := formatAmount(i.priceMinor) + " " + currency
+	amount, currency := registry.FormatAmount(i.priceMinor, i.tld.Policy.Currency), i.tld.Policy.Currency
+	price := formatMoney(i.priceMinor, currency)
 	if i.priceClass != "standard" {
 		price += " (" + i.priceClass + ")"
 	}
 	i.shows("Price", "", price)
-	i.extensions = append(i.extensions, orders.Agreement(o.fee, i.priceMinor, currency))
+	i.extensions = append(i.extensions, orders.Agreement(o.fee, amount, currency))
 	if i.flags = append(i.flags, "--fee", amount); o.years > 0 {
 		i.flags = append(i.flags, "--period", fmt.Sprint(o.years, "y"))
 	}
@@ -243,7 +243,7 @@ func (o *ordering) addPrices(p *plan, items []*orderItem, balances map[string]in
 	var amounts []string
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
 		account, _ := o.registrar.Account(currency)
-		amounts = append(amounts, formatAmount(sums[currency])+" "+currency)
+		amounts = append(amounts, formatMoney(sums[currency], currency))
 		isCovered = isCovered && sums[currency] <= max(0, balances[currency]+account.CreditLimitMinor)
 	}
 	if p.Button += " for " + strings.Join(amounts, " and "); !isCovered && !o.registrar.House {

@@ -133,7 +133,7 @@ func (page *overviewPage) addRevenue(report *ledger.RevenueReport, now registry.
 	currencies, _ := page.Revenue.addRevenue(report, "", now)
 	for _, c := range currencies {
 		amount := func(month registry.Month) string {
-			return strings.TrimSpace(formatAmount(sums[month.String()+c.Value]) + " " + c.Value)
+			return strings.TrimSpace(formatMoney(sums[month.String()+c.Value], c.Value))
 		}
 		page.Figures = append(page.Figures, keyFigure{
 			link{Text: "Revenue this month", URL: withQuery(revenuePath, "currency", c.Value)}, amount(now), amount(now.Add(-1)) + formatTime(now.Add(-1).Begin(), " in January"),

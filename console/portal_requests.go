@@ -63,7 +63,7 @@ func (req *request) portalRequestRow(r *visible.SiteRequest) row {
 	price, state := cell{}, cell{Text: keyText(string(r.State)), Value: string(r.State), Class: "st"}
 	accept, reject := cell{}, linkCell(action("Delete", "erase"))
 	if r.Kind == registry.RequestApplication {
-		price.Text = registry.FormatMinorUnits(r.PriceMinor) + " " + r.Currency
+		price.Text = registry.FormatMoney(r.PriceMinor, r.Currency)
 	}
 	if r.State == registry.RequestRefundDue {
 		state.Class, reject = "st warn", linkCell(action("Paid back", "refuse"))
@@ -124,11 +124,12 @@ func approvePortalRequest(req *request) (*change, error) {
 	return req.portalRequestChange("Approve the application", func(tx *store.ReadTx, r *visible.SiteRequest) *plan {
 		p := req.portalDecision(r, fsmpb.PortalDecide_APPROVE, "Register the name", "Registered with the house registrar", "The application is approved.")
 		p.Reason = "Paid"
-		p.Notes = []string{"The applicant was asked to pay " + registry.FormatMinorUnits(r.PriceMinor) + " " + r.Currency + " with the reference " + r.ID + ", and now gets a mail."}
+		p.Notes = []string{"The applicant was asked to pay " + registry.FormatMoney(r.PriceMinor, r.Currency) + " with the reference " + r.ID +
+			", and now gets a mail."}
 		house, hasHouse := tx.HouseRegistrar()
 		if tld, hasTLD := tx.TLDOf(r.Name); hasHouse && hasTLD && r.IsOpen() {
 			if now := fsm.HousePrice(tx, tld, house.ID, r.Name, r.Years); now != r.PriceMinor {
-				p.Warnings = []string{"The price has changed: the house registrar is charged " + registry.FormatMinorUnits(now) + " " + tld.Policy.Currency + "."}
+				p.Warnings = []string{"The price has changed: the house registrar is charged " + registry.FormatMoney(now, tld.Policy.Currency) + "."}
 			}
 		}
 		return p

@@ -86,7 +86,7 @@ func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
 	}
 	return row{Cursor: string(r.ID), Cells: []cell{
 		{Text: string(r.ID), URL: accountPath(r), Class: "m"}, {Text: r.Name}, state, {Text: formatCount(names), Value: fmt.Sprint(names)},
-		{Text: formatCount(messages), Value: fmt.Sprint(messages)}, priceCell(r.CreditLimit), priceCell(balance), {Text: r.Currency},
+		{Text: formatCount(messages), Value: fmt.Sprint(messages)}, priceCell(r.CreditLimit, r.Currency), priceCell(balance, r.Currency), {Text: r.Currency},
 	}}
 }
 

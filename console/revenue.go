@@ -112,17 +112,19 @@ func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string,
 		values = append(values, byMonth[month])
 	}
 	page.Months = plotColumns("Revenue by month in "+page.Currency, report.Months, values, max(1, slices.Max(values)), now.String(), func(i int) string {
-		return strings.TrimSuffix(formatAmount(values[i]), ".00")
+		return strings.TrimSuffix(formatAmount(values[i], page.Currency), ".00")
 	})
 	page.Months.Figures.Columns = []column{{Label: "Month"}, {Label: "TLD"}, {Label: "Operation"}, {Label: "Amount", Right: true}}
 	for _, l := range lines {
-		page.Months.Figures.Rows = append(page.Months.Figures.Rows, row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: l.Operation}, priceCell(l.Minor)}})
+		page.Months.Figures.Rows = append(page.Months.Figures.Rows,
+			row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: l.Operation}, priceCell(l.Minor, l.Currency)}})
 	}
 	page.Shares = []revenueShares{
-		sharesOf("By TLD", sumsBy(lines, func(l ledger.RevenueLine) string { return cmp.Or(idn.Display(l.TLD), "fees and credits") })),
-		sharesOf("By operation", sumsBy(lines, func(l ledger.RevenueLine) string { return l.Operation })),
+		sharesOf("By TLD", page.Currency, sumsBy(lines, func(l ledger.RevenueLine) string { return cmp.Or(idn.Display(l.TLD), "fees and credits") })),
+		sharesOf("By operation", page.Currency, sumsBy(lines, func(l ledger.RevenueLine) string { return l.Operation })),
 	}
-	return currencies, fmt.Sprintf("%s %s from %s to %s, without tax and less refunds.", formatAmount(totals[page.Currency]), page.Currency, report.Months[0], report.Months[len(report.Months)-1])
+	return currencies, fmt.Sprintf("%s from %s to %s, without tax and less refunds.", formatMoney(totals[page.Currency], page.Currency), report.Months[0],
+		report.Months[len(report.Months)-1])
 }
 
 func sumsBy(lines []ledger.RevenueLine, key func(ledger.RevenueLine) string) map[string]int64 {
@@ -137,10 +139,10 @@ func largestFirst(sums map[string]int64) []string {
 	return slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return cmp.Or(cmp.Compare(sums[b], sums[a]), cmp.Compare(a, b)) })
 }
 
-func sharesOf(title string, sums map[string]int64) revenueShares {
+func sharesOf(title, currency string, sums map[string]int64) revenueShares {
 	s, names := revenueShares{Title: title}, largestFirst(sums)
 	for _, name := range names {
-		s.Rows = append(s.Rows, share{name, formatAmount(sums[name]), int(shareWidth * float64(max(0, sums[name])) / float64(max(1, sums[names[0]])))})
+		s.Rows = append(s.Rows, share{name, formatAmount(sums[name], currency), int(shareWidth * float64(max(0, sums[name])) / float64(max(1, sums[names[0]])))})
 	}
 	return s
 }

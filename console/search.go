@@ -216,7 +216,7 @@ func (f *finder) findParts() error {
 
 // offerText returns "500.00 EUR for 1 year (premium: tier-1)".
 func offerText(o *search.Offer) string {
-	text := formatAmount(o.PriceMinor) + " " + o.Currency + " for " + counted(o.Years, "year", "years")
+	text := formatMoney(o.PriceMinor, o.Currency) + " for " + counted(o.Years, "year", "years")
 	if o.Class != "" {
 		text += " (premium: " + o.Class + ")"
 	}

@@ -34,6 +34,7 @@ type TestRegistries interface {
 type TestRegistry struct {
 	Now, NextEventAt time.Time
 	BalanceMinor     int64
+	Currency         string
 	Domains          []*registry.Domain
 	Ledger           []store.LedgerRow
 	Messages         []registry.Note
@@ -92,7 +93,7 @@ func testRegistryPage(req *request) error {
 		h.Subtitle, h.Actions = req.explain(err), afresh
 	default:
 		h.Title, h.Actions = "It is "+formatMinute(t.Now)+" here", afresh
-		h.Subtitle = "The clock stands still until you move it. You have " + formatAmount(t.BalanceMinor) + " of play money."
+		h.Subtitle = "The clock stands still until you move it. You have " + formatAmount(t.BalanceMinor, t.Currency) + " of play money."
 		page.Address = net.JoinHostPort((&url.URL{Host: req.r.Host}).Hostname(), strconv.Itoa(t.Port))
 		page.Line = commandLine("epp", "--addr", page.Address, "--id", string(req.Registrar), "--ca", "CA", "--cert", "CERT", "--key", "KEY", "poll")
 		page.Past, page.Names = testEvents(t, req.Registrar), testNames(t)
@@ -107,7 +108,7 @@ func testEvents(t *TestRegistry, id registry.RegistrarID) table {
 			e.AmountMinor = -e.AmountMinor
 		}
 		what, _ := ledgerKindNames(e.Kind)
-		events = append(events, registry.Note{At: e.At, Name: e.Object, Text: what + ", " + signedAmount(e.AmountMinor) + " " + e.Currency})
+		events = append(events, registry.Note{At: e.At, Name: e.Object, Text: what + ", " + signedAmount(e.AmountMinor, e.Currency) + " " + e.Currency})
 	}
 	slices.SortStableFunc(events, func(a, b registry.Note) int { return b.At.Compare(a.At) })
 	past := table{Label: "Latest events", Columns: []column{{Label: "Time"}, {Label: "Name"}, {Label: "What"}}}

@@ -204,7 +204,7 @@ func (p *recordPage) addMoney(m *moment, v *store.Version) {
 			text = " %s reserved %s %s."
 		}
 		if p.v.seesRegistrar(id) && !p.listed[posting.Number] {
-			m.Message += fmt.Sprintf(text, sponsorName(p.tx, id), formatAmount(posting.AmountMinor), posting.Currency)
+			m.Message += fmt.Sprintf(text, sponsorName(p.tx, id), formatAmount(posting.AmountMinor, posting.Currency), posting.Currency)
 			m.hasMoney, p.listed[posting.Number] = true, true
 		}
 	}

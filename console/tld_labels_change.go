@@ -19,15 +19,16 @@ import (
 // labelsPreviewed bounds the changed labels that a preview lists, and the new ones; it counts all.
 const labelsPreviewed = 100
 
-func formatPrices(class string, create, renew, restore int64) string {
-	return fmt.Sprintf("%s: %s, renewal %s, restore %s", cmp.Or(class, "Usual"), formatAmount(create), formatAmount(renew), formatAmount(restore))
+func formatPrices(class string, create, renew, restore int64, currency string) string {
+	return fmt.Sprintf("%s: %s, renewal %s, restore %s", cmp.Or(class, "Usual"),
+		formatAmount(create, currency), formatAmount(renew, currency), formatAmount(restore, currency))
 }
 
 // describe describes the current setting of a label.
 func (k labelKind) describe(tx *store.ReadTx, tld *registry.TLD, label string) string {
 	if k == premiumLabels {
 		p := policy.PricesOfNew(tx, tld, registry.DomainName(label)+"."+tld.Name, tx.Now())
-		return formatPrices(p.Class, p.CreateMinor(1), p.RenewMinor(1), p.RestoreMinor())
+		return formatPrices(p.Class, p.CreateMinor(1), p.RenewMinor(1), p.RestoreMinor(), tld.Policy.Currency)
 	}
 	return describeClass(policy.ReservedClassOf(tx, tx.FeatureLevel(), tld, label))
 }
@@ -76,7 +77,7 @@ func (k labelKind) load(req *request) (*change, error) {
 		if err != nil {
 			return nil, err
 		}
-		entries, notes, err := k.read(text, tld.Name)
+		entries, notes, err := k.read(text, tld)
 		if err != nil {
 			return nil, invalid(from, err.Error()+". Nothing was changed")
 		}
@@ -105,11 +106,11 @@ func (req *request) labelText() (from string, text io.Reader, err error) {
 	}
 }
 
-func (k labelKind) read(in io.Reader, tld registry.DomainName) (entries []*fsmpb.PremiumName, notes []string, err error) {
+func (k labelKind) read(in io.Reader, tld *registry.TLD) (entries []*fsmpb.PremiumName, notes []string, err error) {
 	if k == premiumLabels {
-		return labellist.ReadPremium(in, "the list", tld)
+		return labellist.ReadPremium(in, "the list", tld.Name, tld.Policy.Currency)
 	}
-	labels, notes, err := labellist.ReadReserved(in, "the list", tld)
+	labels, notes, err := labellist.ReadReserved(in, "the list", tld.Name)
 	for _, label := range labels {
 		entries = append(entries, &fsmpb.PremiumName{Label: label})
 	}
@@ -122,7 +123,7 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 	for _, e := range entries {
 		kind, before, after := "new", k.describe(tx, tld, e.GetLabel()), ""
 		if k == premiumLabels {
-			after = formatPrices(e.GetClass(), e.GetCreatePriceMinor(), e.GetRenewPriceMinor(), e.GetRestorePriceMinor())
+			after = formatPrices(e.GetClass(), e.GetCreatePriceMinor(), e.GetRenewPriceMinor(), e.GetRestorePriceMinor(), tld.Policy.Currency)
 		} else {
 			listed := tx.ReservedClass(tld.Name, e.GetLabel())
 			if after = describeClass(cmp.Or(class, listed, registry.ClassReserved)); listed != registry.NotReserved {

@@ -44,10 +44,10 @@ func tokenState(t *registry.AllocationToken, now time.Time) cell {
 }
 
 // tokenGives describes what a token allows.
-func tokenGives(t *registry.AllocationToken) string {
+func tokenGives(t *registry.AllocationToken, currency string) string {
 	text := "The usual price"
 	if t.HasPrice {
-		text = "A year for " + formatAmount(t.PriceMinor)
+		text = "A year for " + formatAmount(t.PriceMinor, currency)
 	} else if t.DiscountPercent > 0 {
 		text = fmt.Sprintf("%d %% off", t.DiscountPercent)
 	}
@@ -89,7 +89,8 @@ func listTokens(req *request) (*list, error) {
 				hash := hex.EncodeToString(t.SHA256)
 				cells := []cell{{Text: policy.TokenID(t.SHA256), Class: "m"}, {Text: string(t.Name + t.TLD), Class: "m"}, {Text: cmp.Or(string(t.Registrar), "Any"), Blank: t.Registrar == ""}}
 				if slices.ContainsFunc(cells, func(c cell) bool { return strings.HasPrefix(strings.ToLower(c.Text), search) }) {
-					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, cell{Text: tokenGives(t)}, tokenState(t, req.now), cell{Text: fmt.Sprint(t.Uses)}, minuteCell(t.ValidUntil), cell{Text: t.CreatedBy})})
+					cells = append(cells, cell{Text: tokenGives(t, tx.CurrencyOf(t.Name+t.TLD))}, tokenState(t, req.now), cell{Text: fmt.Sprint(t.Uses)})
+					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, minuteCell(t.ValidUntil), cell{Text: t.CreatedBy})})
 				}
 				if read++; read == tokensSearched {
 					stop = &scanStop{Cursor: hash, Message: "Read " + formatCount(read) + " tokens."}
@@ -121,7 +122,14 @@ func makeToken(req *request) (*change, error) {
 		if err != nil {
 			return nil, err
 		}
-		return req.planToken(t), nil
+		var currency string
+		if err := req.view(func(tx *store.ReadTx) error { currency = tx.CurrencyOf(t.Name + t.TLD); return nil }); err != nil {
+			return nil, err
+		}
+		if t.PriceMinor, err = document.ParseAmount(cmp.Or(req.value("price"), "0"), currency); err != nil {
+			return nil, invalid("price", err.Error())
+		}
+		return req.planToken(t, currency), nil
 	}}, nil
 }
 
@@ -130,9 +138,6 @@ func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 		Unlimited: slices.Contains(req.values("also"), "unlimited"), UnlocksReserved: slices.Contains(req.values("also"), "unlocks-reserved")}
 	if t.Name, err = registry.ParseTypedName(strings.TrimPrefix(req.value("name"), ".")); err != nil {
 		return nil, invalid("name", err.Error())
-	}
-	if t.PriceMinor, err = document.ParseAmount(cmp.Or(req.value("price"), "0")); err != nil {
-		return nil, invalid("price", err.Error())
 	}
 	percent, err := strconv.ParseUint(cmp.Or(req.value("discount"), "0"), 10, 32)
 	if t.DiscountPercent = uint32(percent); err != nil || percent > 100 || percent > 0 && t.HasPrice {
@@ -155,7 +160,7 @@ func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 	})
 }
 
-func (req *request) planToken(t *registry.AllocationToken) *plan {
+func (req *request) planToken(t *registry.AllocationToken, currency string) *plan {
 	create := &fsmpb.AllocationTokenCreate{Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar), Unlimited: t.Unlimited, DiscountPercent: t.DiscountPercent, UnlocksReserved: t.UnlocksReserved}
 	what, line := string(t.Name), []string{"token", "create", "--name", string(t.Name)}
 	if t.TLD != "" {
@@ -184,7 +189,7 @@ func (req *request) planToken(t *registry.AllocationToken) *plan {
 		line = append(line, "--unlocks-reserved")
 	}
 	return &plan{Button: "Create the allocation token", Lines: []string{req.reasoned(line...)}, Rows: []difference{
-		{Subject: "For", After: what}, {Subject: "Registrar", After: cmp.Or(string(t.Registrar), "Any")}, {Subject: "Gives", After: tokenGives(t)},
+		{Subject: "For", After: what}, {Subject: "Registrar", After: cmp.Or(string(t.Registrar), "Any")}, {Subject: "Gives", After: tokenGives(t, currency)},
 		{Subject: "Valid", After: "From " + cmp.Or(formatMinute(t.ValidFrom), "now") + " until " + cmp.Or(formatMinute(t.ValidUntil), lasts)},
 	}, Do: func() (*outcome, error) {
 		secret := rand.Text()

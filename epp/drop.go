@@ -54,14 +54,14 @@ func dropFees(p *registry.TLDPolicy, minor int64) []eppxml.Fee {
 	case minor == 0:
 		return nil
 	case p.RefundDropFee:
-		return []eppxml.Fee{refundableFee(feeDrop, minor, p.AddGraceDays)}
+		return []eppxml.Fee{refundableFee(feeDrop, minor, p.Currency, p.AddGraceDays)}
 	default:
-		return []eppxml.Fee{refundableFee(feeDrop, minor, 0)}
+		return []eppxml.Fee{refundableFee(feeDrop, minor, p.Currency, 0)}
 	}
 }
 
 // withCreateFees is withFees for a create, which may have been charged a drop fee too.
 func (c *call) withCreateFees(a *commandResult, name string, result *fsmpb.Result) *commandResult {
 	p, dropFee := c.policyOf(name), result.GetDropFeeMinor()
-	return c.withFees(a, "creData", refundableFee(feeRegistration, result.GetChargedMinor()-dropFee, p.AddGraceDays), result, dropFees(p, dropFee)...)
+	return c.withFees(a, "creData", refundableFee(feeRegistration, result.GetChargedMinor()-dropFee, p.Currency, p.AddGraceDays), result, dropFees(p, dropFee)...)
 }

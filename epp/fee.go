@@ -108,12 +108,12 @@ func feeMinor(amount string) (int64, error) {
 
 // charged is the fee that a command cost.
 func charged(description string, result *fsmpb.Result) eppxml.Fee {
-	return eppxml.Fee{Amount: registry.FormatMinorUnits(result.GetChargedMinor()), Description: description}
+	return eppxml.Fee{Amount: registry.FormatAmount(result.GetChargedMinor(), result.GetCurrency()), Description: description}
 }
 
 // chargedUntil is charged for a fee that is given back if the domain is deleted within the days (RFC 8748 section 3.4.2).
 func chargedUntil(description string, result *fsmpb.Result, graceDays uint32) eppxml.Fee {
-	return refundableFee(description, result.GetChargedMinor(), graceDays)
+	return refundableFee(description, result.GetChargedMinor(), result.GetCurrency(), graceDays)
 }
 
 // policyOf returns the policy of the TLD that the name lies below.
@@ -132,7 +132,8 @@ func (c *call) withFees(a *commandResult, element string, fee eppxml.Fee, result
 		return a
 	}
 	fees := &eppxml.FeeResult{
-		Currency: result.GetCurrency(), Balance: registry.FormatMinorUnits(account.GetBalanceMinor()), CreditLimit: registry.FormatMinorUnits(account.GetCreditLimitMinor()),
+		Currency: result.GetCurrency(), Balance: registry.FormatAmount(account.GetBalanceMinor(), result.GetCurrency()),
+		CreditLimit: registry.FormatAmount(account.GetCreditLimitMinor(), result.GetCurrency()),
 	}
 	if years := result.GetPeriodYears(); years > 0 {
 		fees.Period = eppxml.Period{Count: int(years), Unit: eppxml.UnitYear}

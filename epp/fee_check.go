@@ -199,7 +199,7 @@ func (s *feeSubject) fillQuote(q *eppxml.FeeQuote, years uint32) (err error) {
 				return err
 			}
 		}
-		q.Fees = []eppxml.Fee{{Amount: registry.FormatMinorUnits(0)}}
+		q.Fees = []eppxml.Fee{{Amount: registry.FormatAmount(0, s.tld.Policy.Currency)}}
 	default:
 		return refuse(registry.CodeUnimplementedOption, "command", "", "No such command")
 	}
@@ -224,14 +224,14 @@ func (s *feeSubject) fee(description string, operation registry.Operation, years
 	if quote.Promotion != "" {
 		description += " (" + quote.Promotion + ")"
 	}
-	return refundableFee(description, quote.Minor, graceDays)
+	return refundableFee(description, quote.Minor, s.tld.Policy.Currency, graceDays)
 }
 
 // refundableFee is a fee that is given back if the domain is deleted within the days; 0: it
 // is not.
-func refundableFee(description string, minor int64, graceDays uint32) eppxml.Fee {
+func refundableFee(description string, minor int64, currency string, graceDays uint32) eppxml.Fee {
 	refundable := graceDays > 0
-	f := eppxml.Fee{Amount: registry.FormatMinorUnits(minor), Description: description, Refundable: &refundable}
+	f := eppxml.Fee{Amount: registry.FormatAmount(minor, currency), Description: description, Refundable: &refundable}
 	if refundable {
 		f.GracePeriod = fmt.Sprintf("P%dD", graceDays)
 	}

@@ -152,7 +152,7 @@ func messageValues(m *registry.PollMessage) []eppxml.MessageValue {
 	case registry.PollDelegationWarning, registry.PollDelegationFailing:
 		return []eppxml.MessageValue{{Name: "faults", Value: registry.FaultCodes(m.Findings)}}
 	case registry.PollLowBalance:
-		return []eppxml.MessageValue{{Name: "threshold", Value: registry.FormatMinorUnits(m.LowBalance.ThresholdMinor)}}
+		return []eppxml.MessageValue{{Name: "threshold", Value: registry.FormatAmount(m.LowBalance.ThresholdMinor, m.LowBalance.Currency)}}
 	case registry.PollUnusedContact:
 		return []eppxml.MessageValue{{Name: "contact", Value: m.Key}, {Name: "deletedAt", Value: eppxml.FormatTime(m.ActAt)}}
 	case registry.PollExpired:
@@ -237,13 +237,14 @@ func transferText(object string, t *registry.Transfer) string {
 // shownBalance has the balance and the credit limit as the answers to transforms have them (RFC 8748 section 5.2).
 func shownBalance(b *registry.LowBalance) extensionData {
 	return extensionData{uri: eppxml.NSFee, xml: eppxml.AppendFeeResult(nil, "updData", &eppxml.FeeResult{
-		Currency: b.Currency, Balance: registry.FormatMinorUnits(b.BalanceMinor), CreditLimit: registry.FormatMinorUnits(b.CreditLimitMinor),
+		Currency: b.Currency, Balance: registry.FormatAmount(b.BalanceMinor, b.Currency), CreditLimit: registry.FormatAmount(b.CreditLimitMinor, b.Currency),
 	})}
 }
 
 func lowBalanceText(b *registry.LowBalance) string {
 	return fmt.Sprintf("The balance of the account fell to %s %s, below the threshold of %s; its credit limit is %s",
-		registry.FormatMinorUnits(b.BalanceMinor), b.Currency, registry.FormatMinorUnits(b.ThresholdMinor), registry.FormatMinorUnits(b.CreditLimitMinor))
+		registry.FormatAmount(b.BalanceMinor, b.Currency), b.Currency, registry.FormatAmount(b.ThresholdMinor, b.Currency),
+		registry.FormatAmount(b.CreditLimitMinor, b.Currency))
 }
 
 func instantText(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -53,7 +53,7 @@ func (w *writer) domainExtras(d *registry.Domain) {
 	}
 	w.extra("price_class", d.PriceClass)
 	if p := d.Agreed; d.PriceClass != "" && !p.At.IsZero() {
-		w.extra("agreed_prices", registry.FormatMinorUnits(p.RenewMinor)+" "+registry.FormatMinorUnits(p.RestoreMinor)+" "+p.At.UTC().Format(timeLayout))
+		w.extra("agreed_prices", registry.Hundredths.Format(p.RenewMinor)+" "+registry.Hundredths.Format(p.RestoreMinor)+" "+p.At.UTC().Format(timeLayout))
 	}
 	shown := d.Statuses.Shown()
 	for _, status := range d.Statuses {

@@ -182,7 +182,8 @@ func (r *applier) billingDecide(c *fsmpb.BillingDecide) (*fsmpb.Result, error) {
 	case !found:
 		return nil, refuse(registry.CodeObjectDoesNotExist, "payment", value, "there is no such payment; see: cadastre billing payments")
 	case p.AmountMinor != c.GetAmountMinor():
-		return nil, refuse(registry.CodeConflict, "amount", registry.FormatMinorUnits(c.GetAmountMinor()), "payment %s is of %s %s", value, registry.FormatMinorUnits(p.AmountMinor), p.Currency)
+		return nil, refuse(registry.CodeConflict, "amount", registry.FormatAmount(c.GetAmountMinor(), p.Currency), "payment %s is of %s", value,
+			registry.FormatMoney(p.AmountMinor, p.Currency))
 	case p.State == store.BankBooked:
 		return nil, refuse(registry.CodeObjectExists, "payment", value, "it is already booked to %s; to undo that, run: cadastre billing reverse %[1]s %d", p.Registrar, p.Row)
 	case c.GetDismiss() && p.State == store.BankDismissed:
@@ -235,8 +236,8 @@ func (k *checker) billingImport(c *fsmpb.BillingImport) {
 		minor := p.GetAmountMinor()
 		k.require(err == nil && p.GetDay() >= "1971", "day", p.GetDay(), "want the day on which the bank booked it, such as 2027-03-31")
 		k.require(len(p.GetId()) == BankPaymentIDBytes && !seen[string(p.GetId())], "id", "", "each payment has an id of its own, of %d bytes", BankPaymentIDBytes)
-		k.require(minor != 0 && minor >= -maxBookedMinor && minor <= maxBookedMinor, "amount", registry.FormatMinorUnits(minor),
-			"an amount is not zero, and at most %s", registry.FormatMinorUnits(maxBookedMinor))
+		k.require(minor != 0 && minor >= -maxBookedMinor && minor <= maxBookedMinor, "amount", registry.FormatAmount(minor, p.GetCurrency()),
+			"an amount is not zero, and at most %s", registry.FormatAmount(maxBookedMinor, p.GetCurrency()))
 		k.require(len(p.GetCurrency()) == 3 && isLine(p.GetCurrency()), "currency", p.GetCurrency(), "want a code of three letters, such as EUR")
 		k.require(p.GetReference() != "", "reference", "", "each payment has a reference")
 		k.reference(p.GetReference())

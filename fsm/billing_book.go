@@ -107,7 +107,7 @@ func (r *applier) requireNewReference(reference string) error {
 	what := ""
 	if row, found := r.tx.LedgerRow(number); found {
 		id, _ := row.Registrar()
-		what = fmt.Sprintf(" (%s %s, %s, %s)", registry.FormatMinorUnits(row.AmountMinor), row.Currency, id, formatTime(row.At))
+		what = fmt.Sprintf(" (%s %s, %s, %s)", registry.FormatAmount(row.AmountMinor, row.Currency), row.Currency, id, formatTime(row.At))
 	}
 	return refuse(registry.CodeObjectExists, "reference", reference, "this reference is already booked as ledger row %d%s; nothing was booked again", number, what)
 }
@@ -129,15 +129,15 @@ func (r *applier) bookReversal(c *fsmpb.BillingBook, row *store.LedgerRow, day t
 	case !day.IsZero() && !undone.IsPayment():
 		return refuse(registry.CodeParameterPolicy, "booked_on", c.GetBookedOn(), "only a payment has a booking day")
 	case c.GetCurrency() != "" && c.GetCurrency() != undone.Currency, c.GetAmountMinor() != 0 && c.GetAmountMinor() != undone.AmountMinor:
-		return refuse(registry.CodeParameterPolicy, "amount", registry.FormatMinorUnits(c.GetAmountMinor()),
-			"a reversal undoes the whole row, which is of %s %s", registry.FormatMinorUnits(undone.AmountMinor), undone.Currency)
+		return refuse(registry.CodeParameterPolicy, "amount", registry.FormatAmount(c.GetAmountMinor(), undone.Currency),
+			"a reversal undoes the whole row, which is of %s %s", registry.FormatAmount(undone.AmountMinor, undone.Currency), undone.Currency)
 	}
 	if undone.Kind == store.LedgerFee {
 		left, invoice := r.tx.UnreturnedMinor(registry.RegistrarID(c.GetRegistrar()), undone.Currency, r.tx.Calendar().MonthOf(undone.At))
 		if invoice != "" && undone.AmountMinor > left {
 			return refuse(registry.CodeParameterRange, "row", value,
 				"this fee of %s %s is on invoice %s, of which only %s %[2]s is left after credit notes and reversals; a credit note can give back what is left",
-				registry.FormatMinorUnits(undone.AmountMinor), undone.Currency, invoice, registry.FormatMinorUnits(max(0, left)))
+				registry.FormatAmount(undone.AmountMinor, undone.Currency), undone.Currency, invoice, registry.FormatAmount(max(0, left), undone.Currency))
 		}
 	}
 	row.Kind, row.From, row.To, row.AmountMinor, row.Currency, row.Undoes = store.LedgerReversal, undone.To, undone.From, undone.AmountMinor, undone.Currency, undone.Number
@@ -165,9 +165,10 @@ func (k *checker) reference(reference string) {
 
 func (k *checker) billingBook(c *fsmpb.BillingBook) {
 	kind, minor := c.GetKind(), c.GetAmountMinor()
-	amount := registry.FormatMinorUnits(minor)
+	amount := registry.FormatAmount(minor, c.GetCurrency())
 	k.require(kind == BookPayment || kind == BookFee || kind == BookCredit || kind == BookReversal, "kind", kind, "want payment, fee, credit or reversal")
-	k.require(minor >= -maxBookedMinor && minor <= maxBookedMinor, "amount", amount, "an amount is at most %s", registry.FormatMinorUnits(maxBookedMinor))
+	k.require(minor >= -maxBookedMinor && minor <= maxBookedMinor, "amount", amount, "an amount is at most %s",
+		registry.FormatAmount(maxBookedMinor, c.GetCurrency()))
 	k.require(minor != 0 || kind == BookReversal || c.GetInvoice() != "", "amount", amount, "give the amount to book")
 	k.require(minor >= 0 || kind == BookPayment, "amount", amount, "only a payment can be negative; the opposite of a fee is a credit")
 	k.require(c.GetInvoice() == "" || kind == BookCredit, "invoice", c.GetInvoice(), "only a credit can correct an invoice")

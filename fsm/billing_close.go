@@ -78,7 +78,8 @@ func (k *checker) billingClose(c *fsmpb.BillingClose) {
 
 func (r *applier) beginClosing(books *store.Books, month registry.Month, by string) {
 	books.Closing = &store.Closing{
-		ClosedMonth: store.ClosedMonth{Month: month, AfterRow: books.LastRow, LastRow: books.LastRow, By: by}, BegunIndex: r.tx.At().Index,
+		ClosedMonth: store.ClosedMonth{Month: month, AfterRow: books.LastRow, LastRow: books.LastRow, By: by, HasUnits: r.has(registry.LevelCurrencyUnits)},
+		BegunIndex:  r.tx.At().Index,
 	}
 }
 
@@ -183,7 +184,7 @@ func (r *applier) closeAccount(books *store.Books, settings *registry.BillingSet
 			c.WaitsFor = a.Registrar
 			return false
 		}
-		gross := net + details.Tax.On(net)
+		gross := net + details.Tax.On(net, r.unit(a.Currency))
 		owed := r.tx.BilledMinor(a.Registrar, a.Currency) + unbilled + gross - a.PaidMinor
 		invoice := &store.Invoice{Registrar: a.Registrar, Currency: a.Currency, Month: c.Month, Details: details, NetMinor: net, DueMinor: max(0, min(gross, owed))}
 		r.issue(books, settings, invoice)

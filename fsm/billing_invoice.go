@@ -29,8 +29,8 @@ func nextInvoice(books *store.Books, settings *registry.BillingSettings) uint64 
 // issue gives a document its number and its tax, and books the tax. The caller writes the books.
 func (r *applier) issue(books *store.Books, settings *registry.BillingSettings, invoice *store.Invoice) {
 	invoice.SetIssued(r.now, r.tx.Calendar())
-	invoice.Sequence, invoice.SettingsRevision = nextInvoice(books, settings), settings.Revision
-	invoice.Number, invoice.TaxMinor = settings.InvoiceNumber(invoice.Sequence, invoice.Day()), invoice.Details.Tax.On(invoice.NetMinor)
+	invoice.Sequence, invoice.SettingsRevision, invoice.Unit = nextInvoice(books, settings), settings.Revision, r.unit(invoice.Currency)
+	invoice.Number, invoice.TaxMinor = settings.InvoiceNumber(invoice.Sequence, invoice.Day()), invoice.Details.Tax.On(invoice.NetMinor, invoice.Unit)
 	r.addInvoice(books, invoice)
 }
 
@@ -59,9 +59,9 @@ func (r *applier) issueCreditNote(registrar *registry.Registrar, c *fsmpb.Billin
 	left := r.tx.ReturnableMinor(invoice)
 	amount := cmp.Or(c.GetAmountMinor(), left)
 	if left <= 0 || amount > left || cmp.Or(c.GetCurrency(), invoice.Currency) != invoice.Currency {
-		return refuse(registry.CodeParameterRange, "amount", registry.FormatMinorUnits(amount),
+		return refuse(registry.CodeParameterRange, "amount", registry.FormatAmount(amount, invoice.Currency),
 			"at most %s %s of this invoice can still be credited, without tax; earlier credit notes and reversals of its fees count against it",
-			registry.FormatMinorUnits(left), invoice.Currency)
+			registry.FormatAmount(left, invoice.Currency), invoice.Currency)
 	}
 	settings, _ := r.tx.BillingSettings(0) // there is an invoice, so there are settings
 	note := &store.Invoice{
@@ -149,6 +149,7 @@ func (r *applier) recoverInvoice(books *store.Books, settings *registry.BillingS
 	invoice.Registrar, invoice.Currency, invoice.IssuedAt, invoice.SettingsRevision = registrar.ID, c.GetCurrency(), time.UnixMilli(c.GetIssuedAtMs()).UTC(), settings.Revision
 	invoice.NetMinor, invoice.TaxMinor, invoice.DueMinor, invoice.Corrects, invoice.Text = c.GetNetMinor(), c.GetTaxMinor(), c.GetDueMinor(), c.GetCorrects(), c.GetText()
 	invoice.Details = registry.BillingDetails{Tax: taxFromProto(c.GetTax()), TermsDays: c.GetTermsDays()}
+	invoice.Unit = recoveredUnit(r.level, c)
 	if invoice.Corrects != "" {
 		r.addInvoice(books, invoice)
 		r.bookCreditNote(invoice, &store.LedgerRow{})
@@ -161,6 +162,15 @@ func (r *applier) recoverInvoice(books *store.Books, settings *registry.BillingS
 	r.addInvoice(books, invoice)
 	r.deductRecovered(books, invoice)
 	return nil
+}
+
+// recoveredUnit returns the unit that a lost document was issued in: that of its currency, unless its
+// tax shows that it is from the time when all currencies had hundredths.
+func recoveredUnit(level uint32, c *fsmpb.RecoveredInvoice) registry.Unit {
+	if unit := registry.UnitAt(level, c.GetCurrency()); c.GetTaxMinor()%unit.Step() == 0 {
+		return unit
+	}
+	return registry.Hundredths
 }
 
 // deductRecovered gives a recovered invoice a line in its month, or in the next one that its account
@@ -200,7 +210,8 @@ func (k *checker) billingResume(c *fsmpb.BillingResume) {
 		k.require(lost.GetCorrects() == "" && notMonth == nil || isNumberText(lost.GetCorrects()) && net < 0, "invoice", number, "it neither covers a month nor credits an invoice")
 		k.tax(lost.GetTax())
 		k.require(len(lost.GetCurrency()) == 3 && lost.GetTax().GetCategory() != "", "invoice", number, "it lacks a currency or a tax category")
-		k.require(net >= -maxBookedMinor && net <= maxBookedMinor && lost.GetTaxMinor() == taxFromProto(lost.GetTax()).On(net) &&
+		tax := taxFromProto(lost.GetTax())
+		k.require(net >= -maxBookedMinor && net <= maxBookedMinor && lost.GetTaxMinor() == tax.On(net, recoveredUnit(k.level, lost)) &&
 			lost.GetDueMinor() >= 0 && lost.GetDueMinor() <= max(0, gross), "invoice", number, "its totals do not add up")
 		k.termsDays(lost.GetTermsDays())
 		k.optionalLine("text", lost.GetText())

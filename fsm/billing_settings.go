@@ -134,7 +134,7 @@ func (k *checker) party(p *fsmpb.BillingParty) {
 }
 
 func (k *checker) tax(t *fsmpb.BillingTax) {
-	category, rate := registry.TaxCategory(t.GetCategory()), registry.FormatMinorUnits(int64(t.GetRate()))
+	category, rate := registry.TaxCategory(t.GetCategory()), registry.FormatPercent(int64(t.GetRate()))
 	k.require(slices.Contains(registry.TaxCategories(), category) || category == "" && t.GetRate() == 0 && t.GetNote() == "", "tax_category", t.GetCategory(),
 		"want S (standard rate), Z (zero rate), E (exempt), AE (reverse charge) or O (outside the scope of VAT)")
 	k.require((category == registry.TaxStandard) == (t.GetRate() != 0) && t.GetRate() <= registry.WholeTaxRate, "tax_rate", rate,

@@ -20,7 +20,7 @@ func showToken(out *strings.Builder, tx *store.ReadTx, encoded string) {
 	}
 	fmt.Fprintf(out, "for=%s%s registrar=%s unlimited=%v reserved=%v by=%s uses=%d", t.Name, t.TLD, t.Registrar, t.Unlimited, t.UnlocksReserved, t.CreatedBy, t.Uses)
 	if t.HasPrice {
-		fmt.Fprintf(out, " price=%s", registry.FormatMinorUnits(t.PriceMinor))
+		fmt.Fprintf(out, " price=%s", registry.FormatAmount(t.PriceMinor, "EUR"))
 	}
 	if t.DiscountPercent > 0 {
 		fmt.Fprintf(out, " discount=%d", t.DiscountPercent)

@@ -41,6 +41,9 @@ func (r *applier) accounted(result *fsmpb.Result, tld *registry.TLD, before int6
 	return result
 }
 
+// unit returns the unit to which amounts in the currency are rounded.
+func (r *applier) unit(currency string) registry.Unit { return registry.UnitAt(r.level, currency) }
+
 // balance is that of the acting registrar, in the currency of the TLD.
 func (r *applier) balance(tld *registry.TLD) int64 {
 	return r.tx.BalanceMinor(store.RegistrarAccount(r.registrarID()), tld.Policy.Currency)
@@ -57,8 +60,8 @@ func (r *applier) requireCredit(tld *registry.TLD, registrar *registry.Registrar
 	}
 	balance := r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), account.Currency)
 	if balance+account.CreditLimitMinor < amountMinor {
-		return refuse(registry.CodeBilling, "balance", registry.FormatMinorUnits(balance), "the account and its credit limit do not cover %s %s",
-			registry.FormatMinorUnits(amountMinor), account.Currency)
+		return refuse(registry.CodeBilling, "balance", registry.FormatAmount(balance, account.Currency), "the account and its credit limit do not cover %s %s",
+			registry.FormatAmount(amountMinor, account.Currency), account.Currency)
 	}
 	return nil
 }

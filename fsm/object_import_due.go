@@ -96,7 +96,7 @@ func (m *importer) reportRenewals(tld *registry.TLD, d *registry.Domain) {
 		amount += policy.Price(m.tx, tld, policy.Renewal(d, autoRenewYears, until)).Minor
 	}
 	m.lose(LossRenewal, "its term ended at %s: it is renewed at once until %s, for which %s is charged %s %s",
-		formatTime(d.ExpiresAt), formatTime(until), d.Sponsor, registry.FormatMinorUnits(amount), tld.Policy.Currency,
+		formatTime(d.ExpiresAt), formatTime(until), d.Sponsor, registry.FormatAmount(amount, tld.Policy.Currency), tld.Policy.Currency,
 	).Value = fmt.Sprintf("%d %s", amount, tld.Policy.Currency)
 }
 

@@ -61,7 +61,7 @@ func (m *importer) reportUnpriced(tld *registry.TLD, o *fsmpb.ImportedObject, d 
 	}
 	if listed := policy.PricesOfNew(m.tx, tld, d.Name, m.now); listed.IsPremium() {
 		m.lose(LossPremium, "it renews at the usual price, although the list of premium names says %s %s (class %s); --premium gives it that",
-			registry.FormatMinorUnits(listed.RenewMinor(1)), tld.Policy.Currency, listed.Class)
+			registry.FormatAmount(listed.RenewMinor(1), tld.Policy.Currency), tld.Policy.Currency, listed.Class)
 	}
 }
 

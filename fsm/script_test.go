@@ -239,7 +239,7 @@ func describe(r *fsmpb.Result) string {
 		add("expires", time.UnixMilli(r.GetExpiresAtMs()).UTC().Format(time.RFC3339))
 	}
 	if r.GetChargedMinor() != 0 {
-		add("charged", registry.FormatMinorUnits(r.GetChargedMinor())+r.GetCurrency())
+		add("charged", registry.FormatAmount(r.GetChargedMinor(), r.GetCurrency())+r.GetCurrency())
 	}
 	add("serial", fmt.Sprint(r.GetSerial()))
 	if t := r.GetTransfer(); t != nil {
@@ -320,7 +320,7 @@ func (w *world) show(what string) string {
 		case "poll":
 			showPoll(&out, tx, registry.RegistrarID(name))
 		case "balance":
-			fmt.Fprintf(&out, "%s %s", name, registry.FormatMinorUnits(tx.Balance(registry.RegistrarID(name))))
+			fmt.Fprintf(&out, "%s %s", name, registry.FormatAmount(tx.Balance(registry.RegistrarID(name)), "EUR"))
 		case "release":
 			d, _ := tx.Domain(registry.DomainName(name))
 			fmt.Fprintf(&out, "%s expires=%s phase=%d due=%s delegated=%v", d.Name, d.ExpiresAt.Format(time.DateOnly), d.Phase, d.NextDueAt().Format(time.RFC3339), d.IsDelegated())
@@ -397,7 +397,8 @@ func showPoll(out *strings.Builder, tx *store.ReadTx, id registry.RegistrarID) {
 			fmt.Fprintf(out, " expires=%s act=%s", m.ExpiresAt.Format(time.DateOnly), m.ActAt.Format(time.DateOnly))
 		}
 		if b := m.LowBalance; b != nil {
-			fmt.Fprintf(out, " %s of %s, credit %s", registry.FormatMinorUnits(b.BalanceMinor), registry.FormatMinorUnits(b.ThresholdMinor), registry.FormatMinorUnits(b.CreditLimitMinor))
+			fmt.Fprintf(out, " %s of %s, credit %s", registry.FormatAmount(b.BalanceMinor, b.Currency), registry.FormatAmount(b.ThresholdMinor, b.Currency),
+				registry.FormatAmount(b.CreditLimitMinor, b.Currency))
 		}
 		if m.Action.Index != 0 {
 			fmt.Fprintf(out, " action=%d-%d-%d", m.Action.Term, m.Action.Index, m.Action.InEntry)

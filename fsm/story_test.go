@@ -126,7 +126,8 @@ func ledgerText(tx *store.ReadTx, row *store.LedgerRow) string {
 		store.LedgerDeposit: "deposit", store.LedgerCreate: "create", store.LedgerRenew: "renew", store.LedgerAutoRen: "auto-renewal", store.LedgerTransfer: "transfer",
 		store.LedgerRestore: "restore", store.LedgerRefund: "refund", store.LedgerReserve: "reserve", store.LedgerRelease: "release", store.LedgerRecharge: "recharge",
 	}
-	text := fmt.Sprintf("%d %s %s %s->%s %s", row.Number, row.At.Format(time.DateOnly), kinds[row.Kind], row.From, row.To, registry.FormatMinorUnits(row.AmountMinor))
+	text := fmt.Sprintf("%d %s %s %s->%s %s", row.Number, row.At.Format(time.DateOnly), kinds[row.Kind], row.From, row.To,
+		registry.FormatAmount(row.AmountMinor, row.Currency))
 	if row.Object != "" {
 		text += fmt.Sprintf(" %s %d years", row.Object, row.Years)
 	}

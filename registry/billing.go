@@ -59,13 +59,9 @@ type Tax struct {
 	Note string
 }
 
-// On returns the tax on a net amount, with half a minor unit rounded away from zero.
-func (t Tax) On(netMinor int64) int64 {
-	if netMinor < 0 {
-		return -t.On(-netMinor)
-	}
-	rate := int64(t.Rate)
-	return netMinor/WholeTaxRate*rate + (netMinor%WholeTaxRate*rate+WholeTaxRate/2)/WholeTaxRate
+// On returns the tax on a net amount, with half a unit rounded away from zero.
+func (t Tax) On(netMinor int64, unit Unit) int64 {
+	return unit.Share(netMinor, int64(t.Rate), WholeTaxRate)
 }
 
 // BillingDetails are what invoices say of a registrar. What is left out comes from its record or

@@ -35,6 +35,10 @@ const LevelDropFeeWaits uint32 = 7
 // LevelLogsInTurn has all reports of a TLD together ask the clearinghouse for a log at most once a minute.
 const LevelLogsInTurn uint32 = 7
 
+// LevelCurrencyUnits rounds tax and discounts to the unit of their currency, and refuses new amounts
+// that are finer than that.
+const LevelCurrencyUnits uint32 = 7
+
 // LevelLabelsAtGrant applies the rules on labels whenever a name is granted, also when staff approve
 // a registration that has waited.
 const LevelLabelsAtGrant uint32 = 7

@@ -78,16 +78,16 @@ func TestNameRelations(t *testing.T) {
 
 func TestMinorUnits(t *testing.T) {
 	for in, want := range map[string]int64{"10": 1000, "10.5": 1050, "10.05": 1005, "-3.50": -350, "0": 0} {
-		if got, err := registry.ParseMinorUnits(in); err != nil || got != want {
+		if got, err := registry.ParseAmount(in, "EUR"); err != nil || got != want {
 			t.Errorf("%q: %d, %v", in, got, err)
 		}
 	}
 	for _, in := range []string{"", ".5", "1.234", "1e3", "--1", "1,5", "9999999999999999"} {
-		if got, err := registry.ParseMinorUnits(in); err == nil {
+		if got, err := registry.ParseAmount(in, "EUR"); err == nil {
 			t.Errorf("%q is read as %d", in, got)
 		}
 	}
-	if got := registry.FormatMinorUnits(-1005); got != "-10.05" {
+	if got := registry.FormatAmount(-1005, "EUR"); got != "-10.05" {
 		t.Errorf("-1005 is written %q", got)
 	}
 }

@@ -18,6 +18,16 @@ type ClosedMonth struct {
 	By string
 	// Accounts and Invoices count the accounts that were closed and the documents that were issued.
 	Accounts, Invoices uint32
+	// HasUnits is set if its closing began with registry.LevelCurrencyUnits in force.
+	HasUnits bool
+}
+
+// Unit returns the unit in which the month's amounts in a currency are written.
+func (m *ClosedMonth) Unit(currency string) registry.Unit {
+	if !m.HasUnits {
+		return registry.Hundredths
+	}
+	return registry.UnitOf(currency)
 }
 
 // AccountMonth is a closed month of one account:
@@ -285,6 +295,7 @@ func closedMonthFields(f *fields, m *ClosedMonth) {
 	text(f, 5, &m.By)
 	number(f, 6, &m.Accounts)
 	number(f, 7, &m.Invoices)
+	f.flag(60, &m.HasUnits)
 }
 
 func accountMonthFields(f *fields, a *AccountMonth) {

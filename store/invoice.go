@@ -16,6 +16,8 @@ type Invoice struct {
 	Number    string
 	Registrar registry.RegistrarID
 	Currency  string
+	// Unit is what its amounts were rounded to, and are written in.
+	Unit registry.Unit
 	// Month is the one that it covers; for a correction, the one in which it was booked.
 	Month    registry.Month
 	IssuedAt time.Time
@@ -228,5 +230,6 @@ func invoiceFields(f *fields, i *Invoice) {
 	text(f, 12, &i.Corrects)
 	text(f, 13, &i.Text)
 	f.flag(14, &i.IsRecovered)
+	number(f, 60, &i.Unit)
 	number(f, 15, &i.Index)
 }

@@ -293,3 +293,15 @@ func rddsFields(f *fields, p *registry.RDDSPolicy) {
 	f.flag(5, &p.ClosedSearches)
 	f.flag(650, &p.PublishOrganisations)
 }
+
+// CurrencyOf returns the currency of a TLD, or that of the TLD of a name. It is empty for other names.
+func (tx *ReadTx) CurrencyOf(name registry.DomainName) string {
+	tld, found := tx.TLD(name)
+	if !found {
+		tld, found = tx.TLDOf(name)
+	}
+	if !found {
+		return ""
+	}
+	return tld.Policy.Currency
+}

@@ -203,11 +203,12 @@ func oneLine(text string, limit int) string {
 	return strings.TrimSpace(strings.ToValidUTF8(text[:min(len(text), limit)], ""))
 }
 
-func errBalances(opening, moved, closing int64) error {
+func errBalances(opening, moved, closing int64, currency string) error {
 	return fmt.Errorf("the opening balance of %s and the entries of %s make %s, but the closing balance is %s: entries are missing or changed",
-		registry.FormatMinorUnits(opening), registry.FormatMinorUnits(moved), registry.FormatMinorUnits(opening+moved), registry.FormatMinorUnits(closing))
+		registry.FormatAmount(opening, currency), registry.FormatAmount(moved, currency), registry.FormatAmount(opening+moved, currency),
+		registry.FormatAmount(closing, currency))
 }
 
 func (f *File) noteBalances(what string, opening, closing int64, currency string) {
-	f.note("%s adds up: from %s to %s %s.", what, registry.FormatMinorUnits(opening), registry.FormatMinorUnits(closing), currency)
+	f.note("%s adds up: from %s to %s %s.", what, registry.FormatAmount(opening, currency), registry.FormatAmount(closing, currency), currency)
 }

@@ -137,7 +137,7 @@ func (f *File) readStatement(s *camtStatement) error {
 		}
 	}
 	if opening+moved != closing {
-		return errBalances(opening, moved, closing)
+		return errBalances(opening, moved, closing, s.Currency)
 	}
 	f.noteBalances(fmt.Sprintf("Statement %s of %s", oneLine(s.ID, 40), oneLine(account, 40)), opening, closing, oneLine(s.Currency, 3))
 	return nil
@@ -158,7 +158,7 @@ func (a camtAmount) minor(direction, currency string) (int64, error) {
 	if strings.Contains(text, ".") { // the schema allows five decimals, and none before the point
 		text = strings.TrimRight("0"+text, "0")
 	}
-	minor, err := registry.ParseMinorUnits(text)
+	minor, err := registry.ParseAmount(text, currency)
 	switch direction = strings.TrimSpace(direction); {
 	case err != nil || minor < 0 || minor > maxMinor:
 		return 0, fmt.Errorf("%.40q is no amount with at most two decimals", a.Value)

@@ -247,11 +247,11 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 			ends[i] = movement{balance: minor, hasBalance: true}
 		}
 	}
-	opening, closing, err := follow(slices.Concat(ends[:1], movements, ends[1:]))
+	opening, closing, err := follow(slices.Concat(ends[:1], movements, ends[1:]), t.currency)
 	if err != nil {
 		slices.Reverse(movements)
 		var reversedErr error
-		if opening, closing, reversedErr = follow(slices.Concat(ends[:1], movements, ends[1:])); reversedErr != nil {
+		if opening, closing, reversedErr = follow(slices.Concat(ends[:1], movements, ends[1:]), t.currency); reversedErr != nil {
 			return err
 		}
 	}
@@ -263,7 +263,7 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 		return errors.New("nothing shows that the table is whole: give both the opening and the closing balance from the bank's statement, or accept the file unchecked")
 	case hasColumn:
 		f.note("The rows lead from %s to %s %s. Rows that are missing at either end would not be noticed.",
-			registry.FormatMinorUnits(opening), registry.FormatMinorUnits(closing), oneLine(t.currency, 3))
+			registry.FormatAmount(opening, t.currency), registry.FormatAmount(closing, t.currency), oneLine(t.currency, 3))
 	default:
 		f.note("The balances were not checked.")
 	}
@@ -271,7 +271,7 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 }
 
 // follow returns the balances before and after the movements, if all of them agree.
-func follow(movements []movement) (opening, closing int64, err error) {
+func follow(movements []movement, currency string) (opening, closing int64, err error) {
 	var moved int64
 	isKnown := false
 	for _, m := range movements {
@@ -280,10 +280,10 @@ func follow(movements []movement) (opening, closing int64, err error) {
 		case !isKnown:
 			opening, isKnown = m.balance-moved, true
 		case opening+moved != m.balance && m.line == 0:
-			return 0, 0, errBalances(opening, moved, m.balance)
+			return 0, 0, errBalances(opening, moved, m.balance, currency)
 		case opening+moved != m.balance:
 			return 0, 0, fmt.Errorf("line %d: the balance is %s, but the rows before make %s: rows are missing or changed, or the columns are named wrongly",
-				m.line, registry.FormatMinorUnits(m.balance), registry.FormatMinorUnits(opening+moved))
+				m.line, registry.FormatAmount(m.balance, currency), registry.FormatAmount(opening+moved, currency))
 		}
 	}
 	return opening, opening + moved, nil

@@ -26,7 +26,7 @@ func parseAmount(text, currency string) (int64, error) {
 	default:
 		plain, sign = strings.Trim(plain, "+"), 1
 	}
-	minor, err := document.ParseAmount(plain)
+	minor, err := document.ParseAmount(plain, currency)
 	if err != nil || minor < 0 || minor > maxMinor {
 		return 0, fmt.Errorf("%.40q is no amount in %.10s with at most two decimals, such as 1500.00 or -1.500,00", text, currency)
 	}

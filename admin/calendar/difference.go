@@ -47,7 +47,7 @@ func (r *Report) Compare(without *Report) {
 	}
 	for _, a := range r.Accounts {
 		old := cmp.Or(without.Account(a.Registrar, a.Currency), &Account{})
-		add(a.Registrar, "balance at the end, "+a.Currency, registry.FormatMinorUnits(old.EndMinor()), registry.FormatMinorUnits(a.EndMinor()))
+		add(a.Registrar, "balance at the end, "+a.Currency, registry.FormatAmount(old.EndMinor(), a.Currency), registry.FormatAmount(a.EndMinor(), a.Currency))
 		add(a.Registrar, "out of credit, "+a.Currency, cmp.Or(old.OutOfCredit, "never"), cmp.Or(a.OutOfCredit, "never"))
 	}
 	r.Without, r.Difference = without, d

@@ -56,7 +56,7 @@ func (r *Report) plots() (plots []plot) {
 	})
 	for _, a := range accounts[:min(len(accounts), maxPlottedAccounts)] {
 		plots = append(plots, r.plot(series{
-			title: "Balance of " + a.Registrar, figure: registry.FormatMinorUnits(a.EndMinor()) + " " + a.Currency, format: registry.FormatMinorUnits,
+			title: "Balance of " + a.Registrar, figure: registry.FormatMoney(a.EndMinor(), a.Currency), format: registry.UnitOf(a.Currency).Format,
 			values: a.BalanceMinor, without: cmp.Or(without.Account(a.Registrar, a.Currency), &Account{}).BalanceMinor, limit: new(-a.CreditLimitMinor),
 		}))
 	}

@@ -92,8 +92,8 @@ func (r *Report) Tables() []Table {
 	accounts := Table{Title: "Registrars", Head: []string{"Registrar", "Currency", "Balance now", "At the end", "Credit limit", "Out of credit"}}
 	for _, a := range r.Accounts {
 		accounts.Rows = append(accounts.Rows, []string{
-			a.Registrar, a.Currency, registry.FormatMinorUnits(a.StartMinor), registry.FormatMinorUnits(a.EndMinor()),
-			registry.FormatMinorUnits(a.CreditLimitMinor), cmp.Or(a.OutOfCredit, "never"),
+			a.Registrar, a.Currency, registry.FormatAmount(a.StartMinor, a.Currency), registry.FormatAmount(a.EndMinor(), a.Currency),
+			registry.FormatAmount(a.CreditLimitMinor, a.Currency), cmp.Or(a.OutOfCredit, "never"),
 		})
 	}
 	sizes := Table{Title: "Disk and log", Head: []string{"Date", "Data", "Written to the log until then"}}

@@ -44,7 +44,7 @@ func AllocationTokenOf(t *clusterpb.AllocationToken) AllocationToken {
 	}
 	d.Premium = !t.GetSparesPremium() && (t.PriceMinor != nil || t.GetDiscountPercent() > 0)
 	if t.PriceMinor != nil {
-		d.Price = registry.FormatMinorUnits(t.GetPriceMinor())
+		d.Price = registry.FormatAmount(t.GetPriceMinor(), t.GetCurrency())
 	}
 	switch {
 	case t.GetRevokedAtMs() != 0:

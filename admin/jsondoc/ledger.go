@@ -37,7 +37,7 @@ type LedgerEntry struct {
 func LedgerEntryOf(e *clusterpb.LedgerEntry) LedgerEntry {
 	return LedgerEntry{
 		Number: e.GetNumber(), At: Time(e.GetAtMs()), Kind: store.LedgerKind(e.GetKind()).String(), Object: e.GetObject(), Years: e.GetYears(),
-		Amount: registry.FormatMinorUnits(e.GetAmountMinor()), Balance: registry.FormatMinorUnits(e.GetBalanceMinor()),
+		Amount: registry.FormatAmount(e.GetAmountMinor(), e.GetCurrency()), Balance: registry.FormatAmount(e.GetBalanceMinor(), e.GetCurrency()),
 		Counterparty: e.GetCounterparty(), Undoes: e.GetUndoes(), RaftIndex: e.GetIndex(), Reference: e.GetReference(), Reason: e.GetText(), Invoice: e.GetInvoice(),
 	}
 }

@@ -48,7 +48,7 @@ func PortalRequestOf(r *clusterpb.PortalRequest) PortalRequest {
 		ContactROID: r.GetContactRoid(),
 	}
 	if out.Currency != "" {
-		out.Price = registry.FormatMinorUnits(r.GetPriceMinor())
+		out.Price = registry.FormatAmount(r.GetPriceMinor(), out.Currency)
 	}
 	if r.GetAddress() == "" {
 		return out

@@ -80,13 +80,17 @@ func RegistrarOf(r *clusterpb.Registrar) Registrar {
 	d := Registrar{
 		ID: r.GetId(), ROID: r.GetRoid(), Name: r.GetName(), Email: r.GetEmail(), URL: r.GetUrl(), IANAID: r.GetIanaId(),
 		State: registry.RegistrarState(r.GetState()).String(), TLDs: append([]string{}, r.GetTlds()...), Currency: r.GetCurrency(),
-		Balance: registry.FormatMinorUnits(r.GetBalanceMinor()), CreditLimit: registry.FormatMinorUnits(r.GetCreditLimitMinor()), LowBalance: registry.FormatMinorUnits(r.GetLowBalanceMinor()),
-		Sources: append([]string{}, r.GetSources()...), ThinTLDs: append([]string{}, r.GetThinTlds()...), QueryRate: r.GetQueryRate(), TransformRate: r.GetTransformRate(), ChangeLimit: r.GetChangeLimit(), NoAutomation: r.GetNoAutomation(),
+		Balance: registry.FormatAmount(r.GetBalanceMinor(), r.GetCurrency()), CreditLimit: registry.FormatAmount(r.GetCreditLimitMinor(), r.GetCurrency()),
+		LowBalance: registry.FormatAmount(r.GetLowBalanceMinor(), r.GetCurrency()),
+		Sources:    append([]string{}, r.GetSources()...), ThinTLDs: append([]string{}, r.GetThinTlds()...), QueryRate: r.GetQueryRate(),
+		TransformRate: r.GetTransformRate(), ChangeLimit: r.GetChangeLimit(), NoAutomation: r.GetNoAutomation(),
 		Public: registrarPublicOf(r.GetPublic()), Certificates: []string{}, PinsCertificates: r.GetPinsCertificates() || len(r.GetCertificateSha256()) > 0, CreatedAt: Time(r.GetCreatedAtMs()), UpdatedAt: Time(r.GetUpdatedAtMs()),
 	}
 	d.PaymentReference, d.OtherAccounts = registry.PaymentReference(registry.RegistrarID(d.ID)), []OtherAccount{}
 	for _, a := range r.GetOtherAccounts() {
-		d.OtherAccounts = append(d.OtherAccounts, OtherAccount{a.GetCurrency(), registry.FormatMinorUnits(a.GetBalanceMinor()), registry.FormatMinorUnits(a.GetCreditLimitMinor())})
+		d.OtherAccounts = append(d.OtherAccounts,
+			OtherAccount{a.GetCurrency(), registry.FormatAmount(a.GetBalanceMinor(), a.GetCurrency()),
+				registry.FormatAmount(a.GetCreditLimitMinor(), a.GetCurrency())})
 	}
 	d.House, d.OwnCertificates, d.Checklist, d.Tests = r.GetHouse(), []OwnCertificate{}, checklistOf(r.GetChecklist()), checklistOf(r.GetTests())
 	for _, c := range r.GetOwnCertificates() {

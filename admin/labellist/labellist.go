@@ -44,7 +44,7 @@ var premiumColumns = []rowfile.Column{
 }
 
 // ReadPremium reads labels with their prices, and returns notes for the user; file is for messages.
-func ReadPremium(in io.Reader, file string, tld registry.DomainName) ([]*fsmpb.PremiumName, []string, error) {
+func ReadPremium(in io.Reader, file string, tld registry.DomainName, currency string) ([]*fsmpb.PremiumName, []string, error) {
 	rows, err := rowfile.NewReader(in, premiumColumns)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", file, err)
@@ -59,7 +59,7 @@ func ReadPremium(in io.Reader, file string, tld registry.DomainName) ([]*fsmpb.P
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s: %w; a line is: label,class,create,renew,restore", file, err)
 		}
-		name, err := premiumOfRow(row, tld)
+		name, err := premiumOfRow(row, tld, currency)
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s, line %d: %w", file, line, err)
 		}
@@ -77,14 +77,14 @@ func ReadPremium(in io.Reader, file string, tld registry.DomainName) ([]*fsmpb.P
 	return names, rows.Notes(file), nil
 }
 
-func premiumOfRow(row []string, tld registry.DomainName) (*fsmpb.PremiumName, error) {
+func premiumOfRow(row []string, tld registry.DomainName, currency string) (*fsmpb.PremiumName, error) {
 	label, err := document.ParseLabel(row[0], tld)
 	if err != nil {
 		return nil, err
 	}
 	name := &registry.PremiumName{Label: label, Class: row[1]}
 	for i, minor := range []*int64{&name.CreatePriceMinor, &name.RenewPriceMinor, &name.RestorePriceMinor} {
-		if *minor, err = document.ParseAmount(row[2+i]); err != nil {
+		if *minor, err = document.ParseAmount(row[2+i], currency); err != nil {
 			return nil, err
 		}
 	}

@@ -55,10 +55,11 @@ func (r *run) endAccounts() {
 			continue
 		}
 		balance := a.BalanceMinor[slices.Index(r.report.Dates, a.OutOfCredit)]
-		text := fmt.Sprintf("the registrar is out of credit, with a balance of %s %s: it can register, renew and restore nothing", registry.FormatMinorUnits(balance), a.Currency)
+		text := fmt.Sprintf("the registrar is out of credit, with a balance of %s: it can register, renew and restore nothing",
+			registry.FormatMoney(balance, a.Currency))
 		fix := "have it pay before that day, or raise its credit limit"
 		if missing := -slices.Min(a.BalanceMinor) - a.CreditLimitMinor; missing > 0 {
-			fix += fmt.Sprintf("; %s %s more would last until %s", registry.FormatMinorUnits(missing), a.Currency, calendar.Date(r.report.Until))
+			fix += fmt.Sprintf("; %s %s more would last until %s", registry.FormatAmount(missing, a.Currency), a.Currency, calendar.Date(r.report.Until))
 		}
 		r.find(a.Currency, a.OutOfCredit, calendar.KindCredit, a.Registrar, text, fix)
 	}

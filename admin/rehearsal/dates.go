@@ -114,7 +114,7 @@ func (r *run) listPolicyDates(start time.Time) {
 					class = fmt.Sprintf(" of the class %s", c.Class)
 				}
 				add(c.From, calendar.KindPrice, "new prices%s: %s %s to register, %s to renew", class,
-					registry.FormatMinorUnits(c.CreatePriceMinor), p.Currency, registry.FormatMinorUnits(c.RenewPriceMinor))
+					registry.FormatAmount(c.CreatePriceMinor, p.Currency), p.Currency, registry.FormatAmount(c.RenewPriceMinor, p.Currency))
 			}
 			for _, promotion := range p.Promotions {
 				add(promotion.From, calendar.KindPrice, "the promotion %s begins", promotion.Name)

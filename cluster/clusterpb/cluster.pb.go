@@ -6519,6 +6519,7 @@ type ListLabelsResponse struct {
 	// Of reserved labels only the label and the class are set.
 	Names         []*fsmpb.PremiumName `protobuf:"bytes,1,rep,name=names,proto3" json:"names,omitempty"`
 	More          bool                 `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	Currency      string               `protobuf:"bytes,90,opt,name=currency,proto3" json:"currency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6565,6 +6566,13 @@ func (x *ListLabelsResponse) GetMore() bool {
 		return x.More
 	}
 	return false
+}
+
+func (x *ListLabelsResponse) GetCurrency() string {
+	if x != nil {
+		return x.Currency
+	}
+	return ""
 }
 
 type CountMisfitsRequest struct {
@@ -10907,6 +10915,7 @@ type LedgerEntry struct {
 	Text      string `protobuf:"bytes,841,opt,name=text,proto3" json:"text,omitempty"`
 	// Of tax and of credit notes: the number of the document.
 	Invoice       string `protobuf:"bytes,842,opt,name=invoice,proto3" json:"invoice,omitempty"`
+	Currency      string `protobuf:"bytes,90,opt,name=currency,proto3" json:"currency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11028,6 +11037,13 @@ func (x *LedgerEntry) GetText() string {
 func (x *LedgerEntry) GetInvoice() string {
 	if x != nil {
 		return x.Invoice
+	}
+	return ""
+}
+
+func (x *LedgerEntry) GetCurrency() string {
+	if x != nil {
+		return x.Currency
 	}
 	return ""
 }
@@ -12055,7 +12071,8 @@ type AllocationToken struct {
 	LastUsedBy      string                 `protobuf:"bytes,16,opt,name=last_used_by,json=lastUsedBy,proto3" json:"last_used_by,omitempty"`
 	LastUsedFor     string                 `protobuf:"bytes,17,opt,name=last_used_for,json=lastUsedFor,proto3" json:"last_used_for,omitempty"`
 	// The price or discount does not apply to premium names.
-	SparesPremium bool `protobuf:"varint,540,opt,name=spares_premium,json=sparesPremium,proto3" json:"spares_premium,omitempty"`
+	SparesPremium bool   `protobuf:"varint,540,opt,name=spares_premium,json=sparesPremium,proto3" json:"spares_premium,omitempty"`
+	Currency      string `protobuf:"bytes,90,opt,name=currency,proto3" json:"currency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12216,6 +12233,13 @@ func (x *AllocationToken) GetSparesPremium() bool {
 	return false
 }
 
+func (x *AllocationToken) GetCurrency() string {
+	if x != nil {
+		return x.Currency
+	}
+	return ""
+}
+
 // ApplicationsRequest says which applications are wanted; empty and 0: all.
 type ApplicationsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -12350,6 +12374,7 @@ type Application struct {
 	// Of a signed mark; its name is empty once it was erased.
 	SignedMarkId  string `protobuf:"bytes,1070,opt,name=signed_mark_id,json=signedMarkId,proto3" json:"signed_mark_id,omitempty"`
 	MarkName      string `protobuf:"bytes,1071,opt,name=mark_name,json=markName,proto3" json:"mark_name,omitempty"`
+	Currency      string `protobuf:"bytes,90,opt,name=currency,proto3" json:"currency,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12485,6 +12510,13 @@ func (x *Application) GetSignedMarkId() string {
 func (x *Application) GetMarkName() string {
 	if x != nil {
 		return x.MarkName
+	}
+	return ""
+}
+
+func (x *Application) GetCurrency() string {
+	if x != nil {
+		return x.Currency
 	}
 	return ""
 }
@@ -21082,10 +21114,11 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x11ListLabelsRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\x12\x1a\n" +
-	"\breserved\x18\x03 \x01(\bR\breserved\"\\\n" +
+	"\breserved\x18\x03 \x01(\bR\breserved\"x\n" +
 	"\x12ListLabelsResponse\x122\n" +
 	"\x05names\x18\x01 \x03(\v2\x1c.cadastre.fsm.v1.PremiumNameR\x05names\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"[\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1a\n" +
+	"\bcurrency\x18Z \x01(\tR\bcurrency\"[\n" +
 	"\x13CountMisfitsRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x122\n" +
 	"\x06policy\x18\x02 \x01(\v2\x1a.cadastre.fsm.v1.TLDPolicyR\x06policy\"M\n" +
@@ -21412,7 +21445,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\ropening_minor\x18\x03 \x01(\x03R\fopeningMinor\x12#\n" +
 	"\rclosing_minor\x18\x04 \x01(\x03R\fclosingMinor\x12#\n" +
 	"\rbalance_minor\x18\x05 \x01(\x03R\fbalanceMinor\x12\x1a\n" +
-	"\bcurrency\x18\x06 \x01(\tR\bcurrency\"\xe5\x02\n" +
+	"\bcurrency\x18\x06 \x01(\tR\bcurrency\"\x81\x03\n" +
 	"\vLedgerEntry\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +
 	"\x05at_ms\x18\x02 \x01(\x03R\x04atMs\x12\x12\n" +
@@ -21427,7 +21460,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	" \x01(\x04R\x05index\x12\x1d\n" +
 	"\treference\x18\xc8\x06 \x01(\tR\treference\x12\x13\n" +
 	"\x04text\x18\xc9\x06 \x01(\tR\x04text\x12\x19\n" +
-	"\ainvoice\x18\xca\x06 \x01(\tR\ainvoice\"9\n" +
+	"\ainvoice\x18\xca\x06 \x01(\tR\ainvoice\x12\x1a\n" +
+	"\bcurrency\x18Z \x01(\tR\bcurrency\"9\n" +
 	"\x0eHistoryRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x13\n" +
 	"\x05at_ms\x18\x02 \x01(\x03R\x04atMs\"b\n" +
@@ -21507,7 +21541,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x05after\x18\x8e\a \x01(\fR\x05after\"i\n" +
 	"\x15AllocationTokensChunk\x12<\n" +
 	"\x06tokens\x18\x01 \x03(\v2$.cadastre.cluster.v1.AllocationTokenR\x06tokens\x12\x12\n" +
-	"\x04done\x18\x02 \x01(\bR\x04done\"\xfc\x04\n" +
+	"\x04done\x18\x02 \x01(\bR\x04done\"\x98\x05\n" +
 	"\x0fAllocationToken\x12!\n" +
 	"\ftoken_sha256\x18\x01 \x01(\fR\vtokenSha256\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x10\n" +
@@ -21530,7 +21564,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\flast_used_by\x18\x10 \x01(\tR\n" +
 	"lastUsedBy\x12\"\n" +
 	"\rlast_used_for\x18\x11 \x01(\tR\vlastUsedFor\x12&\n" +
-	"\x0espares_premium\x18\x9c\x04 \x01(\bR\rsparesPremiumB\x0e\n" +
+	"\x0espares_premium\x18\x9c\x04 \x01(\bR\rsparesPremium\x12\x1a\n" +
+	"\bcurrency\x18Z \x01(\tR\bcurrencyB\x0e\n" +
 	"\f_price_minor\"S\n" +
 	"\x13ApplicationsRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x12\n" +
@@ -21538,7 +21573,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06status\x18\x03 \x01(\rR\x06status\"m\n" +
 	"\x11ApplicationsChunk\x12D\n" +
 	"\fapplications\x18\x01 \x03(\v2 .cadastre.cluster.v1.ApplicationR\fapplications\x12\x12\n" +
-	"\x04done\x18\x02 \x01(\bR\x04done\"\xb9\x03\n" +
+	"\x04done\x18\x02 \x01(\bR\x04done\"\xd5\x03\n" +
 	"\vApplication\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1c\n" +
@@ -21560,7 +21595,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x05codes\x18\f \x03(\tR\x05codes\x12\x14\n" +
 	"\x05marks\x18\r \x01(\rR\x05marks\x12%\n" +
 	"\x0esigned_mark_id\x18\xae\b \x01(\tR\fsignedMarkId\x12\x1c\n" +
-	"\tmark_name\x18\xaf\b \x01(\tR\bmarkName\"\x13\n" +
+	"\tmark_name\x18\xaf\b \x01(\tR\bmarkName\x12\x1a\n" +
+	"\bcurrency\x18Z \x01(\tR\bcurrency\"\x13\n" +
 	"\x11TmchStatusRequest\"\xba\x01\n" +
 	"\x12TmchStatusResponse\x12\x15\n" +
 	"\x06now_ms\x18\x01 \x01(\x03R\x05nowMs\x12\x1c\n" +

@@ -83,7 +83,7 @@ func (v *visit) texts(keys ...string) (texts []string) {
 }
 
 func (v *visit) price(minor int64, currency string) string {
-	return strings.Replace(registry.FormatMinorUnits(minor), ".", v.text("site.decimal_mark"), 1) + " " + currency
+	return strings.Replace(registry.FormatAmount(minor, currency), ".", v.text("site.decimal_mark"), 1) + " " + currency
 }
 
 func (v *visit) date(at time.Time) string {

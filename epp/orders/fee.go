@@ -56,7 +56,7 @@ func ReadCheck(answer *eppxml.ParsedResponse, count int) (checked []CheckedName,
 		for _, command := range commands {
 			verb, _ := command.Attr("name")
 			quote := Quote{Command: eppxml.FeeCommandName(verb), Reason: childText(&command, "reason"), Class: childText(&fees, "class")}
-			if quote.PriceMinor, err = sumOfFees(&command); err != nil {
+			if quote.PriceMinor, err = sumOfFees(&command, currency); err != nil {
 				return nil, err
 			}
 			name.Quotes = append(name.Quotes, quote)
@@ -66,12 +66,12 @@ func ReadCheck(answer *eppxml.ParsedResponse, count int) (checked []CheckedName,
 	return checked, nil
 }
 
-func sumOfFees(command *eppxml.Element) (sum int64, err error) {
+func sumOfFees(command *eppxml.Element, currency string) (sum int64, err error) {
 	for _, part := range command.Children {
 		if part.Name != "fee" {
 			continue
 		}
-		minor, err := registry.ParseMinorUnits(part.Text)
+		minor, err := registry.ParseAmount(part.Text, currency)
 		if err != nil {
 			return 0, err
 		}
@@ -85,10 +85,10 @@ func childText(e *eppxml.Element, name string) string {
 }
 
 // Agreement returns the extension by which a command agrees to no more than the price.
-func Agreement(command eppxml.FeeCommandName, priceMinor int64, currency string) []byte {
+func Agreement(command eppxml.FeeCommandName, price, currency string) []byte {
 	verb := string(command)
 	if command == eppxml.FeeRestore {
 		verb = "update"
 	}
-	return eppxml.AppendFeeTransform(nil, verb, &eppxml.FeeTransform{Currency: currency, Fees: []eppxml.Fee{{Amount: registry.FormatMinorUnits(priceMinor)}}})
+	return eppxml.AppendFeeTransform(nil, verb, &eppxml.FeeTransform{Currency: currency, Fees: []eppxml.Fee{{Amount: price}}})
 }

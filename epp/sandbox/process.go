@@ -188,6 +188,9 @@ func (p *process) now() (now time.Time) {
 
 func (p *process) overview(tx *store.ReadTx, id registry.RegistrarID) (*Overview, error) {
 	o := &Overview{Now: tx.Now(), BalanceMinor: tx.Balance(id)}
+	if r, found := tx.Registrar(id); found {
+		o.Currency = r.Currency
+	}
 	for _, due := range tx.DueUntil(o.Now.AddDate(100, 0, 0), overviewRows) {
 		if o.NextEventAt.IsZero() {
 			o.NextEventAt = due.At

@@ -35,6 +35,7 @@ type Overview struct {
 	// Now is its time, and NextEventAt when something next happens by itself; zero: never.
 	Now, NextEventAt time.Time
 	BalanceMinor     int64
+	Currency         string
 	// Domains lists the domains that are due next; Ledger and Messages have the latest entries,
 	// newest first.
 	Domains  []*registry.Domain

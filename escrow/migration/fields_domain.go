@@ -69,8 +69,8 @@ func (r *record) setDomain(field, value string) bool {
 // when they hold.
 func (r *record) setAgreedPrices(field, value string) {
 	words := append(strings.SplitN(value, " ", 3), "", "")
-	renew, renewErr := policydoc.ParseAmount(words[0])
-	restore, err := policydoc.ParseAmount(words[1])
+	renew, renewErr := policydoc.ParseAmount(words[0], "")
+	restore, err := policydoc.ParseAmount(words[1], "")
 	if renewErr != nil || err != nil {
 		r.fail(field, value, `the prices of a year and of a restore, and their date, such as "500.00 80.00 2027-03-01"`)
 		return

@@ -83,7 +83,7 @@ func (d *Due) text() string {
 	}
 	charged := ""
 	for _, currency := range slices.Sorted(maps.Keys(d.ChargedMinor)) {
-		charged += ", " + registry.FormatMinorUnits(d.ChargedMinor[currency]) + " " + currency
+		charged += ", " + registry.FormatMoney(d.ChargedMinor[currency], currency)
 	}
 	return fmt.Sprintf("\nPast their dates:\n%9d leave the zone unless they are renewed in time\n%9d are purged later than was due\n"+
 		"%9d go to another registrar at once\n%9d are renewed and charged at once%s\n", d.Expired, d.Deleted, d.Transferred, d.Renewed, charged)

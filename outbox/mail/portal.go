@@ -108,7 +108,7 @@ func describeRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	}
 	item := Item{Name: string(r.Name), Reference: r.ID, Until: r.EndsAt, Count: uint64(r.Years), language: r.Language}
 	if r.Kind == registry.RequestApplication {
-		item.Amount = registry.FormatMinorUnits(r.PriceMinor) + " " + r.Currency
+		item.Amount = registry.FormatMoney(r.PriceMinor, r.Currency)
 	}
 	switch n.Kind {
 	case registry.NoticeApply:

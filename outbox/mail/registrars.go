@@ -42,7 +42,7 @@ func describeBalance(_ *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	}
 	account, _ := r.Account(n.Subject) // one that is closed has no warning level
 	balance := tx.BalanceMinor(store.RegistrarAccount(r.ID), account.Currency)
-	item := Item{Name: id, Amount: registry.FormatMinorUnits(balance) + " " + account.Currency, Limit: registry.FormatMinorUnits(account.LowBalanceMinor) + " " + account.Currency}
+	item := Item{Name: id, Amount: registry.FormatMoney(balance, account.Currency), Limit: registry.FormatMoney(account.LowBalanceMinor, account.Currency)}
 	return item, account.LowBalanceMinor > 0 && balance < account.LowBalanceMinor
 }
 

@@ -102,7 +102,7 @@ func (c *checker) invoices() {
 		if i.Sequence != next || registry.InvoiceSequence(i.Number) != i.Sequence {
 			c.problem(WrongLedger, object, "the sequence of numbers wants %d in its place", next)
 		}
-		if i.TaxMinor != i.Details.Tax.On(i.NetMinor) {
+		if i.TaxMinor != i.Details.Tax.On(i.NetMinor, i.Unit) {
 			c.problem(WrongLedger, object, "its tax does not follow from its net amount")
 		}
 		if !c.tx.IsInvoiceIndexed(i) {

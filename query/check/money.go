@@ -11,7 +11,7 @@ import (
 )
 
 func formatMoney(minor int64, currency string) string {
-	return registry.FormatMinorUnits(minor) + " " + currency
+	return registry.FormatMoney(minor, currency)
 }
 
 // reservation checks and counts the ledger row by which a registrar set a price aside. The number

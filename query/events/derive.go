@@ -272,7 +272,8 @@ func paymentsOf(tx *store.ReadTx, index uint64, changes []store.Change) (payment
 			amount = -amount
 			registrar, _ = row.From.Registrar()
 		}
-		data := EventData{ID: strconv.FormatUint(row.Number, 10), Registrar: string(registrar), By: "staff", Amount: registry.FormatMinorUnits(amount), Currency: row.Currency}
+		data := EventData{ID: strconv.FormatUint(row.Number, 10), Registrar: string(registrar), By: "staff", Amount: registry.FormatAmount(amount, row.Currency),
+			Currency: row.Currency}
 		event := Event{Type: "payment.booked", Timestamp: timeText(row.At), Data: data}
 		payments = append(payments, &fact{Event: event, parties: []registry.RegistrarID{registrar}})
 	}

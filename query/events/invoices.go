@@ -39,7 +39,7 @@ func issuedOf(invoices []*store.Invoice) (issued []*fact) {
 		if i.IsRecovered {
 			continue
 		}
-		data := EventData{ID: i.Number, Registrar: string(i.Registrar), By: "registry", Amount: registry.FormatMinorUnits(i.GrossMinor()), Currency: i.Currency}
+		data := EventData{ID: i.Number, Registrar: string(i.Registrar), By: "registry", Amount: i.Unit.Format(i.GrossMinor()), Currency: i.Currency}
 		if i.Corrects != "" {
 			data.By = "staff"
 		}

@@ -49,13 +49,13 @@ func PolicyFacts(p *registry.TLDPolicy) (f Facts) {
 	return f
 }
 
-// Readable returns the fact with amounts of money as people write them.
-func (f Fact) Readable() Fact {
-	name, value := amountText(f.Name, f.Value)
+// Readable returns the fact with amounts of money as people write them in the currency.
+func (f Fact) Readable(currency string) Fact {
+	name, value := amountText(f.Name, f.Value, currency)
 	parts := strings.Split(value, " ")
 	for i, part := range parts {
 		if inner, amount, ok := strings.Cut(part, "="); ok {
-			inner, amount = amountText(inner, amount)
+			inner, amount = amountText(inner, amount, currency)
 			parts[i] = inner + "=" + amount
 		}
 	}
@@ -63,11 +63,11 @@ func (f Fact) Readable() Fact {
 }
 
 // amountText turns minor units, which the name ends with, into an amount.
-func amountText(name, value string) (string, string) {
+func amountText(name, value, currency string) (string, string) {
 	short, isMinor := strings.CutSuffix(name, "_minor")
 	minor, err := strconv.ParseInt(value, 10, 64)
 	if !isMinor || err != nil {
 		return name, value
 	}
-	return short, registry.FormatMinorUnits(minor)
+	return short, registry.FormatAmount(minor, currency)
 }

@@ -15,7 +15,7 @@ func FactsOfRequest(r *registry.PortalRequest, contact registry.ContactID, look 
 	}
 	facts := []Fact{{"email", r.Address}, {"language", r.Language}, {"reason_for_refusal", r.Reason}}
 	if r.Currency != "" {
-		facts = append(facts, Fact{"price", registry.FormatMinorUnits(r.PriceMinor) + " " + r.Currency})
+		facts = append(facts, Fact{"price", registry.FormatMoney(r.PriceMinor, r.Currency)})
 	}
 	if h := r.Holder; h != nil {
 		p := &h.Postal

@@ -28,8 +28,9 @@ type BankPayment struct {
 // PaymentOf describes a payment.
 func PaymentOf(p *store.BankPayment) BankPayment {
 	return BankPayment{
-		Number: p.Number, Day: p.Day.UTC().Format(time.DateOnly), Amount: registry.FormatMinorUnits(p.AmountMinor), Currency: p.Currency, Reference: p.Reference,
-		State: string(p.State), Doubt: string(p.Doubt), Registrar: string(p.Registrar), Row: p.Row, Payer: p.Payer, Text: p.Text,
+		Number: p.Number, Day: p.Day.UTC().Format(time.DateOnly), Amount: registry.FormatAmount(p.AmountMinor, p.Currency), Currency: p.Currency,
+		Reference: p.Reference,
+		State:     string(p.State), Doubt: string(p.Doubt), Registrar: string(p.Registrar), Row: p.Row, Payer: p.Payer, Text: p.Text,
 	}
 }
 
@@ -61,7 +62,7 @@ func (p *BankPayment) Planned() string {
 
 // AmountMinor returns the amount in minor units.
 func (p *BankPayment) AmountMinor() int64 {
-	minor, _ := registry.ParseMinorUnits(p.Amount) // PaymentOf wrote it, and the state refuses a decision with another amount
+	minor, _ := registry.ParseAmount(p.Amount, p.Currency) // PaymentOf wrote it, and the state refuses a decision with another amount
 	return minor
 }
 

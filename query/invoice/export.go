@@ -59,6 +59,11 @@ func (e *export) row(cells ...string) bool {
 	return e.err == nil
 }
 
+// amount writes an amount in the unit that its currency had when the month was closed.
+func (e *export) amount(minor int64, currency string) string {
+	return e.closed.Unit(currency).Format(minor)
+}
+
 func (e *export) covers(id registry.RegistrarID) bool { return e.only == "" || e.only == id }
 
 // invoiceOf returns the number of the document that a charge is on.
@@ -104,7 +109,8 @@ func (e *export) lines() {
 	e.tx.EachBillingLine(e.closed.Month, func(l *store.BillingLine) bool {
 		return !isRevenue(l) || !e.covers(l.Registrar) || e.row(
 			l.Month.String(), string(l.Registrar), l.Currency, e.invoiceOf(l), string(l.TLD), l.Operation.String(), undoing(&l.Product), unlessZero(l.Years), l.Class,
-			l.ServiceFrom.String(), l.ServiceFrom.Add(serviceMonths(&l.Product)-1).String(), strconv.FormatInt(l.Quantity, 10), amount(l.UnitMinor), amount(l.SumMinor), l.Text)
+			l.ServiceFrom.String(), l.ServiceFrom.Add(serviceMonths(&l.Product)-1).String(), strconv.FormatInt(l.Quantity, 10), e.amount(l.UnitMinor, l.Currency),
+			e.amount(l.SumMinor, l.Currency), l.Text)
 	})
 }
 
@@ -121,8 +127,10 @@ func (e *export) balances() {
 			name = cmp.Or(name, r.Name)
 		}
 		return !e.covers(a.Registrar) || e.row(
-			a.Month.String(), string(a.Registrar), name, a.Currency, amount(a.OpeningMinor), amount(a.PaymentsMinor), amount(a.ChargesMinor), amount(a.CreditNotesMinor),
-			amount(a.TaxMinor), amount(a.ReservedMinor), amount(a.ClosingMinor), i.Number, amount(i.TaxMinor), string(i.Details.Tax.Category), i.Details.Party.TaxNumber)
+			a.Month.String(), string(a.Registrar), name, a.Currency, e.amount(a.OpeningMinor, a.Currency), e.amount(a.PaymentsMinor, a.Currency),
+			e.amount(a.ChargesMinor, a.Currency), e.amount(a.CreditNotesMinor, a.Currency),
+			e.amount(a.TaxMinor, a.Currency), e.amount(a.ReservedMinor, a.Currency), e.amount(a.ClosingMinor, a.Currency), i.Number,
+			e.amount(i.TaxMinor, a.Currency), string(i.Details.Tax.Category), i.Details.Party.TaxNumber)
 	})
 }
 
@@ -137,10 +145,12 @@ func (e *export) revenue() {
 	e.tx.EachBillingLine(e.closed.Month, func(l *store.BillingLine) bool {
 		if isRevenue(l) && e.covers(l.Registrar) {
 			months := int64(serviceMonths(&l.Product))
-			share, rest := l.SumMinor/months, l.SumMinor%months
+			step := e.closed.Unit(l.Currency).Step()
+			share, rest := l.SumMinor/step/months, l.SumMinor/step%months
 			for n := range months {
-				sums[period{l.Currency, l.TLD, l.ServiceFrom.Add(int(n))}] += share + rest*(n+1)/months - rest*n/months
+				sums[period{l.Currency, l.TLD, l.ServiceFrom.Add(int(n))}] += (share + rest*(n+1)/months - rest*n/months) * step
 			}
+			sums[period{l.Currency, l.TLD, l.ServiceFrom}] += l.SumMinor % step // an old price may have a fraction
 		}
 		return e.ctx.Err() == nil
 	})
@@ -148,7 +158,7 @@ func (e *export) revenue() {
 	for _, p := range slices.SortedFunc(maps.Keys(sums), func(a, b period) int {
 		return cmp.Or(cmp.Compare(a.currency, b.currency), cmp.Compare(a.tld, b.tld), cmp.Compare(a.month, b.month))
 	}) {
-		e.row(e.closed.Month.String(), p.currency, string(p.tld), p.month.String(), amount(sums[p]))
+		e.row(e.closed.Month.String(), p.currency, string(p.tld), p.month.String(), e.amount(sums[p], p.currency))
 	}
 }
 
@@ -164,7 +174,7 @@ func (e *export) rows() {
 		at := calendar.In(countsAt(calendar, r, e.closed.Month)).Format(time.RFC3339)
 		return line.Group == store.LinesReserved || !e.covers(line.Registrar) || e.row(
 			unlessZero(r.Number), at, string(line.Registrar), r.Currency, cmp.Or(r.Invoice, e.invoiceOf(&line)), r.Kind.String(), r.Object,
-			unlessZero(r.Years), line.Class, begins, amount(line.SumMinor), unlessZero(r.Undoes), r.Reference, r.Text)
+			unlessZero(r.Years), line.Class, begins, e.amount(line.SumMinor, r.Currency), unlessZero(r.Undoes), r.Reference, r.Text)
 	}
 	entered := func(r *store.LedgerRow) bool { return r.Number <= e.closed.LastRow && (r.CountsIn != 0 || write(r)) }
 	if e.only == "" {

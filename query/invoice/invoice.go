@@ -66,13 +66,12 @@ func refuse(code registry.Code, field, value, reason string) error {
 	return &registry.Error{Code: code, Field: field, Value: value, Reason: reason}
 }
 
-func amount(minor int64) string { return registry.FormatMinorUnits(minor) }
-
 // Summary returns a document as lists show it.
 func Summary(i *store.Invoice) Invoice {
 	s := Invoice{
 		Number: i.Number, Type: TypeInvoice, Registrar: string(i.Registrar), Month: i.Month.String(), IssuedOn: i.Day().Format(time.DateOnly), Currency: i.Currency,
-		Net: amount(i.NetMinor), Tax: amount(i.TaxMinor), Total: amount(i.GrossMinor()), Due: amount(i.DueMinor), Corrects: i.Corrects, Recovered: i.IsRecovered,
+		Net: i.Unit.Format(i.NetMinor), Tax: i.Unit.Format(i.TaxMinor), Total: i.Unit.Format(i.GrossMinor()), Due: i.Unit.Format(i.DueMinor),
+		Corrects: i.Corrects, Recovered: i.IsRecovered,
 	}
 	switch {
 	case i.Registrar == "":
@@ -105,7 +104,8 @@ func Read(tx *store.ReadTx, id registry.RegistrarID, number string) (*InvoiceDoc
 		return nil, refuse(registry.CodeObjectDoesNotExist, "invoice", number, "a restore lost this document, and only its totals are known; use the copy that was sent")
 	}
 	d := &InvoiceDocument{
-		Invoice: Summary(i), Seller: partyOf(&settings.Seller), Buyer: detailsOf(&i.Details), Lines: linesOf(tx, i), Prepaid: amount(max(0, i.GrossMinor()) - i.DueMinor),
+		Invoice: Summary(i), Seller: partyOf(&settings.Seller), Buyer: detailsOf(&i.Details), Lines: linesOf(tx, i),
+		Prepaid:          i.Unit.Format(max(0, i.GrossMinor()) - i.DueMinor),
 		PaymentReference: registry.PaymentReference(i.Registrar), BankAccounts: []BillingBankAccount{}, Footer: append([]string{}, settings.Footer...),
 		Letterhead: settings.Revision, Logo: settings.Logo,
 	}
@@ -120,7 +120,7 @@ func Read(tx *store.ReadTx, id registry.RegistrarID, number string) (*InvoiceDoc
 // linesOf joins the lines that differ only in when their terms begin.
 func linesOf(tx *store.ReadTx, i *store.Invoice) []InvoiceLine {
 	if i.Corrects != "" {
-		return []InvoiceLine{{Description: i.Text, Quantity: -1, UnitPrice: amount(-i.NetMinor), Sum: amount(i.NetMinor)}}
+		return []InvoiceLine{{Description: i.Text, Quantity: -1, UnitPrice: i.Unit.Format(-i.NetMinor), Sum: i.Unit.Format(i.NetMinor)}}
 	}
 	var joined []store.BillingLine
 	tx.AccountLinesAfter(i.Month, i.Registrar, i.Currency, nil, func(_ []byte, line *store.BillingLine) bool {
@@ -135,7 +135,8 @@ func linesOf(tx *store.ReadTx, i *store.Invoice) []InvoiceLine {
 	})
 	lines := make([]InvoiceLine, len(joined))
 	for n, line := range joined {
-		lines[n] = InvoiceLine{Description: describe(&line.Product), Quantity: line.Quantity, UnitPrice: amount(line.UnitMinor), Sum: amount(line.Quantity * line.UnitMinor)}
+		lines[n] = InvoiceLine{Description: describe(&line.Product), Quantity: line.Quantity, UnitPrice: i.Unit.Format(line.UnitMinor),
+			Sum: i.Unit.Format(line.Quantity * line.UnitMinor)}
 	}
 	return lines
 }

@@ -40,7 +40,7 @@ func TestExports(t *testing.T) {
 	}
 	var revenue int64
 	for _, line := range strings.Fields(w.write(invoice.Request{What: "revenue"}))[1:] {
-		minor, err := registry.ParseMinorUnits(line[strings.LastIndex(line, ",")+1:])
+		minor, err := registry.ParseAmount(line[strings.LastIndex(line, ",")+1:], "EUR")
 		check(t, err)
 		revenue += minor
 	}

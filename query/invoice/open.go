@@ -64,7 +64,7 @@ func openOf(tx *store.ReadTx, a account, owed int64) (open []OpenInvoice) {
 			owed -= part
 			open = append(open, OpenInvoice{
 				Number: i.Number, Registrar: string(a.id), DueOn: i.DueAt().Format(time.DateOnly), DaysOverdue: max(0, int(today.Sub(i.DueAt())/(24*time.Hour))),
-				Currency: i.Currency, Total: amount(i.GrossMinor()), Open: amount(part),
+				Currency: i.Currency, Total: i.Unit.Format(i.GrossMinor()), Open: i.Unit.Format(part),
 			})
 		}
 		return owed > 0

@@ -42,9 +42,9 @@ func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 	issued, noDate := time.Parse(time.DateOnly, u.IssueDate)
 	due, noDueDate := time.Parse(time.DateOnly, cmp.Or(u.DueDate, u.IssueDate))
 	tax, noRate := (&BillingTax{Category: u.Category, Rate: u.Rate, Note: u.Note}).message()
-	net, noNet := registry.ParseMinorUnits(u.Net)
-	taxMinor, noTax := registry.ParseMinorUnits(u.Tax)
-	payable, noPayable := registry.ParseMinorUnits(u.Payable)
+	net, noNet := registry.ParseAmount(u.Net, u.Currency)
+	taxMinor, noTax := registry.ParseAmount(u.Tax, u.Currency)
+	payable, noPayable := registry.ParseAmount(u.Payable, u.Currency)
 	if errors.Join(notXML, noDate, noDueDate, noRate, noNet, noTax, noPayable) != nil || u.Registrar == "" || due.Before(issued) || registry.InvoiceSequence(u.Number) == 0 {
 		return nil, refuse(registry.CodeParameterSyntax, "file", "", "this is not the whole UBL file of an invoice or credit note of this registry")
 	}

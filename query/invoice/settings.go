@@ -96,7 +96,7 @@ func partyOf(p *registry.Party) BillingParty { return BillingParty(*p) }
 func taxOf(t registry.Tax) BillingTax {
 	out := BillingTax{Category: string(t.Category), Note: t.Note}
 	if t.Rate != 0 {
-		out.Rate = strings.TrimSuffix(strings.TrimRight(amount(int64(t.Rate)), "0"), ".")
+		out.Rate = strings.TrimSuffix(strings.TrimRight(registry.FormatPercent(int64(t.Rate)), "0"), ".")
 	}
 	return out
 }
@@ -153,7 +153,7 @@ func (p *BillingParty) message() *fsmpb.BillingParty {
 }
 
 func (t *BillingTax) message() (*fsmpb.BillingTax, error) {
-	rate, err := registry.ParseMinorUnits(cmp.Or(t.Rate, "0"))
+	rate, err := registry.ParsePercent(cmp.Or(t.Rate, "0"))
 	if err != nil || rate < 0 || rate > registry.WholeTaxRate {
 		return nil, refuse(registry.CodeParameterSyntax, "tax_rate", t.Rate, "a rate is a percentage with at most two decimals, such as 21 or 8.1")
 	}

@@ -58,7 +58,7 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	t := emptyTotals(tx, month)
 	t.Accounts, t.Invoices = closed.Accounts, closed.Invoices
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
-		s, text := sums[currency], amount
+		s, text := sums[currency], closed.Unit(currency).Format
 		t.Totals = append(t.Totals, CurrencyTotals{currency, text(s.payments), text(s.charges), text(s.invoiced), text(s.tax), text(s.due)})
 	}
 	return t, nil

@@ -99,7 +99,7 @@ func (b *Ledger) Revenue(tx *store.ReadTx, last registry.Month) *RevenueReport {
 	}
 	for k, minor := range b.revenue {
 		if k.month >= first && k.month <= last {
-			r.Revenue = append(r.Revenue, RevenueLine{k.month.String(), k.currency, k.tld, k.operation.String(), registry.FormatMinorUnits(minor), minor})
+			r.Revenue = append(r.Revenue, RevenueLine{k.month.String(), k.currency, k.tld, k.operation.String(), registry.FormatAmount(minor, k.currency), minor})
 		}
 	}
 	for k, count := range b.renewed {

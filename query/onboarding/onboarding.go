@@ -64,7 +64,7 @@ func deposit(tx *store.ReadTx, r *registry.Registrar) Item {
 	var amounts []string
 	for _, a := range r.Accounts() {
 		if available := tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency) + a.CreditLimitMinor; available > 0 {
-			amounts = append(amounts, registry.FormatMinorUnits(available)+" "+a.Currency)
+			amounts = append(amounts, registry.FormatMoney(available, a.Currency))
 		}
 	}
 	if len(amounts) == 0 {

@@ -117,7 +117,7 @@ func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writ
 	calendar := tx.Calendar()
 	begin, end := calendar.Begin(r.Month), calendar.End(r.Month)
 	balance := func(kind string, at time.Time, minor int64, currency string) []string {
-		return []string{"", calendar.In(at).Format(timeLayout), kind, "", "", "", registry.FormatMinorUnits(minor), currency, "", "", "", ""}
+		return []string{"", calendar.In(at).Format(timeLayout), kind, "", "", "", registry.FormatAmount(minor, currency), currency, "", "", "", ""}
 	}
 	isOpen := false
 	open := func(minor int64, currency string) error {
@@ -136,7 +136,7 @@ func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writ
 		}
 		return out.Write([]string{
 			unlessZero(e.Number), calendar.In(e.At).Format(timeLayout), e.Kind.String(), listing.Inert(e.Object), unlessZero(uint64(e.Years)),
-			registry.FormatMinorUnits(e.ChangeMinor), registry.FormatMinorUnits(e.BalanceMinor), e.Currency, unlessZero(e.Undoes),
+			registry.FormatAmount(e.ChangeMinor, e.Currency), registry.FormatAmount(e.BalanceMinor, e.Currency), e.Currency, unlessZero(e.Undoes),
 			listing.Inert(e.Reference), listing.Inert(e.Text), e.Invoice,
 		})
 	})

@@ -205,8 +205,8 @@ func (r *rebuild) compare(w *world, month report.Month, tld string) {
 func (r *rebuild) compareStatement(w *world, month report.Month, id string) {
 	balance := r.balances[cell{month: (month - 1).String(), registrar: id}]
 	for _, row := range w.rows(report.Request{Kind: report.AccountStatement, Registrar: registry.RegistrarID(id), Month: month})[1:] {
-		amount, _ := registry.ParseMinorUnits(row[5]) // the balances have none
-		if balance += amount; row[6] != registry.FormatMinorUnits(balance) {
+		amount, _ := registry.ParseAmount(row[5], "EUR") // the balances have none
+		if balance += amount; row[6] != registry.FormatAmount(balance, "EUR") {
 			w.t.Fatalf("%s, %s: %q, want a balance of %d", month, id, row, balance)
 		}
 	}

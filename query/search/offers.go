@@ -46,7 +46,8 @@ func Offers(tx *store.ReadTx, p *registry.Person, text string) (offers []Offer) 
 		}
 		quote := policy.Price(tx, tld, policy.Sale{Operation: registry.OperationCreate, Name: name, Registrar: p.Registrar, Years: years, At: tx.Now()})
 		minor := quote.Minor + policy.DropFeeMinor(tx, tld, name)
-		offer := Offer{Name: string(name), Price: registry.FormatMinorUnits(minor), PriceMinor: minor, Currency: tld.Policy.Currency, Years: years, Promotion: quote.Promotion}
+		offer := Offer{Name: string(name), Price: registry.FormatAmount(minor, tld.Policy.Currency), PriceMinor: minor, Currency: tld.Policy.Currency,
+			Years: years, Promotion: quote.Promotion}
 		if quote.List.IsPremium() {
 			offer.Class = quote.List.Class
 		}

@@ -30,7 +30,7 @@ func CheckPricesHold(old, next *registry.TLD, now time.Time) error {
 	isSame := o.CreatePriceMinor == n.CreatePriceMinor && o.RenewPriceMinor == n.RenewPriceMinor && o.TransferPriceMinor == n.TransferPriceMinor && o.RestorePriceMinor == n.RestorePriceMinor
 	if c := priceChange(next, "", now); !isSame && c != nil &&
 		(c.CreatePriceMinor != n.CreatePriceMinor || c.RenewPriceMinor != n.RenewPriceMinor || c.TransferPriceMinor != n.TransferPriceMinor || c.RestorePriceMinor != n.RestorePriceMinor) {
-		return &registry.Error{Code: registry.CodeParameterPolicy, Field: "create_price", Value: registry.FormatMinorUnits(n.CreatePriceMinor),
+		return &registry.Error{Code: registry.CodeParameterPolicy, Field: "create_price", Value: registry.FormatAmount(n.CreatePriceMinor, n.Currency),
 			Reason: fmt.Sprintf("the price_changes from %s hold in place of create_price, renew_price, transfer_price and restore_price; add a change with the new prices, or take that one out", c.From.Format(time.RFC3339))}
 	}
 	for i := range n.PriceChanges {
@@ -74,5 +74,6 @@ func CheckPremiumHolds(tld *registry.TLD, p *registry.PremiumName, now time.Time
 	}
 	return &registry.Error{Code: registry.CodeParameterPolicy, Field: "label", Value: p.Label,
 		Reason: fmt.Sprintf("the price_changes from %s hold for all names of the class %s: %s a year, %s to renew and %s to restore; give these prices, another class, or change the policy of .%s",
-			c.From.Format(time.RFC3339), p.Class, registry.FormatMinorUnits(c.CreatePriceMinor), registry.FormatMinorUnits(c.RenewPriceMinor), registry.FormatMinorUnits(c.RestorePriceMinor), tld.Name)}
+			c.From.Format(time.RFC3339), p.Class, registry.FormatAmount(c.CreatePriceMinor, tld.Policy.Currency),
+			registry.FormatAmount(c.RenewPriceMinor, tld.Policy.Currency), registry.FormatAmount(c.RestorePriceMinor, tld.Policy.Currency), tld.Name)}
 }

@@ -246,7 +246,7 @@ func ForgetsRelease(clock Clock, tld *registry.TLD, n *registry.ReleasedName) bo
 }
 
 // checkDropFees says what is wrong with the table, "" if nothing is.
-func checkDropFees(fees []registry.DropFee) string {
+func checkDropFees(fees []registry.DropFee, currency string) string {
 	if len(fees) > MaxDropFees {
 		return fmt.Sprintf("the table has at most %d entries", MaxDropFees)
 	}
@@ -255,8 +255,8 @@ func checkDropFees(fees []registry.DropFee) string {
 		case fee.Days < 1 || fee.Days > maxDropFeeDays:
 			return fmt.Sprintf("entry %d has %d days: give 1 to %d", i+1, fee.Days, maxDropFeeDays)
 		case fee.AmountMinor < 1 || fee.AmountMinor > maxDropFeeMinor:
-			return fmt.Sprintf("entry %d has the amount %s: give 0.01 to %s, since the fee ends by itself after the last entry",
-				i+1, registry.FormatMinorUnits(fee.AmountMinor), registry.FormatMinorUnits(maxDropFeeMinor))
+			return fmt.Sprintf("entry %d has the amount %s: give more than 0 and up to %s, since the fee ends by itself after the last entry",
+				i+1, registry.FormatAmount(fee.AmountMinor, currency), registry.FormatAmount(maxDropFeeMinor, currency))
 		case i > 0 && (fee.Days <= fees[i-1].Days || fee.AmountMinor >= fees[i-1].AmountMinor):
 			return fmt.Sprintf("entry %d needs more days and a lower amount than the one before it: the days count from when a name became free", i+1)
 		}

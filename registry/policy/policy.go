@@ -273,7 +273,7 @@ func CheckPolicy(name registry.DomainName, p *registry.TLDPolicy) error {
 		{"premium_names", checkPremiumNames(p.PremiumNames)},
 		{"price_changes", checkPriceChanges(p.PriceChanges)},
 		{"promotions", checkPromotions(p)},
-		{"drop_fees", checkDropFees(p.DropFees)},
+		{"drop_fees", checkDropFees(p.DropFees, p.Currency)},
 		{"launch_phases", checkLaunchPhases(p.LaunchPhases)},
 		{"signing", checkSigning(&p.Signing)},
 		{"automation", checkAutomation(&p.Automation)},

@@ -88,13 +88,14 @@ func CheckFee(tld *registry.TLD, prices *Prices, fee *Fee, priceMinor int64) err
 	switch {
 	case fee == nil && prices.IsPremium():
 		return wrong(registry.CodeParameterMissing, "fee", "", "the name is of the price class %s; agree to %s %s with the fee extension (RFC 8748)",
-			prices.Class, registry.FormatMinorUnits(priceMinor), currency)
+			prices.Class, registry.FormatAmount(priceMinor, currency), currency)
 	case fee == nil:
 		return nil
 	case fee.Currency != "" && fee.Currency != currency:
 		return wrong(registry.CodeParameterRange, "currency", fee.Currency, "prices under this TLD are in %s", currency)
 	case fee.AmountMinor < priceMinor:
-		return wrong(registry.CodeParameterRange, "fee", registry.FormatMinorUnits(fee.AmountMinor), "the price is %s %s", registry.FormatMinorUnits(priceMinor), currency)
+		return wrong(registry.CodeParameterRange, "fee", registry.FormatAmount(fee.AmountMinor, currency), "the price is %s",
+			registry.FormatMoney(priceMinor, currency))
 	}
 	return nil
 }

@@ -249,14 +249,14 @@ func operateHistory(t *testing.T, c *devtest.Cluster) {
 		decode(c.MustCLI("registrar", "ledger", r.ID, "--json"), &statement)
 		var sum int64
 		for _, e := range statement.Entries {
-			minor, err := registry.ParseMinorUnits(e.Amount)
+			minor, err := registry.ParseAmount(e.Amount, "EUR")
 			if err != nil {
 				t.Fatal(err)
 			}
 			sum += minor
 		}
-		if registry.FormatMinorUnits(sum) != r.Balance || statement.Balance != r.Balance || statement.Closing != r.Balance {
-			t.Errorf("%s: the rows sum to %s, the balance is %s", r.ID, registry.FormatMinorUnits(sum), r.Balance)
+		if registry.FormatAmount(sum, "EUR") != r.Balance || statement.Balance != r.Balance || statement.Closing != r.Balance {
+			t.Errorf("%s: the rows sum to %s, the balance is %s", r.ID, registry.FormatAmount(sum, "EUR"), r.Balance)
 		}
 	}
 	if out := c.MustCLI("registrar", "ledger", registrars[0].ID, "--from", "2000-01-01", "--to", "2000-01-02"); !strings.Contains(out, "The statement ends at 0.00") {

@@ -62,7 +62,7 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 	cmd.Flags().StringVar(&book.Reference, "reference", "", "your own reference, which is booked only once, ever")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if book.Registrar = args[0]; cmd.Flags().Changed("amount") {
-			if book.AmountMinor, err = document.ParseAmount(amount); err != nil || book.GetAmountMinor() <= 0 {
+			if book.AmountMinor, err = document.ParseAmount(amount, book.GetCurrency()); err != nil || book.GetAmountMinor() <= 0 {
 				return &cli.UsageError{Reason: fmt.Sprintf("--amount %q: want an amount above zero, such as 150.00", amount)}
 			}
 		}
@@ -80,7 +80,7 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 			if err != nil {
 				return err
 			}
-			balance, currency := registry.FormatMinorUnits(result.GetAccount().GetBalanceMinor()), result.GetAccount().GetCurrency()
+			balance, currency := registry.FormatAmount(result.GetAccount().GetBalanceMinor(), result.GetAccount().GetCurrency()), result.GetAccount().GetCurrency()
 			text := fmt.Sprintf("Booked the %s as row %d; the balance is %s %s.", book.GetKind(), result.GetLedgerRow(), balance, currency)
 			if result.GetInvoice() != "" {
 				text += " Issued the credit note " + result.GetInvoice() + "."

@@ -238,7 +238,7 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 			text += "\nIt has expired and needs a renewal. Unless its TLD renews names automatically, run: cadastre domain renew " + name + " --reason TEXT"
 		}
 		if wanted.GetDomainServerRenew() != nil {
-			document["charged"], document["currency"] = registry.FormatMinorUnits(result.GetChargedMinor()), result.GetCurrency()
+			document["charged"], document["currency"] = registry.FormatAmount(result.GetChargedMinor(), result.GetCurrency()), result.GetCurrency()
 			text += fmt.Sprintf(" Its registrar was charged %s %s.", document["charged"], result.GetCurrency())
 		}
 		return a.PrintResult(document, text)

@@ -17,7 +17,7 @@ import (
 
 // factText shows amounts of money as people write them.
 func factText(f jsondoc.Fact) string {
-	shown := history.Fact(f).Readable()
+	shown := history.Fact(f).Readable("") // a version of a name does not say what its currency is
 	return shown.Name + ": " + cli.Printable(shown.Value)
 }
 

@@ -108,18 +108,18 @@ func CreateRegistrar(ctx context.Context, client *cli.Client, spec *RegistrarSpe
 	if spec.Password != "" || !spec.isHouse {
 		hash = argon2id.New(spec.Password)
 	}
-	credit, err := document.ParseAmount(spec.Credit)
+	credit, err := document.ParseAmount(spec.Credit, spec.Currency)
 	if err != nil {
 		return nil, fmt.Errorf("--credit-limit: %w", err)
 	}
 	if err := checkWebAddress(spec.url); err != nil {
 		return nil, err
 	}
-	deposit, err := document.ParseAmount(spec.Amount)
+	deposit, err := document.ParseAmount(spec.Amount, spec.Currency)
 	if err != nil {
 		return nil, fmt.Errorf("--deposit: %w", err)
 	}
-	lowBalance, err := document.ParseAmount(cmp.Or(spec.lowBalance, "0"))
+	lowBalance, err := document.ParseAmount(cmp.Or(spec.lowBalance, "0"), spec.Currency)
 	if err != nil {
 		return nil, fmt.Errorf("--low-balance: %w", err)
 	}

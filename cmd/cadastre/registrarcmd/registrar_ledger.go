@@ -70,8 +70,8 @@ func readStatement(ctx context.Context, client *cli.Client, request *clusterpb.L
 		}
 		if chunk.GetDone() {
 			d.Currency = chunk.GetCurrency()
-			d.Opening, d.Closing = registry.FormatMinorUnits(chunk.GetOpeningMinor()), registry.FormatMinorUnits(chunk.GetClosingMinor())
-			d.Balance = registry.FormatMinorUnits(chunk.GetBalanceMinor())
+			d.Opening, d.Closing = registry.FormatAmount(chunk.GetOpeningMinor(), d.Currency), registry.FormatAmount(chunk.GetClosingMinor(), d.Currency)
+			d.Balance = registry.FormatAmount(chunk.GetBalanceMinor(), d.Currency)
 			return d, nil
 		}
 	}

@@ -1,7 +1,6 @@
 package registrarcmd
 
 import (
-	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -52,6 +51,10 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				return err
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				currency, err := change.readAmounts(ctx, client, cmd.Flags().Changed, update)
+				if err != nil {
+					return err
+				}
 				if err := confirmOpenAccount(ctx, a, client, update); err != nil {
 					return err
 				}
@@ -61,7 +64,7 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return a.PrintResult(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, registrarChangedText(ctx, client, update))
+				return a.PrintResult(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, registrarChangedText(ctx, client, update, currency))
 			})
 		},
 	}
@@ -152,18 +155,6 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 			*field.into = field.value
 		}
 	}
-	for flag, field := range map[string]struct {
-		text string
-		into **int64
-	}{"credit-limit": {c.credit, &update.CreditLimitMinor}, "deposit": {c.deposit, &update.DepositMinor}, "low-balance": {c.lowBalance, &update.LowBalanceMinor}} {
-		if given(flag) {
-			minor, err := document.ParseAmount(field.text)
-			if err != nil {
-				return nil, fmt.Errorf("--%s: %w", flag, err)
-			}
-			*field.into = &minor
-		}
-	}
 	if given("no-automation") {
 		update.NoAutomation = &c.noAutomation
 	}
@@ -188,6 +179,31 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 	return update, c.readCertificates(update)
 }
 
+// readAmounts adds the amounts that the flags give, and returns the currency of their account.
+func (c *registrarChange) readAmounts(ctx context.Context, client *cli.Client, given func(string) bool, update *fsmpb.RegistrarUpdate) (string, error) {
+	currency := c.currency
+	for _, field := range []struct {
+		flag, text string
+		into       **int64
+	}{
+		{"credit-limit", c.credit, &update.CreditLimitMinor}, {"deposit", c.deposit, &update.DepositMinor}, {"low-balance", c.lowBalance, &update.LowBalanceMinor},
+	} {
+		if !given(field.flag) {
+			continue
+		}
+		var err error
+		if currency, err = client.CurrencyOfAccount(ctx, update.GetId(), currency); err != nil {
+			return "", err
+		}
+		minor, err := document.ParseAmount(field.text, currency)
+		if err != nil {
+			return "", fmt.Errorf("--%s: %w", field.flag, err)
+		}
+		*field.into = &minor
+	}
+	return currency, nil
+}
+
 // readCertificates adds the certificates that the flags pin and remove.
 func (c *registrarChange) readCertificates(update *fsmpb.RegistrarUpdate) (err error) {
 	if update.AddCertificateSha256, err = readRegistrarFingerprints(c.addCerts, update.GetId()); err != nil {
@@ -207,18 +223,18 @@ func (c *registrarChange) readCertificates(update *fsmpb.RegistrarUpdate) (err e
 }
 
 // registrarChangedText confirms a change, with the new balance if it booked a payment.
-func registrarChangedText(ctx context.Context, client *cli.Client, update *fsmpb.RegistrarUpdate) string {
+func registrarChangedText(ctx context.Context, client *cli.Client, update *fsmpb.RegistrarUpdate, currency string) string {
 	changed := fmt.Sprintf("Changed registrar %s.", update.GetId())
 	if update.GetDepositMinor() == 0 {
 		return changed
 	}
-	amount := registry.FormatMinorUnits(update.GetDepositMinor())
+	amount := registry.FormatMoney(update.GetDepositMinor(), currency)
 	// The payment is booked. An error here must not look like a failure, or it would be booked again.
 	list, _ := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
 	for _, r := range list.GetRegistrars() {
 		for _, a := range append(r.GetOtherAccounts(), &fsmpb.Account{Currency: r.GetCurrency(), BalanceMinor: r.GetBalanceMinor()}) {
-			if r.GetId() == update.GetId() && a.GetCurrency() == cmp.Or(update.GetAccountCurrency(), r.GetCurrency()) {
-				return fmt.Sprintf("%s Booked %s %s; the balance is %s %[3]s.", changed, amount, a.GetCurrency(), registry.FormatMinorUnits(a.GetBalanceMinor()))
+			if r.GetId() == update.GetId() && a.GetCurrency() == currency {
+				return fmt.Sprintf("%s Booked %s; the balance is %s.", changed, amount, registry.FormatMoney(a.GetBalanceMinor(), a.GetCurrency()))
 			}
 		}
 	}

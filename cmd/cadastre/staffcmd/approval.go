@@ -111,7 +111,7 @@ func readApprovalRules(name string) (*fsmpb.ApprovalRules, error) {
 		rules.Groups = append(rules.Groups, uint32(group))
 	}
 	if document.Money != "" {
-		if rules.MoneyMinor, err = registry.ParseMinorUnits(document.Money); err != nil {
+		if rules.MoneyMinor, err = registry.ParseAmount(document.Money, ""); err != nil {
 			return nil, err
 		}
 	}
@@ -119,7 +119,8 @@ func readApprovalRules(name string) (*fsmpb.ApprovalRules, error) {
 }
 
 func showRules(a *cli.App, rules *fsmpb.ApprovalRules) error {
-	document := ApprovalRulesDocument{SecondPerson: []string{}, ListRows: rules.GetListRows(), Money: registry.FormatMinorUnits(rules.GetMoneyMinor()), LapseDays: cmp.Or(rules.GetLapseDays(), 7)}
+	document := ApprovalRulesDocument{SecondPerson: []string{}, ListRows: rules.GetListRows(), Money: registry.Hundredths.Format(rules.GetMoneyMinor()),
+		LapseDays: cmp.Or(rules.GetLapseDays(), 7)}
 	var quoted []string
 	for _, group := range rules.GetGroups() {
 		name := registry.ApprovalGroup(group).String()

@@ -67,7 +67,7 @@ func withPortalDecision(a *cli.App, flags *cli.ConnFlags, decision fsmpb.PortalD
 			}
 			text, isPending := "The request "+id+" is "+done+".", registry.Code(result.GetCode()) == registry.CodeOKPending
 			if decision == fsmpb.PortalDecide_APPROVE {
-				text += " The house registrar is charged " + registry.FormatMinorUnits(result.GetChargedMinor()) + " " + result.GetCurrency() + "."
+				text += " The house registrar is charged " + registry.FormatMoney(result.GetChargedMinor(), result.GetCurrency()) + "."
 			}
 			if isPending {
 				text += " The registration waits for manual review; see: cadastre approval list"

@@ -119,8 +119,10 @@ func readLabels(ctx context.Context, client *cli.Client, tld string, reserved bo
 				names = append(names, document.PremiumName{Label: p.GetLabel(), Class: cmp.Or(p.GetClass(), registry.ClassReserved.String())})
 				continue
 			}
-			names = append(names, document.PremiumName{Label: p.GetLabel(), Class: p.GetClass(), CreatePrice: registry.FormatMinorUnits(p.GetCreatePriceMinor()),
-				RenewPrice: registry.FormatMinorUnits(p.GetRenewPriceMinor()), RestorePrice: registry.FormatMinorUnits(p.GetRestorePriceMinor())})
+			names = append(names, document.PremiumName{Label: p.GetLabel(), Class: p.GetClass(),
+				CreatePrice:  registry.FormatAmount(p.GetCreatePriceMinor(), page.GetCurrency()),
+				RenewPrice:   registry.FormatAmount(p.GetRenewPriceMinor(), page.GetCurrency()),
+				RestorePrice: registry.FormatAmount(p.GetRestorePriceMinor(), page.GetCurrency())})
 		}
 		if !page.GetMore() {
 			return names, nil

@@ -23,7 +23,7 @@ func TestPremiumFiles(t *testing.T) {
 		"whole names":          "Gold.Example.,tier-1,500,500,80,,\nSILVER.EXAMPLE,tier-2,1500,1500,80,,\n",
 	} {
 		a := &cli.App{Stderr: io.Discard, Stdin: strings.NewReader(text)}
-		names, err := readPremiumFile(a, "-", "example")
+		names, err := readPremiumFile(a, "-", "example", "EUR")
 		if err != nil || len(names) != 2 {
 			t.Errorf("%s: %v, %v", name, names, err)
 			continue
@@ -50,7 +50,7 @@ func TestPremiumFiles(t *testing.T) {
 		"Latin 1":          {"b\xfccher,a,1,1,1\n", "line 1 is not text in UTF-8"},
 	} {
 		a := &cli.App{Stderr: io.Discard, Stdin: strings.NewReader(test.text)}
-		if names, err := readPremiumFile(a, "-", "example"); err == nil || !strings.Contains(err.Error(), test.want) {
+		if names, err := readPremiumFile(a, "-", "example", "EUR"); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: %v, %v; want %q", name, names, err, test.want)
 		}
 	}

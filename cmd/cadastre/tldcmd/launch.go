@@ -121,7 +121,7 @@ func readApplications(ctx context.Context, client *cli.Client, request *clusterp
 				ID: p.GetId(), Name: p.GetName(), Registrar: p.GetRegistrar(), Phase: p.GetPhase(),
 				Status: registry.ApplicationStatus(p.GetStatus()).String(), StatusName: p.GetStatusName(),
 				AppliedAt: cli.FormatTime(p.GetCreatedAtMs()), StatusAt: cli.FormatTime(p.GetStatusAtMs()), Registrant: p.GetRegistrant(), Years: p.GetPeriodYears(),
-				Reserved: registry.FormatMinorUnits(p.GetPriceMinor()), Codes: append([]string{}, p.GetCodes()...), Marks: p.GetMarks(),
+				Reserved: registry.FormatAmount(p.GetPriceMinor(), p.GetCurrency()), Codes: append([]string{}, p.GetCodes()...), Marks: p.GetMarks(),
 				SignedMarkID: p.GetSignedMarkId(), MarkName: p.GetMarkName(),
 			})
 		}

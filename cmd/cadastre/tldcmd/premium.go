@@ -42,11 +42,15 @@ be repeated. Labels that the file does not name stay as they are.`,
 			if err := list.require(true); err != nil {
 				return err
 			}
-			names, err := readPremiumFile(a, list.file, registry.DomainName(list.tld))
-			if err != nil {
-				return err
-			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				currency, err := client.CurrencyOfName(ctx, list.tld)
+				if err != nil {
+					return err
+				}
+				names, err := readPremiumFile(a, list.file, registry.DomainName(list.tld), currency)
+				if err != nil {
+					return err
+				}
 				return sendBatches(ctx, a, client, &list, len(names), "loaded", func(from, to int) *fsmpb.Command {
 					return &fsmpb.Command{Body: &fsmpb.Command_PremiumLoad{PremiumLoad: &fsmpb.PremiumLoad{Tld: list.tld, Names: names[from:to]}}}
 				})
@@ -58,13 +62,13 @@ be repeated. Labels that the file does not name stay as they are.`,
 	return cmd
 }
 
-func readPremiumFile(a *cli.App, file string, tld registry.DomainName) ([]*fsmpb.PremiumName, error) {
+func readPremiumFile(a *cli.App, file string, tld registry.DomainName, currency string) ([]*fsmpb.PremiumName, error) {
 	in, closeFile, err := a.OpenList(file)
 	if err != nil {
 		return nil, err
 	}
 	defer closeFile()
-	names, notes, err := labellist.ReadPremium(in, file, tld)
+	names, notes, err := labellist.ReadPremium(in, file, tld, currency)
 	a.PrintNotes(notes)
 	return names, err
 }

@@ -59,8 +59,8 @@ func newTLDListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 						servers = append(servers, s.GetName())
 					}
 					prices := policy.UsualPrices(tld, now)
-					rows = append(rows, []string{t.GetName(), registry.FormatMinorUnits(prices.CreateMinor(1)),
-						registry.FormatMinorUnits(prices.RenewMinor(1)), registry.FormatMinorUnits(prices.RestoreMinor()),
+					rows = append(rows, []string{t.GetName(), registry.FormatAmount(prices.CreateMinor(1), p.GetCurrency()),
+						registry.FormatAmount(prices.RenewMinor(1), p.GetCurrency()), registry.FormatAmount(prices.RestoreMinor(), p.GetCurrency()),
 						p.GetCurrency(), strings.Join(servers, ","), cli.FormatTime(t.GetCreatedAtMs())})
 				}
 				return a.PrintResult(document.Of(tlds...), cli.FormatTable(rows))

@@ -220,7 +220,7 @@ func changedPrices(ctx context.Context, a *cli.App, client *cli.Client, p *regis
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
-	changed := document.PriceChanges(policy.ChangesInForce(p, time.UnixMilli(now.GetTimeMs())))
+	changed := document.PriceChanges(policy.ChangesInForce(p, time.UnixMilli(now.GetTimeMs())), p.Currency)
 	if a.JSON {
 		return changed, nil
 	}

@@ -64,17 +64,13 @@ always does; "cadastre token list" shows it for each token.`,
 				}
 				*bound.into = at.UnixMilli()
 			}
-			if price != "" {
-				minor, err := document.ParseAmount(price)
-				if err != nil {
-					return &cli.UsageError{Reason: fmt.Sprintf("--price: %v", err)}
-				}
-				command.PriceMinor = &minor
-			}
 			token := rand.Text() // 130 bits, beyond guessing
 			sum := sha256.Sum256([]byte(token))
 			command.TokenSha256 = sum[:]
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				if err := setTokenPrice(ctx, client, command, price); err != nil {
+					return err
+				}
 				_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: command}})
 				if err != nil {
 					return err
@@ -97,6 +93,23 @@ always does; "cadastre token list" shows it for each token.`,
 	f.BoolVar(&command.Auction, "auction", false, "with --name: for the winner of a name that is held for an auction; it stays held until --until")
 	f.StringVar(&reason, "reason", "", "why")
 	return cmd
+}
+
+// setTokenPrice reads the price, if one was given, in the currency of the token's TLD.
+func setTokenPrice(ctx context.Context, client *cli.Client, command *fsmpb.AllocationTokenCreate, price string) error {
+	if price == "" {
+		return nil
+	}
+	currency, err := client.CurrencyOfName(ctx, command.GetName()+command.GetTld())
+	if err != nil {
+		return err
+	}
+	minor, err := document.ParseAmount(price, currency)
+	if err != nil {
+		return &cli.UsageError{Reason: fmt.Sprintf("--price: %v", err)}
+	}
+	command.PriceMinor = &minor
+	return nil
 }
 
 func newTokenListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {

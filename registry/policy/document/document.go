@@ -80,7 +80,7 @@ func parse(doc reflect.Value) (*registry.TLD, error) {
 	}
 	tld := &registry.TLD{Name: name}
 	p := &tld.Policy
-	if err := readSettings(doc, reflect.ValueOf(p).Elem(), "", formsUnder(name)); err != nil {
+	if err := readSettings(doc, reflect.ValueOf(p).Elem(), "", formsUnder(name, doc.FieldByName("Currency").String())); err != nil {
 		return nil, err
 	}
 	if p.ReservedLabels, err = parseReservedLabels(p.ReservedLabels, name); err != nil {
@@ -121,7 +121,7 @@ func Of(tlds ...*registry.TLD) []any {
 	for _, tld := range tlds {
 		doc := reflect.New(kind)
 		doc.Elem().FieldByName(nameField).SetString(string(tld.Name))
-		showSettings(doc.Elem(), reflect.ValueOf(&tld.Policy).Elem(), formsUnder(tld.Name))
+		showSettings(doc.Elem(), reflect.ValueOf(&tld.Policy).Elem(), formsUnder(tld.Name, tld.Policy.Currency))
 		docs = append(docs, doc.Interface())
 	}
 	return docs

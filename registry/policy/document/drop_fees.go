@@ -12,17 +12,17 @@ type dropFee struct {
 	Amount string `toml:"amount" json:"amount" is:"amount" required:"yes" doc:"A registrar pays this amount once, on top of the price of the registration."`
 }
 
-func dropFees(fees []registry.DropFee) []dropFee {
+func dropFees(fees []registry.DropFee, currency string) []dropFee {
 	documents := []dropFee{}
 	for _, fee := range fees {
-		documents = append(documents, dropFee{Days: fee.Days, Amount: registry.FormatMinorUnits(fee.AmountMinor)})
+		documents = append(documents, dropFee{Days: fee.Days, Amount: registry.FormatAmount(fee.AmountMinor, currency)})
 	}
 	return documents
 }
 
-func parseDropFees(key string, documents []dropFee) (fees []registry.DropFee, err error) {
+func parseDropFees(key string, documents []dropFee, currency string) (fees []registry.DropFee, err error) {
 	for i, input := range documents {
-		minor, err := ParseAmount(input.Amount)
+		minor, err := ParseAmount(input.Amount, currency)
 		if err != nil {
 			return nil, fmt.Errorf("key \"%s.amount\" of entry %d: %w", key, i+1, err)
 		}

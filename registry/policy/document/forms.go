@@ -16,10 +16,10 @@ type form struct {
 	read        func(key string, displayType reflect.Value) (reflect.Value, error)
 }
 
-// formsUnder returns the forms for the documents of a TLD.
-func formsUnder(tld registry.DomainName) map[reflect.Type]form {
+// formsUnder returns the forms for the documents of a TLD whose prices are in the currency.
+func formsUnder(tld registry.DomainName, currency string) map[reflect.Type]form {
 	forms := map[reflect.Type]form{}
-	add(forms, registry.FormatMinorUnits, keyed(func(text string) (int64, error) { return ParseAmount(cmp.Or(text, "0")) }))
+	add(forms, registry.UnitOf(currency).Format, keyed(func(text string) (int64, error) { return ParseAmount(cmp.Or(text, "0"), currency) }))
 	add(forms, func(name registry.DomainName) string { return string(name) }, keyed(parseOptionalName))
 	add(forms, present[string], sameList[string])
 	add(forms, present[uint32], sameList[uint32])
@@ -32,12 +32,12 @@ func formsUnder(tld registry.DomainName) map[reflect.Type]form {
 	add(forms, registry.BeforeChange.String, keyed(registry.ParseBeforeChange))
 	add(forms, registry.Denial.String, keyed(parseDenial))
 	add(forms, registry.KeyLayout.String, keyed(parseLayout))
-	add(forms, premiumNames, func(key string, names []PremiumName) ([]registry.PremiumName, error) {
-		return parsePremiumNames(key, names, tld)
+	addPriced(forms, currency, premiumNames, func(key string, names []PremiumName, currency string) ([]registry.PremiumName, error) {
+		return parsePremiumNames(key, names, tld, currency)
 	})
-	add(forms, PriceChanges, parsePriceChanges)
-	add(forms, Promotions, parsePromotions)
-	add(forms, dropFees, parseDropFees)
+	addPriced(forms, currency, PriceChanges, parsePriceChanges)
+	addPriced(forms, currency, Promotions, parsePromotions)
+	addPriced(forms, currency, dropFees, parseDropFees)
 	add(forms, launchPhases, parseLaunchPhases)
 	add(forms, newTTLBounds, parseTTLBounds)
 	add(forms, apexServers, parseApexServers)
@@ -58,6 +58,11 @@ func add[K, S any](forms map[reflect.Type]form, write func(K) S, read func(key s
 			return reflect.ValueOf(stored), err
 		},
 	}
+}
+
+// addPriced is add for a type that has amounts.
+func addPriced[K, S any](forms map[reflect.Type]form, currency string, write func(K, string) S, read func(string, S, string) (K, error)) {
+	add(forms, func(stored K) S { return write(stored, currency) }, func(key string, display S) (K, error) { return read(key, display, currency) })
 }
 
 // present is the list for documents, which show an empty one too.

@@ -17,18 +17,18 @@ type PremiumName struct {
 	RestorePrice string `toml:"restore_price" json:"restore_price" is:"amount" required:"yes" doc:"A registrar pays this price for a restore."`
 }
 
-func premiumNames(names []registry.PremiumName) (documents []PremiumName) {
+func premiumNames(names []registry.PremiumName, currency string) (documents []PremiumName) {
 	for i := range names {
 		name := &names[i]
 		documents = append(documents, PremiumName{
-			Label: name.Label, Class: name.Class, CreatePrice: registry.FormatMinorUnits(name.CreatePriceMinor),
-			RenewPrice: registry.FormatMinorUnits(name.RenewPriceMinor), RestorePrice: registry.FormatMinorUnits(name.RestorePriceMinor),
+			Label: name.Label, Class: name.Class, CreatePrice: registry.FormatAmount(name.CreatePriceMinor, currency),
+			RenewPrice: registry.FormatAmount(name.RenewPriceMinor, currency), RestorePrice: registry.FormatAmount(name.RestorePriceMinor, currency),
 		})
 	}
 	return documents
 }
 
-func parsePremiumNames(key string, documents []PremiumName, tld registry.DomainName) ([]registry.PremiumName, error) {
+func parsePremiumNames(key string, documents []PremiumName, tld registry.DomainName, currency string) ([]registry.PremiumName, error) {
 	var names []registry.PremiumName
 	for i := range documents {
 		input := &documents[i]
@@ -44,7 +44,7 @@ func parsePremiumNames(key string, documents []PremiumName, tld registry.DomainN
 			{"create_price", input.CreatePrice, &name.CreatePriceMinor}, {"renew_price", input.RenewPrice, &name.RenewPriceMinor},
 			{"restore_price", input.RestorePrice, &name.RestorePriceMinor},
 		} {
-			if *price.minor, err = ParseAmount(price.text); err != nil {
+			if *price.minor, err = ParseAmount(price.text, currency); err != nil {
 				return nil, fmt.Errorf("key \"%s.%s\" of %q: %w", key, price.key, input.Label, err)
 			}
 		}
@@ -64,16 +64,16 @@ type PriceChange struct {
 }
 
 // PriceChanges returns the changes as operators write them.
-func PriceChanges(changes []registry.PriceChange) []PriceChange {
+func PriceChanges(changes []registry.PriceChange, currency string) []PriceChange {
 	documents := []PriceChange{}
 	for i := range changes {
 		c := &changes[i]
 		document := PriceChange{
-			From: timetext.Value(optionalTime(c.From)), Class: c.Class, CreatePrice: registry.FormatMinorUnits(c.CreatePriceMinor),
-			RenewPrice: registry.FormatMinorUnits(c.RenewPriceMinor), RestorePrice: registry.FormatMinorUnits(c.RestorePriceMinor),
+			From: timetext.Value(optionalTime(c.From)), Class: c.Class, CreatePrice: registry.FormatAmount(c.CreatePriceMinor, currency),
+			RenewPrice: registry.FormatAmount(c.RenewPriceMinor, currency), RestorePrice: registry.FormatAmount(c.RestorePriceMinor, currency),
 		}
 		if c.Class == "" {
-			document.TransferPrice = registry.FormatMinorUnits(c.TransferPriceMinor)
+			document.TransferPrice = registry.FormatAmount(c.TransferPriceMinor, currency)
 		}
 		documents = append(documents, document)
 	}
@@ -82,7 +82,7 @@ func PriceChanges(changes []registry.PriceChange) []PriceChange {
 
 // parsePriceChanges reads the changes. Each names every price: one that was left out would be
 // free of charge from then on.
-func parsePriceChanges(key string, documents []PriceChange) ([]registry.PriceChange, error) {
+func parsePriceChanges(key string, documents []PriceChange, currency string) ([]registry.PriceChange, error) {
 	var changes []registry.PriceChange
 	for i := range documents {
 		input := &documents[i]
@@ -105,7 +105,7 @@ func parsePriceChanges(key string, documents []PriceChange) ([]registry.PriceCha
 			if price.text == "" {
 				return nil, fmt.Errorf("key \"%s.%s\" is missing in the change from %s: list every price, also those that stay the same", key, price.key, input.From)
 			}
-			if *price.minor, err = ParseAmount(price.text); err != nil {
+			if *price.minor, err = ParseAmount(price.text, currency); err != nil {
 				return nil, fmt.Errorf("key \"%s.%s\" from %s: %w", key, price.key, input.From, err)
 			}
 		}

@@ -22,7 +22,7 @@ type Promotion struct {
 }
 
 // Promotions returns the promotions as operators write them.
-func Promotions(promotions []registry.Promotion) []Promotion {
+func Promotions(promotions []registry.Promotion, currency string) []Promotion {
 	documents := []Promotion{}
 	for i := range promotions {
 		p := &promotions[i]
@@ -37,14 +37,14 @@ func Promotions(promotions []registry.Promotion) []Promotion {
 			document.Registrars = append(document.Registrars, string(id))
 		}
 		if p.DiscountPercent == 0 {
-			document.Price = registry.FormatMinorUnits(p.PriceMinor)
+			document.Price = registry.FormatAmount(p.PriceMinor, currency)
 		}
 		documents = append(documents, document)
 	}
 	return documents
 }
 
-func parsePromotions(key string, documents []Promotion) (promotions []registry.Promotion, err error) {
+func parsePromotions(key string, documents []Promotion, currency string) (promotions []registry.Promotion, err error) {
 	for i := range documents {
 		input := &documents[i]
 		p := registry.Promotion{Name: input.Name, Years: append([]uint32(nil), input.Years...), DiscountPercent: input.DiscountPercent, IncludesPremium: input.Premium}
@@ -59,7 +59,7 @@ func parsePromotions(key string, documents []Promotion) (promotions []registry.P
 			return nil, fmt.Errorf("key %q: give %q either a price or a discount_percent", key, p.Name)
 		}
 		if input.Price != "" {
-			if p.PriceMinor, err = ParseAmount(input.Price); err != nil {
+			if p.PriceMinor, err = ParseAmount(input.Price, currency); err != nil {
 				return nil, fmt.Errorf("key \"%s.price\" of %q: %w", key, p.Name, err)
 			}
 		}

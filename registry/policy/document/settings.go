@@ -24,7 +24,7 @@ func Type() reflect.Type {
 }
 
 func settings(stored reflect.Type) []reflect.StructField {
-	forms := formsUnder("")
+	forms := formsUnder("", "")
 	var fields []reflect.StructField
 	for i := range stored.NumField() {
 		f := stored.Field(i)

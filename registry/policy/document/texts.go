@@ -1,6 +1,7 @@
 package document
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -31,10 +32,10 @@ func ParseReservedLabel(text string, tld registry.DomainName) (string, error) {
 
 // ParseAmount reads an amount of money as people and spreadsheets write it: 1500, 1500.00, 1.500,00
 // or 1 500,00. Where the last mark has three digits behind it, nobody can tell what it is, and the
-// amount is refused.
-func ParseAmount(text string) (int64, error) {
-	plain := strings.TrimSpace(text)
-	if mark := strings.LastIndexAny(plain, ".,"); mark >= 0 && len(plain)-mark-1 <= 2 {
+// amount is refused. In a currency with three decimals, a point is the decimal mark.
+func ParseAmount(text, currency string) (int64, error) {
+	plain, unit := strings.TrimSpace(text), registry.UnitOf(currency)
+	if mark := strings.LastIndexAny(plain, ".,"); mark >= 0 && (len(plain)-mark-1 <= 2 || unit == registry.Thousandths && plain[mark] == '.') {
 		whole, isGrouped := withoutGroups(plain[:mark], plain[mark])
 		if isGrouped {
 			plain = whole + "." + plain[mark+1:]
@@ -42,11 +43,11 @@ func ParseAmount(text string) (int64, error) {
 	} else if whole, isGrouped := withoutGroups(plain, '.'); mark < 0 && isGrouped {
 		plain = whole
 	}
-	minor, err := registry.ParseMinorUnits(plain)
-	if err != nil {
-		return 0, fmt.Errorf("%q is no amount of money such as 1500.00: it is digits with at most two decimals", text)
+	minor, err := registry.ParseAmount(plain, currency)
+	if refused, is := errors.AsType[*registry.Error](err); is {
+		return 0, fmt.Errorf("%q is no amount of money such as %s: %s", text, unit.Format(150000), refused.Reason)
 	}
-	return minor, nil
+	return minor, err
 }
 
 // withoutGroups takes the marks out that divide the digits of a whole number into groups of three,
