@@ -1,15 +1,14 @@
 package fsm
 
 import (
-	"context"
-
 	"cadastre/fsm/fsmpb"
 	"cadastre/store"
 )
 
 // PreviewClosing closes a month on trial, by the same steps as the ticks. It returns the state
 // afterwards, which is good for as long as tx is. The closing is unfinished there if it would wait.
-func PreviewClosing(ctx context.Context, tx *store.ReadTx, c *fsmpb.BillingClose) (*store.ReadTx, error) {
+// An error of stopped ends the trial.
+func PreviewClosing(tx *store.ReadTx, c *fsmpb.BillingClose, stopped func() error) (*store.ReadTx, error) {
 	trial := tx.Trial()
 	step := func() *applier {
 		trial.Keep()
@@ -21,8 +20,8 @@ func PreviewClosing(ctx context.Context, tx *store.ReadTx, c *fsmpb.BillingClose
 			return nil, err
 		}
 	}
-	for books := trial.Books(); books.CanCarryOn() && ctx.Err() == nil; books = trial.Books() {
+	for books := trial.Books(); books.CanCarryOn() && stopped() == nil; books = trial.Books() {
 		step().carryOnClosing()
 	}
-	return &trial.ReadTx, ctx.Err()
+	return &trial.ReadTx, stopped()
 }

@@ -75,7 +75,7 @@ func emptyTotals(tx *store.ReadTx, month registry.Month) *MonthTotals {
 // DryRun returns the totals that closing the month now would give, and refuses what the closing would.
 // A first month long ago needs no confirmation here, but gets a warning.
 func DryRun(ctx context.Context, tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
-	after, err := fsm.PreviewClosing(ctx, tx, &fsmpb.BillingClose{Month: month.String(), LongAgo: true})
+	after, err := fsm.PreviewClosing(tx, &fsmpb.BillingClose{Month: month.String(), LongAgo: true}, ctx.Err)
 	if err != nil {
 		return nil, err
 	}
