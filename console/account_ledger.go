@@ -187,8 +187,9 @@ func (req *request) searchLedger(a *ledger.Account, after string, yield func(row
 // monthSums is a month by kind of entry.
 type monthSums struct {
 	ledger.Month
-	Kinds  []kindSum
-	IsOpen bool
+	Kinds    []kindSum
+	IsOpen   bool
+	Currency string
 }
 
 type kindSum struct {
@@ -197,7 +198,7 @@ type kindSum struct {
 }
 
 func sumsOfMonth(r *registry.Registrar, m ledger.Month, now registry.Month) monthSums {
-	sums := monthSums{Month: m, IsOpen: m.Month >= now}
+	sums := monthSums{Month: m, IsOpen: m.Month >= now, Currency: r.Currency}
 	for i, sum := range m.ByKind {
 		if kind := store.LedgerKind(i); sum.Count > 0 {
 			_, text := ledgerKindNames(kind)
