@@ -102,7 +102,7 @@ func getMonth(c *call, in *monthPath) (*invoice.MonthTotals, error) {
 
 type exportMonthInput struct {
 	monthPath
-	What string `path:"what" enum:"lines,balances,revenue,rows"`
+	What string `path:"what" enum:"lines,balances,revenue,rows,tax"`
 }
 
 func exportMonth(c *call, in *exportMonthInput) (*File, error) {

@@ -71,7 +71,8 @@ func changeBillingDetails(req *request, r *registry.Registrar) (*change, error) 
 		subtitle += " An invoice would lack " + details.Missing + "."
 	}
 	fields := append(textFields(details.Own.Texts(), details.Own.Party.Street),
-		field{Name: "terms-days", Label: "Days to pay", Hint: "0 selects those of the settings.", Value: fmt.Sprint(details.Own.TermsDays)})
+		field{Name: "terms-days", Label: "Days to pay", Hint: "0 selects those of the settings.", Value: fmt.Sprint(details.Own.TermsDays)},
+		taxChangesField(details.Own.TaxChanges))
 	return &change{
 		Head: accountHead(r, "Billing details", subtitle), Back: accountPath(r, "invoices"), Subject: r.ROID, Fields: slices.Clone(fields),
 		Plan: func() (*plan, error) {
@@ -81,9 +82,16 @@ func changeBillingDetails(req *request, r *registry.Registrar) (*change, error) 
 			}
 			next := &invoice.BillingDetails{Party: invoice.BillingParty{Street: req.linesOf("street")}, TermsDays: days[0]}
 			req.readTexts(next.Texts())
+			next.TaxChanges = req.taxChanges()
 			line := []string{"billing", "details", string(r.ID), "--terms-days", fmt.Sprint(next.TermsDays), "--street="}
 			for _, street := range next.Party.Street {
 				line = append(line, "--street="+street)
+			}
+			if len(details.Own.TaxChanges) > 0 {
+				line = append(line, "--tax-change=")
+			}
+			for _, change := range next.TaxChanges {
+				line = append(line, "--tax-change="+change.String())
 			}
 			for _, t := range next.Texts() {
 				line = append(line, "--"+t.Name+"="+*t.Value)
@@ -92,6 +100,24 @@ func changeBillingDetails(req *request, r *registry.Registrar) (*change, error) 
 			return billingPlan(command, err, "Change the details", "The billing details are changed.", req.changedFields(fields), commandLine(line...))
 		},
 	}, nil
+}
+
+func taxChangesField(changes []invoice.BillingTaxChange) field {
+	var lines []string
+	for _, c := range changes {
+		lines = append(lines, c.String())
+	}
+	return field{
+		Name: "tax-changes", Label: "Changes of tax", Kind: fieldLines, Mono: true, Value: strings.Join(lines, "\n"),
+		Hint: "One on each line: the first day, the category, and the rate or the note, such as 2027-07-01 S 19. The tax above holds before the first.",
+	}
+}
+
+func (req *request) taxChanges() (changes []invoice.BillingTaxChange) {
+	for _, line := range req.linesOf("tax-changes") {
+		changes = append(changes, invoice.ParseTaxChange(line))
+	}
+	return changes
 }
 
 func billingPlan(command *fsmpb.Command, err error, button, done string, rows []difference, line string) (*plan, error) {
@@ -112,7 +138,17 @@ func settingsFields(s *invoice.BillingSettings) []field {
 	for _, a := range s.BankAccounts {
 		accounts = append(accounts, strings.TrimSpace(a.Currency+" "+a.IBAN+" "+a.BIC))
 	}
+	var rates []string
+	for _, e := range s.ExchangeRates {
+		rates = append(rates, e.Month+" "+e.Currency+" "+e.Rate)
+	}
 	return append(textFields(slices.Concat(s.Seller.Texts(), s.Tax.Texts()), s.Seller.Street),
+		taxChangesField(s.TaxChanges),
+		field{Name: "count-tax-from", Label: "Count tax against credit from", Value: s.CountTaxFrom,
+			Hint: "A month, such as 2027-03. Without one, a new registry always counts it, and one that was upgraded does not."},
+		field{Name: "tax-currency", Label: "Currency of the tax", Hint: "Invoices in other currencies state their tax in this one too.", Value: s.TaxCurrency},
+		field{Name: "rates", Label: "Exchange rates", Kind: fieldLines, Mono: true, Value: strings.Join(rates, "\n"),
+			Hint: "One on each line: the month, the currency, and what one unit is worth in the currency of the tax, such as 2027-03 USD 0.9213."},
 		field{Name: "terms-days", Label: "Days to pay", Value: fmt.Sprint(s.TermsDays)},
 		field{Name: "accounts", Label: "Bank accounts", Hint: "One on each line: currency, IBAN without spaces, and BIC.", Kind: fieldLines, Mono: true, Value: strings.Join(accounts, "\n")},
 		field{Name: "prefix", Label: "Prefix of the numbers", Hint: "Such as INV- or {year}-.", Mono: true, Value: s.NumberPrefix},
@@ -143,6 +179,14 @@ func (req *request) readSettings(logo []byte) (*invoice.BillingSettings, error) 
 		s.Logo = logo
 	}
 	req.readTexts(slices.Concat(s.Seller.Texts(), s.Tax.Texts()))
+	s.TaxChanges, s.CountTaxFrom, s.TaxCurrency = req.taxChanges(), req.value("count-tax-from"), req.value("tax-currency")
+	for _, line := range req.linesOf("rates") {
+		words := strings.Fields(line)
+		if len(words) != 3 {
+			return nil, invalid("rates", "A line has a month, a currency and a rate")
+		}
+		s.ExchangeRates = append(s.ExchangeRates, invoice.BillingExchangeRate{Month: words[0], Currency: words[1], Rate: words[2]})
+	}
 	for _, line := range req.linesOf("accounts") {
 		words := strings.Fields(line)
 		if len(words) < 2 || len(words) > 3 {

@@ -63,8 +63,8 @@ func (req *request) invoiceList(h head, id registry.RegistrarID) (*list, error) 
 func (req *request) invoiceRow(i *store.Invoice, open invoice.OpenInvoice) row {
 	s, home := invoice.Summary(i), pathTo("registrars", string(i.Registrar))
 	what, state := cell{Text: keyText(s.Type), Value: s.Type}, cell{Text: "Settled", Value: "settled", Class: "st"}
-	if s.Corrects != "" {
-		what.Text += " for " + s.Corrects
+	if named := s.Corrects + s.Undoes; named != "" {
+		what.Text += " for " + named
 	}
 	switch {
 	case open.DaysOverdue > 0:

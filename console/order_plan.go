@@ -12,7 +12,6 @@ import (
 	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 const (
@@ -63,7 +62,6 @@ func (o *ordering) plan() (*plan, error) {
 	}
 	o.years = uint32(years)
 	var items []*orderItem
-	balances := map[string]int64{}
 	err = o.within(func() error {
 		names, err := o.parseNames()
 		for _, listed := range names {
@@ -71,9 +69,6 @@ func (o *ordering) plan() (*plan, error) {
 			if err := o.prepare(items[len(items)-1]); err != nil {
 				return err
 			}
-		}
-		for _, a := range o.registrar.Accounts() {
-			balances[a.Currency] = o.tx.BalanceMinor(store.RegistrarAccount(o.registrar.ID), a.Currency)
 		}
 		return err
 	})
@@ -93,7 +88,25 @@ func (o *ordering) plan() (*plan, error) {
 			}
 		}
 	}
-	return o.planOf(items, balances), nil
+	isCovered := true
+	err = o.within(func() error {
+		for currency, sum := range sumsOf(possibleItems(items)) {
+			account, _ := o.registrar.Account(currency)
+			spendable, _ := o.tx.SpendableMinor(o.registrar, account, sum)
+			isCovered = isCovered && sum <= max(0, spendable)
+		}
+		return nil
+	})
+	return o.planOf(items, isCovered), err
+}
+
+// sumsOf adds up the prices by currency.
+func sumsOf(items []*orderItem) map[string]int64 {
+	sums := map[string]int64{}
+	for _, i := range items {
+		sums[i.tld.Policy.Currency] += i.priceMinor
+	}
+	return sums
 }
 
 func possibleItems(items []*orderItem) []*orderItem {
@@ -197,7 +210,7 @@ func (i *orderItem) rows(isAlone bool) []difference {
 // only looks alike.
 func displayOrderName(name string) string { return objectCell(registry.KindDomain, name).Text }
 
-func (o *ordering) planOf(items []*orderItem, balances map[string]int64) *plan {
+func (o *ordering) planOf(items []*orderItem, isCovered bool) *plan {
 	p, possible := &plan{Notes: append(o.listNotes, o.notes...), Dangerous: o.isDangerous}, possibleItems(items)
 	for _, i := range items {
 		p.Rows = append(p.Rows, i.rows(len(items) == 1)...)
@@ -229,22 +242,17 @@ func (o *ordering) planOf(items []*orderItem, balances map[string]int64) *plan {
 		p.Do = func() (*outcome, error) { return o.sendWithContact(items[0]) }
 	}
 	if o.fee != "" {
-		o.addPrices(p, possible, balances)
+		o.addPrices(p, possible, isCovered)
 	}
 	return p
 }
 
 // addPrices puts the sum in each currency on the button, and warns if an account does not cover its own.
-func (o *ordering) addPrices(p *plan, items []*orderItem, balances map[string]int64) {
-	sums, isCovered := map[string]int64{}, true
-	for _, i := range items {
-		sums[i.tld.Policy.Currency] += i.priceMinor
-	}
+func (o *ordering) addPrices(p *plan, items []*orderItem, isCovered bool) {
+	sums := sumsOf(items)
 	var amounts []string
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
-		account, _ := o.registrar.Account(currency)
 		amounts = append(amounts, formatMoney(sums[currency], currency))
-		isCovered = isCovered && sums[currency] <= max(0, balances[currency]+account.CreditLimitMinor)
 	}
 	if p.Button += " for " + strings.Join(amounts, " and "); !isCovered && !o.registrar.House {
 		p.Warnings = append(p.Warnings, "The account does not cover this. What cannot be paid will be refused.")

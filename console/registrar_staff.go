@@ -58,7 +58,7 @@ func shortageOf(tx *store.ReadTx, r *registry.Registrar) (shortage string) {
 		if len(r.OtherAccounts) > 0 {
 			in = " in " + a.Currency
 		}
-		if balance+a.CreditLimitMinor <= 0 {
+		if spendable, _ := tx.SpendableMinor(r, a, 0); spendable <= 0 {
 			return "out of money" + in
 		}
 		if a.LowBalanceMinor > 0 && balance < a.LowBalanceMinor {

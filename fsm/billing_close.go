@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -16,6 +18,8 @@ const (
 	closeStepWork = 500
 	// closeUndoingWork is for looking up the charge that a row undoes.
 	closeUndoingWork = 4
+	// closePaymentWork is for counting a payment that came after the month.
+	closePaymentWork = 4
 	// closeAccountWork is for the rows that closing an account reads and writes.
 	closeAccountWork = 20
 	// longAgoMonths is how many whole months must have passed since a first month for it to need a confirmation.
@@ -79,7 +83,7 @@ func (k *checker) billingClose(c *fsmpb.BillingClose) {
 func (r *applier) beginClosing(books *store.Books, month registry.Month, by string) {
 	books.Closing = &store.Closing{
 		ClosedMonth: store.ClosedMonth{Month: month, AfterRow: books.LastRow, LastRow: books.LastRow, By: by, HasUnits: r.has(registry.LevelCurrencyUnits)},
-		BegunIndex:  r.tx.At().Index,
+		BegunIndex:  r.tx.At().Index, IsBySale: r.has(registry.LevelTaxOfSale),
 	}
 }
 
@@ -108,6 +112,7 @@ func (r *applier) sumLedger(c *store.Closing) {
 	var lines []store.BillingLine
 	places, work := map[store.Product]int{}, 0
 	begin, end := r.tx.Calendar().Begin(c.Month), r.tx.Calendar().End(c.Month)
+	soldFrom := r.soldFrom(c.Month)
 	c.IsSummed = true
 	r.tx.LedgerAfter(c.LastRow, func(row *store.LedgerRow) bool {
 		if !row.At.Before(end) {
@@ -124,6 +129,9 @@ func (r *applier) sumLedger(c *store.Closing) {
 			work += closeUndoingWork
 		}
 		line, counts := r.tx.LineOf(row, c.Month)
+		if c.IsBySale && line.Group == store.LinesCharges {
+			line.SoldFrom = soldFrom(&line)
+		}
 		if at, isKnown := places[line.Product]; isKnown {
 			lines[at].Quantity, lines[at].SumMinor = lines[at].Quantity+line.Quantity, lines[at].SumMinor+line.SumMinor
 		} else if counts {
@@ -140,6 +148,9 @@ func (r *applier) sumLedger(c *store.Closing) {
 func (r *applier) closeAccounts(books *store.Books) {
 	c, work := books.Closing, 0
 	settings, _ := r.tx.BillingSettings(books.SettingsRevision)
+	if c.IsBySale && !settings.NoInvoices {
+		work = r.countLaterPayments(c)
+	}
 	for a := &c.Account; work < closeStepWork; work += closeAccountWork {
 		if len(c.Line) == 0 {
 			id, currency, found := r.tx.AccountAfter(a.Registrar, a.Currency)
@@ -154,57 +165,112 @@ func (r *applier) closeAccounts(books *store.Books) {
 				Month: c.Month, Registrar: id, Currency: currency, OpeningMinor: before.ClosingMinor, ClosingMinor: before.ClosingMinor, PaidMinor: before.PaidMinor,
 			}
 		}
-		a.Customer = r.customerOf(a.Registrar, settings)
+		a.Customer = r.customerOf(a.Registrar, c.Month, settings)
 		r.tx.AccountLinesAfter(c.Month, a.Registrar, a.Currency, c.Line, func(cursor []byte, line *store.BillingLine) bool {
-			a.Add(line)
+			c.Add(line)
 			c.Line, work = cursor, work+1
 			return work < closeStepWork
 		})
 		if work >= closeStepWork || !r.closeAccount(books, settings) {
 			return
 		}
-		c.Line = nil
+		r.tx.EndUntaxed(a.Registrar, a.Currency, c.Month)
+		c.Line, c.Sales, c.Recovered = nil, nil, nil
 	}
 }
 
-// closeAccount records the account that is under way and issues its invoice. It reports false, and
-// writes nothing, if the invoice lacks details.
+// closeAccount records the account that is under way, takes its tax and issues its documents. It
+// reports false, and writes nothing, if one of them lacks something.
 func (r *applier) closeAccount(books *store.Books, settings *registry.BillingSettings) bool {
 	c, a := books.Closing, &books.Closing.Account
-	net, unbilled := a.ChargesMinor-a.RecoveredMinor, a.EarlierChargesMinor
+	if !c.IsBySale {
+		return r.closeAccountAtOneRate(books, settings)
+	}
 	registrar, found := r.tx.Registrar(a.Registrar)
-	switch {
-	case settings.NoInvoices || !found || registrar.House:
-		unbilled += net
-	case net == 0 && (a.Recovered != 0 || !a.HasCharges):
-		a.Invoice = a.Recovered
-	default:
-		details, missing := settings.DetailsOf(registrar)
-		if missing != "" {
-			c.WaitsFor = a.Registrar
-			return false
+	isCustomer := found && !registrar.House
+	var inForce []registry.TaxChange
+	if isCustomer && (!settings.NoInvoices || books.CountsTaxIn(settings, c.Month)) {
+		inForce = settings.TaxesIn(registrar, c.Month)
+	}
+	taxes := r.taxesOfAccount(c, inForce)
+	var documents []*store.Invoice
+	if isCustomer && !settings.NoInvoices {
+		documents = taxes.documents()
+	}
+	if slices.ContainsFunc(documents, func(doc *store.Invoice) bool { return !r.addressDocument(settings, registrar, doc) }) {
+		c.WaitsFor = a.Registrar
+		return false
+	}
+	net, tax := taxes.sums.Total()
+	for _, doc := range documents {
+		net, tax = net-doc.NetMinor, tax-doc.TaxMinor
+	}
+	r.tx.AddBilled(a.Registrar, a.Currency, a.EarlierChargesMinor+net+tax) // what is on no document
+	r.postTax(a.Registrar, a.Currency, tax, "")
+	a.Invoice = a.Recovered
+	for _, doc := range documents {
+		owed := r.tx.BilledMinor(a.Registrar, a.Currency) + doc.GrossMinor() - a.PaidMinor - taxes.months[0].PaidLaterMinor
+		doc.DueMinor = max(0, min(doc.GrossMinor(), owed))
+		if r.issue(books, settings, doc); doc.Undoes == "" || a.Invoice == 0 {
+			a.Invoice = doc.Sequence
 		}
-		gross := net + details.Tax.On(net, r.unit(a.Currency))
-		owed := r.tx.BilledMinor(a.Registrar, a.Currency) + unbilled + gross - a.PaidMinor
-		invoice := &store.Invoice{Registrar: a.Registrar, Currency: a.Currency, Month: c.Month, Details: details, NetMinor: net, DueMinor: max(0, min(gross, owed))}
-		r.issue(books, settings, invoice)
-		a.Invoice = invoice.Sequence
 		c.Invoices++
 	}
-	r.tx.AddBilled(a.Registrar, a.Currency, unbilled)
+	taxes.record(documents)
 	r.tx.PutAccountMonth(a)
 	c.Accounts++
 	return true
 }
 
+// addressDocument gives a closing's document its buyer and its exchange rate, and reports whether it
+// then has all that it needs.
+func (r *applier) addressDocument(settings *registry.BillingSettings, registrar *registry.Registrar, doc *store.Invoice) bool {
+	if undone, found := r.tx.Invoice(doc.Undoes); found {
+		return addressLike(undone, settings, registrar, doc) == ""
+	}
+	doc.Details, _ = settings.DetailsOf(registrar)
+	doc.Details.Tax, doc.Details.TaxChanges = doc.Sums[0].Tax, nil
+	if slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return s.TaxMinor != 0 }) {
+		rate, isMissing := settings.ExchangeRateOf(doc.Currency, doc.Month)
+		if isMissing {
+			return false
+		}
+		if rate != "" {
+			doc.TaxCurrency, doc.ExchangeRate = settings.TaxCurrency, rate
+		}
+	}
+	return !slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return settings.Lacks(&doc.Details.Party, s.Tax) != "" })
+}
+
+// countLaterPayments adds up what was paid since the end of the month, so that no invoice asks for it.
+// It returns the work that it has done, which is closeStepWork or more if some payments are left.
+func (r *applier) countLaterPayments(c *store.Closing) (work int) {
+	var payments []store.LedgerRow
+	r.tx.AccountRowsAfter(store.AccountBank, max(c.LastRow, c.PaidRow), func(row *store.LedgerRow) bool {
+		payments, work = append(payments, *row), work+closePaymentWork
+		return work < closeStepWork
+	})
+	for _, row := range payments {
+		id, _ := row.Registrar()
+		m := r.tx.TaxedMonth(id, row.Currency, c.Month)
+		if c.PaidRow = row.Number; row.From != store.AccountBank {
+			row.AmountMinor = -row.AmountMinor
+		}
+		m.PaidLaterMinor += row.AmountMinor
+		r.tx.PutTaxedMonth(m)
+	}
+	return work
+}
+
 // customerOf returns what a closed month keeps of a registrar, whether or not it gets an invoice.
-func (r *applier) customerOf(id registry.RegistrarID, settings *registry.BillingSettings) store.Customer {
+func (r *applier) customerOf(id registry.RegistrarID, month registry.Month, settings *registry.BillingSettings) store.Customer {
 	registrar, found := r.tx.Registrar(id)
 	if !found || !r.has(registry.LevelClosedDetails) {
 		return store.Customer{}
 	}
 	details, _ := settings.DetailsOf(registrar)
-	return store.Customer{Name: details.Party.Name, TaxNumber: details.Party.TaxNumber, TaxCategory: details.Tax.Category}
+	tax := settings.TaxOn(registrar, month.End().AddDate(0, 0, -1))
+	return store.Customer{Name: details.Party.Name, TaxNumber: details.Party.TaxNumber, TaxCategory: tax.Category}
 }
 
 // retryClosing lets a closing that waits for the details of a registrar look at them again.

@@ -13,6 +13,12 @@ import (
 // MaxRecoveredInvoices bounds one BillingResume; more take several.
 const MaxRecoveredInvoices = 2000
 
+// maxRecoveredSums is a tax for each day of a month.
+const maxRecoveredSums = 31
+
+// invoicingSettings is what a credit note needs of the settings.
+const invoicingSettings = "settings that issue invoices and have the registry's tax number"
+
 func errAwaitsResume() error {
 	return refuse(registry.CodeStatusProhibits, "invoices", "",
 		"the registry was restored, and may lack invoices or closed months from after the backup; confirm them first: cadastre billing resume")
@@ -30,7 +36,10 @@ func nextInvoice(books *store.Books, settings *registry.BillingSettings) uint64 
 func (r *applier) issue(books *store.Books, settings *registry.BillingSettings, invoice *store.Invoice) {
 	invoice.SetIssued(r.now, r.tx.Calendar())
 	invoice.Sequence, invoice.SettingsRevision, invoice.Unit = nextInvoice(books, settings), settings.Revision, r.unit(invoice.Currency)
-	invoice.Number, invoice.TaxMinor = settings.InvoiceNumber(invoice.Sequence, invoice.Day()), invoice.Details.Tax.On(invoice.NetMinor, invoice.Unit)
+	invoice.Number = settings.InvoiceNumber(invoice.Sequence, invoice.Day())
+	if _, invoice.TaxMinor = invoice.Sums.Total(); len(invoice.Sums) == 0 {
+		invoice.TaxMinor = invoice.Details.Tax.On(invoice.NetMinor, invoice.Unit)
+	}
 	r.addInvoice(books, invoice)
 }
 
@@ -38,15 +47,43 @@ func (r *applier) issue(books *store.Books, settings *registry.BillingSettings, 
 func (r *applier) addInvoice(books *store.Books, invoice *store.Invoice) {
 	books.LastInvoice = invoice.Sequence
 	r.tx.AddInvoice(invoice)
-	if invoice.TaxMinor != 0 {
+	r.postTax(invoice.Registrar, invoice.Currency, invoice.TaxMinor, invoice.Number)
+}
+
+// postTax takes tax from an account, or gives it back. number is that of its document, if it has one.
+func (r *applier) postTax(id registry.RegistrarID, currency string, taxMinor int64, number string) {
+	if taxMinor != 0 {
 		r.postSigned(store.LedgerRow{
-			Kind: store.LedgerTax, From: store.RegistrarAccount(invoice.Registrar), To: store.AccountTax,
-			AmountMinor: invoice.TaxMinor, Currency: invoice.Currency, Invoice: invoice.Number, At: r.now,
+			Kind: store.LedgerTax, From: store.RegistrarAccount(id), To: store.AccountTax, AmountMinor: taxMinor, Currency: currency, Invoice: number, At: r.now,
 		})
 	}
 }
 
-// issueCreditNote corrects an invoice at that invoice's tax rate, and completes the row that books it.
+// addressLike gives a document the buyer and the exchange rate of the invoice that it names, and
+// returns what it lacks with those.
+func addressLike(invoice *store.Invoice, settings *registry.BillingSettings, registrar *registry.Registrar, doc *store.Invoice) (missing string) {
+	today, missing := settings.DetailsOf(registrar)
+	doc.Details, doc.TaxCurrency, doc.ExchangeRate = invoice.Details, invoice.TaxCurrency, invoice.ExchangeRate
+	doc.Details.Party.Email = today.Party.Email
+	if invoice.IsRecovered { // its address was lost
+		doc.Details.Party, doc.Details.BuyerReference = today.Party, today.BuyerReference
+	}
+	if len(doc.Sums) > 0 {
+		doc.Details.Tax, missing = doc.Sums[0].Tax, ""
+	}
+	for _, s := range doc.Sums {
+		missing = cmp.Or(missing, settings.Lacks(&doc.Details.Party, s.Tax))
+	}
+	if !invoice.IsRecovered && (settings.Seller.TaxNumber != "" || doc.Details.Tax.Category == registry.TaxOutside) {
+		return "" // its buyer passed the rules of its time
+	}
+	if settings.Seller.TaxNumber == "" && doc.Details.Tax.Category != registry.TaxOutside {
+		return cmp.Or(missing, invoicingSettings)
+	}
+	return missing
+}
+
+// issueCreditNote corrects an invoice at that invoice's tax rates, and completes the row that books it.
 func (r *applier) issueCreditNote(registrar *registry.Registrar, c *fsmpb.BillingBook, row *store.LedgerRow) error {
 	books := r.tx.Books()
 	if books.IsHeld {
@@ -65,18 +102,16 @@ func (r *applier) issueCreditNote(registrar *registry.Registrar, c *fsmpb.Billin
 	}
 	settings, _ := r.tx.BillingSettings(0) // there is an invoice, so there are settings
 	note := &store.Invoice{
-		Registrar: registrar.ID, Currency: invoice.Currency, Month: r.tx.Calendar().MonthOf(r.now), Details: invoice.Details,
+		Registrar: registrar.ID, Currency: invoice.Currency, Month: r.tx.Calendar().MonthOf(r.now),
 		NetMinor: -amount, Corrects: invoice.Number, Text: c.GetText(),
 	}
-	today, missing := settings.DetailsOf(registrar)
-	note.Details.Party.Email = today.Party.Email
-	if invoice.IsRecovered { // its address was lost
-		note.Details.Party, note.Details.BuyerReference = today.Party, today.BuyerReference
+	if r.has(registry.LevelTaxOfSale) {
+		note.Sums = r.splitCredit(invoice, amount)
 	}
-	if settings.NoInvoices || invoice.IsRecovered && missing != "" || settings.Seller.TaxNumber == "" && note.Details.Tax.Category != registry.TaxOutside {
-		return refuse(registry.CodeStatusProhibits, "invoice", invoice.Number, "no valid credit note can be issued without %s",
-			cmp.Or(missing, "settings that issue invoices and have the registry's tax number"))
+	if missing := addressLike(invoice, settings, registrar, note); missing != "" || settings.NoInvoices {
+		return refuse(registry.CodeStatusProhibits, "invoice", invoice.Number, "no valid credit note can be issued without %s", cmp.Or(missing, invoicingSettings))
 	}
+	r.recordCredit(invoice, note)
 	r.issue(&books, settings, note)
 	r.tx.PutBooks(&books)
 	r.bookCreditNote(note, row)
@@ -151,6 +186,7 @@ func (r *applier) recoverInvoice(books *store.Books, settings *registry.BillingS
 	invoice.Details = registry.BillingDetails{Tax: taxFromProto(c.GetTax()), TermsDays: c.GetTermsDays()}
 	invoice.Unit = recoveredUnit(r.level, c)
 	if invoice.Corrects != "" {
+		r.recoverSums(invoice, c)
 		r.addInvoice(books, invoice)
 		r.bookCreditNote(invoice, &store.LedgerRow{})
 		return nil
@@ -159,9 +195,62 @@ func (r *applier) recoverInvoice(books *store.Books, settings *registry.BillingS
 	if r.tx.Calendar().End(invoice.Month).After(r.now) {
 		return refuse(registry.CodeParameterRange, "invoice", c.GetNumber(), "it is for %s, which is not over", invoice.Month)
 	}
+	r.recoverSums(invoice, c)
 	r.addInvoice(books, invoice)
 	r.deductRecovered(books, invoice)
 	return nil
+}
+
+// recoverSums gives a recovered document its parts, which are of the sales on the invoice that it names.
+func (r *applier) recoverSums(invoice *store.Invoice, c *fsmpb.RecoveredInvoice) {
+	if !r.has(registry.LevelTaxOfSale) {
+		return
+	}
+	invoice.Undoes, invoice.TaxCurrency, invoice.ExchangeRate = c.GetUndoes(), c.GetTaxCurrency(), c.GetExchangeRate()
+	soldIn := invoice.Month
+	named, found := r.tx.Invoice(cmp.Or(invoice.Corrects, invoice.Undoes))
+	if found = found && named.Registrar == invoice.Registrar && named.Currency == invoice.Currency; found {
+		soldIn = named.TaxedSums()[0].SoldIn
+	} else if invoice.Undoes != "" { // that one is void, and most refunds are of the month before
+		soldIn = soldIn.Add(-1)
+	}
+	for _, s := range recoveredSums(c) {
+		invoice.Sums.Add(store.TaxedSum{SoldIn: soldIn, Tax: taxFromProto(s.GetTax()), NetMinor: s.GetNetMinor(), TaxMinor: s.GetTaxMinor()})
+	}
+	if found && invoice.Corrects != "" { // closing their month takes in the other documents
+		r.recordCredit(named, invoice)
+	}
+}
+
+func recoveredSums(c *fsmpb.RecoveredInvoice) []*fsmpb.RecoveredSum {
+	if len(c.GetSums()) > 0 {
+		return c.GetSums()
+	}
+	return []*fsmpb.RecoveredSum{{Tax: c.GetTax(), NetMinor: c.GetNetMinor(), TaxMinor: c.GetTaxMinor()}}
+}
+
+// recoveredTax reports whether the tax of a lost document follows from its net amounts.
+func (k *checker) recoveredTax(lost *fsmpb.RecoveredInvoice) bool {
+	if k.level < registry.LevelTaxOfSale {
+		return lost.GetTaxMinor() == taxFromProto(lost.GetTax()).On(lost.GetNetMinor(), registry.Hundredths)
+	}
+	k.count("sums", len(lost.GetSums()), maxRecoveredSums)
+	isNamed := lost.GetUndoes() == "" || isNumberText(lost.GetUndoes()) && lost.GetCorrects() == ""
+	k.require(isNamed, "undoes", lost.GetUndoes(), "this is no number of an invoice, or the document also corrects one")
+	if lost.GetTaxCurrency()+lost.GetExchangeRate() != "" {
+		k.taxCurrency("tax_currency", lost.GetTaxCurrency())
+		k.exchangeRate(lost.GetExchangeRate())
+	}
+	net, tax := lost.GetNetMinor(), lost.GetTaxMinor()
+	for _, s := range recoveredSums(lost) {
+		k.tax(s.GetTax())
+		isInRange := s.GetNetMinor() >= -maxBookedMinor && s.GetNetMinor() <= maxBookedMinor
+		if !isInRange || k.err != nil || s.GetTax().GetCategory() == "" || !taxFromProto(s.GetTax()).Allows(s.GetNetMinor(), s.GetTaxMinor()) {
+			return false
+		}
+		net, tax = net-s.GetNetMinor(), tax-s.GetTaxMinor()
+	}
+	return net == 0 && tax == 0
 }
 
 // recoveredUnit returns the unit that a lost document was issued in: that of its currency, unless its
@@ -210,8 +299,7 @@ func (k *checker) billingResume(c *fsmpb.BillingResume) {
 		k.require(lost.GetCorrects() == "" && notMonth == nil || isNumberText(lost.GetCorrects()) && net < 0, "invoice", number, "it neither covers a month nor credits an invoice")
 		k.tax(lost.GetTax())
 		k.require(len(lost.GetCurrency()) == 3 && lost.GetTax().GetCategory() != "", "invoice", number, "it lacks a currency or a tax category")
-		tax := taxFromProto(lost.GetTax())
-		k.require(net >= -maxBookedMinor && net <= maxBookedMinor && lost.GetTaxMinor() == tax.On(net, recoveredUnit(k.level, lost)) &&
+		k.require(net >= -maxBookedMinor && net <= maxBookedMinor && k.recoveredTax(lost) &&
 			lost.GetDueMinor() >= 0 && lost.GetDueMinor() <= max(0, gross), "invoice", number, "its totals do not add up")
 		k.termsDays(lost.GetTermsDays())
 		k.optionalLine("text", lost.GetText())

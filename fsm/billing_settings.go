@@ -33,6 +33,9 @@ const (
 func (r *applier) billingSettings(c *fsmpb.BillingSettings) (*fsmpb.Result, error) {
 	books, next := r.tx.Books(), billingSettingsFromProto(c)
 	if old, found := r.tx.BillingSettings(0); found {
+		if err := requireOpenDays(&books, old.TaxChanges, next.TaxChanges); err != nil {
+			return nil, err
+		}
 		if books.LastInvoice != 0 && max(1, next.FirstNumber) != max(1, old.FirstNumber) {
 			return nil, refuse(registry.CodeStatusProhibits, "first_number", fmt.Sprint(next.FirstNumber), "invoices were issued from number %d on, so this cannot change", max(1, old.FirstNumber))
 		}
@@ -57,7 +60,7 @@ func (r *applier) billingSettings(c *fsmpb.BillingSettings) (*fsmpb.Result, erro
 }
 
 // changeAccounts applies what an update says about the accounts and the billing details of a registrar.
-func changeAccounts(next *registry.Registrar, c *fsmpb.RegistrarUpdate) error {
+func (r *applier) changeAccounts(next *registry.Registrar, c *fsmpb.RegistrarUpdate) error {
 	next.OtherAccounts = slices.Clone(next.OtherAccounts)
 	for _, currency := range c.GetAddCurrencies() {
 		if err := policy.CheckCurrency(currency); err != nil {
@@ -82,8 +85,13 @@ func changeAccounts(next *registry.Registrar, c *fsmpb.RegistrarUpdate) error {
 	setIf(limit, c.CreditLimitMinor)
 	setIf(threshold, c.LowBalanceMinor)
 	if details := c.GetBilling(); details != nil {
+		changes := taxChangesFromProto(details.GetTaxChanges())
+		if err := requireOpenDays(new(r.tx.Books()), next.TaxChanges(), changes); err != nil {
+			return err
+		}
 		next.Billing = &registry.BillingDetails{
 			Party: partyFromProto(details.GetParty()), Tax: taxFromProto(details.GetTax()), TermsDays: details.GetTermsDays(), BuyerReference: details.GetBuyerReference(),
+			TaxChanges: changes,
 		}
 	}
 	return nil
@@ -99,6 +107,7 @@ func (k *checker) registrarAccounts(c *fsmpb.RegistrarUpdate) {
 	if details := c.GetBilling(); details != nil {
 		k.party(details.GetParty())
 		k.tax(details.GetTax())
+		k.taxChanges(details.GetTaxChanges())
 		k.termsDays(details.GetTermsDays())
 		k.optionalLine("buyer_reference", details.GetBuyerReference())
 	}
@@ -160,6 +169,7 @@ func (k *checker) billingSettings(c *fsmpb.BillingSettings) {
 	seller, prefix := c.GetSeller(), strings.ReplaceAll(c.GetNumberPrefix(), registry.YearMark, "2000")
 	k.party(seller)
 	k.tax(c.GetTax())
+	k.taxSettings(c)
 	k.termsDays(c.GetTermsDays())
 	k.require(len(prefix) <= maxPrefixBytes && isNumberText(prefix+"1") && strings.TrimRight(prefix, decimalDigits) == prefix, "number_prefix", c.GetNumberPrefix(),
 		"want at most %d letters, digits, hyphens, underscores or %s, neither beginning with a hyphen nor ending with a digit, such as INV-", maxPrefixBytes, registry.YearMark)
@@ -211,6 +221,7 @@ func billingSettingsFromProto(c *fsmpb.BillingSettings) *registry.BillingSetting
 		FirstNumber: c.GetFirstNumber(), CloseOnDay: c.GetCloseOnDay(), NoInvoices: c.GetNoInvoices(), Footer: c.GetFooter(), Logo: c.GetLogo(),
 		TimeZone: c.GetTimeZone(),
 	}
+	taxSettingsFromProto(s, c)
 	for _, a := range c.GetBankAccounts() {
 		s.BankAccounts = append(s.BankAccounts, registry.BankAccount{Currency: a.GetCurrency(), IBAN: a.GetIban(), BIC: a.GetBic()})
 	}

@@ -86,6 +86,7 @@ func TestReferenceIsBookedOnce(t *testing.T) {
 
 func TestAccountForEachCurrency(t *testing.T) {
 	w := billingWorld(t)
+	w.must(billingSettings + `, "count_tax_from": "2000-02"}`)
 	w.must("operator tld_put " + strings.NewReplacer(`example"`, `dollar"`, `"T1"`, `"T2"`, `"EX"`, `"DO"`, `"EUR"`, `"USD"`).Replace(w.fileWith("tld.json")))
 	w.wantAnswer(`operator registrar_update {"id": "reg-a", "add_tlds": ["dollar"]}`, "--add-currency USD")
 	w.must(`operator registrar_update {"id": "reg-a", "add_tlds": ["dollar"], "add_currencies": ["USD"], "account_currency": "USD", "deposit_minor": 600, "low_balance_minor": 100}`)

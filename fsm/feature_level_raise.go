@@ -48,6 +48,9 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 	if !r.has(registry.LevelAllTexts) && c.GetLevel() >= registry.LevelAllTexts {
 		r.tx.BeginLedgerTexts()
 	}
+	if !r.has(registry.LevelAccruedTax) && c.GetLevel() >= registry.LevelAccruedTax {
+		r.beginAccruedTax()
+	}
 	beginsRegistrarIndex := !r.has(registry.LevelRegistrarIndex) && c.GetLevel() >= registry.LevelRegistrarIndex
 	beginsAwaitedChecks := !r.has(registry.LevelLargeHolders) && c.GetLevel() >= registry.LevelLargeHolders
 	r.party = byRegistry

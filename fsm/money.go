@@ -49,7 +49,7 @@ func (r *applier) balance(tld *registry.TLD) int64 {
 	return r.tx.BalanceMinor(store.RegistrarAccount(r.registrarID()), tld.Policy.Currency)
 }
 
-// requireCredit says whether the registrar can pay the amount.
+// requireCredit says whether the registrar can pay the amount, and the tax that closings will take.
 func (r *applier) requireCredit(tld *registry.TLD, registrar *registry.Registrar, amountMinor int64) error {
 	account, found := registrar.Account(tld.Policy.Currency)
 	if !found {
@@ -58,12 +58,16 @@ func (r *applier) requireCredit(tld *registry.TLD, registrar *registry.Registrar
 	if registrar.House || amountMinor == 0 && r.has(registry.LevelFreeOfCharge) {
 		return nil // also of an account that renewals have overdrawn
 	}
-	balance := r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), account.Currency)
-	if balance+account.CreditLimitMinor < amountMinor {
-		return refuse(registry.CodeBilling, "balance", registry.FormatAmount(balance, account.Currency), "the account and its credit limit do not cover %s %s",
-			registry.FormatAmount(amountMinor, account.Currency), account.Currency)
+	spendable, tax := r.tx.SpendableMinor(registrar, account, amountMinor)
+	if spendable >= amountMinor {
+		return nil
 	}
-	return nil
+	needed := registry.FormatMoney(amountMinor, account.Currency)
+	if tax != 0 {
+		needed += " and " + registry.FormatMoney(tax, account.Currency) + " of tax on this and on what is not yet invoiced"
+	}
+	balance := registry.FormatAmount(spendable+tax-account.CreditLimitMinor, account.Currency)
+	return refuse(registry.CodeBilling, "balance", balance, "the account and its credit limit do not cover %s", needed)
 }
 
 // charge moves the amount from the registrar to the registry and returns the ledger row. d is the

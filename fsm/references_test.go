@@ -34,7 +34,7 @@ const subjectFields = `
 // unboundFields name what the subject is to lose, or have an id that is never given out again.
 const unboundFields = `
 	DomainUpdate.remove_name_servers,remove_host_attributes RegistrarUpdate.remove_tlds,remove_thin_tlds CaseRelease.names
-	Case.id AuthProof.roid BillingBook.invoice RecoveredInvoice.number,corrects`
+	Case.id AuthProof.roid BillingBook.invoice RecoveredInvoice.number,corrects,undoes`
 
 // plainFields name no object of the registry.
 const plainFields = `
@@ -45,6 +45,7 @@ const plainFields = `
 	RegistrarPublic.street,city,state_province,postal_code,country_code,phone,fax,abuse_email,abuse_phone,rdap_base_url,whois_server
 	BillingDetails.buyer_reference BillingTax.category,note BillingBook.kind,currency,reference,text BillingSettings.number_prefix,footer
 	BillingParty.name,street,postal_code,city,region,country,tax_number,registration_number,email,electronic_address
+	BillingTaxChange.from BillingSettings.count_tax_from,tax_currency BillingExchangeRate.month,currency,rate RecoveredInvoice.tax_currency,exchange_rate
 	BillingBankAccount.currency,iban,bic BillingClose.month RecoveredInvoice.currency,month,text
 	BankPayment.day,currency,reference,creditor_references,payer,text,other_references,account BankDay.account,currency,day BillingImport.accepted_account
 	TLDPolicy.roid_suffix,currency,reserved_labels,soa_mname,soa_rname,idn_tables,idn_custom_tables,required_contacts,required_fields

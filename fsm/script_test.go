@@ -82,13 +82,15 @@ func runScript(t *testing.T, file string) {
 
 // world is a machine with its log written by hand.
 type world struct {
-	t       *testing.T
-	store   *store.Store
-	machine *fsm.Machine
-	index   uint64
-	now     time.Time
-	counter uint64
-	log     []fsm.Entry
+	// firstLevel is that of the log's first entry; 0 stands for the highest.
+	firstLevel uint32
+	t          *testing.T
+	store      *store.Store
+	machine    *fsm.Machine
+	index      uint64
+	now        time.Time
+	counter    uint64
+	log        []fsm.Entry
 	// shownRows is how many rows of the ledger a script has seen.
 	shownRows uint64
 	// What the rows up to summedRows come to, by account and currency.
@@ -108,6 +110,7 @@ func newWorldAt(t *testing.T, level uint32) *world {
 	}
 	t.Cleanup(func() { _ = st.Close() })
 	w := &world{t: t, store: st, machine: fsm.New(st), now: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
+	w.firstLevel = level
 	w.keepLog()
 	w.must(fmt.Sprintf(`operator feature_level_raise {"level": %d}`, level))
 	return w
@@ -478,6 +481,9 @@ func (w *world) checkInvariants() {
 		}
 	})
 	again := newWorld(w.t)
+	if w.firstLevel != 0 && w.firstLevel != registry.MaxFeatureLevel {
+		again = newWorldAt(w.t, w.firstLevel)
+	}
 	again.machine.Apply(w.log[1:])
 	again.view(func(tx *store.ReadTx) {
 		if diff := cmp.Diff(hash, tx.StateHash()); diff != "" {

@@ -73,6 +73,8 @@ type BillingDetails struct {
 	TermsDays uint32
 	// BuyerReference is what the registrar wants quoted, such as an order number.
 	BuyerReference string
+	// TaxChanges take the place of Tax from their days on, and are in the order of those.
+	TaxChanges []TaxChange
 }
 
 // BankAccount is where the registry receives one currency.
@@ -104,6 +106,14 @@ type BillingSettings struct {
 	Footer     []string
 	// Logo is a PNG or JPEG file.
 	Logo []byte
+	// TaxChanges take the place of Tax from their days on, and are in the order of those.
+	TaxChanges []TaxChange
+	// CountTaxFrom is the month from which the credit check counts accrued tax, and from which tax is
+	// taken even with NoInvoices. Zero stands for always in a new registry, and for never in an older one.
+	CountTaxFrom Month
+	// TaxCurrency is that in which invoices state their tax too, by the ExchangeRates.
+	TaxCurrency   string
+	ExchangeRates []ExchangeRate
 }
 
 // YearMark stands for the year in a NumberPrefix.
@@ -123,8 +133,8 @@ func InvoiceSequence(number string) uint64 {
 	return sequence
 }
 
-// DetailsOf returns all that an invoice to the registrar says of it. If an invoice would not be
-// valid with that, missing names what it lacks.
+// DetailsOf returns all that an invoice to the registrar says of it, with the tax before any change.
+// missing is what an invoice lacks by the rules before LevelTaxOfSale; see Lacks.
 func (s *BillingSettings) DetailsOf(r *Registrar) (d BillingDetails, missing string) {
 	if r.Billing != nil {
 		d = *r.Billing

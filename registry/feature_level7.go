@@ -39,6 +39,15 @@ const LevelLogsInTurn uint32 = 7
 // that are finer than that.
 const LevelCurrencyUnits uint32 = 7
 
+// The rules of level 7 on tax.
+const (
+	// LevelTaxOfSale taxes each sale by its day, has what undoes it take back that tax, and counts the
+	// payments up to the closing against an invoice.
+	LevelTaxOfSale uint32 = 7
+	// LevelAccruedTax has the credit check count the tax that is not yet taken.
+	LevelAccruedTax uint32 = 7
+)
+
 // LevelLabelsAtGrant applies the rules on labels whenever a name is granted, also when staff approve
 // a registration that has waited.
 const LevelLabelsAtGrant uint32 = 7

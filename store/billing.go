@@ -46,6 +46,8 @@ type Books struct {
 	HoldsMonths bool
 	// FirstRecovered is the earliest month of such an invoice.
 	FirstRecovered registry.Month
+	// PredatesAccruedTax is set if the registry had a ledger before registry.LevelAccruedTax.
+	PredatesAccruedTax bool
 	// Closing is nil unless a month is being closed.
 	Closing *Closing
 }
@@ -63,6 +65,13 @@ type Closing struct {
 	Line []byte
 	// WaitsFor is the registrar whose invoice lacks something.
 	WaitsFor registry.RegistrarID
+	// IsBySale is set if the closing began at registry.LevelTaxOfSale or later. Only then has it the
+	// Sales of Account, by day, and the numbers of its Recovered documents.
+	IsBySale  bool
+	Sales     []SalesFrom
+	Recovered []string
+	// PaidRow is the last payment after the month that is in a TaxedMonth.PaidLaterMinor.
+	PaidRow uint64
 }
 
 // Books returns the state of the bookkeeping.
@@ -212,8 +221,16 @@ func booksFields(f *fields, b *Books) {
 		message(f, 4, &c.Account, true, accountMonthFields)
 		f.bytes(5, &c.Line)
 		text(f, 6, &c.WaitsFor)
+		f.flag(50, &c.IsBySale)
+		messages(f, 51, &c.Sales, func(f *fields, s *SalesFrom) {
+			f.time(1, &s.Day)
+			f.signed(2, &s.NetMinor)
+		})
+		texts(f, 52, &c.Recovered)
+		number(f, 53, &c.PaidRow)
 	})
 	f.flag(11, &b.HoldsMonths)
+	f.flag(50, &b.PredatesAccruedTax)
 }
 
 func billingSettingsFields(f *fields, s *registry.BillingSettings) {
@@ -233,6 +250,14 @@ func billingSettingsFields(f *fields, s *registry.BillingSettings) {
 	f.flag(9, &s.NoInvoices)
 	texts(f, 10, &s.Footer)
 	f.bytes(11, &s.Logo)
+	messages(f, 50, &s.TaxChanges, taxChangeFields)
+	monthField(f, 51, &s.CountTaxFrom)
+	text(f, 52, &s.TaxCurrency)
+	messages(f, 53, &s.ExchangeRates, func(f *fields, e *registry.ExchangeRate) {
+		monthField(f, 1, &e.Month)
+		text(f, 2, &e.Currency)
+		text(f, 3, &e.Rate)
+	})
 }
 
 func partyFields(f *fields, p *registry.Party) {
@@ -259,6 +284,7 @@ func billingDetailsFields(f *fields, d *registry.BillingDetails) {
 	message(f, 2, &d.Tax, true, taxFields)
 	number(f, 3, &d.TermsDays)
 	text(f, 4, &d.BuyerReference)
+	messages(f, 50, &d.TaxChanges, taxChangeFields)
 }
 
 func accountFields(f *fields, a *registry.Account) {

@@ -57,7 +57,7 @@ type AccountMonth struct {
 	HasCharges     bool
 	// Customer is who the registrar was at the closing, from registry.LevelClosedDetails on.
 	Customer Customer
-	// Invoice is the place in the sequence of the month's invoice, 0 if there is none.
+	// Invoice is the place in the sequence of the month's invoice, 0 if there is none. TaxedMonth has all its documents.
 	Invoice uint64
 }
 
@@ -103,6 +103,9 @@ type Product struct {
 	// LinesRecovered, Row is the invoice's place in the sequence.
 	Row           uint64
 	Text, Invoice string
+	// SoldFrom is, of LinesCharges from registry.LevelTaxOfSale on, the day of the last change of tax
+	// before the sale, or the first day of the sale's month. An undoing has that of the sale.
+	SoldFrom time.Time
 }
 
 // BillingLine is the sum of the ledger rows of one product.
@@ -110,6 +113,8 @@ type BillingLine struct {
 	Product
 	// Quantity and SumMinor are positive for what the account paid, and negative for what it got.
 	Quantity, SumMinor int64
+	// SoldAt is the time of the sale that a row is or undoes. Only LineOf sets it.
+	SoldAt time.Time
 }
 
 // LineOf returns the line that has only the row, for the month that is being closed. It reports
@@ -136,12 +141,12 @@ func (tx *ReadTx) LineOf(row *LedgerRow, month registry.Month) (BillingLine, boo
 	case other == AccountTax:
 		line.Group = LinesTax
 	default:
-		tx.describeCharge(row, &line.Product)
+		tx.describeCharge(row, &line)
 	}
 	return line, isRegistrar
 }
 
-func (tx *ReadTx) describeCharge(row *LedgerRow, p *Product) {
+func (tx *ReadTx) describeCharge(row *LedgerRow, p *BillingLine) {
 	charge := row
 	for charge.Undoes != 0 { // at most twice: a recharge undoes a refund
 		undone, found := tx.LedgerRow(charge.Undoes)
@@ -150,6 +155,7 @@ func (tx *ReadTx) describeCharge(row *LedgerRow, p *Product) {
 		}
 		charge, p.Undoing = undone, row.Kind
 	}
+	p.SoldAt = charge.At
 	p.Group, p.Operation, p.Years, p.Class, p.UnitMinor = LinesCharges, charge.Kind, charge.Years, charge.Class, row.AmountMinor
 	p.ServiceFrom = registry.MonthOf(charge.TermBegins(tx.Calendar()))
 	if _, tld, isName := strings.Cut(charge.Object, "."); isName {
@@ -167,8 +173,12 @@ func accountLinesKey(month registry.Month, id registry.RegistrarID, currency str
 }
 
 func (p *Product) key() key {
-	return accountLinesKey(p.Month, p.Registrar, p.Currency).bytes([]byte{byte(p.Group)}).uint(p.Row).str(string(p.TLD)).
+	k := accountLinesKey(p.Month, p.Registrar, p.Currency).bytes([]byte{byte(p.Group)}).uint(p.Row).str(string(p.TLD)).
 		bytes([]byte{byte(p.Operation), byte(p.Undoing)}).uint32(p.Years).str(p.Class).uint(uint64(p.UnitMinor)).uint32(uint32(p.ServiceFrom))
+	if p.Row == 0 && !p.SoldFrom.IsZero() {
+		k = k.uint(uint64(p.SoldFrom.Unix()))
+	}
+	return k
 }
 
 // AddBillingLine adds a quantity and a sum to those of the product.
@@ -190,7 +200,7 @@ func (tx *ReadTx) EachBillingLine(month registry.Month, fn func(*BillingLine) bo
 }
 
 // AccountLinesAfter is EachBillingLine for one account, from behind the line that has the cursor.
-// Lines that differ only in ServiceFrom follow each other.
+// Lines that differ only in ServiceFrom and SoldFrom follow each other.
 func (tx *ReadTx) AccountLinesAfter(month registry.Month, id registry.RegistrarID, currency string, after []byte, fn func(cursor []byte, line *BillingLine) bool) {
 	tx.scan(accountLinesKey(month, id, currency), append(accountLinesKey(month, id, currency).bytes(after), 0), func(rest, value []byte) bool {
 		line := readValue("billing line", value, billingLineFields)
@@ -237,7 +247,7 @@ func (tx *ReadTx) AccountAfter(id registry.RegistrarID, currency string) (next r
 
 // OpenBalance makes AccountAfter find an account that has no ledger rows yet.
 func (tx *Tx) OpenBalance(id registry.RegistrarID, currency string) {
-	tx.moveBalance(RegistrarAccount(id), currency, 0)
+	tx.set(tx.movedBalance(RegistrarAccount(id), currency, 0))
 }
 
 // AccountMonth returns a closed month of an account.
@@ -337,4 +347,5 @@ func billingLineFields(f *fields, l *BillingLine) {
 	text(f, 14, &l.Invoice)
 	f.signed(15, &l.Quantity)
 	f.signed(16, &l.SumMinor)
+	f.time(50, &l.SoldFrom)
 }

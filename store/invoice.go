@@ -32,6 +32,12 @@ type Invoice struct {
 	DueMinor int64
 	// Corrects is the number of the invoice that a credit note corrects, and Text says why.
 	Corrects, Text string
+	// Undoes is, of a closing's document that takes back sales of an earlier month, their invoice.
+	Undoes string
+	// Sums are its parts by tax, from registry.LevelTaxOfSale on. Details.Tax is that of the first.
+	Sums TaxedSums
+	// TaxCurrency is that in which it states its tax too, at the ExchangeRate. Both may be empty.
+	TaxCurrency, ExchangeRate string
 	// IsRecovered is set if a restore lost the document and staff entered its totals again. Without
 	// a Registrar nothing is known of it but that its number was taken.
 	IsRecovered bool
@@ -157,17 +163,20 @@ func (tx *ReadTx) CreditableMinor(invoice *Invoice) int64 {
 
 // ReturnableMinor returns the most that a credit note for the invoice can give back, without tax.
 func (tx *ReadTx) ReturnableMinor(invoice *Invoice) int64 {
+	if invoice.Undoes != "" {
+		return max(0, tx.CreditableMinor(invoice))
+	}
 	left, _ := tx.UnreturnedMinor(invoice.Registrar, invoice.Currency, invoice.Month)
 	return max(0, min(left, tx.CreditableMinor(invoice)))
 }
 
 // UnreturnedMinor returns what an account was invoiced for a month without tax, less the credit notes
 // for that and the later reversals of the month's rows. It also returns the number of the month's
-// invoice, "" if there is none. Only a restore can lead to several, and then it is the first.
+// invoice, "" if there is none. If there are several, it is the first.
 func (tx *ReadTx) UnreturnedMinor(id registry.RegistrarID, currency string, month registry.Month) (left int64, number string) {
 	calendar := tx.Calendar()
 	tx.InvoicesBack(id, func(i *Invoice) bool {
-		if i.Month == month && i.Currency == currency && i.Corrects == "" {
+		if i.Month == month && i.Currency == currency && i.Corrects == "" && i.Undoes == "" {
 			left, number = left+tx.CreditableMinor(i), i.Number
 		}
 		return !i.IssuedAt.Before(calendar.Begin(month)) || i.IsRecovered // whose date is what staff entered
@@ -232,4 +241,8 @@ func invoiceFields(f *fields, i *Invoice) {
 	f.flag(14, &i.IsRecovered)
 	number(f, 60, &i.Unit)
 	number(f, 15, &i.Index)
+	text(f, 50, &i.Undoes)
+	messages(f, 51, &i.Sums, taxedSumFields)
+	text(f, 52, &i.TaxCurrency)
+	text(f, 53, &i.ExchangeRate)
 }

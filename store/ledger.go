@@ -19,7 +19,7 @@ const (
 	AccountBank    Account = "registry:bank"
 	// AccountReserved holds the prices of transfers that are pending.
 	AccountReserved Account = "registry:reserved"
-	// AccountTax holds the tax that invoices have charged.
+	// AccountTax holds the tax that closings and credit notes have booked.
 	AccountTax Account = "registry:tax"
 )
 
@@ -52,7 +52,7 @@ const (
 	LedgerFee      LedgerKind = 11
 	LedgerCredit   LedgerKind = 12
 	LedgerReversal LedgerKind = 13
-	// LedgerTax is the tax of an invoice, or that which a credit note gives back.
+	// LedgerTax is the tax of an invoice or of a month without one, or that which is given back.
 	LedgerTax LedgerKind = 14
 	// LedgerDropFee is what a name that has just become free costs on top of its create.
 	LedgerDropFee LedgerKind = 15
@@ -150,8 +150,7 @@ func (tx *Tx) PostLedger(r LedgerRow) uint64 {
 	r.Index = tx.at.Index
 	tx.cache.packed.stagedLedger = append(tx.cache.packed.stagedLedger, r)
 	tx.indexLedgerRow(&r)
-	tx.moveBalance(r.From, r.Currency, -r.AmountMinor)
-	tx.moveBalance(r.To, r.Currency, r.AmountMinor)
+	tx.moveBalances(&r)
 	return r.Number
 }
 
@@ -179,17 +178,13 @@ func balanceKey(account Account, currency string) key {
 	return tableBalance.key().str(string(account)).tail(currency)
 }
 
-func (tx *Tx) moveBalance(account Account, currency string, by int64) {
-	tx.set(balanceKey(account, currency), uintRow(uint64(tx.BalanceMinor(account, currency)+by)))
-}
-
 // BalanceMinor returns the balance of an account in minor units of the currency.
 func (tx *ReadTx) BalanceMinor(account Account, currency string) int64 {
 	value, ok := tx.get(balanceKey(account, currency))
 	if !ok {
 		return 0
 	}
-	return int64(decodeUint("balance", value))
+	return decodeBalance(value)
 }
 
 // isIndexed says whether the rows of the account have an index. Those of the revenue are
@@ -228,7 +223,7 @@ func (tx *ReadTx) EachLedgerRow(account Account, fn func(*LedgerRow) bool) {
 func (tx *ReadTx) EachBalance(fn func(account Account, currency string, minor int64)) {
 	tx.scan(tableBalance.key(), nil, func(rest, value []byte) bool {
 		account, currency := cutKey("balance", rest)
-		fn(Account(account), currency, int64(decodeUint("balance", value)))
+		fn(Account(account), currency, decodeBalance(value))
 		return true
 	})
 }

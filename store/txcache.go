@@ -29,6 +29,8 @@ func isHot(t table) bool {
 	switch t {
 	case tableMeta, tableRegistrar, tableTLD, tableBalance, tableHost, tableAddGrace, tableZoneState, tablePollQueue, tableDirtyEntry, tableBacklogCount, tableJournalSpan, tableTask, tableNameCount, tablePerson:
 		return true
+	case tableBillingSettings: // for the tax that the credit check counts
+		return true
 	}
 	return false
 }

@@ -1,6 +1,7 @@
 package simulation_test
 
 import (
+	"fmt"
 	"strings"
 	"time"
 
@@ -22,6 +23,7 @@ func billingGenerators() []generator {
 			settings := &fsmpb.BillingSettings{
 				Seller: &fsmpb.BillingParty{Name: "Registry", Country: "NL", TaxNumber: "NL1", RegistrationNumber: "1"}, Tax: &fsmpb.BillingTax{Category: "S", Rate: pick[uint32](g, 2100, 810)},
 				NumberPrefix: pick(g, "A-", "{year}-"), FirstNumber: 7, CloseOnDay: pick[uint32](g, 0, 0, 1, 5), NoInvoices: g.oneIn(10), TermsDays: 14,
+				TaxChanges: g.taxChanges(),
 			}
 			if g.oneIn(2) {
 				settings.TimeZone, settings.Offsets = "Some/Zone", []*fsmpb.BillingOffset{{FromMs: g.now.UnixMilli(), Seconds: pick[int32](g, -12, 1, 14) * 3600}}
@@ -31,6 +33,7 @@ func billingGenerators() []generator {
 		{"registrar_update", "billing", 4, finance, func(g *dice) proto.Message {
 			return &fsmpb.RegistrarUpdate{Id: string(g.by), AddCurrencies: some(g, 3, "CHF"), Billing: &fsmpb.BillingDetails{
 				Party: &fsmpb.BillingParty{Country: "DE", TaxNumber: "DE1"}, Tax: &fsmpb.BillingTax{Category: pick(g, "", "", "AE", "O")},
+				TaxChanges: g.taxChanges(),
 			}}
 		}},
 		{"billing_book", "billing", 8, finance, (*dice).billingBook},
@@ -124,7 +127,7 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 		references[row.Reference] = true
 		return true
 	})
-	invoiced, next := map[accountOfMonth]int64{}, tx.Books().LastInvoice
+	invoiced, isIssued, next := map[accountOfMonth]int64{}, map[string]bool{}, tx.Books().LastInvoice
 	tx.InvoicesBack("", func(i *store.Invoice) bool {
 		require(registry.InvoiceSequence(i.Number) == next, "%s stands where number %d should", i.Number, next)
 		booked := i.TaxMinor
@@ -132,9 +135,9 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 			booked += i.NetMinor
 		} else if !i.IsRecovered {
 			k := accountOfMonth{i.Registrar, i.Currency, i.Month}
-			_, isSecond := invoiced[k]
-			require(!isSecond, "%v has two invoices", k)
-			invoiced[k] = i.NetMinor
+			which := fmt.Sprint(k, i.Undoes, i.Details.Tax.Category == registry.TaxOutside)
+			require(!isIssued[which], "%v has two invoices", k)
+			isIssued[which], invoiced[k] = true, invoiced[k]+i.NetMinor
 		}
 		require(onDocument[i.Number] == booked, "the ledger has %d for %s, want %d", onDocument[i.Number], i.Number, booked)
 		require(i.DueMinor >= 0 && i.DueMinor <= max(0, i.GrossMinor()) && (i.NetMinor < 0 || tx.CreditableMinor(i) >= 0), "more than all of %s is due or credited", i.Number)
@@ -152,6 +155,7 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 			a, _ := tx.AccountMonth(k.id, k.currency, closed.Month)
 			require(a.OpeningMinor == opening && a.ClosingMinor == opening+moved[at] && a.PaymentsMinor == paid[at] && a.ChargesMinor == charged[at],
 				"%+v: the ledger opens at %d, moves %d, with payments of %d and charges of %d", a, opening, moved[at], paid[at], charged[at])
+			invoiced[at] += bookedWithoutInvoice(tx, at)
 			require(a.Invoice == 0 && (closed.Invoices == 0 || wasHouseBy(tx, k.id, closed.ClosedAt)) || invoiced[at]+a.RecoveredMinor == charged[at], "%v was charged %d and invoiced %d", at, charged[at], invoiced[at]+a.RecoveredMinor)
 		}
 	}

@@ -21,6 +21,7 @@ const (
 	darkness    invariant = "darkness"     // a name that works goes on working, whatever others do with theirs
 	parking     invariant = "parking"      // exactly the names without servers are parked, and nobody has a name above the zone's own records
 	prices      invariant = "prices"       // nobody is charged more than they were told and agreed to
+	taxes       invariant = "taxes"        // what undoes a sale takes back its tax, and names its invoice
 	terms       invariant = "terms"        // the years that were paid for are had, and no others
 	locks       invariant = "locks"        // neither a registrar nor an import changes a locked name
 	freezes     invariant = "freezes"      // nothing changes or falls due under a frozen TLD

@@ -41,6 +41,7 @@ func (w *world) checkEverything() {
 		w.checkFeed(tx)
 		w.checkReports(tx)
 		w.checkClosedMonths(tx)
+		w.checkTaxes(tx)
 		w.checkBankPayments(tx)
 		for _, tld := range tx.TLDs() {
 			w.checkDeposit(tx, tld)

@@ -81,6 +81,10 @@ func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.A
 		c.problem(WrongLedger, object, "its recorded balances or lines differ from its ledger rows, which charge %s and end at %s",
 			formatMoney(want.ChargesMinor, k.currency), formatMoney(want.ClosingMinor, k.currency))
 	}
+	if booked := c.tx.TaxedMonth(id, k.currency, month).Booked; len(booked) > 0 {
+		c.bookedSums(object, &want, booked)
+		return
+	}
 	if have.Invoice == 0 {
 		return
 	}
@@ -94,6 +98,28 @@ func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.A
 	}
 }
 
+// bookedSums checks that a closing has booked all charges, and that its documents say what it booked.
+func (c *checker) bookedSums(object string, a *store.AccountMonth, booked store.TaxedSums) {
+	if net, _ := booked.Total(); net+a.RecoveredMinor != a.ChargesMinor {
+		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", formatMoney(a.ChargesMinor, a.Currency), formatMoney(net+a.RecoveredMinor, a.Currency))
+	}
+	for _, s := range booked {
+		i, found := c.tx.InvoiceAt(s.Invoice)
+		if s.Invoice != 0 && (!found || i.Registrar != a.Registrar || !i.IsRecovered && i.TaxedSums().Of(s.SoldIn, s.Tax) != s) {
+			c.problem(WrongLedger, object, "the document with the number %d does not have the sum that was booked for it", s.Invoice)
+		}
+	}
+}
+
+// hasRightTax reports whether the tax of a document follows from its net amounts.
+func hasRightTax(i *store.Invoice) bool {
+	if len(i.Sums) == 0 {
+		return i.TaxMinor == i.Details.Tax.On(i.NetMinor, i.Unit)
+	}
+	net, tax := i.Sums.Total()
+	return net == i.NetMinor && tax == i.TaxMinor && !slices.ContainsFunc(i.Sums, func(s store.TaxedSum) bool { return !s.Tax.Allows(s.NetMinor, s.TaxMinor) })
+}
+
 // invoices checks that no number is missing, and that the ledger has the tax of all documents.
 func (c *checker) invoices() {
 	next, tax := c.tx.Books().LastInvoice, map[string]int64{}
@@ -102,13 +128,21 @@ func (c *checker) invoices() {
 		if i.Sequence != next || registry.InvoiceSequence(i.Number) != i.Sequence {
 			c.problem(WrongLedger, object, "the sequence of numbers wants %d in its place", next)
 		}
-		if i.TaxMinor != i.Details.Tax.On(i.NetMinor, i.Unit) {
+		if !hasRightTax(i) {
 			c.problem(WrongLedger, object, "its tax does not follow from its net amount")
 		}
 		if !c.tx.IsInvoiceIndexed(i) {
 			c.problem(WrongIndex, object, "it is missing from the lists of its registrar or its month")
 		}
 		next, tax[i.Currency] = i.Sequence-1, tax[i.Currency]+i.TaxMinor
+		return c.next()
+	})
+	c.tx.EachTaxedMonth(func(m *store.TaxedMonth) bool {
+		for _, s := range m.Booked {
+			if s.Invoice == 0 {
+				tax[m.Currency] += s.TaxMinor
+			}
+		}
 		return c.next()
 	})
 	if settings, found := c.tx.BillingSettings(0); found && c.err == nil && next >= max(1, settings.FirstNumber) {

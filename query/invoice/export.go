@@ -15,7 +15,7 @@ import (
 )
 
 // Exports lists the CSV files of a closed month.
-func Exports() []string { return []string{"lines", "balances", "revenue", "rows"} }
+func Exports() []string { return []string{"lines", "balances", "revenue", "rows", "tax"} }
 
 // export is one such file.
 type export struct {
@@ -25,17 +25,18 @@ type export struct {
 	only   registry.RegistrarID
 	write  func([]string) error
 	err    error
-	// numbers has the invoice of each account that was asked for.
-	numbers map[account]string
+	// booked and numbers have the accounts and the documents that were asked for.
+	booked  map[account]*bookings
+	numbers map[uint64]string
 }
 
 // Export writes one of the Exports, for one registrar or, if id is empty, for all.
 func Export(ctx context.Context, tx *store.ReadTx, what string, month registry.Month, id registry.RegistrarID, w io.Writer) error {
 	out := listing.NewCSV(w)
-	e := &export{ctx: ctx, tx: tx, only: id, write: out.Write, numbers: map[account]string{}}
-	run := map[string]func(){"lines": e.lines, "balances": e.balances, "revenue": e.revenue, "rows": e.rows}[what]
+	e := &export{ctx: ctx, tx: tx, only: id, write: out.Write, booked: map[account]*bookings{}, numbers: map[uint64]string{}}
+	run := map[string]func(){"lines": e.lines, "balances": e.balances, "revenue": e.revenue, "rows": e.rows, "tax": e.taxes}[what]
 	if run == nil {
-		return refuse(registry.CodeParameterSyntax, "what", what, "the exports are lines, balances, revenue and rows")
+		return refuse(registry.CodeParameterSyntax, "what", what, "the exports are lines, balances, revenue, rows and tax")
 	}
 	var isClosed bool
 	if e.closed, isClosed = tx.ClosedMonth(month); !isClosed {
@@ -72,13 +73,20 @@ func (e *export) invoiceOf(line *store.BillingLine) string {
 		return line.Invoice
 	}
 	k := account{line.Registrar, line.Currency}
-	number, isKnown := e.numbers[k]
+	if e.booked[k] == nil {
+		e.booked[k] = bookingsOf(e.tx, k.id, k.currency, e.closed.Month)
+	}
+	soldOn := line.SoldFrom
+	if !line.SoldAt.IsZero() { // it is the line of one row
+		soldOn = e.tx.Calendar().Day(line.SoldAt)
+	}
+	sequence := e.booked[k].of(soldOn).Invoice
+	number, isKnown := e.numbers[sequence]
 	if !isKnown {
-		a, _ := e.tx.AccountMonth(k.id, k.currency, e.closed.Month)
-		if i, found := e.tx.InvoiceAt(a.Invoice); found {
+		if i, found := e.tx.InvoiceAt(sequence); found {
 			number = i.Number
 		}
-		e.numbers[k] = number
+		e.numbers[sequence] = number
 	}
 	return number
 }

@@ -6,7 +6,9 @@
 package invoice
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,6 +38,7 @@ type Invoice struct {
 	Total     string `json:"total"`
 	Due       string `json:"due" doc:"The part of the total that earlier payments did not cover."`
 	Corrects  string `json:"corrects" doc:"The invoice that a credit note corrects."`
+	Undoes    string `json:"undoes,omitempty" doc:"The invoice of an earlier month whose sales it refunds, reverses or charges again."`
 	Recovered bool   `json:"recovered" doc:"A restore lost the document, and only its totals were entered again."`
 }
 
@@ -49,6 +52,8 @@ type InvoiceDocument struct {
 	PaymentReference string               `json:"payment_reference"`
 	BankAccounts     []BillingBankAccount `json:"bank_accounts"`
 	Footer           []string             `json:"footer"`
+	Taxes            []InvoiceTax         `json:"taxes,omitempty" doc:"Only if there are several; otherwise the buyer's tax holds for all lines."`
+	ConvertedTax     *ConvertedTax        `json:"converted_tax,omitempty"`
 	// Letterhead is the revision of the settings that has the logo.
 	Letterhead uint64 `json:"letterhead"`
 	Logo       []byte `json:"-"`
@@ -56,10 +61,11 @@ type InvoiceDocument struct {
 
 // InvoiceLine is one product. A refund has a negative quantity.
 type InvoiceLine struct {
-	Description string `json:"description"`
-	Quantity    int64  `json:"quantity"`
-	UnitPrice   string `json:"unit_price"`
-	Sum         string `json:"sum"`
+	Description string      `json:"description"`
+	Quantity    int64       `json:"quantity"`
+	UnitPrice   string      `json:"unit_price"`
+	Sum         string      `json:"sum"`
+	Tax         *BillingTax `json:"tax,omitempty" doc:"Only if the document has several taxes."`
 }
 
 func refuse(code registry.Code, field, value, reason string) error {
@@ -73,10 +79,10 @@ func Summary(i *store.Invoice) Invoice {
 		Net: i.Unit.Format(i.NetMinor), Tax: i.Unit.Format(i.TaxMinor), Total: i.Unit.Format(i.GrossMinor()), Due: i.Unit.Format(i.DueMinor),
 		Corrects: i.Corrects, Recovered: i.IsRecovered,
 	}
-	switch {
+	switch s.Undoes = i.Undoes; {
 	case i.Registrar == "":
 		s.Type = TypeVoid
-	case i.NetMinor < 0:
+	case i.GrossMinor() < 0:
 		s.Type = TypeCreditNote
 	case i.DueMinor > 0:
 		s.DueOn = i.DueAt().Format(time.DateOnly)
@@ -109,6 +115,12 @@ func Read(tx *store.ReadTx, id registry.RegistrarID, number string) (*InvoiceDoc
 		PaymentReference: registry.PaymentReference(i.Registrar), BankAccounts: []BillingBankAccount{}, Footer: append([]string{}, settings.Footer...),
 		Letterhead: settings.Revision, Logo: settings.Logo,
 	}
+	d.ConvertedTax = converted(i, i.TaxMinor)
+	if len(i.Sums) > 1 {
+		for _, s := range i.Sums {
+			d.Taxes = append(d.Taxes, InvoiceTax{Tax: taxOf(s.Tax), Net: i.Unit.Format(s.NetMinor), Amount: i.Unit.Format(s.TaxMinor)})
+		}
+	}
 	for _, a := range settings.BankAccounts {
 		if a.Currency == i.Currency {
 			d.BankAccounts = append(d.BankAccounts, BillingBankAccount(a))
@@ -117,28 +129,72 @@ func Read(tx *store.ReadTx, id registry.RegistrarID, number string) (*InvoiceDoc
 	return d, nil
 }
 
+// taxedLine is a product at one tax, with the place of that among the sums of its document.
+type taxedLine struct {
+	store.Product
+	sum int
+}
+
 // linesOf joins the lines that differ only in when their terms begin.
 func linesOf(tx *store.ReadTx, i *store.Invoice) []InvoiceLine {
-	if i.Corrects != "" {
-		return []InvoiceLine{{Description: i.Text, Quantity: -1, UnitPrice: i.Unit.Format(-i.NetMinor), Sum: i.Unit.Format(i.NetMinor)}}
+	sums := i.TaxedSums()
+	var order []taxedLine
+	quantities := map[taxedLine]int64{}
+	add := func(p store.Product, of store.TaxedSum, quantity int64) {
+		p.ServiceFrom, p.SoldFrom = 0, time.Time{}
+		at := max(0, slices.IndexFunc(sums, func(s store.TaxedSum) bool { return s.Tax.IsSame(of.Tax) }))
+		if _, isKnown := quantities[taxedLine{p, at}]; !isKnown {
+			order = append(order, taxedLine{p, at})
+		}
+		quantities[taxedLine{p, at}] += quantity
 	}
-	var joined []store.BillingLine
+	addWhole := func(p store.Product, of store.TaxedSum, netMinor int64) {
+		p.UnitMinor = max(netMinor, -netMinor)
+		add(p, of, cmp.Or(int64(cmp.Compare(netMinor, 0)), -1))
+	}
+	if i.Corrects != "" {
+		for _, s := range sums {
+			addWhole(store.Product{Row: i.Sequence, Text: i.Text}, s, s.NetMinor)
+		}
+	} else {
+		eachLineOf(tx, i, add, addWhole)
+	}
+	lines := make([]InvoiceLine, len(order))
+	for n, line := range order {
+		quantity := quantities[line]
+		lines[n] = InvoiceLine{
+			Description: describe(&line.Product), Quantity: quantity, UnitPrice: i.Unit.Format(line.UnitMinor), Sum: i.Unit.Format(quantity * line.UnitMinor),
+		}
+		if len(sums) > 1 {
+			lines[n].Tax = new(taxOf(sums[line.sum].Tax))
+		}
+	}
+	return lines
+}
+
+// eachLineOf calls charged with the quantity of each line that a closing has put on the document, and
+// billed with each net amount that it has taken off, because a recovered document had it.
+func eachLineOf(tx *store.ReadTx, i *store.Invoice, charged, billed func(store.Product, store.TaxedSum, int64)) {
+	booked := bookingsOf(tx, i.Registrar, i.Currency, i.Month)
 	tx.AccountLinesAfter(i.Month, i.Registrar, i.Currency, nil, func(_ []byte, line *store.BillingLine) bool {
-		switch line.ServiceFrom = 0; {
+		switch {
 		case line.Group != store.LinesCharges && line.Group != store.LinesRecovered:
-		case len(joined) > 0 && joined[len(joined)-1].Product == line.Product:
-			joined[len(joined)-1].Quantity += line.Quantity
+		case len(i.Sums) == 0:
+			charged(line.Product, store.TaxedSum{}, line.Quantity)
+		case line.Group == store.LinesCharges:
+			if s := booked.of(line.SoldFrom); s.Invoice == i.Sequence {
+				charged(line.Product, s, line.Quantity)
+			}
 		default:
-			joined = append(joined, *line)
+			recovered, _ := tx.InvoiceAt(line.Row)
+			for _, s := range cmp.Or(recovered, &store.Invoice{}).TaxedSums() {
+				if booked.closed.Booked.Of(s.SoldIn, s.Tax).Invoice == i.Sequence {
+					billed(line.Product, s, -s.NetMinor)
+				}
+			}
 		}
 		return true
 	})
-	lines := make([]InvoiceLine, len(joined))
-	for n, line := range joined {
-		lines[n] = InvoiceLine{Description: describe(&line.Product), Quantity: line.Quantity, UnitPrice: i.Unit.Format(line.UnitMinor),
-			Sum: i.Unit.Format(line.Quantity * line.UnitMinor)}
-	}
-	return lines
 }
 
 func describe(p *store.Product) string {
@@ -200,14 +256,4 @@ func (d *InvoiceDocument) Terms() string {
 	default:
 		return fmt.Sprintf("Please pay %s %s by %s, and quote the reference %s.", i.Due, i.Currency, i.DueOn, d.PaymentReference)
 	}
-}
-
-// TaxNote says why no tax is charged; it is empty where that needs no reason.
-func (d *InvoiceDocument) TaxNote() string {
-	if d.Buyer.Tax.Note != "" {
-		return d.Buyer.Tax.Note
-	}
-	return map[registry.TaxCategory]string{
-		registry.TaxReverseCharge: "Reverse charge: the customer accounts for the VAT.", registry.TaxOutside: "Not subject to VAT.",
-	}[registry.TaxCategory(d.Buyer.Tax.Category)]
 }

@@ -173,6 +173,10 @@ func TestStoryUBLIsValid(t *testing.T) {
 		}
 	}
 	in, out, documents := t.TempDir(), t.TempDir(), everyKind(t).documents()
+	for _, d := range newRandomBooks(t, 0).documents() {
+		d.Invoice.Number = "R" + d.Invoice.Number
+		documents = append(documents, d)
+	}
 	for _, d := range documents {
 		path, schema := filepath.Join(in, d.Invoice.Number+".xml"), map[bool]string{false: "Invoice", true: "CreditNote"}[d.IsCreditNote()]
 		check(t, os.WriteFile(path, d.UBL(), 0o600))

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -18,21 +19,47 @@ import (
 
 // ublTotals is what a restored registry needs of a document that it wrote.
 type ublTotals struct {
-	XMLName   xml.Name
-	Number    string   `xml:"ID"`
-	IssueDate string   `xml:"IssueDate"`
-	DueDate   string   `xml:"DueDate"`
-	Currency  string   `xml:"DocumentCurrencyCode"`
-	Start     string   `xml:"InvoicePeriod>StartDate"`
-	Corrects  string   `xml:"BillingReference>InvoiceDocumentReference>ID"`
-	Registrar string   `xml:"AccountingCustomerParty>Party>PartyIdentification>ID"`
-	Tax       string   `xml:"TaxTotal>TaxAmount"`
-	Category  string   `xml:"TaxTotal>TaxSubtotal>TaxCategory>ID"`
-	Rate      string   `xml:"TaxTotal>TaxSubtotal>TaxCategory>Percent"`
-	Note      string   `xml:"TaxTotal>TaxSubtotal>TaxCategory>TaxExemptionReason"`
-	Net       string   `xml:"LegalMonetaryTotal>TaxExclusiveAmount"`
-	Payable   string   `xml:"LegalMonetaryTotal>PayableAmount"`
-	Credited  []string `xml:"CreditNoteLine>Item>Name"`
+	XMLName     xml.Name
+	Number      string `xml:"ID"`
+	IssueDate   string `xml:"IssueDate"`
+	DueDate     string `xml:"DueDate"`
+	Currency    string `xml:"DocumentCurrencyCode"`
+	Start       string `xml:"InvoicePeriod>StartDate"`
+	Corrects    string `xml:"BillingReference>InvoiceDocumentReference>ID"`
+	Registrar   string `xml:"AccountingCustomerParty>Party>PartyIdentification>ID"`
+	Note        string `xml:"Note"`
+	TaxCurrency string `xml:"TaxCurrencyCode"`
+	// Taxes has the total in the document's currency first.
+	Taxes     []string      `xml:"TaxTotal>TaxAmount"`
+	Subtotals []ublSubtotal `xml:"TaxTotal>TaxSubtotal"`
+	Net       string        `xml:"LegalMonetaryTotal>TaxExclusiveAmount"`
+	Payable   string        `xml:"LegalMonetaryTotal>PayableAmount"`
+	Credited  []string      `xml:"CreditNoteLine>Item>Name"`
+}
+
+type ublSubtotal struct {
+	Net      string `xml:"TaxableAmount"`
+	Tax      string `xml:"TaxAmount"`
+	Category string `xml:"TaxCategory>ID"`
+	Rate     string `xml:"TaxCategory>Percent"`
+	Note     string `xml:"TaxCategory>TaxExemptionReason"`
+}
+
+// sums returns the parts of the document, of which there is at least one unless it fails.
+func (u *ublTotals) sums() (sums []*fsmpb.RecoveredSum, err error) {
+	if len(u.Subtotals) == 0 || len(u.Taxes) == 0 {
+		return nil, errors.New("no tax")
+	}
+	for _, s := range u.Subtotals {
+		tax, noRate := (&BillingTax{Category: s.Category, Rate: s.Rate, Note: s.Note}).message()
+		net, noNet := registry.ParseAmount(s.Net, u.Currency)
+		taxMinor, noTax := registry.ParseAmount(s.Tax, u.Currency)
+		if u.XMLName.Local == "CreditNote" {
+			net, taxMinor = -net, -taxMinor
+		}
+		sums, err = append(sums, &fsmpb.RecoveredSum{Tax: tax, NetMinor: net, TaxMinor: taxMinor}), errors.Join(err, noRate, noNet, noTax)
+	}
+	return sums, err
 }
 
 // ParseUBL reads the totals of a document that UBL wrote.
@@ -41,21 +68,31 @@ func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 	notXML := xml.Unmarshal(file, &u)
 	issued, noDate := time.Parse(time.DateOnly, u.IssueDate)
 	due, noDueDate := time.Parse(time.DateOnly, cmp.Or(u.DueDate, u.IssueDate))
-	tax, noRate := (&BillingTax{Category: u.Category, Rate: u.Rate, Note: u.Note}).message()
+	sums, noRate := u.sums()
 	net, noNet := registry.ParseAmount(u.Net, u.Currency)
-	taxMinor, noTax := registry.ParseAmount(u.Tax, u.Currency)
+	taxMinor, noTax := registry.ParseAmount(cmp.Or(u.Taxes...), u.Currency)
 	payable, noPayable := registry.ParseAmount(u.Payable, u.Currency)
 	if errors.Join(notXML, noDate, noDueDate, noRate, noNet, noTax, noPayable) != nil || u.Registrar == "" || due.Before(issued) || registry.InvoiceSequence(u.Number) == 0 {
 		return nil, refuse(registry.CodeParameterSyntax, "file", "", "this is not the whole UBL file of an invoice or credit note of this registry")
 	}
 	c := &fsmpb.RecoveredInvoice{
 		Number: u.Number, Registrar: u.Registrar, Currency: u.Currency, Month: u.Start[:min(len(u.Start), len("2027-03"))], Corrects: u.Corrects,
-		IssuedAtMs: issued.UnixMilli(), TermsDays: uint32(due.Sub(issued) / (24 * time.Hour)), Tax: tax, NetMinor: net, TaxMinor: taxMinor, DueMinor: payable,
+		IssuedAtMs: issued.UnixMilli(), TermsDays: uint32(due.Sub(issued) / (24 * time.Hour)), Tax: sums[0].GetTax(),
+		NetMinor: net, TaxMinor: taxMinor, DueMinor: payable,
+	}
+	if len(sums) > 1 {
+		c.Sums = sums
+	}
+	if u.Start != "" {
+		c.Corrects, c.Undoes = "", u.Corrects
+	}
+	if _, rate, isStated := strings.Cut(u.Note, " = "); isStated {
+		c.TaxCurrency, c.ExchangeRate = u.TaxCurrency, strings.TrimSuffix(rate, " "+u.TaxCurrency)
 	}
 	if u.XMLName.Local == "CreditNote" {
 		c.NetMinor, c.TaxMinor, c.DueMinor = -net, -taxMinor, 0
 	}
-	if u.Corrects != "" && len(u.Credited) > 0 {
+	if c.GetCorrects() != "" && len(u.Credited) > 0 {
 		c.Text = u.Credited[0]
 	}
 	return c, nil

@@ -48,10 +48,11 @@ type BillingBankAccount struct {
 
 // BillingDetails are a registry.BillingDetails.
 type BillingDetails struct {
-	Party          BillingParty `json:"party,omitempty"`
-	Tax            BillingTax   `json:"tax,omitempty"`
-	TermsDays      uint32       `json:"terms_days,omitempty"`
-	BuyerReference string       `json:"buyer_reference,omitempty"`
+	Party          BillingParty       `json:"party,omitempty"`
+	Tax            BillingTax         `json:"tax,omitempty"`
+	TermsDays      uint32             `json:"terms_days,omitempty"`
+	BuyerReference string             `json:"buyer_reference,omitempty"`
+	TaxChanges     []BillingTaxChange `json:"tax_changes,omitempty" doc:"Each takes the place of tax for what is sold from its day on."`
 }
 
 // RegistrarBilling is what was set for a registrar, and what its invoices say as a result.
@@ -75,6 +76,11 @@ type BillingSettings struct {
 	Tax          BillingTax           `json:"tax,omitempty" toml:"tax"`
 	BankAccounts []BillingBankAccount `json:"bank_accounts,omitempty" toml:"bank_account"`
 	Logo         Base64               `json:"logo,omitempty" toml:"-" max:"175000" doc:"A PNG or JPEG file of up to 128 KiB, in base64."`
+
+	TaxChanges    []BillingTaxChange    `json:"tax_changes,omitempty" toml:"tax_change,omitempty" doc:"Each takes the place of tax from its day on."`
+	CountTaxFrom  string                `json:"count_tax_from,omitempty" toml:"count_tax_from,omitempty" doc:"The month from which credit checks count tax."`
+	TaxCurrency   string                `json:"tax_currency,omitempty" toml:"tax_currency,omitempty" doc:"Invoices state their tax in it too."`
+	ExchangeRates []BillingExchangeRate `json:"exchange_rates,omitempty" toml:"exchange_rate,omitempty"`
 }
 
 // Base64 is a file that JSON has as text.
@@ -102,7 +108,9 @@ func taxOf(t registry.Tax) BillingTax {
 }
 
 func detailsOf(d *registry.BillingDetails) BillingDetails {
-	return BillingDetails{Party: partyOf(&d.Party), Tax: taxOf(d.Tax), TermsDays: d.TermsDays, BuyerReference: d.BuyerReference}
+	return BillingDetails{
+		Party: partyOf(&d.Party), Tax: taxOf(d.Tax), TermsDays: d.TermsDays, BuyerReference: d.BuyerReference, TaxChanges: taxChangesOf(d.TaxChanges),
+	}
 }
 
 // ReadSettings returns a revision of the settings; 0 stands for the one in force.
@@ -114,6 +122,13 @@ func ReadSettings(tx *store.ReadTx, revision uint64) (*BillingSettings, error) {
 	out := &BillingSettings{
 		TermsDays: s.TermsDays, NumberPrefix: s.NumberPrefix, FirstNumber: s.FirstNumber, CloseOnDay: s.CloseOnDay, NoInvoices: s.NoInvoices,
 		Footer: s.Footer, Seller: partyOf(&s.Seller), Tax: taxOf(s.Tax), Logo: s.Logo, TimeZone: s.TimeZone,
+	}
+	out.TaxChanges, out.TaxCurrency = taxChangesOf(s.TaxChanges), s.TaxCurrency
+	if s.CountTaxFrom != 0 {
+		out.CountTaxFrom = s.CountTaxFrom.String()
+	}
+	for _, e := range s.ExchangeRates {
+		out.ExchangeRates = append(out.ExchangeRates, BillingExchangeRate{Month: e.Month.String(), Currency: e.Currency, Rate: e.Rate})
 	}
 	for _, a := range s.BankAccounts {
 		out.BankAccounts = append(out.BankAccounts, BillingBankAccount(a))
@@ -136,7 +151,10 @@ func ReadDetails(tx *store.ReadTx, id registry.RegistrarID) (*RegistrarBilling, 
 		return nil, err
 	}
 	settings, found := tx.BillingSettings(0)
-	effective, missing := cmp.Or(settings, &registry.BillingSettings{}).DetailsOf(r)
+	settings = cmp.Or(settings, &registry.BillingSettings{})
+	effective, _ := settings.DetailsOf(r)
+	effective.Tax, effective.TaxChanges = settings.TaxOn(r, tx.Calendar().Day(tx.Now())), nil
+	missing := lacksInOpenMonths(tx, settings, r)
 	if !found {
 		missing = "the registry's own details"
 	}
@@ -163,7 +181,9 @@ func (t *BillingTax) message() (*fsmpb.BillingTax, error) {
 // Command returns the command that gives a registrar these details in the place of all that it has.
 func (d *BillingDetails) Command(registrar string) (*fsmpb.Command, error) {
 	tax, err := d.Tax.message()
-	details := &fsmpb.BillingDetails{Party: d.Party.message(), Tax: tax, TermsDays: d.TermsDays, BuyerReference: d.BuyerReference}
+	changes, wrongChange := taxChangeMessages(d.TaxChanges)
+	err = cmp.Or(err, wrongChange)
+	details := &fsmpb.BillingDetails{Party: d.Party.message(), Tax: tax, TermsDays: d.TermsDays, BuyerReference: d.BuyerReference, TaxChanges: changes}
 	return &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: registrar, Billing: details}}}, err
 }
 
@@ -183,6 +203,12 @@ func (s *BillingSettings) Command() (*fsmpb.Command, error) {
 	}
 	if len(offsets) > 0 {
 		c.TimeZone, c.Offsets = s.TimeZone, offsets
+	}
+	changes, wrongChange := taxChangeMessages(s.TaxChanges)
+	err = cmp.Or(err, wrongChange)
+	c.TaxChanges, c.CountTaxFrom, c.TaxCurrency = changes, s.CountTaxFrom, s.TaxCurrency
+	for _, e := range s.ExchangeRates {
+		c.ExchangeRates = append(c.ExchangeRates, &fsmpb.BillingExchangeRate{Month: e.Month, Currency: e.Currency, Rate: e.Rate})
 	}
 	for _, a := range s.BankAccounts {
 		c.BankAccounts = append(c.BankAccounts, &fsmpb.BillingBankAccount{Currency: a.Currency, Iban: strings.ReplaceAll(a.IBAN, " ", ""), Bic: a.BIC})

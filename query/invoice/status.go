@@ -46,15 +46,13 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	}
 	lacks := ""
 	if c := books.Closing; c != nil {
+		lacks = closingLacks(tx, c)
 		s.Closing, s.NextMonth, s.WaitsFor = c.Month.String(), c.Month.String(), string(c.WaitsFor)
 	}
 	if settings, found := tx.BillingSettings(0); found && !settings.NoInvoices {
 		for _, r := range tx.Registrars() {
-			if _, missing := settings.DetailsOf(r); missing != "" && !r.House {
+			if missing := lacksInOpenMonths(tx, settings, r); missing != "" && !r.House {
 				s.Incomplete = append(s.Incomplete, IncompleteDetails{Registrar: string(r.ID), Missing: missing})
-				if string(r.ID) == s.WaitsFor {
-					lacks = missing
-				}
 			}
 		}
 	}
@@ -77,7 +75,7 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	default:
 		s.Summary = fmt.Sprintf("%s is over and can be closed.", next)
 	}
-	s.Warnings = warnings(tx, &books, next)
+	s.Warnings = append(warnings(tx, &books, next), taxWarnings(tx, &books, next)...)
 	return s
 }
 

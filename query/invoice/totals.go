@@ -30,7 +30,7 @@ type CurrencyTotals struct {
 	Payments string `json:"payments" doc:"What the bank booked in the month."`
 	Charges  string `json:"charges" doc:"Without tax, and less refunds and credits."`
 	Invoiced string `json:"invoiced" doc:"The net amount of the documents that the closing issues."`
-	Tax      string `json:"tax" doc:"The tax on those."`
+	Tax      string `json:"tax" doc:"The tax on those, and what is taken without a document."`
 	Due      string `json:"due" doc:"What they ask registrars to pay."`
 }
 
@@ -45,6 +45,11 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	eachAccount(tx, &closed, func(a *store.AccountMonth) bool {
 		s := sums[a.Currency]
 		s.payments, s.charges = s.payments+a.PaymentsMinor, s.charges+a.ChargesMinor
+		for _, booked := range tx.TaxedMonth(a.Registrar, a.Currency, month).Booked {
+			if booked.Invoice == 0 {
+				s.tax += booked.TaxMinor
+			}
+		}
 		sums[a.Currency] = s
 		return true
 	})

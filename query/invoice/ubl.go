@@ -15,7 +15,17 @@ const (
 	ublCustomization = "urn:cen.eu:en16931:2017#compliant#urn:fdc:peppol.eu:2017:poacc:billing:3.0"
 	ublProfile       = "urn:fdc:peppol.eu:2017:poacc:billing:01:1.0"
 	ublNamespace     = "urn:oasis:names:specification:ubl:schema:xsd:"
+	// ublDecimals is the most that EN 16931 allows in an amount.
+	ublDecimals = 2
 )
+
+// ublAmount leaves out a third decimal, which is always 0.
+func ublAmount(amount string) string {
+	if whole, fraction, _ := strings.Cut(amount, "."); len(fraction) > ublDecimals {
+		return whole + "." + fraction[:ublDecimals]
+	}
+	return amount
+}
 
 // element is a part of a UBL document. One with neither text nor such a child is left out, because
 // UBL allows no empty elements.
@@ -63,13 +73,15 @@ func (d *InvoiceDocument) UBL() []byte {
 	if d.IsCreditNote() {
 		root, code, quantity, payable = "CreditNote", "381", "CreditedQuantity", d.Printed(i.Total)
 	}
-	money := func(name, value string) element { return basic(name, value, "currencyID", i.Currency) }
+	money := func(name, value string) element { return basic(name, ublAmount(value), "currencyID", i.Currency) }
 	first, last := d.Period()
+	home := cmp.Or(d.ConvertedTax, &ConvertedTax{})
 	parts := []element{
 		basic("CustomizationID", ublCustomization), basic("ProfileID", ublProfile), basic("ID", i.Number), basic("IssueDate", i.IssuedOn), basic("DueDate", i.DueOn),
-		basic(root+"TypeCode", code), basic("DocumentCurrencyCode", i.Currency), basic("BuyerReference", d.Buyer.BuyerReference),
+		basic(root+"TypeCode", code), basic("Note", d.exchangeNote()), basic("DocumentCurrencyCode", i.Currency),
+		basic("TaxCurrencyCode", home.Currency), basic("BuyerReference", d.Buyer.BuyerReference),
 		aggregate("InvoicePeriod", basic("StartDate", first), basic("EndDate", last)),
-		aggregate("BillingReference", aggregate("InvoiceDocumentReference", basic("ID", i.Corrects))),
+		aggregate("BillingReference", aggregate("InvoiceDocumentReference", basic("ID", cmp.Or(i.Corrects, i.Undoes)))),
 		aggregate("AccountingSupplierParty", d.ublParty(&d.Seller, "")), aggregate("AccountingCustomerParty", d.ublParty(&d.Buyer.Party, i.Registrar)),
 	}
 	if len(d.BankAccounts) > 0 && !d.IsCreditNote() {
@@ -77,17 +89,21 @@ func (d *InvoiceDocument) UBL() []byte {
 		parts = append(parts, aggregate("PaymentMeans", basic("PaymentMeansCode", "30"), basic("PaymentID", d.PaymentReference), // 30 is a credit transfer
 			aggregate("PayeeFinancialAccount", basic("ID", a.IBAN), aggregate("FinancialInstitutionBranch", basic("ID", a.BIC)))))
 	}
-	net, tax := d.Printed(i.Net), d.Printed(i.Tax)
+	net, taxes := d.Printed(i.Net), aggregate("TaxTotal", money("TaxAmount", d.Printed(i.Tax)))
+	for _, t := range d.Breakdown() {
+		taxes.children = append(taxes.children, aggregate("TaxSubtotal",
+			money("TaxableAmount", d.Printed(t.Net)), money("TaxAmount", d.Printed(t.Amount)), ublTax("TaxCategory", &t.Tax, t.Tax.Reason())))
+	}
 	parts = append(parts,
-		aggregate("PaymentTerms", basic("Note", d.Terms())),
-		aggregate("TaxTotal", money("TaxAmount", tax), aggregate("TaxSubtotal", money("TaxableAmount", net), money("TaxAmount", tax), d.ublTax("TaxCategory", d.TaxNote()))),
+		aggregate("PaymentTerms", basic("Note", d.Terms())), taxes, aggregate("TaxTotal", basic("TaxAmount", d.Printed(home.Amount), "currencyID", home.Currency)),
 		aggregate("LegalMonetaryTotal", money("LineExtensionAmount", net), money("TaxExclusiveAmount", net), money("TaxInclusiveAmount", d.Printed(i.Total)),
 			money("PrepaidAmount", d.Prepaid), money("PayableAmount", payable)),
 	)
 	for n, line := range d.Lines {
 		parts = append(parts, aggregate(root+"Line",
 			basic("ID", strconv.Itoa(n+1)), basic(quantity, d.Printed(strconv.FormatInt(line.Quantity, 10)), "unitCode", "C62"), // C62 is a piece
-			money("LineExtensionAmount", d.Printed(line.Sum)), aggregate("Item", basic("Name", line.Description), d.ublTax("ClassifiedTaxCategory", "")),
+			money("LineExtensionAmount", d.Printed(line.Sum)),
+			aggregate("Item", basic("Name", line.Description), ublTax("ClassifiedTaxCategory", cmp.Or(line.Tax, &d.Buyer.Tax), "")),
 			aggregate("Price", money("PriceAmount", line.UnitPrice))))
 	}
 	b := bytes.NewBufferString(xml.Header)
@@ -101,12 +117,20 @@ func (d *InvoiceDocument) isOutsideVAT() bool {
 	return d.Buyer.Tax.Category == string(registry.TaxOutside)
 }
 
-func (d *InvoiceDocument) ublTax(name, note string) element {
-	percent := cmp.Or(d.Buyer.Tax.Rate, "0")
-	if d.isOutsideVAT() {
+// exchangeNote states the rate, for which EN 16931 has no field. ParseUBL reads it.
+func (d *InvoiceDocument) exchangeNote() string {
+	if d.ConvertedTax == nil {
+		return ""
+	}
+	return "Exchange rate for VAT: 1 " + d.Invoice.Currency + " = " + d.ConvertedTax.Rate + " " + d.ConvertedTax.Currency
+}
+
+func ublTax(name string, tax *BillingTax, note string) element {
+	percent := cmp.Or(tax.Rate, "0")
+	if tax.Category == string(registry.TaxOutside) {
 		percent = "" // BR-O-05
 	}
-	return aggregate(name, basic("ID", d.Buyer.Tax.Category), basic("Percent", percent), basic("TaxExemptionReason", note), aggregate("TaxScheme", basic("ID", "VAT")))
+	return aggregate(name, basic("ID", tax.Category), basic("Percent", percent), basic("TaxExemptionReason", note), aggregate("TaxScheme", basic("ID", "VAT")))
 }
 
 // ublParty returns the seller, or the buyer with its id as a registrar.

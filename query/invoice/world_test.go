@@ -104,6 +104,10 @@ func (w *world) view(fn func(tx *store.ReadTx) error) {
 func (w *world) closeMonth() {
 	month := registry.MonthOf(w.now)
 	w.now = month.End()
+	w.close(month)
+}
+
+func (w *world) close(month registry.Month) {
 	w.must("operator", "billing_close", `"month": %q`, month)
 	for more := true; more; {
 		more = w.must("system", "tick", "").GetMoreDue()

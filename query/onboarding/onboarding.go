@@ -63,7 +63,7 @@ func details(r *registry.Registrar) Item {
 func deposit(tx *store.ReadTx, r *registry.Registrar) Item {
 	var amounts []string
 	for _, a := range r.Accounts() {
-		if available := tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency) + a.CreditLimitMinor; available > 0 {
+		if available, _ := tx.SpendableMinor(r, a, 0); available > 0 {
 			amounts = append(amounts, registry.FormatMoney(available, a.Currency))
 		}
 	}

@@ -36,6 +36,12 @@ func TestStoryBilling(t *testing.T) {
 	c.MustCLI("billing", "settings", "-f", clitest.TempFile(t, "again.toml", c.MustCLI("billing", "settings")))
 	c.MustCLI("billing", "details", "registrar-a", "--country", "NL", "--name", "Ünïcode")
 	requireLines(t, "details", c.MustCLI("billing", "details", "registrar-a", "--city", "Ede"), "Ünïcode", "Ede", "RF")
+	changes := []string{"billing", "details", "registrar-a", "--tax-change", "2027-09-01 E Exempt by law", "--tax-change", "2027-07-01 S 19"}
+	requireLines(t, "changes of tax", c.MustCLI(changes...), "2027-07-01 S 19", "2027-09-01 E Exempt by law")
+	requireLines(t, "another rate on that day", c.MustCLI("billing", "details", "registrar-a", "--tax-change", "2027-07-01 S 20"), "S 20", "Exempt by law")
+	if got := c.MustCLI("billing", "details", "registrar-a", "--tax-change="); strings.Contains(got, "Tax change") {
+		t.Errorf("the changes are still there:\n%s", got)
+	}
 	payment := []string{"registrar", "set", "registrar-b", "--add-currency", "USD", "--currency", "USD", "--deposit", "10.00", "--reference", "R-1"}
 	requireLines(t, "payment", c.MustCLI(payment...), "the balance is 10.00 USD")
 	requireLines(t, "the same payment", c.CLI(payment...).Stderr, "already booked")

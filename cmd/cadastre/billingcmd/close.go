@@ -165,9 +165,10 @@ func newExportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export",
 		Short: "Print a closed month as CSV for an accounting system",
-		Long: `Prints one of four files. All amounts are without tax unless their column says otherwise.
+		Long: `Prints one of five files. All amounts are without tax unless their column says otherwise.
 
   lines     quantity, unit price and sum by registrar, TLD, operation, term and price class, with refunds apart
+  tax       net amount and tax for each document and rate
   balances  each account's opening balance, payments, charges, tax and closing balance
   revenue   the month's charges, spread over the months of service that they pay for
   rows      the single ledger rows without reservations, each with its invoice`,
@@ -195,7 +196,7 @@ func newExportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&request.Month, "month", "", "such as 2027-03 (default: the last closed month)")
-	cmd.Flags().StringVar(&request.What, "what", "lines", "lines, balances, revenue or rows")
+	cmd.Flags().StringVar(&request.What, "what", "lines", "lines, balances, revenue, rows or tax")
 	cmd.Flags().StringVar(&request.RegistrarId, "registrar", "", "only this registrar")
 	return cmd
 }

@@ -119,9 +119,11 @@ func newDetailsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Show or change what invoices say of a registrar",
 		Long: `Shows a registrar's billing address, tax, payment terms and payment reference. Flags change only what they name, and an
 empty value removes it. Name, address and e-mail then come from the registrar's record; tax and terms from the settings.
---tax-category replaces the rate and the note as well.`,
-		Example: "  cadastre billing details acme --street 'Main Street 1' --postal-code 10115 --city Berlin --country DE\n  cadastre billing details acme --tax-category AE --tax-number DE123456789",
-		Args:    cobra.ExactArgs(1),
+--tax-category replaces the rate and the note as well. It holds for all that is not yet invoiced, up to the first
+--tax-change. A --tax-change holds for what is sold from its day on, and replaces one of the same day.`,
+		Example: "  cadastre billing details acme --street 'Main Street 1' --postal-code 10115 --city Berlin --country DE\n" +
+			"  cadastre billing details acme --tax-category AE --tax-number DE123456789\n  cadastre billing details acme --tax-change '2027-07-01 S 19'",
+		Args: cobra.ExactArgs(1),
 	}
 	own := pflag.NewFlagSet("details", pflag.ContinueOnError)
 	addDetailsFlags(own, given)
@@ -158,6 +160,7 @@ func addDetailsFlags(f *pflag.FlagSet, d *invoice.BillingDetails) {
 		f.StringVar(text.Value, text.Name, "", text.Help)
 	}
 	f.StringArrayVar(&d.Party.Street, "street", nil, "line of the address (up to three times)")
+	f.StringArray("tax-change", nil, "first day, category, and rate or note, such as '2027-07-01 S 19'; a day alone goes back to the settings (repeatable)")
 	f.Uint32Var(&d.TermsDays, "terms-days", 0, "days to pay an invoice; 0 selects those of the settings")
 }
 
@@ -173,6 +176,17 @@ func changeDetails(d, given *invoice.BillingDetails, f *pflag.FlagSet) (isChange
 	}
 	if f.Changed("street") {
 		d.Party.Street, isChanged = slices.DeleteFunc(given.Party.Street, func(line string) bool { return line == "" }), true
+	}
+	changes, _ := f.GetStringArray("tax-change")
+	if f.Changed("tax-change") && len(changes) == 0 { // which is how a single empty value comes back
+		changes = []string{""}
+	}
+	for _, line := range changes {
+		change := invoice.ParseTaxChange(line)
+		d.TaxChanges = slices.DeleteFunc(d.TaxChanges, func(old invoice.BillingTaxChange) bool { return line == "" || old.From == change.From })
+		if isChanged = true; line != "" {
+			d.TaxChanges = append(d.TaxChanges, change)
+		}
 	}
 	if f.Changed("terms-days") {
 		d.TermsDays, isChanged = given.TermsDays, true
@@ -190,6 +204,9 @@ func detailsText(details *invoice.RegistrarBilling) string {
 		if i == 0 && len(d.Party.Street) > 0 {
 			rows = append(rows, []string{"Street", strings.Join(d.Party.Street, ", ")})
 		}
+	}
+	for _, change := range details.Own.TaxChanges {
+		rows = append(rows, []string{"Tax change", change.String()})
 	}
 	text := cli.FormatTable(append(rows, []string{"Days to pay", fmt.Sprint(d.TermsDays)}, []string{"Payment reference", details.PaymentReference}))
 	if details.Missing != "" {

@@ -5,6 +5,7 @@ package pdf
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"image"
 	"image/draw"
@@ -204,7 +205,7 @@ func (s *sheet) head() {
 	if first, last := d.Period(); first != "" {
 		period = first + " to " + last
 	}
-	s.facts("Date", i.IssuedOn, "Period", period, "Corrects invoice", i.Corrects, "Registrar", i.Registrar)
+	s.facts("Date", i.IssuedOn, "Period", period, "Corrects invoice", i.Corrects, "Refers to invoice", i.Undoes, "Registrar", i.Registrar)
 	if d.Buyer.BuyerReference != i.Registrar {
 		s.facts("Your reference", d.Buyer.BuyerReference)
 	}
@@ -239,11 +240,44 @@ func (s *sheet) lines() {
 	s.room(30)
 	heading()
 	for _, line := range s.d.Lines {
+		if line.Tax != nil { // first, because a number after a right-to-left name would join it
+			line.Description = "(" + taxLabel(line.Tax) + ") " + line.Description
+		}
 		if s.room(float64(len(s.wrap(line.Description, descriptionWidth, plain()))) * plain().lineHeight()) {
 			heading()
 		}
 		s.row(plain(), line.Description, s.d.Printed(strconv.FormatInt(line.Quantity, 10)), line.UnitPrice, s.d.Printed(line.Sum))
 	}
+}
+
+// taxLabel tells the taxes of one document apart.
+func taxLabel(tax *invoice.BillingTax) string {
+	names := map[registry.TaxCategory]string{registry.TaxExempt: "Exempt", registry.TaxReverseCharge: "Reverse charge"}
+	return cmp.Or(names[registry.TaxCategory(tax.Category)], "VAT "+cmp.Or(tax.Rate, "0")+" %")
+}
+
+// taxes draws a row for each tax.
+func (s *sheet) taxes() {
+	d := s.d
+	if len(d.Taxes) == 0 && registry.TaxCategory(d.Buyer.Tax.Category) != registry.TaxOutside {
+		s.row(plain(), "", "", "VAT "+cmp.Or(d.Buyer.Tax.Rate, "0")+" %", d.Printed(d.Invoice.Tax))
+	}
+	for _, t := range d.Taxes {
+		s.room(22)
+		s.row(plain(), "", "", taxLabel(&t.Tax)+" on "+d.Printed(t.Net), d.Printed(t.Amount))
+	}
+}
+
+// notes returns the sentences below the totals.
+func (s *sheet) notes() (notes []string) {
+	d := s.d
+	for _, t := range d.Breakdown() {
+		notes = append(notes, t.Tax.Reason())
+	}
+	if c := d.ConvertedTax; c != nil {
+		notes = append(notes, fmt.Sprintf("The VAT is %s %s, at 1 %s = %s %[2]s.", d.Printed(c.Amount), c.Currency, d.Invoice.Currency, c.Rate))
+	}
+	return append(notes, d.Terms())
 }
 
 // totals draws the sums, and what the registrar has to do.
@@ -253,20 +287,14 @@ func (s *sheet) totals() {
 	s.rule(left, s.y)
 	s.y += 2
 	s.row(plain(), "", "", "Net", d.Printed(i.Net))
-	switch tax := d.Buyer.Tax; registry.TaxCategory(tax.Category) {
-	case registry.TaxStandard:
-		s.row(plain(), "", "", "VAT "+tax.Rate+" %", d.Printed(i.Tax))
-	case registry.TaxOutside:
-	default:
-		s.row(plain(), "", "", "VAT 0 %", i.Tax)
-	}
+	s.taxes()
 	s.row(strong(), "", "", "Total "+i.Currency, d.Printed(i.Total))
 	if !d.IsCreditNote() {
 		s.row(plain(), "", "", "Paid in advance", d.Prepaid)
 		s.row(strong(), "", "", "Due "+i.Currency, i.Due)
 	}
 	s.y += 5
-	for _, text := range []string{d.TaxNote(), d.Terms()} {
+	for _, text := range s.notes() {
 		if text != "" {
 			s.room(4 * plain().lineHeight())
 			s.y = s.block(left, s.y, right-left, plain(), false, text) + 2

@@ -1,0 +1,200 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Tax belongs to the sale. A closing taxes the month's sales by their days, and records that. What
+// undoes the sale of an earlier month takes its tax from that record, on a document of its own.
+
+// accountMonth names a month of an account.
+type accountMonth struct {
+	id       registry.RegistrarID
+	currency string
+	month    registry.Month
+}
+
+// soldFrom returns the function that gives a line of the month that is being closed its Product.SoldFrom.
+func (r *applier) soldFrom(closing registry.Month) func(*store.BillingLine) time.Time {
+	settings, _ := r.tx.BillingSettings(0)
+	calendar, known := r.tx.Calendar(), map[accountMonth][]registry.TaxChange{}
+	return func(line *store.BillingLine) time.Time {
+		day := calendar.Day(line.SoldAt)
+		k := accountMonth{line.Registrar, line.Currency, registry.MonthOf(day)}
+		taxes, isKnown := known[k]
+		if !isKnown {
+			if k.month != closing {
+				taxes = r.tx.TaxedMonth(k.id, k.currency, k.month).Taxes
+			} else if registrar, found := r.tx.Registrar(k.id); found {
+				taxes = settings.TaxesIn(registrar, closing)
+			}
+			known[k] = taxes
+		}
+		change, _ := registry.ChangeOn(taxes, day)
+		return cmp.Or(change.From, k.month.Begin())
+	}
+}
+
+// taxOn returns the tax on a change of what is left of a month's sales. It is the difference between
+// the rounded tax before and after, so that when all is taken back, in whatever parts, so is all the tax.
+func taxOn(m *store.TaxedMonth, tax registry.Tax, netMinor int64) int64 {
+	left, unit := m.Left.Of(m.Month, tax), registry.UnitOf(m.Currency)
+	taxMinor := tax.On(left.NetMinor+netMinor, unit) - left.TaxMinor
+	if netMinor == 0 || !tax.Allows(netMinor, taxMinor) {
+		return tax.On(netMinor, unit)
+	}
+	return taxMinor
+}
+
+// accountTaxes works out the tax of the account that a closing has under way. It writes nothing.
+type accountTaxes struct {
+	tx *store.Tx
+	// months has the month that is being closed, and then those whose sales it undoes.
+	months []*store.TaxedMonth
+	// sums is what is to be booked, less what recovered documents have billed.
+	sums store.TaxedSums
+	// recovered is what those have billed.
+	recovered store.TaxedSums
+}
+
+// taxesOfAccount takes the taxes of the month's own sales, which are none if those are not taxed.
+func (r *applier) taxesOfAccount(c *store.Closing, taxes []registry.TaxChange) *accountTaxes {
+	own := r.tx.TaxedMonth(c.Account.Registrar, c.Account.Currency, c.Month)
+	t := &accountTaxes{tx: r.tx, months: []*store.TaxedMonth{own}}
+	for _, number := range c.Recovered {
+		if invoice, found := r.tx.Invoice(number); found {
+			for _, s := range invoice.TaxedSums() {
+				t.recovered.Add(s)
+			}
+		}
+	}
+	own.Taxes = taxes
+	seen := slices.DeleteFunc(slices.Clone(t.recovered), func(s store.TaxedSum) bool { return s.SoldIn != c.Month })
+	if len(seen) == 1 && len(taxes) <= 1 { // the restore may have lost the details that it was issued with
+		own.Taxes = []registry.TaxChange{{From: c.Month.Begin(), Tax: seen[0].Tax}}
+	}
+	for _, sales := range c.Sales {
+		m := t.month(registry.MonthOf(sales.Day))
+		t.sums.Add(store.TaxedSum{SoldIn: m.Month, Tax: m.TaxOn(sales.Day), NetMinor: sales.NetMinor})
+	}
+	for _, s := range t.recovered {
+		t.month(s.SoldIn).Left.Add(s)
+		t.sums.Add(store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, NetMinor: -s.NetMinor})
+	}
+	for n := range t.sums {
+		s := &t.sums[n]
+		s.TaxMinor = taxOn(t.month(s.SoldIn), s.Tax, s.NetMinor)
+	}
+	return t
+}
+
+func (t *accountTaxes) month(month registry.Month) *store.TaxedMonth {
+	if at := slices.IndexFunc(t.months, func(m *store.TaxedMonth) bool { return m.Month == month }); at >= 0 {
+		return t.months[at]
+	}
+	m := t.tx.TaxedMonth(t.months[0].Registrar, t.months[0].Currency, month)
+	t.months = append(t.months, m)
+	return m
+}
+
+// documents returns what is to be issued, without parties and totals. The month's own sales need a
+// second one only if some are outside the scope of VAT, which EN 16931 mixes with nothing. Those that
+// give the most back come first, so that the others do not ask for it.
+func (t *accountTaxes) documents() (all []*store.Invoice) {
+	own := t.months[0]
+	for _, s := range t.sums {
+		doc := &store.Invoice{Registrar: own.Registrar, Currency: own.Currency, Month: own.Month}
+		if s.SoldIn != own.Month {
+			undone, found := t.tx.InvoiceAt(t.month(s.SoldIn).Left.Of(s.SoldIn, s.Tax).Invoice)
+			if !found {
+				continue
+			}
+			doc.Undoes = undone.Number
+		}
+		at := slices.IndexFunc(all, func(other *store.Invoice) bool {
+			return other.Undoes == doc.Undoes && (other.Sums[0].Tax.Category == registry.TaxOutside) == (s.Tax.Category == registry.TaxOutside)
+		})
+		if at < 0 {
+			at, all = len(all), append(all, doc)
+		}
+		all[at].Sums.Add(s)
+	}
+	all = slices.DeleteFunc(all, func(doc *store.Invoice) bool {
+		isEmpty := !slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return s.NetMinor != 0 })
+		return isEmpty && (doc.Undoes != "" || len(t.recovered) > 0)
+	})
+	for _, doc := range all {
+		doc.NetMinor, doc.TaxMinor = doc.Sums.Total()
+	}
+	slices.SortStableFunc(all, func(a, b *store.Invoice) int { return cmp.Compare(a.GrossMinor(), b.GrossMinor()) })
+	return all
+}
+
+// record writes what was booked, and what is now left of each month.
+func (t *accountTaxes) record(issued []*store.Invoice) {
+	var documented store.TaxedSums
+	for _, doc := range issued {
+		documented = append(documented, doc.TaxedSums()...)
+	}
+	own := t.months[0]
+	for _, s := range t.sums {
+		s.Invoice = documented.Of(s.SoldIn, s.Tax).Invoice
+		if s.Invoice == 0 && s.NetMinor == 0 {
+			s.Invoice = t.recovered.Of(s.SoldIn, s.Tax).Invoice
+		}
+		own.Booked = append(own.Booked, s)
+		if s.Tax.Category != "" {
+			t.month(s.SoldIn).Left.Add(s)
+		}
+	}
+	for _, m := range t.months {
+		if len(m.Left) > 0 || len(m.Booked) > 0 {
+			t.tx.PutTaxedMonth(m)
+		}
+	}
+}
+
+// splitCredit returns the parts of a credit note of a net amount. A part of an invoice with several
+// rates is spread over them in proportion to what is left of each.
+func (r *applier) splitCredit(invoice *store.Invoice, amountMinor int64) (parts store.TaxedSums) {
+	left := r.tx.UncreditedSums(invoice)
+	rest, _ := left.Total()
+	if amountMinor != rest {
+		left = slices.DeleteFunc(left, func(s store.TaxedSum) bool { return s.NetMinor <= 0 })
+		rest, _ = left.Total()
+	}
+	m := r.tx.TaxedMonth(invoice.Registrar, invoice.Currency, left[0].SoldIn)
+	for n, s := range left {
+		share := s.NetMinor
+		if amountMinor != rest {
+			share = amountMinor
+			if n < len(left)-1 {
+				share = min(amountMinor, s.NetMinor, r.unit(invoice.Currency).Share(amountMinor, s.NetMinor, rest))
+			}
+		}
+		amountMinor, rest = amountMinor-share, rest-s.NetMinor
+		if share != 0 {
+			parts = append(parts, store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, NetMinor: -share, TaxMinor: taxOn(m, s.Tax, -share)})
+		}
+	}
+	return parts
+}
+
+// recordCredit takes a credit note off what is left of the sales on its invoice. It comes before the
+// note is stored.
+func (r *applier) recordCredit(invoice, note *store.Invoice) {
+	if len(note.Sums) == 0 { // before registry.LevelTaxOfSale
+		return
+	}
+	m := r.tx.TaxedMonth(invoice.Registrar, invoice.Currency, note.Sums[0].SoldIn)
+	for _, s := range note.Sums {
+		s.Invoice = invoice.Sequence
+		m.Left.Add(s)
+	}
+	r.tx.PutTaxedMonth(m)
+}

@@ -1,0 +1,36 @@
+package fsm
+
+import (
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// closeAccountAtOneRate is closeAccount for a closing that began before registry.LevelTaxOfSale: one
+// invoice has the whole month, at the tax of the day of the closing.
+func (r *applier) closeAccountAtOneRate(books *store.Books, settings *registry.BillingSettings) bool {
+	c, a := books.Closing, &books.Closing.Account
+	net, unbilled := a.ChargesMinor-a.RecoveredMinor, a.EarlierChargesMinor
+	registrar, found := r.tx.Registrar(a.Registrar)
+	switch {
+	case settings.NoInvoices || !found || registrar.House:
+		unbilled += net
+	case net == 0 && (a.Recovered != 0 || !a.HasCharges):
+		a.Invoice = a.Recovered
+	default:
+		details, missing := settings.DetailsOf(registrar)
+		if missing != "" {
+			c.WaitsFor = a.Registrar
+			return false
+		}
+		gross := net + details.Tax.On(net, r.unit(a.Currency))
+		owed := r.tx.BilledMinor(a.Registrar, a.Currency) + unbilled + gross - a.PaidMinor
+		invoice := &store.Invoice{Registrar: a.Registrar, Currency: a.Currency, Month: c.Month, Details: details, NetMinor: net, DueMinor: max(0, min(gross, owed))}
+		r.issue(books, settings, invoice)
+		a.Invoice = invoice.Sequence
+		c.Invoices++
+	}
+	r.tx.AddBilled(a.Registrar, a.Currency, unbilled)
+	r.tx.PutAccountMonth(a)
+	c.Accounts++
+	return true
+}

@@ -1,0 +1,204 @@
+package invoice_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// randomBooks is a year in which taxes change on random days, and everything that is sold is undone
+// later. "prepaid" has no credit and buys all that it is allowed to. "postpaid" is charged fees that
+// are reversed, and "credited" fees whose invoices are credited in parts.
+type randomBooks struct {
+	*world
+	*rand.Rand
+	// changes has the changes of tax of each registrar, and under "" those of the settings.
+	changes    map[string][]string
+	noInvoices bool
+	// undoings has the commands that undo sales, by the day on which they are sent.
+	undoings map[int][]*fsmpb.Command
+	paid     map[string]int64
+	names    int
+}
+
+const (
+	sellingDays = 200
+	// lastDay leaves time to undo the last sales, and to close their months.
+	lastDay = sellingDays + 130
+)
+
+// steps has a currency with each number of decimals, and the smallest amount in it.
+func steps() map[string]int64 { return map[string]int64{"JPY": 100, "EUR": 1, "KWD": 1} }
+
+func currencies() []string { return []string{"EUR", "JPY", "KWD"} }
+
+func buyers() []string { return []string{"credited", "postpaid", "prepaid"} }
+
+func newRandomBooks(t testing.TB, seed uint64) *randomBooks {
+	b := &randomBooks{
+		world: newWorld(t), Rand: rand.New(rand.NewPCG(seed, 0)), changes: map[string][]string{}, undoings: map[int][]*fsmpb.Command{}, paid: map[string]int64{},
+	}
+	var policy registry.TLDPolicy
+	b.view(func(tx *store.ReadTx) error { policy = tx.TLDs()[0].Policy; return nil })
+	for _, currency := range currencies() {
+		policy.ROIDSuffix, policy.Currency, policy.AddGraceDays, policy.PremiumNames = currency, currency, 60, nil
+		policy.CreatePriceMinor, policy.RenewPriceMinor, policy.TransferPriceMinor = 1003*steps()[currency], 700, 900
+		policy.SacrificialDomain = ""
+		b.must("operator", "tld_put", `"name": %q, "roid": "T%s", "policy": %s`, strings.ToLower(currency), currency, protojson.Format(fsm.PolicyToProto(&policy)))
+	}
+	for n, id := range buyers() {
+		b.must("operator", "registrar_create", `"id": %q, "roid": "R%d", "currency": "EUR"`, id, n)
+		b.must("operator", "registrar_update", `"id": %q, "add_currencies": ["JPY", "KWD"], "add_tlds": ["eur", "jpy", "kwd"]`, id)
+		b.sendTaxes(id)
+	}
+	b.sendTaxes("")
+	for day := range lastDay {
+		b.live(day, seed%4 == 3)
+	}
+	return b
+}
+
+func (b *randomBooks) sendTaxes(id string) {
+	changes := strings.Join(b.changes[id], ", ")
+	if id != "" {
+		b.must("operator", "registrar_update", `"id": %q, "billing": {"party": {"country": "DE", "tax_number": "DE123456789"}, "tax_changes": [%s]}`, id, changes)
+		return
+	}
+	var rates []string
+	for n := range 12 {
+		rates = append(rates, fmt.Sprintf(`{"month": "2026-%02d", "currency": "JPY", "rate": "0.006%d"}`, n+1, n),
+			fmt.Sprintf(`{"month": "2026-%02d", "currency": "KWD", "rate": "3.0%d"}`, n+1, n))
+	}
+	b.must("operator", "billing_settings", `"seller": {"name": "Registry", "country": "NL", "tax_number": "NL000099998B57", "registration_number": "12345678"},
+		"tax": {"category": "S", "rate": 2100}, "terms_days": 14, "number_prefix": "INV-", "tax_changes": [%s], "no_invoices": %v,
+		"tax_currency": "EUR", "exchange_rates": [%s]`, changes, b.noInvoices, strings.Join(rates, ", "))
+}
+
+// try sends a command that may be refused for want of money.
+func (b *randomBooks) try(c *fsmpb.Command) *fsmpb.Result {
+	results, _ := b.machine.Apply([]fsm.Entry{b.entry(c)})
+	result := results[0][0]
+	if registry.Code(result.GetCode()) == registry.CodeBilling {
+		return nil
+	}
+	check(b.t, fsm.ResultError(result))
+	return result
+}
+
+func (b *randomBooks) live(day int, switchesInvoices bool) {
+	b.now = b.now.Add(24 * time.Hour)
+	for _, c := range b.undoings[day] {
+		b.apply(c)
+	}
+	if day < sellingDays {
+		b.sell(day)
+	}
+	if id := append(buyers(), "")[b.IntN(4)]; b.IntN(5) == 0 && len(b.changes[id]) < 16 {
+		taxes := []string{
+			`"S", "rate": 2100`, `"S", "rate": 810`, `"S", "rate": 1900`, `"Z"`, `"AE"`, `"O"`, `"E", "note": "Exempt by law"`, `"E", "note": "Exempt by treaty"`,
+		}
+		tomorrow := b.now.AddDate(0, 0, 1).Format(time.DateOnly)
+		b.changes[id] = append(b.changes[id], fmt.Sprintf(`{"from": %q, "tax": {"category": %s}}`, tomorrow, taxes[b.IntN(len(taxes))]))
+		b.sendTaxes(id)
+	}
+	if b.now.Day() == 4 {
+		b.noInvoices = switchesInvoices && b.IntN(3) == 0
+		b.sendTaxes("")
+		b.close(registry.MonthOf(b.now).Add(-1))
+	}
+	if !switchesInvoices {
+		b.credit()
+	}
+	b.view(func(tx *store.ReadTx) error {
+		for _, currency := range currencies() {
+			if balance := tx.BalanceMinor(store.RegistrarAccount("prepaid"), currency); balance < 0 {
+				return fmt.Errorf("on %s the prepaid account has %d %s", b.now, balance, currency)
+			}
+		}
+		return nil
+	})
+	if !switchesInvoices && day < sellingDays && b.IntN(4) == 0 {
+		currency := currencies()[b.IntN(3)]
+		b.must("operator", "billing_book", `"registrar": "credited", "kind": "fee", "currency": %q, "amount_minor": %d, "text": "x"`, currency, b.amount(currency))
+	}
+}
+
+func (b *randomBooks) amount(currency string) int64 { return (1 + b.Int64N(2000)) * steps()[currency] }
+
+func (b *randomBooks) sell(day int) {
+	currency := currencies()[b.IntN(3)]
+	undoOn := func(days int, c *fsmpb.Command) {
+		on := day + 1 + b.IntN(days)
+		b.undoings[on] = append(b.undoings[on], c)
+	}
+	if b.IntN(3) == 0 {
+		amount := b.amount(currency)
+		b.paid[currency] += amount
+		b.must("operator", "billing_book", `"registrar": "prepaid", "kind": "payment", "currency": %q, "amount_minor": %d`, currency, amount)
+	}
+	for range 2 {
+		b.names++
+		name := fmt.Sprintf("name%d.%s", b.names, strings.ToLower(currency))
+		if b.try(b.command("prepaid", "domain_create", `"name": %q, "roid": "D%d", "period_years": 1`, name, b.names)) != nil {
+			undoOn(58, b.command("prepaid", "domain_delete", `"name": %q`, name))
+		}
+	}
+	fee := b.must("operator", "billing_book", `"registrar": "postpaid", "kind": "fee", "currency": %q, "amount_minor": %d, "text": "x"`,
+		currency, b.amount(currency))
+	undoOn(80, b.command("operator", "billing_book", `"registrar": "postpaid", "kind": "reversal", "undoes": %d, "text": "y"`, fee.GetLedgerRow()))
+}
+
+// credit gives back a part of the oldest invoice of "credited" that has something left, or all of that.
+func (b *randomBooks) credit() {
+	var oldest *store.Invoice
+	var left int64
+	b.view(func(tx *store.ReadTx) error {
+		tx.InvoicesBack("credited", func(i *store.Invoice) bool {
+			if rest := tx.CreditableMinor(i); rest > 0 {
+				oldest, left = i, rest
+			}
+			return true
+		})
+		return nil
+	})
+	if oldest != nil {
+		b.must("operator", "billing_book", `"registrar": "credited", "kind": "credit", "invoice": %q, "amount_minor": %d, "text": "z"`,
+			oldest.Number, min(left, b.amount(oldest.Currency)))
+	}
+}
+
+func TestTaxOfSalesAndUndoingsAddsUpToNothing(t *testing.T) {
+	for seed := range uint64(4) {
+		b := newRandomBooks(t, seed)
+		b.view(func(tx *store.ReadTx) error {
+			tx.EachBalance(func(account store.Account, currency string, minor int64) {
+				want := map[store.Account]int64{store.RegistrarAccount("prepaid"): b.paid[currency], store.AccountBank: -b.paid[currency]}[account]
+				if minor != want {
+					t.Errorf("seed %d: all is undone, and %s has %d %s, want %d", seed, account, minor, currency, want)
+				}
+			})
+			return nil
+		})
+		documents := b.documents()
+		for _, d := range documents {
+			if d.Invoice.Registrar == "prepaid" && d.Invoice.DueOn != "" || d.Invoice.Currency == "JPY" && strings.Contains(d.Invoice.Tax, ".") {
+				t.Errorf("seed %d: a prepaid account owes, or a yen is split: %+v", seed, d.Invoice)
+			}
+		}
+		if !slices.ContainsFunc(documents, func(d *invoice.InvoiceDocument) bool { return len(d.Taxes) > 1 && d.Invoice.Undoes != "" }) {
+			t.Errorf("seed %d: none of %d documents takes back several rates", seed, len(documents))
+		}
+		b.checkBooks()
+	}
+}

@@ -1,0 +1,173 @@
+package store
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+
+	"cadastre/registry"
+)
+
+// The row of a registrar's balance goes on with the net amounts on which tax is still to be taken, so
+// that a sale writes no further row. Each is a month and an amount, in the order of the months.
+
+const (
+	balanceBytes = 8
+	untaxedBytes = 4 + 8
+	// maxUntaxedMonths bounds the row where months are not closed. Beyond it the oldest month counts
+	// with the next.
+	maxUntaxedMonths = 13
+	// whileReserved stands for the month of money that is set aside, and will be charged in a later one.
+	whileReserved registry.Month = 0
+)
+
+func decodeBalance(row []byte) int64 {
+	if len(row) < balanceBytes || (len(row)-balanceBytes)%untaxedBytes != 0 {
+		corrupt("balance", errRow)
+	}
+	return int64(binary.BigEndian.Uint64(row))
+}
+
+func untaxedAt(row []byte, at int) (registry.Month, int64) {
+	return registry.Month(binary.BigEndian.Uint32(row[at:])), int64(binary.BigEndian.Uint64(row[at+4:]))
+}
+
+// addUntaxed adds to the amount of a month, in place if it can.
+func addUntaxed(row []byte, month registry.Month, minor int64) []byte {
+	at := balanceBytes
+	for ; at < len(row); at += untaxedBytes {
+		have, sum := untaxedAt(row, at)
+		if have == month {
+			binary.BigEndian.PutUint64(row[at+4:], uint64(sum+minor))
+			return row
+		}
+		if have > month {
+			break
+		}
+	}
+	row = slices.Insert(row, at, binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(nil, uint32(month)), uint64(minor))...)
+	if len(row) <= balanceBytes+maxUntaxedMonths*untaxedBytes {
+		return row
+	}
+	oldest := balanceBytes
+	if first, _ := untaxedAt(row, oldest); first == whileReserved {
+		oldest += untaxedBytes
+	}
+	_, sum := untaxedAt(row, oldest)
+	next, _ := untaxedAt(row, oldest+untaxedBytes)
+	return addUntaxed(slices.Delete(row, oldest, oldest+untaxedBytes), next, sum)
+}
+
+// accruesIn returns the month whose untaxed amount a row changes. What a registrar gets back counts
+// only if it undoes a sale of the same month: any other tax comes back with a closing, and at its own rate.
+func (tx *Tx) accruesIn(row *LedgerRow) (month registry.Month, accrues bool) {
+	isReserved := row.From == AccountReserved || row.To == AccountReserved
+	isUndoing := row.From == AccountRevenue && row.Undoes != 0
+	switch {
+	case !isReserved && !isUndoing && row.To != AccountRevenue, tx.FeatureLevel() < registry.LevelAccruedTax, tx.sharedBooks().SettingsRevision == 0:
+		return 0, false
+	case isReserved:
+		return whileReserved, true
+	}
+	calendar := tx.Calendar()
+	month = calendar.MonthOf(row.At)
+	if !isUndoing {
+		return month, true
+	}
+	undone, found := tx.LedgerRow(row.Undoes)
+	return month, found && calendar.MonthOf(undone.At) == month
+}
+
+// moveBalances changes both balances of a row.
+func (tx *Tx) moveBalances(r *LedgerRow) {
+	month, accrues := tx.accruesIn(r)
+	move := func(account Account, by int64) {
+		k, row := tx.movedBalance(account, r.Currency, by)
+		if _, isRegistrar := account.Registrar(); isRegistrar && accrues {
+			row = addUntaxed(row, month, -by)
+		}
+		tx.set(k, row)
+	}
+	move(r.From, -r.AmountMinor)
+	move(r.To, r.AmountMinor)
+}
+
+// movedBalance returns the key of a balance, and a copy of its row with an amount added.
+func (tx *Tx) movedBalance(account Account, currency string, by int64) (key, []byte) {
+	k := balanceKey(account, currency)
+	row, found := tx.get(k)
+	if !found {
+		return k, uintRow(uint64(by))
+	}
+	row = bytes.Clone(row)
+	binary.BigEndian.PutUint64(row, uint64(decodeBalance(row)+by))
+	return k, row
+}
+
+// EndUntaxed forgets the untaxed amounts of an account up to a month, which is now closed.
+func (tx *Tx) EndUntaxed(id registry.RegistrarID, currency string, closed registry.Month) {
+	k, row := tx.movedBalance(RegistrarAccount(id), currency, 0)
+	kept := bytes.Clone(row[:balanceBytes])
+	for at := balanceBytes; at < len(row); at += untaxedBytes {
+		if month, minor := untaxedAt(row, at); minor != 0 && (month == whileReserved || month > closed) {
+			kept = append(kept, row[at:at+untaxedBytes]...)
+		}
+	}
+	if len(kept) != len(row) {
+		tx.set(k, kept)
+	}
+}
+
+// sharedBooks is Books for those who do not change them, without decoding them each time.
+func (tx *ReadTx) sharedBooks() Books {
+	k := tableMeta.key().tail(metaBooks)
+	value, _ := tx.get(k)
+	return decoded(tx, k, value, func(row []byte) Books { return readValue("books", row, booksFields) })
+}
+
+// CountsTaxIn reports whether in a month the credit check counts accrued tax, and a registry without
+// invoices takes the tax.
+func (b *Books) CountsTaxIn(settings *registry.BillingSettings, month registry.Month) bool {
+	if settings.CountTaxFrom == 0 {
+		return !b.PredatesAccruedTax
+	}
+	return month >= settings.CountTaxFrom
+}
+
+// SpendableMinor returns the balance of an account with its credit limit, less the tax that closings
+// will take from it if it buys for a further net amount. It also returns that tax.
+func (tx *ReadTx) SpendableMinor(r *registry.Registrar, account registry.Account, furtherMinor int64) (spendable, taxMinor int64) {
+	row, found := tx.get(balanceKey(RegistrarAccount(r.ID), account.Currency))
+	if found {
+		spendable = decodeBalance(row)
+	}
+	taxMinor = tx.accruedTax(r, account.Currency, row, furtherMinor)
+	return spendable + account.CreditLimitMinor - taxMinor, taxMinor
+}
+
+// accruedTax takes each month at the highest rate that the registrar has in it.
+func (tx *ReadTx) accruedTax(r *registry.Registrar, currency string, row []byte, presentMinor int64) (taxMinor int64) {
+	books := tx.sharedBooks()
+	if books.SettingsRevision == 0 || r.House || tx.FeatureLevel() < registry.LevelAccruedTax {
+		return 0
+	}
+	k := tableBillingSettings.key().uint(books.SettingsRevision)
+	value, _ := tx.get(k)
+	settings := decoded(tx, k, value, func(row []byte) *registry.BillingSettings {
+		return new(readValue("billing settings", row, billingSettingsFields))
+	})
+	present, unit := tx.Calendar().MonthOf(tx.Now()), registry.UnitOf(currency)
+	if !books.CountsTaxIn(settings, present) {
+		return 0
+	}
+	for at := balanceBytes; at < len(row); at += untaxedBytes {
+		switch month, minor := untaxedAt(row, at); {
+		case minor <= 0: // more was released or refunded than was counted, since counting began later
+		case month == whileReserved || month == present:
+			presentMinor += minor
+		case !settings.NoInvoices || books.CountsTaxIn(settings, month):
+			taxMinor += settings.HighestTaxIn(r, month).On(minor, unit)
+		}
+	}
+	return taxMinor + settings.HighestTaxIn(r, present).On(presentMinor, unit)
+}

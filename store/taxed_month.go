@@ -1,0 +1,189 @@
+package store
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/registry"
+)
+
+const tableTaxedMonth table = 0xbe // registrar, currency, month → how its sales were taxed
+
+// TaxedSum is a net amount of the sales of one month at one tax, with the tax on it. Both are
+// negative for what is taken back.
+type TaxedSum struct {
+	SoldIn registry.Month
+	// Tax is empty for sales that the registry neither invoiced nor taxed.
+	Tax                registry.Tax
+	NetMinor, TaxMinor int64
+	// Invoice is the place in the sequence of the document that has it, 0 if none has.
+	Invoice uint64
+}
+
+// TaxedSums has one sum for each month and tax.
+type TaxedSums []TaxedSum
+
+// Of returns the sum of a month and a tax, which is zero if there is none.
+func (sums TaxedSums) Of(soldIn registry.Month, tax registry.Tax) TaxedSum {
+	if at := sums.index(soldIn, tax); at >= 0 {
+		return sums[at]
+	}
+	return TaxedSum{SoldIn: soldIn, Tax: tax}
+}
+
+func (sums TaxedSums) index(soldIn registry.Month, tax registry.Tax) int {
+	return slices.IndexFunc(sums, func(s TaxedSum) bool { return s.SoldIn == soldIn && s.Tax.IsSame(tax) })
+}
+
+// Add adds to the sum of the same month and tax, which keeps its document.
+func (sums *TaxedSums) Add(more TaxedSum) {
+	at := sums.index(more.SoldIn, more.Tax)
+	if at < 0 {
+		*sums = append(*sums, more)
+		return
+	}
+	s := &(*sums)[at]
+	s.NetMinor, s.TaxMinor, s.Invoice = s.NetMinor+more.NetMinor, s.TaxMinor+more.TaxMinor, cmp.Or(s.Invoice, more.Invoice)
+	if !strings.Contains(s.Tax.Note, more.Tax.Note) { // EN 16931 has one breakdown for all exemptions
+		s.Tax.Note = strings.TrimPrefix(s.Tax.Note+"; "+more.Tax.Note, "; ")
+	}
+}
+
+// Total adds them up.
+func (sums TaxedSums) Total() (netMinor, taxMinor int64) {
+	for _, s := range sums {
+		netMinor, taxMinor = netMinor+s.NetMinor, taxMinor+s.TaxMinor
+	}
+	return netMinor, taxMinor
+}
+
+// TaxedMonth says how the sales of one account in one month were taxed, so that what undoes a sale
+// takes back the same tax.
+type TaxedMonth struct {
+	Registrar registry.RegistrarID
+	Currency  string
+	Month     registry.Month
+	// Taxes were in force from their days on. There are none if the month's sales were not taxed.
+	Taxes []registry.TaxChange
+	// Left is what was taxed and has not been taken back since, with the invoices that first had it.
+	Left TaxedSums
+	// Booked is what closing the month booked: its own sales, and the undoing of earlier ones. It is
+	// empty for a month that was closed before registry.LevelTaxOfSale.
+	Booked TaxedSums
+	// PaidLaterMinor is what was paid between the end of the month and its closing.
+	PaidLaterMinor int64
+}
+
+// TaxOn returns the tax on what was sold on a day of the month.
+func (m *TaxedMonth) TaxOn(day time.Time) registry.Tax {
+	change, _ := registry.ChangeOn(m.Taxes, day)
+	return change.Tax
+}
+
+func taxedMonthKey(id registry.RegistrarID, currency string, month registry.Month) key {
+	return tableTaxedMonth.key().str(string(id)).str(currency).uint32(uint32(month))
+}
+
+// TaxedMonth returns a month of an account. For one that was closed before registry.LevelTaxOfSale
+// it follows from the invoice.
+func (tx *ReadTx) TaxedMonth(id registry.RegistrarID, currency string, month registry.Month) *TaxedMonth {
+	m := &TaxedMonth{Registrar: id, Currency: currency, Month: month}
+	if value, found := tx.get(taxedMonthKey(id, currency, month)); found {
+		readRow("taxed month", value, m, taxedMonthFields)
+	}
+	if len(m.Taxes) > 0 || len(m.Booked) > 0 {
+		return m
+	}
+	a, _ := tx.AccountMonth(id, currency, month)
+	if invoice, found := tx.InvoiceAt(cmp.Or(a.Recovered, a.Invoice)); found {
+		m.Taxes, m.Left = []registry.TaxChange{{From: month.Begin(), Tax: invoice.Details.Tax}}, tx.UncreditedSums(invoice)
+	}
+	return m
+}
+
+// EachTaxedMonth calls fn for those that are stored, until it returns false.
+func (tx *ReadTx) EachTaxedMonth(fn func(*TaxedMonth) bool) {
+	tx.scan(tableTaxedMonth.key(), nil, func(_, value []byte) bool {
+		m := readValue("taxed month", value, taxedMonthFields)
+		return fn(&m)
+	})
+}
+
+// PutTaxedMonth writes one.
+func (tx *Tx) PutTaxedMonth(m *TaxedMonth) {
+	tx.set(taxedMonthKey(m.Registrar, m.Currency, m.Month), writeRow(m, taxedMonthFields))
+}
+
+// TaxedSums returns the parts of a document, of which one from before registry.LevelTaxOfSale has one.
+func (i *Invoice) TaxedSums() TaxedSums {
+	sums := slices.Clone(i.Sums)
+	if len(sums) == 0 {
+		sums = TaxedSums{{SoldIn: i.Month, Tax: i.Details.Tax, NetMinor: i.NetMinor, TaxMinor: i.TaxMinor}}
+	}
+	for n := range sums {
+		sums[n].Invoice = i.Sequence
+	}
+	return sums
+}
+
+// UncreditedSums returns the parts of an invoice less what credit notes have corrected of each.
+func (tx *ReadTx) UncreditedSums(invoice *Invoice) TaxedSums {
+	left := invoice.TaxedSums()
+	tx.InvoicesBack(invoice.Registrar, func(later *Invoice) bool {
+		if later.Corrects == invoice.Number {
+			for _, s := range later.TaxedSums() {
+				s.SoldIn = left[0].SoldIn
+				left.Add(s)
+			}
+		}
+		return later.Sequence > invoice.Sequence
+	})
+	return left
+}
+
+// SalesFrom is the net amount of an account's lines that have one Product.SoldFrom.
+type SalesFrom struct {
+	Day      time.Time
+	NetMinor int64
+}
+
+// Add counts a line of the account that is under way.
+func (c *Closing) Add(line *BillingLine) {
+	c.Account.Add(line)
+	switch {
+	case !c.IsBySale:
+	case line.Group == LinesRecovered:
+		c.Recovered = append(c.Recovered, line.Invoice)
+	case line.Group == LinesCharges:
+		at, found := slices.BinarySearchFunc(c.Sales, line.SoldFrom, func(s SalesFrom, day time.Time) int { return s.Day.Compare(day) })
+		if !found {
+			c.Sales = slices.Insert(c.Sales, at, SalesFrom{Day: line.SoldFrom})
+		}
+		c.Sales[at].NetMinor += line.SumMinor
+	}
+}
+
+func taxedSumFields(f *fields, s *TaxedSum) {
+	monthField(f, 1, &s.SoldIn)
+	message(f, 2, &s.Tax, true, taxFields)
+	f.signed(3, &s.NetMinor)
+	f.signed(4, &s.TaxMinor)
+	number(f, 5, &s.Invoice)
+}
+
+func taxChangeFields(f *fields, c *registry.TaxChange) {
+	f.time(1, &c.From)
+	message(f, 2, &c.Tax, true, taxFields)
+}
+
+func taxedMonthFields(f *fields, m *TaxedMonth) {
+	text(f, 1, &m.Registrar)
+	text(f, 2, &m.Currency)
+	monthField(f, 3, &m.Month)
+	messages(f, 4, &m.Taxes, taxChangeFields)
+	messages(f, 5, &m.Left, taxedSumFields)
+	messages(f, 6, &m.Booked, taxedSumFields)
+	f.signed(7, &m.PaidLaterMinor)
+}
