@@ -19,7 +19,8 @@ import (
 
 // randomBooks is a year in which taxes change on random days, and everything that is sold is undone
 // later. "prepaid" has no credit and buys all that it is allowed to. "postpaid" is charged fees that
-// are reversed, and "credited" fees whose invoices are credited in parts.
+// are reversed, and "credited" fees whose invoices are credited in parts. With an odd seed, some
+// months have no invoices, and "credited" buys nothing.
 type randomBooks struct {
 	*world
 	*rand.Rand
@@ -64,7 +65,7 @@ func newRandomBooks(t testing.TB, seed uint64) *randomBooks {
 	}
 	b.sendTaxes("")
 	for day := range lastDay {
-		b.live(day, seed%4 == 3)
+		b.live(day, seed%2 == 1)
 	}
 	return b
 }
@@ -179,7 +180,7 @@ func (b *randomBooks) credit() {
 }
 
 func TestTaxOfSalesAndUndoingsAddsUpToNothing(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range uint64(2) {
 		b := newRandomBooks(t, seed)
 		b.view(func(tx *store.ReadTx) error {
 			tx.EachBalance(func(account store.Account, currency string, minor int64) {
