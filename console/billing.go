@@ -75,7 +75,7 @@ func listClosedMonths(req *request) (*list, error) {
 		}},
 		Columns: []column{
 			{Name: "month", Label: "Month"}, {Name: "closed_at", Label: "Closed"}, {Name: "by", Label: "By"}, {Name: "invoices", Label: "Invoices", Right: true},
-			{Label: "Lines"}, {Label: "Balances"}, {Label: "Revenue"}, {Label: "Rows"},
+			{Label: "Lines"}, {Label: "Balances"}, {Label: "Revenue"}, {Label: "Rows"}, {Label: "Tax"},
 		},
 		NewestFirst: true, Empty: "No month is closed yet.",
 	}
