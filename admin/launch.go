@@ -7,6 +7,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -48,19 +49,18 @@ func (s *Service) Applications(req *clusterpb.ApplicationsRequest, stream grpc.S
 	defer cancel()
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out := newRowSender(ctx, stream)
-		add := func(a *registry.Application) bool {
+		for a := range s.visibleTo(ctx, tx).LaunchApplications(visible.LaunchFilter{Name: registry.DomainName(req.GetName())}) {
 			if !isAskedFor(req, a) {
-				return ctx.Err() == nil
+				continue
 			}
 			application := applicationMessage(tx, a)
 			chunk := out.chunkFor(application)
-			chunk.Applications = append(chunk.Applications, application)
-			return out.err == nil
+			if chunk.Applications = append(chunk.Applications, application); out.err != nil {
+				break
+			}
 		}
-		if req.GetName() != "" {
-			tx.EachApplicationFor(registry.DomainName(req.GetName()), add)
-		} else {
-			tx.EachApplication(add)
+		if err := ctx.Err(); err != nil { // the list is not whole
+			return err
 		}
 		out.chunk.Done = true
 		return out.flush()

@@ -12,6 +12,7 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -105,30 +106,33 @@ func listApplications(req *request) (*list, error) {
 // eachApplication has cursors of name and identifier. Where it stops at another's application, the
 // cursor has the identifier alone.
 func (req *request) eachApplication(tx *store.ReadTx, after string, yield func(row) bool) (stop error) {
-	afterID, afterName, _ := strings.Cut(after, " ")
-	prefix, status, read := strings.ToLower(req.value("q")), req.value("status"), 0
-	if a, found := tx.Application(afterID); found {
-		afterName = string(a.Domain.Name)
-	}
-	if name, err := registry.ParseTypedName(prefix); err == nil {
-		prefix = string(name)
-	}
-	tx.EachApplicationByName(prefix, afterName, afterID, func(a *registry.Application) bool {
-		isRequested := status == "all" || status == a.Status.String() || status == "" && !a.Status.IsFinal()
-		if isRequested && req.seesTLD(a.Domain.TLD) && req.seesRegistrar(a.Domain.Sponsor) {
-			name := cell{Text: string(a.Domain.Name), Class: "m"}
-			if req.isStaff() { // a registrar does not learn of its rivals
-				name.URL = pathTo("launch", name.Text)
-			}
-			return yield(row{Cursor: a.ID + " " + name.Text, Key: a.ID, Cells: []cell{name, {Text: string(a.Domain.Sponsor)},
-				{Text: a.Phase.String()}, applicationState(a.Status, a.StatusName), minuteCell(a.Domain.CreatedAt), {Text: a.ID, Class: "m soft"}}})
-		}
+	status, read := req.value("status"), 0
+	filter := visible.LaunchFilter{ByName: true, Prefix: strings.ToLower(req.value("q")), Passing: func(id string) bool {
 		if read++; read == launchRowsRead {
-			stop = &scanStop{Cursor: a.ID, Message: "Passed " + formatCount(read) + " other applications."}
+			stop = &scanStop{Cursor: id, Message: "Passed " + formatCount(read) + " other applications."}
 		}
 		return stop == nil
-	})
-	return stop
+	}}
+	filter.AfterID, filter.AfterName, _ = strings.Cut(after, " ")
+	if name, err := registry.ParseTypedName(filter.Prefix); err == nil {
+		filter.Prefix = string(name)
+	}
+	for a := range req.visibleIn(tx).LaunchApplications(filter) {
+		isRequested := status == "all" || status == a.Status.String() || status == "" && !a.Status.IsFinal()
+		if isRequested && !yield(req.applicationRow(a)) || !isRequested && !filter.Passing(a.ID) {
+			break
+		}
+	}
+	return cmp.Or(stop, req.ctx.Err())
+}
+
+func (req *request) applicationRow(a *registry.Application) row {
+	name := cell{Text: string(a.Domain.Name), Class: "m"}
+	if req.isStaff() { // a registrar does not learn of its rivals
+		name.URL = pathTo("launch", name.Text)
+	}
+	return row{Cursor: a.ID + " " + name.Text, Key: a.ID, Cells: []cell{name, {Text: string(a.Domain.Sponsor)},
+		{Text: a.Phase.String()}, applicationState(a.Status, a.StatusName), minuteCell(a.Domain.CreatedAt), {Text: a.ID, Class: "m soft"}}}
 }
 
 // competitor is an application among those for its name.
@@ -145,10 +149,7 @@ func showCompetitors(req *request) error {
 	h := head{Title: string(name), Crumbs: []link{{Text: "Launch", URL: "/launch"}}}
 	var competitors []competitor
 	err := req.view(func(tx *store.ReadTx) error {
-		tx.EachApplicationFor(name, func(a *registry.Application) bool {
-			if !req.seesTLD(a.Domain.TLD) {
-				return false
-			}
+		for a := range req.visibleIn(tx).LaunchApplications(visible.LaunchFilter{Name: name}) {
 			r := competitor{Application: a, State: applicationState(a.Status, a.StatusName), Marks: marksOf(tx, a)}
 			if price, found := tx.LedgerRow(a.ReservedRow); found {
 				r.SetAside = formatMoney(price.AmountMinor, price.Currency)
@@ -158,9 +159,10 @@ func showCompetitors(req *request) error {
 					r.Actions = append(r.Actions, link{Text: upperFirst(d.verb), URL: withQuery(pathTo("launch", "decide", d.verb), "key", a.ID)})
 				}
 			}
-			competitors = append(competitors, r)
-			return len(competitors) < maxCompetitorsListed
-		})
+			if competitors = append(competitors, r); len(competitors) == maxCompetitorsListed {
+				break
+			}
+		}
 		if h.Subtitle = counted(len(competitors), "application asks", "applications ask") + " for this name. Staff with the policy role decide who gets it."; tx.HasDomain(name) {
 			h.Subtitle, h.Actions = allocatedBy(tx, name), []link{{Text: "Show the record", URL: pathTo("domains", string(name))}}
 		}

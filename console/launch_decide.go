@@ -56,8 +56,8 @@ func decideApplications(req *request) (*change, error) {
 func (d *launchDecision) fill(req *request, tx *store.ReadTx, p *plan, ids []string) error {
 	line, named := []string{"launch", d.verb}, map[registry.DomainName]bool{}
 	for _, id := range ids {
-		a, found := tx.Application(id)
-		if !found || !req.seesTLD(a.Domain.TLD) {
+		a, found := req.visibleIn(tx).LaunchApplication(id)
+		if !found {
 			return notFound("There is no such application")
 		}
 		if named[a.Domain.Name] && d.status == registry.ApplicationAllocated {

@@ -1,7 +1,7 @@
 // Package visible reads the records that not everybody may see, as one person may see them: cases,
 // abuse reports, proposals, API tokens, webhooks, requests from the site for registrants, requests
-// for data, bank payments, messages, notes and reasons. The command line, the API and the console
-// get them only here, which test/archtest checks.
+// for data, launch applications, bank payments, messages, notes and reasons. The command line, the
+// API and the console get them only here, which test/archtest checks.
 //
 // A View leaves out what belongs to another registrar, lies outside the person's TLDs or is part of
 // a hidden case. Whether the person's roles allow a call at all is decided where the call is

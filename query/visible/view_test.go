@@ -76,6 +76,9 @@ func (w *world) addRecords() {
 			Group: registry.ApproveUnlock, State: registry.ProposalWaits, Author: "staff", Reason: quote, At: tx.Now(), Command: proposed,
 		}, 10)
 		tx.PutWebhook(&registry.Webhook{Name: "shop", Registrar: "reg-a"})
+		tx.PutApplication(&registry.Application{
+			ID: "A1-EX", Domain: registry.Domain{Name: "new.other", TLD: "other", Provenance: registry.Provenance{Sponsor: "reg-a"}},
+		})
 		tx.PutBankPayment(store.BankPayment{Number: 1, State: store.BankWaiting, Day: tx.Now()})
 		tx.PutLogins(&registry.Logins{Name: "tech", Registrar: "reg-a", APITokens: []registry.APIToken{{Label: "shop"}}})
 		tx.PutPortalRequest(nil, &registry.PortalRequest{
@@ -136,7 +139,9 @@ func lists(tx *store.ReadTx, v *visible.View) map[string]any {
 		"latest proposals": proposals(v, visible.ProposalFilter{NewestFirst: true}), "undecided proposals": slices.Collect(v.OldestUndecided(5)),
 		"payments": slices.Collect(v.Payments(visible.PaymentFilter{})), "payment": found(payment, err == nil),
 		"webhooks": hooks, "webhook": found(v.Webhook("reg-a", "shop")), "tokens": v.APITokens(),
-		"message": found(v.Message("reg-a", tx.PollQueue("reg-a").Head)),
+		"launch applications": slices.Collect(v.LaunchApplications(visible.LaunchFilter{})), "launch application": found(v.LaunchApplication("A1-EX")),
+		"launch applications by name": slices.Collect(v.LaunchApplications(visible.LaunchFilter{ByName: true, Prefix: "ne"})),
+		"message":                     found(v.Message("reg-a", tx.PollQueue("reg-a").Head)),
 	}
 }
 
@@ -145,8 +150,9 @@ func TestEachListKnowsItsViewer(t *testing.T) {
 	w.addRecords()
 	var all []string
 	w.as(staff("ann"), func(tx *store.ReadTx, v *visible.View) { all = slices.Collect(maps.Keys(lists(tx, v))) })
-	ofTLD := []string{"cases", "open cases", "cases by prefix", "case", "cases of a name",
-		"proposals", "proposal", "latest proposals", "undecided proposals"}
+	launch := []string{"launch applications", "launch application", "launch applications by name"}
+	ofTLD := append([]string{"cases", "open cases", "cases by prefix", "case", "cases of a name",
+		"proposals", "proposal", "latest proposals", "undecided proposals"}, launch...)
 	for who, c := range map[string]struct {
 		person *registry.Person
 		sees   []string
@@ -154,7 +160,7 @@ func TestEachListKnowsItsViewer(t *testing.T) {
 		"staff of all TLDs":    {staff("ann"), all},
 		"staff of the TLD":     {staff("ben", "other"), ofTLD},
 		"staff of another TLD": {staff("eve", "example"), nil},
-		"the registrar":        {managerOf("reg-a"), []string{"cases of a name", "webhooks", "webhook", "tokens", "message"}},
+		"the registrar":        {managerOf("reg-a"), append([]string{"cases of a name", "webhooks", "webhook", "tokens", "message"}, launch...)},
 		"another registrar":    {managerOf("reg-b"), nil},
 		"an auction service":   {&registry.Person{Name: "bid", Roles: []registry.PersonRole{registry.AuctionRole}}, nil},
 	} {
