@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"math"
-	"strings"
 
 	"cadastre/fsm"
 	"cadastre/query/history"
@@ -73,12 +72,13 @@ func (a *auditReader) hasLeft(c *store.Change) bool {
 
 // undoByCommand is for changes of what has no page with its own past.
 func undoByCommand(c *store.Change) undoHint {
-	switch verb := fsm.CauseVerb(&c.Cause); verb {
+	switch fsm.CauseVerb(&c.Cause) {
 	case "person_set", "passkey_add":
 		return byList(registry.KeeperRole, withQuery("/people", "q", c.Key), "/people/set")
-	case "premium_load", "premium_remove", "reserved_load", "reserved_remove":
-		labels, _, _ := strings.Cut(verb, "_")
-		return byList(registry.PolicyRole, pathTo("tlds", c.Key, labels), pathTo("tlds", c.Key, labels, "load"))
+	case "premium_load", "premium_remove":
+		return byList(registry.PolicyRole, pathTo("tlds", c.Key, "premium"), pathTo("tlds", c.Key, "premium", "load"))
+	case "reserved_load", "reserved_remove":
+		return byList(registry.PolicyRole, pathTo("tlds", c.Key, "reserved"), pathTo("tlds", c.Key, "reserved", "load"))
 	case "allocation_token_create":
 		return byList(registry.PolicyRole, "/tokens", "/tokens/revoke")
 	case "maintenance_create", "maintenance_update":
