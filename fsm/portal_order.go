@@ -183,8 +183,12 @@ func (r *applier) completeHandover(request *registry.PortalRequest, c *fsmpb.Por
 		return err
 	}
 	house, _ := r.tx.Registrar(d.Sponsor) // RightsOn has found it
+	trial := &fsmpb.DomainUpdate{Name: c.GetName(), AuthInfo: &fsmpb.AuthInfo{}}
+	if r.has(registry.LevelHolderStopsTransfer) { // the end of the code alone would pass every lock
+		trial.Registrant = new(string(d.Registrant))
+	}
 	end := r.actForHouse(house, registry.Agent{Contact: d.Registrant})
-	_, err := r.order(&fsmpb.Command{Body: &fsmpb.Command_DomainUpdate{DomainUpdate: &fsmpb.DomainUpdate{Name: c.GetName(), AuthInfo: &fsmpb.AuthInfo{}}}})
+	_, err := r.order(&fsmpb.Command{Body: &fsmpb.Command_DomainUpdate{DomainUpdate: trial}})
 	if end(); err != nil {
 		return err
 	}
