@@ -22,6 +22,11 @@ func domainIn(r *logtest.Registry, name string) (d *registry.Domain) {
 	return d
 }
 
+// setTomsCertificate takes a letter, of which the certificate's hash consists in base64.
+func setTomsCertificate(letter string) string {
+	return `staff person_set {"name": "tom", "registrar": "nic", "roles": [10], "certificate_sha256": "` + strings.Repeat(letter, 43) + `="}`
+}
+
 func TestCodeEndsWithHolderOrMaker(t *testing.T) {
 	const works, ended = registry.CodeOK, registry.CodeInvalidAuthInfo
 	for _, test := range []struct {
@@ -47,6 +52,8 @@ func TestCodeEndsWithHolderOrMaker(t *testing.T) {
 			`nic domain_update {"name": "shop.example", "add_statuses": ["clientUpdateProhibited"]}`, endShopsCode,
 		}},
 		{"nic/tom", ended, []string{`staff person_remove {"name": "tom", "registrar": "nic"}`}},
+		{"nic/tom", ended, []string{setTomsCertificate("A"), setTomsCertificate("E")}},
+		{"nic/tom", works, []string{setTomsCertificate("A"), setTomsCertificate("A")}},
 		{"nic/tom", works, []string{`staff person_set {"name": "tom", "registrar": "nic", "roles": [12]}`, `staff person_remove {"name": "clerk"}`}},
 		{"nic/contact:holder", works, []string{`nic contact_update {"id": "holder", "email": "A@b.test", "voice": {"number": "+41.1"}}`}},
 		{"nic/contact:holder", works, []string{`nic contact_update {"id": "tech", "email": "new@b.test"}`}},

@@ -13,6 +13,5 @@ func (r *applier) operatorRevoke(c *fsmpb.OperatorRevoke) (*fsmpb.Result, error)
 		r.tx.RecordClusterChange(c.GetName())
 	}
 	r.voidProposalsOf(c.GetName())
-	r.endCodesMadeBy("", c.GetName())
 	return ok(), nil
 }

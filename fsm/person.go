@@ -135,7 +135,6 @@ func (r *applier) personRemove(c *fsmpb.PersonRemove) (*fsmpb.Result, error) {
 	}
 	r.tx.PutLogins(&registry.Logins{Registrar: person.Registrar, Name: person.Name})
 	r.tx.DeletePerson(person)
-	r.endCodesMadeBy(person.Registrar, person.Name)
 	r.endSecretsCreatedBy(person.Registrar, person.Name)
 	if person.Registrar == "" {
 		r.tx.PutMailSettings(registry.MailSettings{Recipient: registry.StaffRecipient(person.Name)})

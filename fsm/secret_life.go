@@ -24,8 +24,9 @@ func makerFor(owner *registry.Logins, name string, isStaff bool) secretMaker {
 	return secretMaker{registrar: owner.Registrar, name: name}
 }
 
-// endSecretsCreatedBy ends all tokens and invitations that the person has made.
+// endSecretsCreatedBy ends all tokens, invitations and transfer codes that the person has made.
 func (r *applier) endSecretsCreatedBy(registrar registry.RegistrarID, name string) {
+	r.endCodesMadeBy(registrar, name)
 	r.endSecretsOfMakers(func(_ *registry.Logins, m secretMaker) bool { return m == secretMaker{registrar, name} })
 }
 
