@@ -60,11 +60,10 @@ func (r *applier) setLevel(level uint32) {
 
 // apply checks the command's shape and the actor's kind, and does what it says. A
 // *registry.Error means that the rules refuse it; whatever was written is dropped then.
-func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
+func (r *applier) apply(command *fsmpb.Command, known commandRow) (*fsmpb.Result, error) {
 	if len(command.ProtoReflect().GetUnknown()) > 0 || command.GetBody() == nil {
 		panic(&Halt{Index: r.tx.At().Index, Reason: "it holds a command that this program does not know"})
 	}
-	known := rowOf(command)
 	if err := known.validate(command, r.tx.FeatureLevel()); err != nil {
 		return nil, err
 	}

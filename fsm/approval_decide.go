@@ -151,14 +151,14 @@ func (r *applier) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
 	cause := r.tx.Cause()
 	defer r.tx.SetCause(cause)
 	cause.Approver, cause.Actor, cause.Reason = r.actor.GetId(), p.Author, p.Reason
-	causeVerb(&cause, command, r.tx.FeatureLevel())
+	known := rowOf(command)
+	causeVerb(&cause, &known, r.tx.FeatureLevel())
 	cause.Case, cause.SecretCase = casesOfCause(&r.tx.ReadTx, command)
 	r.tx.SetCause(cause)
 	approver, reason := r.actor, r.reason
 	defer func() { r.actor, r.reason, r.behalf, r.isApproved = approver, reason, "", false }()
 	r.actor, r.reason = command.GetActor(), command.GetReason()
 	r.isApproved = r.tx.FeatureLevel() >= registry.LevelProposalLife
-	known := rowOf(command)
 	if err := r.admit(command, known.from); err != nil { // the author's rights count when it takes effect
 		return nil, err
 	}

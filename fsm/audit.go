@@ -11,10 +11,10 @@ import (
 // recordClusterChange has it found by time what operators and the people of registrars do beside
 // objects, and nodes that join, from registry.LevelAuditIndex on: nodes, roles, authorities and
 // revocations have no versions.
-func recordClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
+func recordClusterChange(tx *store.Tx, command *fsmpb.Command, traits Traits, proposal uint64) {
 	isOperator := command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	isByPerson := isOperator || command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OFFLINE || personOrAgent(command.GetActor()) != ""
-	if traits := TraitsOf(command); traits.Has(isNeverAudited) || !isByPerson && !traits.Has(isAlwaysAudited) {
+	if traits.Has(isNeverAudited) || !isByPerson && !traits.Has(isAlwaysAudited) {
 		return
 	}
 	subject := storedSubject(&tx.ReadTx, command)

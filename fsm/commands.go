@@ -50,7 +50,7 @@ type commandRow struct {
 	// since is the feature level from which on the command exists; 4 is the first release.
 	since uint32
 	from  senders
-	// relay says whether another node than the leader may send a command that is fromCluster.
+	// relay tells when another node than the leader may send a command that is fromCluster.
 	relay relay
 	// roles replaces the role in from, where the roles depend on what the command says.
 	roles func(*fsmpb.Command) []registry.PersonRole
@@ -72,8 +72,9 @@ type commandRow struct {
 	second secondPerson
 	rules  commandRules
 
-	// body is that of the command for which the row was looked up.
-	body proto.Message
+	// body and field are those of the command for which the row was looked up.
+	body  proto.Message
+	field protoreflect.FieldDescriptor
 }
 
 // commandRules check and apply the body of a command.
@@ -139,6 +140,6 @@ func rowOf(command *fsmpb.Command) commandRow {
 		return commandRow{}
 	}
 	row := rowNamed(field.Name())
-	row.body = message.Get(field).Message().Interface()
+	row.body, row.field = message.Get(field).Message().Interface(), field
 	return row
 }

@@ -31,7 +31,7 @@ func PreviewDelegations(tx *store.ReadTx, command *fsmpb.Command, now time.Time)
 	}
 	var affected affectedNames
 	r.observe = func(c change) { affected.add(r, c) }
-	if _, err := r.apply(command); err != nil || affected.effects.has(effectEnd) { // a deletion is never held up
+	if _, err := r.apply(command, rowOf(command)); err != nil || affected.effects.has(effectEnd) { // a deletion is never held up
 		return nil, nil
 	}
 	return &trial.ReadTx, affected.toTest(r)

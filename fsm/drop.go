@@ -54,7 +54,7 @@ func (r *applier) purgeAsTick(tld *registry.TLD, d *registry.Domain, at time.Tim
 	}
 	actor := &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}
 	cause := store.Cause{ActorKind: uint32(actor.GetKind()), Actor: actor.GetId()}
-	causeVerb(&cause, &fsmpb.Command{Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}, r.level)
+	causeVerb(&cause, new(rowOf(&fsmpb.Command{Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})), r.level)
 	defer r.actAs(&cause)()
 	tick := &applier{tx: r.tx, now: r.now, level: r.level, effects: r.effects, actor: actor, party: byRegistry}
 	for range purgeStepsOfCreate {

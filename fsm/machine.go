@@ -189,13 +189,14 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 		actor: command.GetActor(), party: partyOf(command.GetActor()), reason: command.GetReason(), clTRID: command.GetCltrid(),
 	}
 	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: personOrAgent(r.actor), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}
-	causeVerb(&cause, command, level)
+	known := rowOf(command)
+	causeVerb(&cause, &known, level)
 	if level >= registry.LevelCauseDetails {
 		cause.Node = cmp.Or(command.GetRequestId().GetViaNode(), id.Origin)
 	}
 	cause.Case, cause.SecretCase = casesOfCause(&tx.ReadTx, command)
 	tx.SetCause(cause)
-	result, err := r.apply(command)
+	result, err := r.apply(command, known)
 	if err != nil {
 		tx.Drop()
 		result = refusal(err)
@@ -203,7 +204,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 		r.forgetCopies()
 		r.warnOfDelegation(command.GetDelegationWarning())
 		r.tellLowBalances()
-		recordClusterChange(tx, command, result.GetProposal())
+		recordClusterChange(tx, command, known.traits, result.GetProposal())
 	}
 	result.Term, result.Index, result.Position = at.Term, at.Index, at.InEntry
 	result.TimeMs, result.RequestDigest = tx.Now().UnixMilli(), command.GetRequestId().GetDigest()

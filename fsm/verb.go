@@ -18,23 +18,16 @@ func Verb(command *fsmpb.Command) string {
 	return string(body.Name())
 }
 
-// causeVerb notes the command as history keeps it: by the number of its body from
+// causeVerb notes a command as history keeps it: by the number of its body from
 // registry.LevelCauseDetails on, by its name below.
-func causeVerb(cause *store.Cause, command *fsmpb.Command, level uint32) {
-	if level < registry.LevelCauseDetails {
-		cause.Verb = Verb(command)
-		return
+func causeVerb(cause *store.Cause, known *commandRow, level uint32) {
+	switch {
+	case known.field == nil: // applying it stops the node
+	case level < registry.LevelCauseDetails:
+		cause.Verb = string(known.field.Name())
+	default:
+		cause.VerbNumber = uint32(known.field.Number())
 	}
-	cause.VerbNumber = verbNumber(command)
-}
-
-func verbNumber(command *fsmpb.Command) uint32 {
-	message := command.ProtoReflect()
-	body := message.WhichOneof(message.Descriptor().Oneofs().Get(0)) // a command has this one only
-	if body == nil {
-		return 0
-	}
-	return uint32(body.Number())
 }
 
 // CauseVerb returns the name of the command that caused a version, as Verb has it.
@@ -52,8 +45,5 @@ func CauseVerb(cause *store.Cause) string {
 
 // isDomainDelete reports whether a registrar's deletion of a domain was the cause.
 func isDomainDelete(cause *store.Cause) bool {
-	if cause.VerbNumber == 0 {
-		return cause.Verb == "domain_delete"
-	}
-	return cause.VerbNumber == verbNumber(&fsmpb.Command{Body: &fsmpb.Command_DomainDelete{DomainDelete: &fsmpb.DomainDelete{}}})
+	return CauseVerb(cause) == "domain_delete"
 }
