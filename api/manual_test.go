@@ -149,19 +149,26 @@ func TestStoryAPISchemathesis(t *testing.T) {
 			"--phases", cmp.Or(os.Getenv("CADASTRE_API_PHASES"), "examples,fuzzing"), "--max-examples", examples, "--seed", "1", "--generation-database", "none",
 			"--suppress-health-check", "all", "--no-color", "--request-timeout", "90",
 		}
+		// Schemathesis uses the ids that it finds in lists, so one run with all operations would end its own token.
+		var runs [2][]string
 		for pattern, operation := range s.description.operations {
-			text := fmt.Sprint(operation["description"])
+			text, i := fmt.Sprint(operation["description"]), 0
+			if pattern == "POST /v1/secrets/{id}/end" {
+				i = 1
+			}
 			if _, who, _ := strings.Cut(text[max(0, strings.LastIndex(text, "For ")):], " "); strings.Contains(who, audience) && !strings.Contains(pattern, "/webhooks") {
-				args = append(args, "--include-name", pattern)
+				runs[i] = append(runs[i], "--include-name", pattern)
 			}
 		}
-		run := exec.CommandContext(t.Context(), schemathesis, args...)
-		run.Dir, run.Env = t.TempDir(), append(os.Environ(), "NO_PROXY=*")
-		output, err := run.CombinedOutput()
-		if err != nil {
-			t.Errorf("as %s: %v\n%s", person, err, output)
+		for _, included := range slices.DeleteFunc(runs[:], func(included []string) bool { return included == nil }) {
+			run := exec.CommandContext(t.Context(), schemathesis, slices.Concat(args, included)...)
+			run.Dir, run.Env = t.TempDir(), append(os.Environ(), "NO_PROXY=*")
+			output, err := run.CombinedOutput()
+			if err != nil {
+				t.Errorf("as %s: %v\n%s", person, err, output)
+			}
+			t.Logf("as %s: %s", person, output[max(0, bytes.LastIndex(output, []byte("API Operations:"))):])
 		}
-		t.Logf("as %s: %s", person, output[max(0, bytes.LastIndex(output, []byte("API Operations:"))):])
 		c.call("GET /v1/me", "").is(200) // the token has worked throughout
 	}
 	if logs := s.Logs(); strings.Contains(logs, "level=ERROR") {
