@@ -53,7 +53,7 @@ func (v *visit) parseServers() (servers []registry.HostAttribute, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if registry.CheckHostName("ns", name) != nil {
+		if registry.CheckHostName("ns", name) != nil && !slices.Contains(v.domain.NameServers, name) {
 			return nil, v.invalid("servers", "servers.not_host", "name", word)
 		}
 		if slices.ContainsFunc(servers, func(s registry.HostAttribute) bool { return s.Name == name }) {
