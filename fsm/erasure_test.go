@@ -37,7 +37,7 @@ func (w *world) because(reason, actor, verb, body string) *fsmpb.Result {
 func (w *world) rowsWith(text string) (rows []string) {
 	w.view(func(tx *store.ReadTx) {
 		tx.EachRow(func(key string, value []byte) {
-			if row := key + string(value); strings.Contains(strings.ToLower(row), text) {
+			if row := key + string(value); strings.Contains(strings.ToLower(row), strings.ToLower(text)) {
 				rows = append(rows, fmt.Sprintf("table %#x: %q", key[0], row))
 			}
 		})

@@ -7,7 +7,6 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/registry/idn/unicode15"
 	"cadastre/store"
 )
 
@@ -32,7 +31,7 @@ func (r *applier) textErase(c *fsmpb.TextErase) (*fsmpb.Result, error) {
 		}
 	}
 	for _, subject := range subjects {
-		switch file := openCaseAbout(&r.tx.ReadTx, subject); {
+		switch file := r.tx.OpenCaseAbout(subject); {
 		case file == nil:
 		case file.IsSecret:
 			return nil, refuse(registry.CodeStatusProhibits, "subject", c.GetSubject(), "the %s may be evidence in a secret case: close that first", e.Kind)
@@ -49,29 +48,6 @@ func erasureOfText(c *fsmpb.TextErase, at time.Time) *registry.Erasure {
 		return &registry.Erasure{Kind: registry.ErasureOfNote, Subject: c.GetSubject(), Note: c.GetNote(), At: at}
 	}
 	return &registry.Erasure{Kind: registry.ErasureOfReason, Subject: c.GetSubject(), From: registry.LogPlace{Index: c.GetIndex(), InEntry: c.GetInEntry()}, At: at}
-}
-
-// openCaseAbout returns an open case that has the id or the name, or that forbids the erasure of a contact
-// which has had the id. It returns nil if there is none.
-func openCaseAbout(tx *store.ReadTx, subject string) *store.CaseFile {
-	if subject == "" {
-		return nil
-	}
-	cases := tx.CasesOf(registry.DomainName(unicode15.Lower(subject)))
-	if file, found := tx.CaseFile(subject); found {
-		cases = append(cases, file)
-	}
-	for _, contact := range tx.ROIDsOf(registry.KindContact, registry.ContactID(subject).Key()) {
-		if name, isHeld := tx.NameInOpenCase(contact); isHeld {
-			cases = append(cases, tx.CasesOf(name)...)
-		}
-	}
-	for _, file := range cases {
-		if file.ClosedAt.IsZero() {
-			return file
-		}
-	}
-	return nil
 }
 
 // versionOfText is what a proposal to erase a text is bound to. Only an erasure changes a text.

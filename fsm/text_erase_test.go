@@ -108,3 +108,20 @@ func TestReasonEraseReadsAnSvTRID(t *testing.T) {
 		}
 	}
 }
+
+func TestErasureOfAContactSparesEvidenceAboutOthers(t *testing.T) {
+	w := newCopiedWorld(t)
+	const evidence = "used the passport of Ulla Quorvath"
+	w.must(`reg-a contact_create {"id": "ulla", "email": "ulla@mail.test",
+		"postal": [{"type": "int", "name": "Ulla Quorvath", "city": "Bern", "country_code": "CH"}]}`)
+	w.must(`operator! case_open {"id": "C-1", "type": "court", "names": ["one.example"]}`)
+	w.must(`reg-a domain_create {"name": "free.example", "registrant": "ulla"}`)
+	w.addNote("jane", "a note: "+evidence)
+	w.because("a reason: "+evidence, "operator", "domain_server_update", `{"name": "free.example", "add_statuses": ["serverHold"], "case": {"id": "C-1"}}`)
+	w.must(`reg-a domain_update {"name": "free.example", "registrant": "jane"}`)
+	w.erase("ulla")
+	w.requireRowWith("a note: "+evidence, "a reason: "+evidence)
+	w.must(`operator! case_close {"id": "C-1"}`)
+	w.tickAll()
+	w.requireNoRowWith("Ulla Quorvath")
+}

@@ -37,6 +37,8 @@ type Quote struct {
 	Texts []string
 	// isRelated reports whether the record is about the contact, or about something that named it.
 	isRelated func() bool
+	// cause is that of the change whose reason the record has, nil for other records.
+	cause *Cause
 }
 
 // Redaction removes personal data from the texts of one record, and remembers what they were.
@@ -315,13 +317,17 @@ func (s *search) redaction() *Redaction { return &Redaction{values: s.values, le
 
 // takes reports whether the caller is to write the redacted record. It counts if it is related to
 // the contact. In a wide search it also counts if it says by itself whom it is about, but then an open
-// case keeps it as it is until it closes.
+// case keeps it as it is until it closes. So does one for which the change was made.
 func (s *search) takes(r *Redaction, q Quote, isAbout func() bool) bool {
 	if len(r.texts) == 0 || s.closed != nil && !s.closed.covers(s.tx, &q) {
 		return false
 	}
 	isRelated := func() bool { return isAbout() && !s.isOfLaterRegistration(&q) }
 	isIdentified := s.isWide && slices.ContainsFunc(r.texts, s.values.Identify)
+	if id := s.openCaseOf(q.cause); id != "" && (isIdentified || isRelated()) {
+		s.keepFor(id, r.texts)
+		return false
+	}
 	caseID, isKept := "", false
 	if isIdentified && s.write != nil {
 		caseID, isKept = s.tx.caseThatKeeps(q.Subject)

@@ -61,21 +61,54 @@ func (c *closedCase) covers(tx *ReadTx, q *Quote) bool {
 	return !q.At.After(c.until) || q.Subject == c.id || tx.HasCaseName(c.id, registry.DomainName(unicode15.Lower(q.Subject)))
 }
 
-// caseThatKeeps reports whether the subject of a record is an open case or one of its names. Below
+// OpenCaseAbout returns an open case that has the id or the name, or that forbids the erasure of a contact
+// which has had the id. It returns nil if there is none.
+func (tx *ReadTx) OpenCaseAbout(subject string) *CaseFile {
+	if subject == "" {
+		return nil
+	}
+	var cases []*CaseFile
+	if file, found := tx.CaseFile(subject); found {
+		cases = append(cases, file)
+	}
+	cases = append(cases, tx.CasesOf(registry.DomainName(unicode15.Lower(subject)))...)
+	for _, contact := range tx.ROIDsOf(registry.KindContact, registry.ContactID(subject).Key()) {
+		if name, isHeld := tx.NameInOpenCase(contact); isHeld {
+			cases = append(cases, tx.CasesOf(name)...)
+		}
+	}
+	for _, file := range cases {
+		if file.ClosedAt.IsZero() { // the names of a closed case leave it over several ticks
+			return file
+		}
+	}
+	return nil
+}
+
+// caseThatKeeps reports whether an open case is about the subject of a record. Below
 // registry.LevelKeptTexts it does not say which case.
 func (tx *ReadTx) caseThatKeeps(subject string) (id string, isKept bool) {
 	if tx.FeatureLevel() < registry.LevelKeptTexts {
 		return "", tx.isInOpenCase(subject)
 	}
-	if file, found := tx.CaseFile(subject); found && file.ClosedAt.IsZero() {
+	if file := tx.OpenCaseAbout(subject); file != nil {
 		return file.ID, true
 	}
-	for _, file := range tx.CasesOf(registry.DomainName(unicode15.Lower(subject))) {
-		if file.ClosedAt.IsZero() { // the names of a closed case leave it over several ticks
-			return file.ID, true
+	return "", false
+}
+
+// openCaseOf returns the id of the open case for which a change was made, "" if there is none. A case about
+// the contact's own names keeps nothing: only a restore can bring it back after the erasure.
+func (s *search) openCaseOf(cause *Cause) string {
+	if cause == nil || s.write == nil || s.level < registry.LevelKeptTexts {
+		return ""
+	}
+	for _, id := range []string{cause.Case, cause.SecretCase} {
+		if file, found := s.tx.CaseFile(id); found && file.ClosedAt.IsZero() && !s.aboutCase(file)() {
+			return file.ID
 		}
 	}
-	return "", false
+	return ""
 }
 
 // keepFor notes the values in texts that stay as they are until the case closes.
@@ -123,7 +156,7 @@ func (tx *Tx) CarryOnKeptTexts(budget int, proposals RedactProposal) {
 			return
 		}
 		if contact != job.contact {
-			job.contact, job.search = contact, searchProgress{stage: stageCases}
+			job.contact, job.search = contact, searchProgress{}
 		}
 		s := tx.newSearch(contact, proposals, &budget)
 		s.write, s.values, s.isWide, s.closed = tx, registry.ValuesOfTerms(kept.terms), true, &closedCase{id: task.Subject, until: kept.until}

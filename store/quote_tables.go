@@ -172,7 +172,7 @@ func (s *search) reasons(index uint64) {
 			continue
 		}
 		subject := s.subjectOf(&c, entry.changes)
-		if s.takes(r, Quote{Kind: QuoteReason, Subject: subject, At: entry.at, By: c.Actor}, s.about(subject)) {
+		if s.takes(r, Quote{Kind: QuoteReason, Subject: subject, At: entry.at, By: c.Actor, cause: &c.Cause}, s.about(subject)) {
 			entry.changes[i] = c
 			s.write.set(k, writeRow(&entry, entryChangesFields))
 		}
@@ -233,7 +233,7 @@ func (s *search) version(roid registry.ROID, v *Version, isRelated func() bool) 
 			v.row = encodeDomain(d)
 		}
 	}
-	if s.takes(r, Quote{Kind: kind, Subject: v.Key, At: v.At, By: v.Actor}, isRelated) {
+	if s.takes(r, Quote{Kind: kind, Subject: v.Key, At: v.At, By: v.Actor, cause: &v.Cause}, isRelated) {
 		*s.budget -= s.write.rewriteVersion(roid, v) / bytesPerCost
 		if v.Reason != reason {
 			s.replaceReason(v.Index, reason, v.Reason)
