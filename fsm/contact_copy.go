@@ -82,7 +82,8 @@ func (r *applier) findEqualContact(c *registry.Contact, sponsor registry.Registr
 	r.tx.EachContactNamed(store.NamesSponsoredBy(sponsor), names[0].Name+"\x00", "", func(_ string, id registry.ContactID) bool {
 		examined++
 		other, found := r.tx.Contact(id)
-		if found && other.HasUnconfirmedEmail == isUnconfirmed && hasSameData(c, other) && (hasSameChecks(c, other) || !r.has(registry.LevelCopiesKeepChecks)) {
+		isEqual := found && other.HasUnconfirmedEmail == isUnconfirmed && hasSameData(c, other)
+		if isEqual && (hasSameChecks(c, other) || !r.has(registry.LevelCopiesKeepChecks)) && !r.hasCodeAtHouse(other) {
 			equal = other.ID
 		}
 		return equal == "" && examined < r.bound(maxEqualContacts)

@@ -27,7 +27,11 @@ func (r *applier) endSecretsOfName(old, next *registry.Domain) {
 	if isReplaced && r.party != byRegistry && isSameCode(old.AuthInfo, next.AuthInfo) { // the registry itself only puts a copy in a contact's place
 		next.AuthInfo = registry.AuthInfo{}
 	}
-	if (isReplaced || next == nil || old.Sponsor != next.Sponsor || old.Phase != next.Phase) && r.isHouse(old.Sponsor) {
+	isOfHouse := func() bool { return r.isHouse(old.Sponsor) || next != nil && r.isHouse(next.Sponsor) } // a lower level kept the offer of a name that left
+	if isReplaced && r.party != byRegistry && old.Sponsor == next.Sponsor && isOfHouse() {
+		r.removeContactCodes(next, next.Registrant)
+	}
+	if (isReplaced || next == nil || old.Sponsor != next.Sponsor || old.Phase != next.Phase) && isOfHouse() {
 		if offer := r.tx.HandoverOf(old.Name); offer != nil {
 			r.endOffer(offer)
 		}
@@ -118,19 +122,29 @@ func (r *applier) isEndOfCodeOnSite(c *fsmpb.DomainUpdate) bool {
 		proto.Equal(c, &fsmpb.DomainUpdate{Name: c.GetName(), AuthInfo: c.GetAuthInfo()})
 }
 
-// removeCodesThatOpen removes the code of a name, and those of its contacts, which open it as well.
+// removeCodesThatOpen removes the code of a name, an order for one that waits, and the codes of its contacts.
 func (r *applier) removeCodesThatOpen(d *registry.Domain) {
-	r.removeDomainCode(d)
 	defer r.as(byRegistry)()
-	ids := []registry.ContactID{d.Registrant}
-	for _, link := range d.Contacts {
-		ids = append(ids, link.ID)
+	if d.Pending.IsUpdate() && len(pendingUpdate(d).GetAuthInfo().GetHash()) > 0 {
+		d = r.voidUpdate(d)
 	}
-	for _, id := range ids {
-		if c, found := r.tx.Contact(id); found && c.Sponsor == d.Sponsor && len(c.AuthInfo.Hash) > 0 {
+	r.removeDomainCode(d)
+	r.removeContactCodes(d, "")
+}
+
+// removeContactCodes removes the codes of a name's contacts, except that of one.
+func (r *applier) removeContactCodes(d *registry.Domain, except registry.ContactID) {
+	defer r.as(byRegistry)()
+	for _, c := range r.tx.ContactsWithCode(d) {
+		if c.ID.Key() != except.Key() {
 			r.removeContactCode(c)
 		}
 	}
+}
+
+// hasCodeAtHouse reports whether a contact must not stand in for a customer, since whoever knows its code could take the name.
+func (r *applier) hasCodeAtHouse(c *registry.Contact) bool {
+	return len(c.AuthInfo.Hash) > 0 && r.has(registry.LevelSecretsFollowHolder) && r.isHouse(c.Sponsor)
 }
 
 // removeDomainCode removes the transfer code of a name. That opens nothing, so no lock stops it.

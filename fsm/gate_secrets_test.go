@@ -188,3 +188,63 @@ func TestConfirmingAnAddressTakesASecondPerson(t *testing.T) {
 	sendAs(t, r, "second", "", approveFirst)
 	expect(t, r, granted, "nic/contact:theirs"+setShopsCode)
 }
+
+func TestContactsCodeEndsWithTheRegistrant(t *testing.T) {
+	r := withHouse(t)
+	r.Must(`nic contact_update {"id": "tech", "auth_info": `+houseCode+`}`, `nic domain_update {"name": "shop.example", "registrant": "stranger"}`)
+	expect(t, r, registry.CodeInvalidAuthInfo, `reg-a contact_transfer_request {"id": "tech", "auth_proof": `+houseCode+`}`)
+}
+
+func TestHolderEndsACodeThatWaits(t *testing.T) {
+	r := withHouse(t)
+	r.Must(`staff registrar_update {"id": "nic", "change_limit": 1}`, `nic domain_create {"name": "first.example", "registrant": "stranger"}`,
+		`nic domain_update {"name": "first.example", "auth_info": `+houseCode+`}`, "nic/contact:holder"+setShopsCode)
+	if domainIn(r, "shop.example").Pending == nil {
+		t.Fatal("the order does not wait")
+	}
+	r.Must(endShopsCode)
+	if d := domainIn(r, "shop.example"); d.Pending != nil || len(d.AuthInfo.Hash) > 0 {
+		t.Errorf("the code can still be approved, or was set: %+v", d)
+	}
+}
+
+func TestTransferToTheHouseGetsNoContactWhoseCodeSomebodyKnows(t *testing.T) {
+	for code, isReused := range map[string]bool{"{}": true, houseCode: false} {
+		r := withHouse(t)
+		r.Must(`staff tld_put {"name": "example", "policy": {"contacts_at_transfer": 2, "no_sacrificial_domain": true, "roid_suffix": "EX", "currency": "EUR",
+			"min_period_years": 1, "max_period_years": 10, "redemption_days": 30, "pending_delete_days": 5, "max_name_servers": 13, "max_contacts": 4,
+			"apex_servers": [{"name": "ns.provider.test"}], "soa_mname": "ns.provider.test", "soa_rname": "h.provider.test", "soa_refresh_seconds": 1,
+			"soa_retry_seconds": 1, "soa_expire_seconds": 1, "soa_minimum_seconds": 1, "apex_ttl_seconds": 1, "delegation_ttl_seconds": 3600}, "roid": "TEXAMPLE"}`)
+		r.Must("reg-a "+houseContact("theirs"), `reg-a domain_create {"name": "in.example", "registrant": "theirs"}`,
+			"reg-b "+houseContact("planted"), `reg-b contact_update {"id": "planted", "auth_info": `+houseCode+`}`,
+			`nic contact_transfer_request {"id": "planted", "auth_proof": `+houseCode+`}`, `reg-b contact_transfer_approve {"id": "planted"}`,
+			`nic contact_update {"id": "planted", "auth_info": `+code+`}`, `reg-a domain_update {"name": "in.example", "auth_info": `+houseCode+`}`,
+			`nic domain_transfer_request {"name": "in.example", "auth_proof": `+houseCode+`}`, `reg-a domain_transfer_approve {"name": "in.example"}`)
+		if got := domainIn(r, "in.example").Registrant; (got == "planted") != isReused {
+			t.Errorf("with the code %s, the registrant is %s", code, got)
+		}
+	}
+}
+
+func TestTokenOfARegistrarDisabledAtLevel6StaysEnded(t *testing.T) {
+	r := withHouse(t)
+	setLevel := func(level uint32) {
+		if err := r.Store.Update(func(tx *store.Tx) error { tx.SetFeatureLevel(level); tx.Keep(); return nil }); err != nil {
+			t.Fatal(err)
+		}
+	}
+	tokens := func() (n int) {
+		r.View(func(tx *store.ReadTx) { n = len(tx.LoginsOf("reg-b", "tom").APITokens) })
+		return n
+	}
+	r.Must(`staff person_set {"name": "tom", "registrar": "reg-b", "roles": [10]}`,
+		`staff api_token_create {"name": "tom", "registrar": "reg-b", "label": "shop", "token_sha256": "`+strings.Repeat("A", 43)+`=", "lifetime_seconds": 3600}`)
+	setLevel(6)
+	r.Must(`staff registrar_update {"id": "reg-b", "disable": true}`)
+	setLevel(7)
+	kept := tokens()
+	r.Must(fmt.Sprintf(`staff registrar_update {"id": "reg-b", "state": %d}`, registry.RegistrarActive))
+	if kept != 1 || tokens() != 0 {
+		t.Errorf("%d tokens at the raise and %d once the registrar is enabled, want 1 and 0", kept, tokens())
+	}
+}

@@ -85,10 +85,11 @@ func (r *applier) order(command *fsmpb.Command) (*fsmpb.Result, error) {
 func (r *applier) holderContact(request *registry.PortalRequest, h *registry.Holder) (id registry.ContactID, err error) {
 	seen := 0
 	r.tx.EachContactWithAddress(r.tx.AddressKeyOf(request.Address), func(c *registry.Contact) bool {
-		if seen++; len(c.AuthInfo.Hash) > 0 && r.has(registry.LevelSecretsFollowHolder) { // whoever knows that code could take the name
+		if seen++; r.hasCodeAtHouse(c) {
 			return seen < maxReusableContacts
 		}
-		if actsFor(c, r.registrarID()) && c.Voice == h.Voice && c.Kind == h.Kind && c.Identity == h.Identity && len(c.Postal) == 1 && samePostal(&c.Postal[0], &h.Postal) {
+		isSame := c.Voice == h.Voice && c.Kind == h.Kind && c.Identity == h.Identity && len(c.Postal) == 1 && samePostal(&c.Postal[0], &h.Postal)
+		if isSame && actsFor(c, r.registrarID()) {
 			id = c.ID
 		}
 		return id == "" && seen < maxReusableContacts

@@ -186,10 +186,7 @@ func (r *applier) grantUpdate(tld *registry.TLD, d *registry.Domain, sender *fsm
 	if len(d.Pending.Update) == 0 {
 		return refuse(registry.CodeParameterMissing, "name", string(d.Name), "the request was imported without its details: refuse it, so that the registrar can send it again")
 	}
-	update := &fsmpb.DomainUpdate{}
-	if err := proto.Unmarshal(d.Pending.Update, update); err != nil {
-		panic(&store.Fault{Op: "read a pending update", Err: err})
-	}
+	update := pendingUpdate(d)
 	next, err := r.updatedDomain(tld, withoutRequest(d), update)
 	if err != nil {
 		return err
@@ -201,6 +198,15 @@ func (r *applier) grantUpdate(tld *registry.TLD, d *registry.Domain, sender *fsm
 	r.putUpdate(d, next)
 	r.tellDecision(d, true)
 	return nil
+}
+
+// pendingUpdate returns the update of a domain that waits for staff.
+func pendingUpdate(d *registry.Domain) *fsmpb.DomainUpdate {
+	update := &fsmpb.DomainUpdate{}
+	if err := proto.Unmarshal(d.Pending.Update, update); err != nil {
+		panic(&store.Fault{Op: "read a pending update", Err: err})
+	}
+	return update
 }
 
 func withoutRequest(d *registry.Domain) *registry.Domain {

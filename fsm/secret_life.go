@@ -56,7 +56,8 @@ func (r *applier) endSecretsOfMakers(ends func(owner *registry.Logins, m secretM
 // followRegistrarState ends the sessions, tokens and invitations of the people of a registrar that is
 // disabled. They would otherwise work again when it is enabled.
 func (r *applier) followRegistrarState(old, next *registry.Registrar) {
-	if next.State != registry.RegistrarDisabled || old.State == next.State || !r.has(registry.LevelSecretsEnd) {
+	// Those of a registrar that was disabled at a lower level end when it is enabled.
+	if (old.State == registry.RegistrarDisabled) == (next.State == registry.RegistrarDisabled) || !r.has(registry.LevelSecretsEnd) {
 		return
 	}
 	r.changeLogins(func(l *registry.Logins) {

@@ -52,7 +52,7 @@ func (r *applier) isUnderReview(request *registry.PortalRequest) bool {
 		return false
 	}
 	d, found := r.tx.Domain(request.Name)
-	return found && d.Pending != nil
+	return found && isUngranted(d)
 }
 
 // endReviewedApplication records what became of an application that staff approved, and so took for

@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"slices"
 
 	"cadastre/registry"
 )
@@ -74,6 +75,23 @@ func (tx *ReadTx) CodesMadeBy(maker CodeMaker, limit int) (objects []registry.Ob
 		return len(objects) < limit
 	})
 	return objects
+}
+
+// ContactsWithCode returns the contacts of a domain that belong to its registrar and have a transfer
+// code, which opens the domain as well. It may have expired.
+func (tx *ReadTx) ContactsWithCode(d *registry.Domain) (contacts []*registry.Contact) {
+	ids := []registry.ContactID{d.Registrant}
+	for _, link := range d.Contacts {
+		ids = append(ids, link.ID)
+	}
+	for _, id := range ids {
+		c, found := tx.Contact(id)
+		isNew := found && !slices.ContainsFunc(contacts, func(other *registry.Contact) bool { return other.ROID == c.ROID })
+		if isNew && c.Sponsor == d.Sponsor && len(c.AuthInfo.Hash) > 0 {
+			contacts = append(contacts, c)
+		}
+	}
+	return contacts
 }
 
 // HandoversBy returns the offers of names that the contact has made. It reads all open offers.

@@ -2,6 +2,7 @@ package portal
 
 import (
 	"errors"
+	"slices"
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
@@ -32,7 +33,8 @@ func (v *visit) transferWarning() string {
 func showCode(v *visit) (*page, error) {
 	p := v.namePage("code.title", section{Warning: v.transferWarning(), Text: v.texts("code.about"), Form: &form{Button: v.text("code.make")}})
 	return p, v.view(func(tx *store.ReadTx) error {
-		if v.domain.AuthInfo.IsSet(tx.ValidityTime()) {
+		opens := func(c *registry.Contact) bool { return c.AuthInfo.IsSet(tx.ValidityTime()) }
+		if v.domain.AuthInfo.IsSet(tx.ValidityTime()) || slices.ContainsFunc(tx.ContactsWithCode(v.domain), opens) {
 			p.Sections = append(p.Sections, section{Text: v.texts("code.open"), Form: &form{Button: v.text("code.end"), Fields: []field{hidden("end", "yes")}}})
 		}
 		return nil
@@ -42,7 +44,8 @@ func showCode(v *visit) (*page, error) {
 // makeCode shows the code in its answer, since the registry keeps only its hash.
 func makeCode(v *visit) (*page, error) {
 	if v.value("end") != "" {
-		return seeOther(v.namePath() + "?done=code_ended"), v.order(&eppxml.DomainUpdate{Name: string(v.domain.Name), Chg: &eppxml.DomainChg{AuthInfo: &eppxml.AuthInfo{}}})
+		end := &eppxml.DomainUpdate{Name: string(v.domain.Name), Chg: &eppxml.DomainChg{AuthInfo: &eppxml.AuthInfo{}}}
+		return seeOther(v.namePath() + "?done=code_ended"), v.order(end)
 	}
 	code, body := orders.NewTransferCode(registry.KindDomain, string(v.domain.Name), []*registry.TLD{v.tld})
 	err := v.order(body)

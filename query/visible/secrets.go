@@ -107,18 +107,28 @@ func (v *View) transferCodes(about string, add func(registry.Secret)) {
 		s.CreatedBy = cmp.Or(code.MadeBy.Agent.String(), code.MadeBy.Person, s.CreatedBy) // the history of an order that waited has its approver
 		add(s)
 	}
+	listed := map[registry.ROID]bool{} // a contact can have many names
+	addContact := func(c *registry.Contact, name string) {
+		if !listed[c.ROID] {
+			listed[c.ROID] = true
+			addCode(registry.Secret{ID: registry.SecretContactCode.ID(string(c.ID)), Holder: string(c.ID), Purpose: name}, &c.Provenance, c.AuthInfo)
+		}
+	}
 	addName := func(_ string, name registry.DomainName) bool {
 		if d, found := v.tx.Domain(name); found {
 			addCode(registry.Secret{ID: registry.SecretTransferCode.ID(string(name)), Holder: string(d.Registrant), Purpose: string(name)}, &d.Provenance, d.AuthInfo)
+			for _, c := range v.tx.ContactsWithCode(d) {
+				addContact(c, string(name))
+			}
 		}
 		return true
 	}
-	if house, found := v.tx.HouseRegistrar(); found {
-		v.tx.EachNameOf(house.ID, "", addName)
-	}
 	addName("", registry.DomainName(about))
 	if c, found := v.tx.Contact(registry.ContactID(about)); found {
-		addCode(registry.Secret{ID: registry.SecretContactCode.ID(string(c.ID)), Holder: string(c.ID)}, &c.Provenance, c.AuthInfo)
+		addContact(c, "")
+	}
+	if house, found := v.tx.HouseRegistrar(); found {
+		v.tx.EachNameOf(house.ID, "", addName)
 	}
 }
 

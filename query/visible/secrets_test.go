@@ -47,6 +47,7 @@ func TestSecretsSayWhoMadeThemAndForWhat(t *testing.T) {
 	const (
 		ticket, invitation, token = "console-link ann ann", "invitation tom staff billing", "token tom staff books"
 		code, link                = "transfer-code jane staff:ann shop.other", "verification-link jane the registry shop.other"
+		contactsCode              = "contact-code jane reg-a shop.other"
 	)
 	expect := func(kind registry.SecretKind, about string, want ...string) {
 		t.Helper()
@@ -59,13 +60,13 @@ func TestSecretsSayWhoMadeThemAndForWhat(t *testing.T) {
 			t.Errorf("of the kind %q about %q: got %q, want %q", kind, about, got, want)
 		}
 	}
-	expect("", "", ticket, invitation, token, code, link)
+	expect("", "", ticket, contactsCode, invitation, token, code, link)
 	expect("", "reg-b", invitation, token)
 	expect("", "jane", "contact-code jane reg-a", code, link)
 	expect("", "Shop.Example", "transfer-code  reg-b shop.example")
 	expect(registry.SecretToken, "tom", token)
 	w.Pass(2 * time.Hour)
-	expect("", "", invitation, code, link)
+	expect("", "", contactsCode, invitation, code, link)
 	for _, other := range []*registry.Person{staff("sam", "other"), {Name: "mia", Registrar: "reg-b", Roles: registry.RegistrarRoles()}} {
 		if seen := w.secrets(other, "", ""); len(seen) > 0 {
 			t.Errorf("%s sees %v", other.Name, seen)
