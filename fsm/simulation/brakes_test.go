@@ -32,7 +32,10 @@ func (b *books) freezes(e *event, t *touch) {
 		isRestore := t.old != nil && t.next != nil && t.old.Phase != t.next.Phase
 		b.require(e, t.effects == 0 && !isRestore, freezes, "%s is frozen and was changed: %v", d.Name, t.effects)
 	}
-	if e.verb == "tick" && !allowed(b.names[d.ROID].isPurgeOrdered, "operators/restore", "purges that staff order | They go on.") {
+	isMoving := t.old != nil && t.old.Pending != nil && t.next == nil &&
+		slices.ContainsFunc(b.moves, func(m move) bool { return m.from == d.Sponsor && (m.tld == "" || m.tld == d.TLD) })
+	if e.verb == "tick" && !allowed(isMoving, "staff/approvals", "when the name is deleted, expires, moves to another registrar") &&
+		!allowed(b.names[d.ROID].isPurgeOrdered, "operators/restore", "purges that staff order | They go on.") {
 		b.require(e, !t.effects.has(ends|term) && t.old.Phase == t.next.Phase, freezes, "%s is frozen and something fell due: %v", d.Name, t.effects)
 	}
 }
