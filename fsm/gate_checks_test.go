@@ -308,3 +308,28 @@ func TestApplicationDoesNotLapseInAFreeze(t *testing.T) {
 	wantState(81, registry.RequestWaiting)
 	wantState(82, registry.RequestLapsed)
 }
+
+func TestOnlyOneRequestPutsOffADeletion(t *testing.T) {
+	w := verifyingWorld(t, fmt.Sprintf(`, "approval": {"needed_for": [%d]}`, registry.NeedRegistrant))
+	w.must(`operator! contact_verification_request {"id": "c-one"}`)
+	w.must(`reg-a contact_create {` + jane("jane-1") + `}`)
+	const request = `reg-a domain_update {"name": "one.example", "registrant": "jane-1"}`
+	w.onDay(85) // the deletion is due on day 90
+	w.wantAnswer(request, answerWaits)
+	w.onDay(91)
+	w.must(`as-bob approval_decide {"number": 1}`)
+	w.wantAnswer(request, answerWaits) // the name has outlived the first request
+	w.onDay(99)
+	w.must(`operator! domain_server_restore {"name": "one.example"}`)
+}
+
+func TestStaffOverturnAFinding(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must(failEmail)
+	w.onDay(1)
+	w.must(`reg-a contact_create {` + jane("jane-1") + `}`)
+	w.must(`reg-a domain_update {"name": "one.example", "registrant": "jane-1"}`)
+	w.onDay(2)
+	w.must(`operator! contact_verify {"id": "c-one", "check": {"fields": ["email"], "method": "reachability"}}`)
+	w.must(`reg-a domain_update {"name": "one.example", "registrant": "c-one"}`)
+}

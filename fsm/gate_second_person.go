@@ -98,7 +98,7 @@ func (r *applier) effectsInState(c change) effect {
 	switch c := c.(type) {
 	case *domainChange:
 		if c.old != nil {
-			return deadlineEffects(c.old, c.next) | parkingEffects(&r.tx.ReadTx, c.old, c.next)
+			return deadlineEffects(c.old, c.next) | parkingEffects(&r.tx.ReadTx, c.old, c.next) | when(r.shedsFindings(c.old, c.next), effectUnlock)
 		}
 	case *contactChange:
 		if c.old != nil && c.next != nil {
@@ -131,10 +131,10 @@ func (r *applier) settlesCheck(old, next *registry.Contact) bool {
 // recheckEffects returns what can become of the names of a contact if a TLD has it checked again.
 func (r *applier) recheckEffects(old, next *registry.Contact) (e effect) {
 	fields := r.fieldsToRecheck(old, next)
-	if len(fields) == 0 || !r.mayHoldNames(old.ID) {
+	if len(fields) == 0 {
 		return 0
 	}
-	for _, tld := range r.tx.TLDs() {
+	for _, tld := range r.tldsOfRegistrant(old.ID) {
 		if slices.ContainsFunc(policy.FieldsToVerify(tld, next), func(field registry.CheckedField) bool { return slices.Contains(fields, field) }) {
 			e |= effectHold | when(tld.Policy.VerifyDeleteAfterDays != 0, effectEnd)
 		}

@@ -160,3 +160,18 @@ func TestParkedNameLeavesTheDNSWithTwoPeople(t *testing.T) {
 		})
 	}
 }
+
+func TestFindingIsNotShedByOnePerson(t *testing.T) {
+	for _, command := range []string{
+		`operator! domain_server_set {"name": "shop.example", "registrant": "c-new"}`, `operator! contact_erase {"id": "c-one", "former": true}`,
+	} {
+		t.Run(command, func(t *testing.T) {
+			s := houseScenario(t, `"registrant_required": true`)
+			s.do(`reg-a contact_update {"id": "c-one", "email": "nobody@dead.test"}`)
+			s.must(failEmail)
+			s.do(`reg-a contact_update {"id": "c-one", "email": "other@mail.test", %s}`, reportEmail)
+			s.setRule(registry.ApproveUnlock)
+			s.wantAnswer(command, answerWaits)
+		})
+	}
+}

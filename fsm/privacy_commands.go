@@ -48,8 +48,10 @@ var privacyCommands = map[protoreflect.Name]commandRow{
 	"contact_erase": {
 		title: "Personal data erased", since: 6, from: fromOperator | forSupport,
 		subject: about(registry.KindContact, (*fsmpb.ContactErase).GetId),
-		second:  secondPerson{request: "Erase the personal data of", groups: always(registry.ApproveNames), version: versionOfErasure},
-		rules:   rulesOf((*checker).contactErase, (*applier).contactErase),
+		second: secondPerson{
+			request: "Erase the personal data of", groups: always(registry.ApproveNames), later: (*applier).effectsOfErasure, version: versionOfErasure,
+		},
+		rules: rulesOf((*checker).contactErase, (*applier).contactErase),
 	},
 	"text_erase": {
 		title: "Note or reason erased", since: 7, from: fromOperator | forSupport,

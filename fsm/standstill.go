@@ -3,9 +3,6 @@ package fsm
 import (
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
-	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -98,20 +95,18 @@ func (r *applier) isProtectedFromDeletion(d *registry.Domain) bool {
 }
 
 // isInReview reports whether a request waits for staff. The registrar cannot send another meanwhile.
-func (*applier) isInReview(d *registry.Domain) bool { return d.Pending != nil }
+// Only one request counts for each deadline, or a registrar could send a refused one again for ever.
+func (*applier) isInReview(d *registry.Domain) bool {
+	return d.Pending != nil && (d.Verification == nil || d.Verification.PutOffFor == 0 || d.Verification.PutOffFor == d.Pending.Proposal)
+}
 
 // hasVerifiedRegistrantInReview reports whether nothing but the consent of staff to a new registrant
-// is missing to end the domain's deadline. Only one request counts, or a registrar could send a
-// refused one again for ever.
+// is missing to end the domain's deadline.
 func (r *applier) hasVerifiedRegistrantInReview(d *registry.Domain) bool {
-	if !d.Pending.IsUpdate() || d.Verification.PutOffFor != 0 && d.Verification.PutOffFor != d.Pending.Proposal {
+	if !d.Pending.IsUpdate() || !r.isInReview(d) {
 		return false
 	}
-	update := &fsmpb.DomainUpdate{}
-	if err := proto.Unmarshal(d.Pending.Update, update); err != nil {
-		panic(&store.Fault{Op: "read a pending update", Err: err})
-	}
-	registrant, found := r.tx.Contact(registry.ContactID(update.GetRegistrant()))
+	registrant, found := r.tx.Contact(registry.ContactID(pendingUpdate(d).GetRegistrant()))
 	if !found {
 		return false
 	}

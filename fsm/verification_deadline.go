@@ -212,7 +212,7 @@ func (r *applier) requestByPolicy(tld *registry.TLD, c *registry.Contact) regist
 	if len(fields) == 0 {
 		return c.Checks
 	}
-	next, isShared := *c, r.mayHoldNames(c.ID)
+	next, isShared := *c, len(r.tldsOfRegistrant(c.ID)) > 0
 	if isShared { // the contact keeps a withdrawal of this very instant, which settles such a request
 		fields = slices.DeleteFunc(fields, func(field registry.CheckedField) bool { return c.Checks.Of(field).Answers(r.now) })
 	}
@@ -224,12 +224,18 @@ func (r *applier) requestByPolicy(tld *registry.TLD, c *registry.Contact) regist
 	return next.Checks
 }
 
-// mayHoldNames reports whether a contact is the registrant of a name, or is used by too many to tell.
-func (r *applier) mayHoldNames(id registry.ContactID) bool {
+// tldsOfRegistrant returns the TLDs in which a contact is the registrant of a name, or all of them if
+// it is used by too many names to tell.
+func (r *applier) tldsOfRegistrant(id registry.ContactID) []*registry.TLD {
 	users := r.tx.ContactUsers(id, r.bound(verificationStep))
-	return len(users) == r.bound(verificationStep) || slices.ContainsFunc(users, func(name registry.DomainName) bool {
-		d, found := r.tx.Domain(name)
-		return found && d.Registrant.Key() == id.Key()
+	return slices.DeleteFunc(slices.Clone(r.tx.TLDs()), func(tld *registry.TLD) bool {
+		return len(users) < r.bound(verificationStep) && !slices.ContainsFunc(users, func(name registry.DomainName) bool {
+			if name.Parent() != tld.Name {
+				return false
+			}
+			d, found := r.tx.Domain(name)
+			return found && d.Registrant.Key() == id.Key()
+		})
 	})
 }
 
@@ -274,6 +280,9 @@ func (r *applier) verificationDue(tld *registry.TLD, d *registry.Domain) {
 	next := *d
 	next.Verification = &v
 	if r.standsStill(unverifiedDeletion, d) {
+		if r.has(registry.LevelReviewStopsDeadline) && r.isInReview(d) {
+			v.PutOffFor = d.Pending.Proposal
+		}
 		r.putDomain(d, &next) // no message: the case may be a secret one
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
 	"cadastre/store"
@@ -20,11 +21,45 @@ const maxWrongValues = 50
 // failedByStaff reports whether staff found the present value of a field wrong. Only they can
 // take that back.
 func failedByStaff(tx *store.ReadTx, check registry.ContactCheck) bool {
-	if check.State != registry.CheckFailed || !check.IsOpen() || check.By == "" {
+	return check.State == registry.CheckFailed && check.IsOpen() && isByStaff(tx, check)
+}
+
+func isByStaff(tx *store.ReadTx, check registry.ContactCheck) bool {
+	_, isRegistrar := tx.Registrar(registry.RegistrarID(check.By))
+	return check.By != "" && !isRegistrar
+}
+
+// hasFindings reports whether staff found a present or former value of the contact wrong.
+func hasFindings(tx *store.ReadTx, id registry.ContactID) bool {
+	c, found := tx.Contact(id)
+	return found && (len(c.WrongValues) > 0 || slices.ContainsFunc(c.Checks, func(check registry.ContactCheck) bool { return failedByStaff(tx, check) }))
+}
+
+// shedsFindings reports whether staff give a name a registrant that does not take over the findings about the former one.
+func (r *applier) shedsFindings(old, next *registry.Domain) bool {
+	return r.party == byStaff && next != nil && old.Registrant.Key() != next.Registrant.Key() && hasFindings(&r.tx.ReadTx, old.Registrant)
+}
+
+// effectsOfErasure returns effectUnlock if an erasure may forget a wrong value of a contact that stays.
+func (r *applier) effectsOfErasure(command *fsmpb.Command) effect {
+	c := command.GetContactErase()
+	if !r.has(registry.LevelWrongValues) || !c.GetFormer() {
+		return 0
+	}
+	plan, _ := PlanErasure(&r.tx.ReadTx, c) // the command itself is refused with the error
+	return when(slices.ContainsFunc(plan, func(p PlannedErasure) bool { return hasFindings(&r.tx.ReadTx, p.ID) }), effectUnlock)
+}
+
+// overturnsFindings reports whether staff verified a field of other after their last finding about that field of c.
+func overturnsFindings(tx *store.ReadTx, c, other *registry.Contact, field registry.CheckedField) bool {
+	verified, present := other.Checks.Of(field), c.Checks.Of(field)
+	if verified.State != registry.CheckVerified || !isByStaff(tx, verified) || failedByStaff(tx, present) && !verified.At.After(present.At) {
 		return false
 	}
-	_, isRegistrar := tx.Registrar(registry.RegistrarID(check.By))
-	return !isRegistrar
+	return !slices.ContainsFunc(c.WrongValues, func(wrong registry.WrongValue) bool {
+		had, found := contactWith(tx, wrong)
+		return found && wrong.Field == field && !verified.At.After(had.Checks.Of(field).At)
+	})
 }
 
 // keepsWrongValue reports whether a change leaves a value that staff found wrong as good as it is.
@@ -64,7 +99,7 @@ func (r *applier) requireNoWrongValues(old, next *registry.Domain) error {
 		return nil
 	}
 	for _, field := range registry.CheckedFields() {
-		if failedByStaff(tx, registrant.Checks.Of(field)) {
+		if failedByStaff(tx, registrant.Checks.Of(field)) || overturnsFindings(tx, former, registrant, field) {
 			continue
 		}
 		if keepsWrongValue(tx, former, registrant, field) || repeatsCorrectedValue(tx, former, registrant, field) {
@@ -112,16 +147,23 @@ func (r *applier) wrongValueOf(c *registry.Contact, field registry.CheckedField)
 	return registry.WrongValue{Field: field, ROID: c.ROID, Version: r.tx.LastVersionOf(c.ROID).Place()}
 }
 
+// contactWith returns the version of a contact that had a wrong value.
+func contactWith(tx *store.ReadTx, wrong registry.WrongValue) (c *registry.Contact, found bool) {
+	tx.VersionsBack(wrong.ROID, wrong.Version.Index, wrong.Version.InEntry+1, func(v *store.Version) bool {
+		c, found = v.Contact(), true
+		return false
+	})
+	return c, found
+}
+
 // repeatsCorrectedValue reports whether other has a value that c had when staff found it wrong.
 func repeatsCorrectedValue(tx *store.ReadTx, c, other *registry.Contact, field registry.CheckedField) bool {
-	return slices.ContainsFunc(c.WrongValues, func(wrong registry.WrongValue) (repeats bool) {
-		if wrong.Field == field {
-			tx.VersionsBack(wrong.ROID, wrong.Version.Index, wrong.Version.InEntry+1, func(v *store.Version) bool {
-				repeats = repeatsValue(v.Contact(), other, field)
-				return false
-			})
+	return slices.ContainsFunc(c.WrongValues, func(wrong registry.WrongValue) bool {
+		if wrong.Field != field {
+			return false
 		}
-		return repeats
+		had, found := contactWith(tx, wrong)
+		return found && repeatsValue(had, other, field)
 	})
 }
 
