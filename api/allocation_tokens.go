@@ -14,7 +14,6 @@ import (
 	"cadastre/internal/streams"
 	"cadastre/registry"
 	"cadastre/registry/policy"
-	"cadastre/store"
 )
 
 func allocationTokenRoutes() []route {
@@ -76,11 +75,8 @@ type NewAllocationToken struct {
 }
 
 func createAllocationToken(c *call, in *createAllocationTokenInput) (*NewAllocationToken, error) {
-	var price *int64
-	if err := c.view(func(tx *store.ReadTx) (err error) {
-		price, err = in.Price.in("price", tx.CurrencyOf(cmp.Or(in.Name, in.TLD)))
-		return err
-	}); err != nil {
+	price, err := c.priceUnder(cmp.Or(in.Name, in.TLD), in.Price)
+	if err != nil {
 		return nil, err
 	}
 	token := rand.Text() // 130 bits, beyond guessing

@@ -115,13 +115,11 @@ func putPromotion(c *call, in *putPromotionInput) (*Outcome, error) {
 		Registrars: in.Registrars, DiscountPercent: in.DiscountPercent, IncludesPremium: in.Premium,
 	}
 	if in.Price != nil {
-		if err := c.view(func(tx *store.ReadTx) error {
-			price, err := in.Price.in("price", tx.CurrencyOf(in.TLD))
-			p.PriceMinor = *price
-			return err
-		}); err != nil {
+		price, err := c.priceUnder(in.TLD, in.Price)
+		if err != nil {
 			return nil, err
 		}
+		p.PriceMinor = *price
 	}
 	return in.replace(c, in.Reason, p)
 }

@@ -85,7 +85,7 @@ func getRegistrar(c *call, in *registrarPath) (*jsondoc.Registrar, error) {
 type createRegistrarInput struct {
 	ID       registry.RegistrarID  `json:"id" example:"registrar-c"`
 	Name     string                `json:"name" example:"Registrar C"`
-	Currency string                `json:"currency" pattern:"^[A-Z]{3}$" example:"EUR"`
+	Currency string                `json:"currency,omitempty" pattern:"^[A-Z]{3}$" example:"EUR" doc:"The default is that of its first TLD, or of all TLDs."`
 	Email    string                `json:"email,omitempty"`
 	URL      string                `json:"url,omitempty"`
 	IANAID   uint32                `json:"iana_id,omitempty"`
@@ -105,6 +105,14 @@ func createRegistrar(c *call, in *createRegistrarInput) (*NewRegistrar, error) {
 	const chars = 16 // the longest password of RFC 5730, and 80 bits
 	if err := fsm.ParseRegistrarContacts(&in.Email, nil); err != nil {
 		return nil, invalid("email", err.Error())
+	}
+	if in.Currency == "" {
+		if err := c.view(func(tx *store.ReadTx) (err error) {
+			in.Currency, err = fsm.CurrencyOfNewAccount(fsm.TLDCurrencies(tx), texts(in.TLDs))
+			return err
+		}); err != nil {
+			return nil, err
+		}
 	}
 	password, hash := "", ""
 	if !in.House {
@@ -162,7 +170,7 @@ type Account struct {
 	Currency    string `json:"currency"`
 	Balance     string `json:"balance"`
 	CreditLimit string `json:"credit_limit"`
-	LowBalance  string `json:"low_balance" doc:"The registrar is warned below this balance. With 0.00 it is never warned."`
+	LowBalance  string `json:"low_balance" doc:"The registrar is warned below this balance. With 0 it is never warned."`
 }
 
 // Accounts are those of one registrar, the main one first.

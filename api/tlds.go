@@ -52,6 +52,15 @@ type Prices struct {
 	Restore  string `json:"restore,omitempty"`
 }
 
+// priceUnder reads the member "price" in the currency of a TLD or a name. It returns nil if that was left out.
+func (c *call) priceUnder(name registry.DomainName, price *amount) (minor *int64, err error) {
+	err = c.view(func(tx *store.ReadTx) error {
+		minor, err = price.in("price", tx.CurrencyOf(name))
+		return err
+	})
+	return minor, err
+}
+
 func pricesOf(tld *registry.TLD, p policy.Prices, years uint32) Prices {
 	return Prices{
 		Currency: tld.Policy.Currency, Class: cmp.Or(p.Class, "standard"),

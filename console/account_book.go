@@ -112,16 +112,16 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 			if book.GetKind() != fsm.BookFee && book.GetKind() != fsm.BookCredit {
 				return nil, invalid("kind", "Choose a fee or a credit")
 			}
-			if req.value("amount") != "" || book.GetInvoice() == "" {
-				if book.AmountMinor, err = req.parseAmount(r.Currency); err != nil || book.GetAmountMinor() <= 0 {
-					return nil, cmp.Or(err, invalid("amount", "The amount is above zero"))
-				}
-			}
 			subject, line := keyText(book.GetKind()), []string{"billing", book.GetKind(), string(r.ID)}
 			if book.GetInvoice() != "" {
 				subject, line = "Credit note for "+book.GetInvoice(), append(line, "--invoice", book.GetInvoice())
 				if err := req.completeCreditNote(book); err != nil {
 					return nil, err
+				}
+			}
+			if req.value("amount") != "" || book.GetInvoice() == "" {
+				if book.AmountMinor, err = req.parseAmount(book.GetCurrency()); err != nil || book.GetAmountMinor() <= 0 {
+					return nil, cmp.Or(err, invalid("amount", "The amount is above zero"))
 				}
 			}
 			return bookingPlan(book, subject,
@@ -135,7 +135,7 @@ func (req *request) completeCreditNote(book *fsmpb.BillingBook) error {
 	return req.view(func(tx *store.ReadTx) error {
 		i, err := invoice.Find(tx, registry.RegistrarID(book.GetRegistrar()), book.GetInvoice())
 		if err == nil {
-			book.Currency, book.AmountMinor = i.Currency, cmp.Or(book.GetAmountMinor(), tx.ReturnableMinor(i))
+			book.Currency, book.AmountMinor = i.Currency, tx.ReturnableMinor(i)
 		}
 		return err
 	})

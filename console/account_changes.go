@@ -13,7 +13,7 @@ import (
 func (req *request) parseAmount(currency string) (int64, error) {
 	minor, err := document.ParseAmount(strings.Replace(req.value("amount"), "−", "-", 1), currency)
 	if err != nil {
-		return 0, invalid("amount", "An amount is written as 1500.00, without commas")
+		return 0, invalid("amount", err.Error())
 	}
 	return minor, nil
 }

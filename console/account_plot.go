@@ -49,7 +49,7 @@ func plotBalance(r *registry.Registrar, a *ledger.Account, now time.Time) *balan
 	y := func(minor int64) int {
 		return balanceBottom - int(float64(minor-low)/float64(high-low)*(balanceBottom-balanceTop))
 	}
-	short := func(minor int64) string { return strings.TrimSuffix(formatAmount(minor, r.Currency), ".00") }
+	short := func(minor int64) string { return shortAmount(minor, r.Currency) }
 	p := &balancePlot{
 		Label: fmt.Sprintf("Balance since %s: between %s and %s %s, %s now",
 			formatDay(first), short(slices.Min(balances)), short(slices.Max(balances)), r.Currency, short(a.BalanceMinor)),

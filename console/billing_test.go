@@ -16,7 +16,8 @@ func TestStoryBillingInTheConsole(t *testing.T) {
 	const home = "/registrars/registrar-a"
 	s.run(t, "clock", "set", "2027-06-10T00:00:00Z")
 	finance.get("/billing").has("until the registry's details are set").follow("Settings").
-		submit(showChanges, "name", hostile, "country", "NL", "tax-number", "NL1", "registration-number", "1", "tax-category", "S", "tax-rate", "21", "accounts", "USD 12345 BANKUS33").
+		submit(showChanges, "name", hostile, "country", "NL", "tax-number", "NL000099998B57", "registration-number", "1", "tax-category", "S", "tax-rate", "21",
+			"accounts", "USD 12345 BANKUS33").
 		submit("Change the settings", "reason", "first").has("lack details")
 	finance.get(home+"/billing").has("would lack a billing address").submit(showChanges, "country", "NL", "street", "A 1\nB").submit("Change the details", "reason", "contract")
 	finance.get(home).follow("Open an account").submit(showChanges, "code", "usd").submit("Open the account", "reason", "contract").has("0.00 USD")
@@ -64,7 +65,7 @@ func TestStoryBillingOfTwoCurrenciesAndARestoreInTheConsole(t *testing.T) {
 	finance.get("/registrars").has("out of money in USD")
 
 	finance.get("/billing").follow("Settings").
-		submit(showChanges, "name", "Registry", "country", "NL", "tax-number", "NL1", "registration-number", "1", "tax-category", "S", "tax-rate", "21").
+		submit(showChanges, "name", "Registry", "country", "NL", "tax-number", "NL000099998B57", "registration-number", "1", "tax-category", "S", "tax-rate", "21").
 		submit("Change the settings", "reason", "first")
 	for _, id := range []string{"registrar-a", "registrar-b"} {
 		s.run(t, "billing", "details", id, "--country", "NL")

@@ -40,6 +40,14 @@ func formatAmount(minor int64, currency string) string {
 	return groupDigits(registry.FormatAmount(minor, currency))
 }
 
+// shortAmount is formatAmount without decimals that are all zero.
+func shortAmount(minor int64, currency string) string {
+	if minor%100 == 0 {
+		return groupDigits(registry.WholeAmounts.Format(minor))
+	}
+	return formatAmount(minor, currency)
+}
+
 // formatMoney is formatAmount with the currency behind it.
 func formatMoney(minor int64, currency string) string {
 	return formatAmount(minor, currency) + " " + currency

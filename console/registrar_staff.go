@@ -119,17 +119,18 @@ func registrarSettings(r *registry.Registrar, u *fsmpb.RegistrarUpdate) []regist
 
 // accreditable returns the TLDs as options, those of them that leave the data model to the
 // registrar, and the currency of the first.
-func (req *request) accreditable() (all, thin []option, currency string, err error) {
+func (req *request) accreditable() (all, thin []option, currencies map[string]string, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
-			all, currency = append(all, option{Value: string(tld.Name)}), cmp.Or(currency, tld.Policy.Currency)
+			all = append(all, option{Value: string(tld.Name)})
 			if tld.Policy.DataModel == registry.DataModelPerRegistrar {
 				thin = append(thin, option{Value: string(tld.Name)})
 			}
 		}
+		currencies = fsm.TLDCurrencies(tx)
 		return nil
 	})
-	return all, thin, currency, err
+	return all, thin, currencies, err
 }
 
 func registrarChange(req *request, r *registry.Registrar) (*change, error) {
@@ -249,14 +250,14 @@ func (req *request) newRegistrarKinds() (kinds []option, err error) {
 }
 
 func registrarCreation(req *request) (*change, error) {
-	tlds, _, currency, errTLDs := req.accreditable()
+	tlds, _, currencies, errTLDs := req.accreditable()
 	kinds, errKinds := req.newRegistrarKinds()
 	c := &change{
 		Head: head{Title: "Add a registrar", Subtitle: "A checklist then leads through its deposit, certificate, first user and technical test.", Crumbs: []link{{Text: "Registrars", URL: "/registrars"}}},
 		Fields: []field{
 			{Name: "id", Label: "Id", Hint: "3 to 16 characters. It cannot be changed.", Required: true, Mono: true},
 			{Name: "name", Label: "Name", Required: true}, {Name: "email", Label: "E-mail"},
-			{Name: "currency", Label: "Currency", Value: currency, Required: true}, {Name: "tld", Label: "Accredited for", Kind: fieldTicks, Options: tlds},
+			{Name: "currency", Label: "Currency", Hint: "Empty for that of its first TLD."}, {Name: "tld", Label: "Accredited for", Kind: fieldTicks, Options: tlds},
 			{Name: "kind", Label: "Kind", Kind: fieldSelect, Options: kinds},
 		},
 		Back: "/registrars",
@@ -266,8 +267,12 @@ func registrarCreation(req *request) (*change, error) {
 		if kind < 0 {
 			return nil, invalid("kind", "Choose one of the kinds")
 		}
+		currency, err := fsm.CurrencyOfNewAccount(currencies, req.values("tld"))
+		if currency = cmp.Or(strings.ToUpper(req.value("currency")), currency); currency == "" {
+			return nil, err
+		}
 		create := &fsmpb.RegistrarCreate{
-			Id: req.value("id"), Name: req.value("name"), Email: req.value("email"), Currency: req.value("currency"), Tlds: req.values("tld"), Roid: randomROIDPart(),
+			Id: req.value("id"), Name: req.value("name"), Email: req.value("email"), Currency: currency, Tlds: req.values("tld"), Roid: randomROIDPart(),
 			Testing: kinds[kind].Value == "testing", House: kinds[kind].Value == "house",
 		}
 		if err := fsm.ParseRegistrarContacts(&create.Email, nil); err != nil {
@@ -283,16 +288,20 @@ func registrarCreation(req *request) (*change, error) {
 		}
 		arguments := []string{"registrar", "create", create.GetId()}
 		for i, f := range c.Fields[:len(c.Fields)-1] {
-			p.Rows = append(p.Rows, difference{Subject: f.Label, After: strings.Join(req.values(f.Name), ", ")})
+			values := req.values(f.Name)
+			if f.Name == "currency" {
+				values = []string{currency}
+			}
+			p.Rows = append(p.Rows, difference{Subject: f.Label, After: strings.Join(values, ", ")})
 			if i > 0 {
-				arguments = append(arguments, flagEach("--"+f.Name, req.values(f.Name))...)
+				arguments = append(arguments, flagEach("--"+f.Name, values)...)
 			}
 		}
 		if p.Rows = append(p.Rows, difference{Subject: "Kind", After: kinds[kind].Label}); kinds[kind].Value != "active" {
 			arguments = append(arguments, "--"+kinds[kind].Value)
 		}
 		p.Lines = []string{commandLine(arguments...)}
-		_, err := registry.ParseRegistrarID(create.GetId())
+		_, err = registry.ParseRegistrarID(create.GetId())
 		return p, err
 	}
 	return c, cmp.Or(errTLDs, errKinds)

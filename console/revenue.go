@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"cadastre/query/ledger"
 	"cadastre/registry"
@@ -112,7 +111,7 @@ func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string,
 		values = append(values, byMonth[month])
 	}
 	page.Months = plotColumns("Revenue by month in "+page.Currency, report.Months, values, max(1, slices.Max(values)), now.String(), func(i int) string {
-		return strings.TrimSuffix(formatAmount(values[i], page.Currency), ".00")
+		return shortAmount(values[i], page.Currency)
 	})
 	page.Months.Figures.Columns = []column{{Label: "Month"}, {Label: "TLD"}, {Label: "Operation"}, {Label: "Amount", Right: true}}
 	for _, l := range lines {

@@ -139,11 +139,16 @@ func randomROIDPart() string { return rand.Text()[:16] }
 
 func addTLD(req *request) (*change, error) {
 	h := head{Title: "Add a TLD", Crumbs: []link{{Text: "TLDs", URL: "/tlds"}}, Subtitle: "It begins with the usual rules and a signed zone, or with a policy file of yours."}
+	_, _, currencies, err := req.accreditable()
+	if err != nil {
+		return nil, err
+	}
+	currency, _ := fsm.CurrencyOfNewAccount(currencies, nil) // none is proposed unless all TLDs have the same
 	return &change{Head: h, Back: "/tlds", Fields: []field{
 		{Name: "name", Label: "Name", Hint: "Such as example or co.example", Mono: true},
 		{Name: "servers", Label: "Its name servers", Hint: "One a line, with its addresses if it is under the TLD: a.nic.example 192.0.2.1", Kind: fieldLines, Mono: true},
-		{Name: "currency", Label: "Currency", Value: "EUR"},
-		{Name: "create_price", Label: "Price of a year", Value: "10.00"},
+		{Name: "currency", Label: "Currency", Hint: "Three letters of ISO 4217, such as EUR", Value: currency},
+		{Name: "create_price", Label: "Price of a year", Value: registry.FormatAmount(1000, currency)},
 		{Name: "toml", Label: "Or a policy file, in the place of all this", Kind: fieldFile},
 	}, Plan: func() (*plan, error) {
 		next, err := req.parseTLD()

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -63,6 +64,9 @@ func (r *applier) allocationTokenCreate(c *fsmpb.AllocationTokenCreate) (*fsmpb.
 			return nil, refuse(registry.CodeParameterPolicy, "name", c.GetName(), "the name lies outside the TLDs of this registry")
 		}
 	} else if _, err := r.requireTLD(token.TLD); err != nil {
+		return nil, err
+	}
+	if err := r.unit(r.tx.CurrencyOf(cmp.Or(token.Name, token.TLD))).Check("price", token.PriceMinor); err != nil {
 		return nil, err
 	}
 	if token.Registrar != "" {

@@ -32,7 +32,7 @@ func (r *applier) billingBook(c *fsmpb.BillingBook) (*fsmpb.Result, error) {
 	if !found {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "registrar", c.GetRegistrar(), "there is no such registrar; see: cadastre registrar list")
 	}
-	if err := r.requireNewReference(c.GetReference()); err != nil {
+	if err := cmp.Or(r.requireNewReference(c.GetReference()), r.requireWholeBooking(c)); err != nil {
 		return nil, err
 	}
 	account, err := registrar.RequireAccount(c.GetCurrency())

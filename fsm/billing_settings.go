@@ -63,9 +63,6 @@ func (r *applier) billingSettings(c *fsmpb.BillingSettings) (*fsmpb.Result, erro
 func (r *applier) changeAccounts(next *registry.Registrar, c *fsmpb.RegistrarUpdate) error {
 	next.OtherAccounts = slices.Clone(next.OtherAccounts)
 	for _, currency := range c.GetAddCurrencies() {
-		if err := policy.CheckCurrency(currency); err != nil {
-			return err
-		}
 		if !next.HasAccount(currency) {
 			next.OtherAccounts = append(next.OtherAccounts, registry.Account{Currency: currency})
 		}
@@ -105,7 +102,7 @@ func (k *checker) registrarAccounts(c *fsmpb.RegistrarUpdate) {
 	k.require(c.GetAccountCurrency() == "" || c.DepositMinor != nil || c.CreditLimitMinor != nil || c.LowBalanceMinor != nil,
 		"currency", c.GetAccountCurrency(), "this selects the account for a deposit, a credit limit or a low balance; give one of them")
 	if details := c.GetBilling(); details != nil {
-		k.party(details.GetParty())
+		k.buyer(details)
 		k.tax(details.GetTax())
 		k.taxChanges(details.GetTaxChanges())
 		k.termsDays(details.GetTermsDays())
@@ -119,27 +116,6 @@ func (k *checker) optionalLine(field, value string) {
 
 func (k *checker) termsDays(days uint32) {
 	k.require(days <= maxTermsDays, "terms_days", fmt.Sprint(days), "the time to pay is at most %d days", maxTermsDays)
-}
-
-func (k *checker) party(p *fsmpb.BillingParty) {
-	k.count("street", len(p.GetStreet()), maxStreetLines)
-	for _, line := range p.GetStreet() {
-		k.require(line != "", "street", "", "leave out empty lines")
-		k.optionalLine("street", line)
-	}
-	for _, f := range [...][2]string{
-		{"name", p.GetName()}, {"postal_code", p.GetPostalCode()}, {"city", p.GetCity()}, {"region", p.GetRegion()}, {"tax_number", p.GetTaxNumber()},
-		{"registration_number", p.GetRegistrationNumber()}, {"email", p.GetEmail()}, {"electronic_address", p.GetElectronicAddress()},
-	} {
-		k.optionalLine(f[0], f[1])
-	}
-	hasAddress := len(p.GetStreet()) > 0 || p.GetPostalCode()+p.GetCity()+p.GetRegion()+p.GetCountry() != ""
-	k.require(!hasAddress || registry.IsAssignedCountry(p.GetCountry()), "country", p.GetCountry(), "an address needs its country as two capital letters, such as NL")
-	local, host, _ := strings.Cut(p.GetEmail(), "@")
-	k.require(p.GetEmail() == "" || local != "" && host != "" && !strings.ContainsAny(local+host, " @,;<>"), "email", p.GetEmail(), "want one address, such as billing@example.com")
-	scheme, id, _ := strings.Cut(p.GetElectronicAddress(), ":")
-	k.require(p.GetElectronicAddress() == "" || len(scheme) == 4 && isMadeOf(scheme, decimalDigits) && id != "",
-		"electronic_address", p.GetElectronicAddress(), "want a scheme of four digits and an identifier, such as 0208:0123456749")
 }
 
 func (k *checker) tax(t *fsmpb.BillingTax) {
@@ -197,10 +173,14 @@ func (k *checker) billingSettings(c *fsmpb.BillingSettings) {
 }
 
 func (k *checker) bankAccount(a *fsmpb.BillingBankAccount) {
-	iban, bic := a.GetIban(), a.GetBic()
+	iban, bic, hasIBAN := a.GetIban(), a.GetBic(), registry.IsAssignedCountry
 	k.require(policy.CheckCurrency(a.GetCurrency()) == nil, "currency", a.GetCurrency(), "a bank account needs its currency, such as EUR")
+	if k.level >= registry.LevelListedCodes {
+		k.accept(registry.CheckCurrency(a.GetCurrency()))
+		hasIBAN = registry.IsContactCountry
+	}
 	k.require(iban != "" && len(iban) <= 34 && isMadeOf(iban, decimalDigits+capitalLetters+"-"), "iban", iban, "want up to 34 digits and capital letters")
-	k.require(!registry.IsAssignedCountry(iban[:min(2, len(iban))]) || registry.Mod97(iban) == 1, "iban", iban, "the check digits are wrong; look for a typing mistake")
+	k.require(!hasIBAN(iban[:min(2, len(iban))]) || registry.Mod97(iban) == 1, "iban", iban, "the check digits are wrong; look for a typing mistake")
 	k.require(len(bic) <= 11 && isMadeOf(bic, decimalDigits+capitalLetters), "bic", bic, "want up to 11 digits and capital letters")
 }
 

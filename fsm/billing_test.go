@@ -15,7 +15,7 @@ import (
 	"cadastre/store"
 )
 
-const billingSettings = `operator billing_settings {"seller": {"name": "Registry", "country": "NL", "tax_number": "NL1", "registration_number": "1"},
+const billingSettings = `operator billing_settings {"seller": {"name": "Registry", "country": "NL", "tax_number": "NL000099998B57", "registration_number": "1"},
 	"tax": {"category": "S", "rate": 2100}, "terms_days": 14, "number_prefix": "{year}-"`
 
 // billingWorld has, in January 2000, a registrar that paid in advance and one that pays afterwards.
@@ -25,7 +25,7 @@ func billingWorld(t *testing.T) *world {
 	w.must(billingSettings + `}`)
 	w.must(`operator registrar_create {"id": "reg-a", "roid": "RA", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 9000, "public": {"country_code": "NL"}}`)
 	w.must(`operator registrar_create {"id": "reg-b", "roid": "RB", "currency": "EUR", "tlds": ["example"], "credit_limit_minor": 9000}`)
-	w.must(`operator registrar_update {"id": "reg-b", "billing": {"party": {"country": "DE", "tax_number": "DE1"}, "tax": {"category": "AE"}}}`)
+	w.must(`operator registrar_update {"id": "reg-b", "billing": {"party": {"country": "DE", "tax_number": "DE123456789"}, "tax": {"category": "AE"}}}`)
 	w.must(`reg-a contact_create @contact.json`)
 	w.must(`reg-a domain_create {"name": "one.example", "registrant": "c-one", "period_years": 2}`)
 	w.must(`reg-a domain_create {"name": "two.example", "registrant": "c-one"}`)

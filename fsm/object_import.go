@@ -9,7 +9,6 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -243,7 +242,7 @@ func (m *importer) registrar(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		return m.correctRegistrar(have, c), nil
 	}
 	roid, _, err := m.identify(o, operatorROIDSuffix)
-	if err := cmp.Or(err, policy.CheckCurrency(c.GetCurrency())); err != nil || m.writer == nil {
+	if err := cmp.Or(err, requireCurrency(m.tx, m.tx.FeatureLevel(), c.GetCurrency())); err != nil || m.writer == nil {
 		return ImportCreated, err
 	}
 	tlds, err := m.writer.requireTLDs(c.GetTlds())

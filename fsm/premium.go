@@ -4,6 +4,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
+	"cmp"
 )
 
 // maxListEntries bounds the labels that one command puts on a list or takes off, so that its
@@ -18,7 +19,11 @@ func (r *applier) premiumLoad(c *fsmpb.PremiumLoad) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	for _, name := range c.GetNames() {
-		listed := premiumNameFromProto(name)
+		listed, unit, field := premiumNameFromProto(name), r.unit(tld.Policy.Currency), "price of "+name.GetLabel()
+		err := cmp.Or(unit.Check(field, listed.CreatePriceMinor), unit.Check(field, listed.RenewPriceMinor), unit.Check(field, listed.RestorePriceMinor))
+		if err != nil {
+			return nil, err
+		}
 		if r.has(registry.LevelAgreedPrices) {
 			if err := policy.CheckPremiumHolds(tld, listed, r.now); err != nil {
 				return nil, err

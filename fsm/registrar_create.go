@@ -9,7 +9,6 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
-	"cadastre/registry/policy"
 )
 
 // operatorROIDSuffix ends the ROIDs of objects that belong to no TLD.
@@ -20,7 +19,7 @@ func (r *applier) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 	if _, found := r.tx.Registrar(id); found {
 		return nil, refuse(registry.CodeObjectExists, "id", c.GetId(), "there is a registrar of this id")
 	}
-	if err := policy.CheckCurrency(c.GetCurrency()); err != nil {
+	if err := requireCurrency(&r.tx.ReadTx, r.level, c.GetCurrency()); err != nil {
 		return nil, err
 	}
 	if err := r.requireWebAddress(c.GetUrl()); err != nil {
@@ -30,7 +29,7 @@ func (r *applier) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 	if err != nil {
 		return nil, err
 	}
-	if err := r.requireCurrencyOf(&registry.Registrar{ID: id, Currency: c.GetCurrency()}, tlds, nil); err != nil {
+	if err := r.requireFirstAccount(c, tlds); err != nil {
 		return nil, err
 	}
 	thin, err := r.requireTLDs(c.GetThinTlds())

@@ -32,7 +32,7 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	setIf(&next.URL, c.Url)
 	setIf(&next.IANAID, c.IanaId)
 	setIf(&next.PasswordHash, c.PasswordHash)
-	if err := r.changeAccounts(&next, c); err != nil {
+	if err := cmp.Or(r.requireWholeTerms(old, c), r.changeAccounts(&next, c)); err != nil {
 		return nil, err
 	}
 	if c.State != nil {

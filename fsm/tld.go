@@ -23,7 +23,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	if err := cmp.Or(r.takeEligibility(old, tld), policy.CheckPolicy(tld.Name, &tld.Policy)); err != nil {
 		return nil, err
 	}
-	if err := policy.CheckBounds(&tld.Policy); err != nil {
+	if err := cmp.Or(policy.CheckBounds(&tld.Policy), requireCurrency(&r.tx.ReadTx, r.level, tld.Policy.Currency), r.requireWholePrices(old, tld)); err != nil {
 		return nil, err
 	}
 	if err := cmp.Or(r.checkRevision(old, tld, c), r.checkROIDSuffix(old, tld), r.requireServersBesideApex(old, tld)); err != nil {

@@ -8,28 +8,6 @@ import (
 	"time"
 )
 
-// Party is the seller or the buyer on an invoice.
-type Party struct {
-	Name                     string
-	Street                   []string
-	PostalCode, City, Region string
-	// Country is a code of ISO 3166-1.
-	Country string
-	// TaxNumber counts as a VAT identifier if it begins with the code of a country.
-	TaxNumber string
-	// RegistrationNumber is that in a register of companies.
-	RegistrationNumber string
-	Email              string
-	// ElectronicAddress is a scheme and an identifier, such as 0208:0123456749.
-	ElectronicAddress string
-}
-
-// HasVATNumber reports whether the tax number has the prefix that EN 16931 asks of a VAT identifier.
-func (p *Party) HasVATNumber() bool {
-	prefix := p.TaxNumber[:min(2, len(p.TaxNumber))]
-	return IsAssignedCountry(prefix) || prefix == "EL" || prefix == "XI"
-}
-
 // TaxCategory is a code of UNTDID 5305. Stored.
 type TaxCategory string
 

@@ -2,19 +2,20 @@ package registry
 
 import "strings"
 
-// currencyCodes are the currencies of ISO 4217 that are in use, without its funds and metals. Apply
-// reads this list and the one in UnitOf, so a change of either needs a feature level.
+// currencyCodes are the currencies of ISO 4217 that are in use, without its funds and metals, and
+// without STN, which the rules of EN 16931 do not know. Apply reads this list and the one in UnitOf,
+// so a change of either needs a feature level.
 const currencyCodes = "AED AFN ALL AMD AOA ARS AUD AWG AZN BAM BBD BDT BHD BIF BMD BND BOB BRL BSD BTN BWP BYN BZD CAD CDF CHF CLP CNY COP CRC CUP CVE CZK " +
 	"DJF DKK DOP DZD EGP ERN ETB EUR FJD FKP GBP GEL GHS GIP GMD GNF GTQ GYD HKD HNL HTG HUF IDR ILS INR IQD IRR ISK JMD JOD JPY " +
 	"KES KGS KHR KMF KPW KRW KWD KYD KZT LAK LBP LKR LRD LSL LYD MAD MDL MGA MKD MMK MNT MOP MRU MUR MVR MWK MXN MYR MZN " +
-	"NAD NGN NIO NOK NPR NZD OMR PAB PEN PGK PHP PKR PLN PYG QAR RON RSD RUB RWF SAR SBD SCR SDG SEK SGD SHP SLE SOS SRD SSP STN SVC SYP SZL " +
+	"NAD NGN NIO NOK NPR NZD OMR PAB PEN PGK PHP PKR PLN PYG QAR RON RSD RUB RWF SAR SBD SCR SDG SEK SGD SHP SLE SOS SRD SSP SVC SYP SZL " +
 	"THB TJS TMT TND TOP TRY TTD TWD TZS UAH UGX USD UYU UZS VED VES VND VUV WST XAF XCD XCG XOF XPF YER ZAR ZMW ZWG"
 
 // CheckCurrency refuses a code that is not on the list of ISO 4217.
 func CheckCurrency(code string) error {
 	if len(code) != 3 || strings.Contains(code, " ") || !strings.Contains(currencyCodes, code) {
 		return &Error{Code: CodeParameterPolicy, Field: "currency", Value: code,
-			Reason: "ISO 4217 has no such currency in use; give its three capital letters, such as EUR or JPY"}
+			Reason: "invoices can have no such currency; give the three capital letters of one that ISO 4217 lists as in use, such as EUR or JPY"}
 	}
 	return nil
 }

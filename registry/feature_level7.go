@@ -48,6 +48,10 @@ const (
 	LevelAccruedTax uint32 = 7
 )
 
+// LevelListedCodes checks currencies, and the countries, address schemes and tax numbers on invoices,
+// against their lists.
+const LevelListedCodes uint32 = 7
+
 // LevelLabelsAtGrant applies the rules on labels whenever a name is granted, also when staff approve
 // a registration that has waited.
 const LevelLabelsAtGrant uint32 = 7

@@ -57,6 +57,14 @@ func (u Unit) Step() int64 {
 	return 1
 }
 
+// Check refuses an amount that is finer than the unit.
+func (u Unit) Check(field string, minor int64) error {
+	if minor%u.Step() != 0 {
+		return &Error{Code: CodeParameterPolicy, Field: field, Value: u.Format(minor), Reason: "this currency has no decimals; give a whole amount"}
+	}
+	return nil
+}
+
 // Share returns minor × numerator ÷ denominator, rounded once to the unit, with halves away from
 // zero. The numerator is not negative and the denominator is positive. The caller's bounds must keep
 // the result within an int64; the product need not be.

@@ -102,10 +102,16 @@ func (s *BillingSettings) HighestTaxIn(r *Registrar, month Month) Tax {
 // Lacks names what an invoice to the buyer needs for the tax and does not have, "" if nothing.
 func (s *BillingSettings) Lacks(buyer *Party, tax Tax) string {
 	switch {
-	case !IsAssignedCountry(buyer.Country):
+	case !IsContactCountry(buyer.Country):
 		return "a billing address"
 	case tax.Category == TaxReverseCharge && buyer.TaxNumber == "":
 		return "the registrar's tax number, which reverse charge needs"
+	case buyer.hasTwoOtherNumbers(), tax.Category == TaxReverseCharge && buyer.hasOtherNumberInUnion():
+		return "a VAT number of the registrar that begins with the code of its country in capitals"
+	case buyer.hasUnlistedAddress():
+		return "an electronic address of the registrar whose scheme is on the list EAS"
+	case s.Seller.hasUnlistedAddress():
+		return "an electronic address of the registry whose scheme is on the list EAS"
 	case tax.Category != TaxOutside && s.Seller.TaxNumber == "":
 		return "the registry's own tax number, which every tax category but O needs"
 	}

@@ -21,7 +21,8 @@ func billingGenerators() []generator {
 	return []generator{
 		{"billing_settings", "billing", 2, finance, func(g *dice) proto.Message {
 			settings := &fsmpb.BillingSettings{
-				Seller: &fsmpb.BillingParty{Name: "Registry", Country: "NL", TaxNumber: "NL1", RegistrationNumber: "1"}, Tax: &fsmpb.BillingTax{Category: "S", Rate: pick[uint32](g, 2100, 810)},
+				Seller:       &fsmpb.BillingParty{Name: "Registry", Country: "NL", TaxNumber: "NL000099998B57", RegistrationNumber: "1"},
+				Tax:          &fsmpb.BillingTax{Category: "S", Rate: pick[uint32](g, 2100, 810)},
 				NumberPrefix: pick(g, "A-", "{year}-"), FirstNumber: 7, CloseOnDay: pick[uint32](g, 0, 0, 1, 5), NoInvoices: g.oneIn(10), TermsDays: 14,
 				TaxChanges: g.taxChanges(),
 			}
@@ -32,7 +33,7 @@ func billingGenerators() []generator {
 		}},
 		{"registrar_update", "billing", 4, finance, func(g *dice) proto.Message {
 			return &fsmpb.RegistrarUpdate{Id: string(g.by), AddCurrencies: some(g, 3, "CHF"), Billing: &fsmpb.BillingDetails{
-				Party: &fsmpb.BillingParty{Country: "DE", TaxNumber: "DE1"}, Tax: &fsmpb.BillingTax{Category: pick(g, "", "", "AE", "O")},
+				Party: &fsmpb.BillingParty{Country: "DE", TaxNumber: "DE123456789"}, Tax: &fsmpb.BillingTax{Category: pick(g, "", "", "AE", "O")},
 				TaxChanges: g.taxChanges(),
 			}}
 		}},

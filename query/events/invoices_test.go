@@ -11,7 +11,7 @@ import (
 
 func TestInvoicesAreEventsInTheOrderOfTheLog(t *testing.T) {
 	w, month := newWorld(t), registry.MonthOf(time.Now().Add(62*day))
-	w.Must(`staff billing_settings {"seller": {"name": "R", "country": "NL", "tax_number": "NL1", "registration_number": "1"},
+	w.Must(`staff billing_settings {"seller": {"name": "R", "country": "NL", "tax_number": "NL000099998B57", "registration_number": "1"},
 		"tax": {"category": "S", "rate": 2100}, "number_prefix": "I-", "first_number": 70}`)
 	w.Pass(time.Until(month.Begin()) + day)
 	for _, id := range []string{"reg-a", "reg-b"} {

@@ -25,7 +25,7 @@ type BillingParty struct {
 	PostalCode         string   `json:"postal_code,omitempty" toml:"postal_code"`
 	City               string   `json:"city,omitempty" toml:"city"`
 	Region             string   `json:"region,omitempty" toml:"region"`
-	Country            string   `json:"country,omitempty" toml:"country" doc:"Two capital letters of ISO 3166-1."`
+	Country            string   `json:"country,omitempty" toml:"country" doc:"Two capital letters of ISO 3166-1, or XK."`
 	TaxNumber          string   `json:"tax_number,omitempty" toml:"tax_number" doc:"A VAT number begins with its country's code."`
 	RegistrationNumber string   `json:"registration_number,omitempty" toml:"registration_number"`
 	Email              string   `json:"email,omitempty" toml:"email"`
@@ -163,12 +163,24 @@ func ReadDetails(tx *store.ReadTx, id registry.RegistrarID) (*RegistrarBilling, 
 	}, nil
 }
 
+// message returns the party in its canonical form. What has none stays as it is, and is refused later.
 func (p *BillingParty) message() *fsmpb.BillingParty {
+	email, err := registry.ParseTypedMailAddress(p.Email)
+	if err != nil {
+		email = p.Email
+	}
+	address := strings.TrimSpace(p.ElectronicAddress)
+	if scheme, id, found := strings.Cut(address, ":"); found {
+		address = code(scheme) + ":" + strings.TrimSpace(id)
+	}
 	return &fsmpb.BillingParty{
-		Name: p.Name, Street: p.Street, PostalCode: p.PostalCode, City: p.City, Region: p.Region, Country: p.Country,
-		TaxNumber: p.TaxNumber, RegistrationNumber: p.RegistrationNumber, Email: p.Email, ElectronicAddress: p.ElectronicAddress,
+		Name: p.Name, Street: p.Street, PostalCode: p.PostalCode, City: p.City, Region: p.Region, Country: code(p.Country),
+		TaxNumber: registry.CanonicalTaxNumber(p.TaxNumber), RegistrationNumber: p.RegistrationNumber, Email: email, ElectronicAddress: address,
 	}
 }
+
+// code returns a code as it was typed in capitals and without blanks.
+func code(typed string) string { return strings.ToUpper(strings.Join(strings.Fields(typed), "")) }
 
 func (t *BillingTax) message() (*fsmpb.BillingTax, error) {
 	rate, err := registry.ParsePercent(cmp.Or(t.Rate, "0"))
@@ -211,7 +223,7 @@ func (s *BillingSettings) Command() (*fsmpb.Command, error) {
 		c.ExchangeRates = append(c.ExchangeRates, &fsmpb.BillingExchangeRate{Month: e.Month, Currency: e.Currency, Rate: e.Rate})
 	}
 	for _, a := range s.BankAccounts {
-		c.BankAccounts = append(c.BankAccounts, &fsmpb.BillingBankAccount{Currency: a.Currency, Iban: strings.ReplaceAll(a.IBAN, " ", ""), Bic: a.BIC})
+		c.BankAccounts = append(c.BankAccounts, &fsmpb.BillingBankAccount{Currency: code(a.Currency), Iban: code(a.IBAN), Bic: code(a.BIC)})
 	}
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingSettings{BillingSettings: c}}, err
 }

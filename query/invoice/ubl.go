@@ -137,6 +137,10 @@ func ublTax(name string, tax *BillingTax, note string) element {
 func (d *InvoiceDocument) ublParty(p *BillingParty, id string) element {
 	street := append(slices.Clone(p.Street), "", "", "")
 	scheme, address, _ := strings.Cut(p.ElectronicAddress, ":")
+	country := p.Country
+	if country == registry.Kosovo {
+		country = "1A" // its code in the list of EN 16931 (BR-CL-14)
+	}
 	var taxNumber element
 	registration := p.RegistrationNumber
 	switch isVAT := (*registry.Party)(p).HasVATNumber(); {
@@ -151,6 +155,6 @@ func (d *InvoiceDocument) ublParty(p *BillingParty, id string) element {
 	return aggregate("Party",
 		basic("EndpointID", address, "schemeID", scheme), aggregate("PartyIdentification", basic("ID", id)),
 		aggregate("PostalAddress", basic("StreetName", street[0]), basic("AdditionalStreetName", street[1]), basic("CityName", p.City), basic("PostalZone", p.PostalCode),
-			basic("CountrySubentity", p.Region), aggregate("AddressLine", basic("Line", street[2])), aggregate("Country", basic("IdentificationCode", p.Country))),
+			basic("CountrySubentity", p.Region), aggregate("AddressLine", basic("Line", street[2])), aggregate("Country", basic("IdentificationCode", country))),
 		taxNumber, aggregate("PartyLegalEntity", basic("RegistrationName", p.Name), basic("CompanyID", registration)), aggregate("Contact", basic("ElectronicMail", p.Email)))
 }

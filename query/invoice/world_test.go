@@ -33,12 +33,14 @@ func check(t testing.TB, err error) {
 	}
 }
 
-func newWorld(t testing.TB) *world {
+func newWorld(t testing.TB) *world { return newWorldAt(t, registry.MaxFeatureLevel) }
+
+func newWorldAt(t testing.TB, level uint32) *world {
 	st, err := store.Open(store.InMemory)
 	check(t, err)
 	t.Cleanup(func() { _ = st.Close() })
 	w := &world{t: t, store: st, machine: fsm.New(st), now: time.Date(2026, 1, 10, 0, 0, 0, 0, time.UTC)}
-	w.must("operator", "feature_level_raise", `"level": %d`, registry.MaxFeatureLevel)
+	w.must("operator", "feature_level_raise", `"level": %d`, level)
 	w.must("operator", "tld_put", `"name": "example", "roid": "T", "policy": %s`, protojson.Format(fsm.PolicyToProto(&registry.TLDPolicy{
 		ROIDSuffix: "EX", Currency: "EUR", CreatePriceMinor: 1001, RenewPriceMinor: 703, TransferPriceMinor: 907, RestorePriceMinor: 4000,
 		MinPeriodYears: 1, MaxPeriodYears: 10, AutoRenew: true, AddGraceDays: 5, RenewGraceDays: 5, AutoRenewGraceDays: 45, TransferGraceDays: 5,

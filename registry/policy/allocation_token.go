@@ -37,14 +37,14 @@ func CheckToken(t *registry.AllocationToken, registrar registry.RegistrarID, tld
 // TokenPriceMinor is what years cost with the token, nil for none, in place of the price,
 // which is one of those prices.
 // A discount is rounded in the registrar's favour.
-func TokenPriceMinor(token *registry.AllocationToken, prices *Prices, priceMinor int64, years uint32) int64 {
+func TokenPriceMinor(token *registry.AllocationToken, prices *Prices, priceMinor int64, years uint32, unit registry.Unit) int64 {
 	switch {
 	case token == nil, token.SparesPremium && prices.IsPremium():
 		return priceMinor
 	case token.HasPrice:
 		return token.PriceMinor * int64(years)
 	default:
-		return discounted(priceMinor, token.DiscountPercent)
+		return discounted(priceMinor, token.DiscountPercent, unit)
 	}
 }
 

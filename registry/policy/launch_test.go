@@ -99,7 +99,7 @@ func TestTokenPrices(t *testing.T) {
 		{&registry.AllocationToken{HasPrice: true}, 1000, 3, 0},
 		{&registry.AllocationToken{HasPrice: true, PriceMinor: 150}, 1000, 3, 450},
 	} {
-		if got := TokenPriceMinor(test.token, &Prices{}, test.price, test.years); got != test.want {
+		if got := TokenPriceMinor(test.token, &Prices{}, test.price, test.years, registry.Hundredths); got != test.want {
 			t.Errorf("%+v, %d: got %d, want %d", test.token, test.price, got, test.want)
 		}
 	}

@@ -14,6 +14,8 @@ type Lists interface {
 	PremiumName(tld registry.DomainName, label string) (*registry.PremiumName, bool)
 	// ReservedClass returns the class of a label on the reserved list of the TLD.
 	ReservedClass(tld registry.DomainName, label string) registry.ReservedClass
+	// FeatureLevel is that of the rules by which prices are rounded.
+	FeatureLevel() uint32
 }
 
 // premiumName returns the prices of a label: those of the list or else of the policy.

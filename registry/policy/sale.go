@@ -43,7 +43,11 @@ func Price(lists Lists, tld *registry.TLD, s Sale) Quote {
 		q.List = PricesOfNew(lists, tld, s.Name, s.At)
 	}
 	listed := q.List.minorOf(s.Operation, s.Years)
-	q.Minor = TokenPriceMinor(s.Token, &q.List, listed, s.Years)
+	unit := registry.UnitOf(tld.Policy.Currency)
+	if unit != registry.Hundredths && lists != nil {
+		unit = registry.UnitAt(lists.FeatureLevel(), tld.Policy.Currency)
+	}
+	q.Minor = TokenPriceMinor(s.Token, &q.List, listed, s.Years, unit)
 	if t := s.Token; t != nil && t.HasPrice && !(t.SparesPremium && q.List.IsPremium()) {
 		return q
 	}
@@ -54,7 +58,7 @@ func Price(lists Lists, tld *registry.TLD, s Sale) Quote {
 		}
 		minor := p.PriceMinor * int64(max(1, s.Years))
 		if p.DiscountPercent != 0 {
-			minor = discounted(listed, p.DiscountPercent)
+			minor = discounted(listed, p.DiscountPercent, unit)
 		}
 		if minor < q.Minor {
 			q.Minor, q.Promotion = minor, p.Name
@@ -86,8 +90,12 @@ func covers(p *registry.Promotion, s *Sale) bool {
 		(len(p.Years) == 0 || slices.Contains(p.Years, s.Years)) && IsOfferedTo(p, s.Registrar)
 }
 
-// discounted rounds in the registrar's favour. It divides first, so that no price overflows.
-func discounted(minor int64, percent uint32) int64 {
+// discounted rounds to the unit in the registrar's favour. It divides first, so that no price overflows.
+func discounted(minor int64, percent uint32, unit registry.Unit) int64 {
+	if percent == 0 {
+		return minor
+	}
 	kept := int64(MaxDiscountPercent - min(percent, MaxDiscountPercent))
-	return minor/MaxDiscountPercent*kept + minor%MaxDiscountPercent*kept/MaxDiscountPercent
+	lowered := minor/MaxDiscountPercent*kept + minor%MaxDiscountPercent*kept/MaxDiscountPercent
+	return lowered - lowered%unit.Step()
 }

@@ -20,7 +20,7 @@ terms_days = 14
 [seller]
 name = "Registry"
 country = "NL"
-tax_number = "NL1"
+tax_number = "NL000099998B57"
 registration_number = "1"
 [tax]
 category = "S"

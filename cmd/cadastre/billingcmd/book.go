@@ -61,21 +61,21 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 	cmd.Flags().StringVar(&book.Text, "reason", "", "what it is for; the registrar sees this on its statement and invoice")
 	cmd.Flags().StringVar(&book.Reference, "reference", "", "your own reference, which is booked only once, ever")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
-		if book.Registrar = args[0]; cmd.Flags().Changed("amount") {
-			if book.AmountMinor, err = document.ParseAmount(amount, book.GetCurrency()); err != nil || book.GetAmountMinor() <= 0 {
-				return &cli.UsageError{Reason: fmt.Sprintf("--amount %q: want an amount above zero, such as 150.00", amount)}
-			}
-		}
-		if len(args) > 1 {
+		if book.Registrar = args[0]; len(args) > 1 {
 			if book.Undoes, err = strconv.ParseUint(args[1], 10, 64); err != nil {
 				return &cli.UsageError{Reason: fmt.Sprintf("%q is no number of a row; see: cadastre registrar ledger %s", args[1], args[0])}
 			}
 		}
-		command := &fsmpb.Command{Reason: book.GetText(), Body: &fsmpb.Command_BillingBook{BillingBook: book}}
-		if err := fsm.Validate(command); err != nil {
-			return &cli.UsageError{Reason: err.Error()}
-		}
 		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+			if cmd.Flags().Changed("amount") {
+				if err := setAmount(ctx, client, book, amount); err != nil {
+					return err
+				}
+			}
+			command := &fsmpb.Command{Reason: book.GetText(), Body: &fsmpb.Command_BillingBook{BillingBook: book}}
+			if err := fsm.Validate(command); err != nil {
+				return &cli.UsageError{Reason: err.Error()}
+			}
 			result, err := client.Commit(ctx, command)
 			if err != nil {
 				return err
@@ -89,4 +89,19 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 		})
 	}
 	return cmd
+}
+
+// setAmount reads the amount with the decimals of the currency that was given, or else of the main account.
+func setAmount(ctx context.Context, client *cli.Client, book *fsmpb.BillingBook, text string) error {
+	currency, err := client.CurrencyOfAccount(ctx, book.GetRegistrar(), book.GetCurrency())
+	if err != nil {
+		return err
+	}
+	if book.AmountMinor, err = document.ParseAmount(text, currency); err != nil {
+		return &cli.UsageError{Reason: fmt.Sprintf("--amount: %v", err)}
+	}
+	if book.GetAmountMinor() <= 0 {
+		return &cli.UsageError{Reason: fmt.Sprintf("--amount %q: want an amount above zero, such as %s", text, registry.FormatAmount(15000, currency))}
+	}
+	return nil
 }

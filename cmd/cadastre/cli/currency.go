@@ -8,20 +8,28 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// CurrencyOfName returns the currency of a TLD, or that of the TLD of a name.
-func (c *Client) CurrencyOfName(ctx context.Context, name string) (string, error) {
+// TLDCurrencies returns the currency of each TLD.
+func (c *Client) TLDCurrencies(ctx context.Context) (map[string]string, error) {
 	list, err := c.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
 	if err != nil {
-		return "", UserError(err)
+		return nil, UserError(err)
 	}
+	served := map[string]string{}
+	for _, tld := range list.GetTlds() {
+		served[tld.GetName()] = tld.GetPolicy().GetCurrency()
+	}
+	return served, nil
+}
+
+// CurrencyOfName returns the currency of a TLD, or that of the TLD of a name.
+func (c *Client) CurrencyOfName(ctx context.Context, name string) (string, error) {
+	served, err := c.TLDCurrencies(ctx)
 	for rest := strings.ToLower(name); rest != ""; _, rest, _ = strings.Cut(rest, ".") {
-		for _, tld := range list.GetTlds() {
-			if tld.GetName() == rest {
-				return tld.GetPolicy().GetCurrency(), nil
-			}
+		if currency, found := served[rest]; found {
+			return currency, nil
 		}
 	}
-	return "", nil // the command that names it is refused, with the reason
+	return "", err // without an error, the command that names it is refused with the reason
 }
 
 // CurrencyOfAccount returns the currency that was given, or else that of the registrar's main account.

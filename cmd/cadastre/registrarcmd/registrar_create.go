@@ -86,10 +86,10 @@ certificate, password or deposit.`,
 	f.StringSliceVar(&spec.sources, "source", nil, "network that it may log in from, such as 192.0.2.0/24 (repeatable; default: any)")
 	f.Uint32Var(&spec.queryRate, "query-rate", 0, "queries a second on one node; 0 selects the default of 1000")
 	f.Uint32Var(&spec.transformRate, "transform-rate", 0, "changes a second on one node, and creates of domains over all nodes; 0 selects the default of 200")
-	f.StringVar(&spec.Currency, "currency", "EUR", "currency of its account")
-	f.StringVar(&spec.Credit, "credit-limit", "0.00", "how far the account may go below zero")
-	f.StringVar(&spec.lowBalance, "low-balance", "0.00", "tell the registrar when the balance falls below this; 0: never")
-	f.StringVar(&spec.Amount, "deposit", "0.00", "opening deposit")
+	f.StringVar(&spec.Currency, "currency", "", "currency of its account (default: that of its first TLD, or of all TLDs)")
+	f.StringVar(&spec.Credit, "credit-limit", "0", "how far the account may go below zero")
+	f.StringVar(&spec.lowBalance, "low-balance", "0", "tell the registrar when the balance falls below this; 0: never")
+	f.StringVar(&spec.Amount, "deposit", "0", "opening deposit")
 	f.StringVar(&spec.Reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
@@ -107,6 +107,15 @@ func CreateRegistrar(ctx context.Context, client *cli.Client, spec *RegistrarSpe
 	hash := ""
 	if spec.Password != "" || !spec.isHouse {
 		hash = argon2id.New(spec.Password)
+	}
+	if spec.Currency == "" {
+		served, err := client.TLDCurrencies(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if spec.Currency, err = fsm.CurrencyOfNewAccount(served, spec.TLDs); err != nil {
+			return nil, err
+		}
 	}
 	credit, err := document.ParseAmount(spec.Credit, spec.Currency)
 	if err != nil {

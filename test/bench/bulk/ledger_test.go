@@ -19,7 +19,7 @@ const (
 	ledgerRowsPerEntry = 4
 	ledgerRowsPerBatch = 2000
 
-	billingSettings = `{"billing_settings": {"seller": {"name": "Registry", "country": "NL", "tax_number": "NL1", "registration_number": "1"},
+	billingSettings = `{"billing_settings": {"seller": {"name": "Registry", "country": "NL", "tax_number": "NL000099998B57", "registration_number": "1"},
 		"tax": {"category": "S", "rate": 2100}, "terms_days": 14, "number_prefix": "INV-"}}`
 	billedRegistrar = `{"registrar_create": {"id": %q, "roid": "BULK%d", "currency": %q, "tlds": [%q], "public": {"country_code": "NL"}}}`
 )

@@ -1,0 +1,179 @@
+package invoice_test
+
+import (
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// policyIn returns the command that gives the TLD "other" a currency and a price, with a third off two years.
+func (w *world) policyIn(currency string, priceMinor int64) *fsmpb.Command {
+	var p registry.TLDPolicy
+	w.view(func(tx *store.ReadTx) error {
+		tld, _ := tx.TLD("example")
+		p = tld.Policy
+		return nil
+	})
+	p.Currency, p.PremiumNames, p.SacrificialDomain, p.NoSacrificialDomain = currency, nil, "", true
+	p.CreatePriceMinor, p.RenewPriceMinor, p.TransferPriceMinor = priceMinor, priceMinor, priceMinor
+	p.Promotions = []registry.Promotion{{
+		Name: "Two", From: w.now, Until: w.now.AddDate(1, 0, 0), Operations: []registry.Operation{registry.OperationCreate}, Years: []uint32{2}, DiscountPercent: 33,
+	}}
+	return w.command("operator", "tld_put", `"name": "other", "roid": "O", "policy": %s`, protojson.Format(fsm.PolicyToProto(&p)))
+}
+
+// sellIn has the registrar "buyer" register a name in a currency for so many years, and closes the month.
+func (w *world) sellIn(currency string, priceMinor int64, years int) *invoice.InvoiceDocument {
+	w.apply(w.policyIn(currency, priceMinor))
+	w.must("operator", "registrar_create", `"id": "buyer", "roid": "B", "currency": %q, "tlds": ["other"], "credit_limit_minor": 10000000`, currency)
+	w.must("operator", "registrar_update", `"id": "buyer", "billing": {"party": {"country": "NL"}}`)
+	w.must("buyer", "domain_create", `"name": "one.other", "roid": "D", "period_years": %d`, years)
+	w.closeMonth()
+	return w.documents()[0]
+}
+
+func (w *world) wantRefused(c *fsmpb.Command, words string) {
+	w.t.Helper()
+	results, _ := w.machine.Apply([]fsm.Entry{w.entry(c)})
+	if err := fsm.ResultError(results[0][0]); err == nil || !strings.Contains(err.Error(), words) {
+		w.t.Errorf("%v: %v, want a refusal with %q", c, err, words)
+	}
+}
+
+func TestInvoicesAreInTheUnitOfTheirCurrency(t *testing.T) {
+	for _, test := range []struct {
+		currency   string
+		priceMinor int64
+		years      int
+		want       string
+	}{
+		{"JPY", 123400, 1, "1234 259 1493"}, // 21 percent are 259.14
+		{"JPY", 123400, 2, "1653 347 2000"}, // 67 percent of 2468 are 1653.56
+		{"EUR", 123400, 2, "1653.56 347.25 2000.81"},
+		{"KWD", 325, 1, "3.250 0.680 3.930"}, // 21 percent are 0.6825
+	} {
+		w := newWorld(t)
+		i := w.sellIn(test.currency, test.priceMinor, test.years).Invoice
+		if got := i.Net + " " + i.Tax + " " + i.Due; got != test.want {
+			t.Errorf("%+v: %s", test, got)
+		}
+		for _, what := range invoice.Exports() {
+			if text := w.write(invoice.Request{What: what}); test.currency == "JPY" && strings.Contains(text, ".00") {
+				t.Errorf("the export %s has decimals:\n%s", what, text)
+			}
+		}
+	}
+}
+
+func TestFractionsOfAYenAreRefused(t *testing.T) {
+	w := newWorld(t)
+	w.sellIn("JPY", 123400, 1)
+	w.wantRefused(w.policyIn("JPY", 123450), "no decimals")
+	for _, c := range [][2]string{
+		{"billing_book", `"registrar": "buyer", "kind": "payment", "amount_minor": 40`},
+		{"billing_book", `"registrar": "buyer", "kind": "fee", "amount_minor": 140, "text": "x"`},
+		{"billing_book", `"registrar": "buyer", "kind": "credit", "invoice": "INV-000001", "amount_minor": 40, "text": "x"`},
+		{"registrar_update", `"id": "buyer", "deposit_minor": 40`},
+		{"registrar_update", `"id": "buyer", "credit_limit_minor": 40`},
+		{"registrar_update", `"id": "buyer", "low_balance_minor": 40`},
+		{"registrar_create", `"id": "second", "roid": "S", "currency": "JPY", "opening_deposit_minor": 40`},
+		{"premium_load", `"tld": "other", "names": [{"label": "gold", "class": "A", "renew_price_minor": 40}]`},
+		{"allocation_token_create", `"tld": "other", "price_minor": 40, "token_sha256": "` + strings.Repeat("A", 43) + `="`},
+	} {
+		w.wantRefused(w.command("operator", c[0], "%s", c[1]), "no decimals")
+	}
+}
+
+func TestOldFractionOfAYenCanBeSettled(t *testing.T) {
+	w := newWorldAt(t, registry.LevelCurrencyUnits-1)
+	before := w.sellIn("JPY", 123450, 1) // with 259.25 of tax
+	lines := w.write(invoice.Request{What: "balances"})
+	w.must("operator", "feature_level_raise", `"level": %d`, registry.MaxFeatureLevel)
+	if after := w.documents()[0]; string(after.UBL()) != string(before.UBL()) || after.Invoice.Due != "1493.75" || after.Prepaid != "0.00" {
+		t.Errorf("the invoice became %+v", after)
+	}
+	if got := w.write(invoice.Request{What: "balances"}); got != lines || !strings.Contains(got, ",0.00,") {
+		t.Errorf("the export became:\n%s", got)
+	}
+	w.apply(w.policyIn("JPY", 123450))
+	w.must("operator", "billing_book", `"registrar": "buyer", "kind": "payment", "amount_minor": 149300`)
+	w.wantRefused(w.command("operator", "billing_book", `"registrar": "buyer", "kind": "payment", "amount_minor": 70`), "no decimals")
+	paid := w.must("operator", "billing_book", `"registrar": "buyer", "kind": "payment", "amount_minor": 75`)
+	w.view(func(tx *store.ReadTx) error {
+		if open := invoice.Open(tx, "buyer"); len(open) > 0 || paid.GetAccount().GetBalanceMinor() != 0 {
+			t.Errorf("open are %v, with %v", open, paid.GetAccount())
+		}
+		return nil
+	})
+}
+
+func TestMistypedCurrencyIsRefused(t *testing.T) {
+	w := january(t)
+	w.wantRefused(w.policyIn("EUO", 100), "ISO 4217")
+	w.wantRefused(w.command("operator", "registrar_create", `"id": "second", "roid": "S", "currency": "EUO"`), "ISO 4217")
+	w.wantRefused(w.command("operator", "registrar_update", `"id": "a-prepaid", "add_currencies": ["EUO"]`), "ISO 4217")
+	w.wantRefused(w.command("operator", "billing_settings", `"no_invoices": true, "bank_accounts": [{"currency": "EUO", "iban": "1"}]`), "ISO 4217")
+}
+
+func (w *world) details(party invoice.BillingParty, category string) *fsmpb.Command {
+	c, err := (&invoice.BillingDetails{Party: party, Tax: invoice.BillingTax{Category: category}}).Command("b-reverse")
+	check(w.t, err)
+	c.Actor = w.command("operator", "tick", "").GetActor()
+	return c
+}
+
+func TestTypedDetailsReachTheInvoice(t *testing.T) {
+	w := january(t)
+	w.apply(w.details(invoice.BillingParty{
+		Country: "xk", TaxNumber: "de 123.456.789", RegistrationNumber: "HRB 4711", Email: "Books <books@Bücher.example>", ElectronicAddress: "9930: DE123456789",
+	}, "AE"))
+	w.closeMonth()
+	ubl := string(w.documents()[1].UBL())
+	for _, want := range []string{
+		"<cbc:CompanyID>DE123456789<", "<cbc:CompanyID>HRB 4711<", "<cbc:IdentificationCode>1A<", ">books@xn--bcher-kva.example<", `schemeID="9930">DE123456789<`,
+	} {
+		if !strings.Contains(ubl, want) {
+			t.Errorf("%s is not in:\n%s", want, ubl)
+		}
+	}
+}
+
+func TestDetailsThatNoInvoiceCouldStateAreRefused(t *testing.T) {
+	w := january(t)
+	for words, party := range map[string]invoice.BillingParty{
+		"ISO 3166-1":     {Country: "UK"},
+		"EAS":            {ElectronicAddress: "0001:1"},
+		"one address":    {Email: "books@localhost"},
+		"has this form":  {TaxNumber: "DE12345678"},
+		"reverse charge": {Country: "DE", TaxNumber: "123456789"},
+		"no room":        {Country: "US", TaxNumber: "12-3456789", RegistrationNumber: "1"},
+	} {
+		w.wantRefused(w.details(party, "AE"), words)
+	}
+}
+
+func TestClosingWaitsForOldDetailsThatWouldBeLost(t *testing.T) {
+	for _, party := range []string{`"tax_number": "de123456789", "registration_number": "1"`, `"electronic_address": "0001:1"`} {
+		w := newWorldAt(t, registry.LevelListedCodes-1)
+		w.must("operator", "registrar_create", `"id": "b-reverse", "roid": "B", "currency": "EUR"`)
+		w.must("operator", "registrar_update", `"id": "b-reverse", "billing": {"party": {"country": "DE", %s}}`, party)
+		w.must("operator", "billing_book", `"registrar": "b-reverse", "kind": "fee", "amount_minor": 100, "text": "x"`)
+		w.must("operator", "feature_level_raise", `"level": %d`, registry.MaxFeatureLevel)
+		w.closeMonth()
+		early := len(w.documents())
+		w.apply(w.details(invoice.BillingParty{Country: "DE", TaxNumber: "de123456789", RegistrationNumber: "1"}, ""))
+		for more := true; more; {
+			more = w.must("system", "tick", "").GetMoreDue()
+		}
+		if late := len(w.documents()); early != 0 || late != 1 {
+			t.Errorf("%s: %d invoices before the correction, and %d after it", party, early, late)
+		}
+	}
+}
