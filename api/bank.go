@@ -40,6 +40,9 @@ type bankStatementInput struct {
 	Opening   string   `json:"opening,omitempty" example:"0.00" doc:"For CSV: the balance before the first payment."`
 	Closing   string   `json:"closing,omitempty" example:"5.00" doc:"For CSV: the balance after the last payment."`
 	Unchecked bool     `json:"unchecked,omitempty" doc:"For CSV: accept a file without opening and closing."`
+
+	DecimalMark string `json:"decimal_mark,omitempty" enum:"point,comma" doc:"For CSV: the mark before the decimals, for amounts such as 1.000."`
+	Account     string `json:"account,omitempty" doc:"The bank account of a CSV file, or one in a camt.053 file that the billing settings lack."`
 }
 
 // BankStatementPlan is what a statement would book.
@@ -55,9 +58,13 @@ func (in *bankStatementInput) plan(c *call) (file *bankfile.File, plan *invoice.
 	}
 	file, err = bankfile.Read(content, bankfile.Options{
 		Encoding: in.Encoding, Columns: in.Columns, Currency: in.Currency, DateOrder: in.DateOrder, Opening: in.Opening, Closing: in.Closing, Unchecked: in.Unchecked,
+		DecimalMark: in.DecimalMark, Account: in.Account,
 	})
 	if err == nil {
 		err = c.view(func(tx *store.ReadTx) (err error) { plan, err = invoice.PlanImport(tx, file.Import); return err })
+	}
+	if err == nil {
+		file.Notes = append(file.Notes, plan.Warnings()...)
 	}
 	return file, plan, err
 }
@@ -132,26 +139,27 @@ type dismissBankPaymentInput struct {
 
 type assignBankPaymentInput struct {
 	dismissBankPaymentInput
-	Registrar string `json:"registrar" example:"registrar-a"`
+	Registrar   string `json:"registrar" example:"registrar-a"`
+	DiffersFrom uint64 `json:"differs_from,omitempty" doc:"The last of the ledger rows that look like this payment, if none of them is it."`
 }
 
-func (in *dismissBankPaymentInput) decide(c *call, registrar string) (*Outcome, error) {
+func (in *dismissBankPaymentInput) decide(c *call, registrar string, differsFrom uint64) (*Outcome, error) {
 	var p *invoice.BankPayment
 	if err := c.readVisible(func(v *visible.View) (err error) { p, err = v.Payment(in.Number); return err }); err != nil {
 		return nil, err
 	}
-	return c.execute(in.Reason, p.Decision(registrar))
+	return c.execute(in.Reason, p.Decision(registrar, differsFrom))
 }
 
 func assignBankPayment(c *call, in *assignBankPaymentInput) (*Outcome, error) {
 	if in.Registrar == "" {
 		return nil, invalid("registrar", "name the registrar")
 	}
-	return in.decide(c, in.Registrar)
+	return in.decide(c, in.Registrar, in.DiffersFrom)
 }
 
 func dismissBankPayment(c *call, in *dismissBankPaymentInput) (*Outcome, error) {
-	return in.decide(c, "")
+	return in.decide(c, "", 0)
 }
 
 type revenueInput struct {

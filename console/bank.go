@@ -9,6 +9,7 @@ import (
 
 	"cadastre/admin/bankfile"
 	"cadastre/cluster/calls"
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/query/invoice"
@@ -83,6 +84,10 @@ func importStatement(req *request) (*change, error) {
 			{Name: "columns", Label: "Columns of a CSV file", Hint: "A line FIELD=HEADING for each. The fields are " + strings.Join(bankfile.Fields(), ", ") + ".", Kind: fieldLines, Mono: true},
 			{Name: "currency", Label: "Currency", Hint: "If no column has it."},
 			{Name: "date-order", Label: "Order of dates", Kind: fieldSelect, Options: []option{{"", "2027-03-31 or 31.03.2027"}, {"dmy", "Day first: 31/03/2027"}, {"mdy", "Month first: 03/31/2027"}}},
+			{Name: "decimal-mark", Label: "Decimal mark", Kind: fieldSelect, Options: []option{
+				{"", "As the amounts show"}, {"point", "Point: 1,000.50"}, {"comma", "Comma: 1.000,50"},
+			}},
+			{Name: "account", Label: "Bank account", Hint: "That of a CSV file, or one in a camt.053 file that the billing settings lack."},
 			{Name: "opening", Label: "Opening balance", Hint: "For CSV, from the bank's statement. The two balances show that no row is missing."}, {Name: "closing", Label: "Closing balance"},
 			{Name: "unchecked", Label: "Without balances", Kind: fieldTicks, Options: []option{{"yes", "Accept the file unchecked"}}},
 			encodingField(),
@@ -95,6 +100,7 @@ func (req *request) planStatement() (*plan, error) {
 	o := bankfile.Options{
 		Encoding: req.value("encoding"), Decode: textfile.ChosenReader, Currency: req.value("currency"), DateOrder: req.value("date-order"),
 		Opening: req.value("opening"), Closing: req.value("closing"), Unchecked: req.value("unchecked") != "",
+		DecimalMark: req.value("decimal-mark"), Account: req.value("account"),
 	}
 	line := []string{"billing", "import", "FILE"}
 	for column := range strings.Lines(req.value("columns")) {
@@ -102,7 +108,7 @@ func (req *request) planStatement() (*plan, error) {
 			o.Columns, line = append(o.Columns, column), append(line, "--column", column)
 		}
 	}
-	for _, name := range []string{"currency", "date-order", "opening", "closing", "encoding"} {
+	for _, name := range []string{"currency", "date-order", "decimal-mark", "account", "opening", "closing", "encoding"} {
 		if req.value(name) != "" {
 			line = append(line, "--"+name+"="+req.value(name))
 		}
@@ -119,8 +125,11 @@ func (req *request) planStatement() (*plan, error) {
 		return nil, err
 	}
 	p := &plan{Rows: importDifferences(planned), Notes: append(file.Notes, planned.Summary()), Lines: []string{req.reasoned(line...)}, Reason: "Bank statement", Dangerous: true}
+	p.Warnings = planned.Warnings()
 	if planned.Booked+planned.Waiting > 0 {
 		p.Button = "Import " + counted(planned.Booked+planned.Waiting, "payment", "payments")
+	} else if planned.HasNews() {
+		p.Button = "Record the balances"
 	}
 	p.Do = func() (*outcome, error) {
 		result, err := req.execute(planned.Command(file.Import))
@@ -157,6 +166,7 @@ func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 		}
 	case *fsmpb.BillingDecide:
 		if p, err := v.Payment(c.GetNumber()); err == nil {
+			p.SimilarRows = v.SimilarRows(p.Number, registry.RegistrarID(c.GetRegistrar()))
 			return []difference{decisionDifference(p, c.GetRegistrar())}
 		}
 	}
@@ -173,8 +183,11 @@ func assignPayments(req *request) (*change, error) {
 	})
 	return &change{
 		Head: head{Title: "Assign payments", Subtitle: "A debit or a reversal is taken from the registrar's account.", Crumbs: paymentCrumbs()}, Back: paymentsPath,
-		Fields: []field{{Name: "key", Kind: fieldHidden}, {Name: "to", Label: "Registrar", Kind: fieldSelect, Options: choices, Required: true}},
-		Plan:   func() (*plan, error) { return req.planDecisions("assign", req.value("to")) },
+		Fields: []field{
+			{Name: "key", Kind: fieldHidden}, {Name: "to", Label: "Registrar", Kind: fieldSelect, Options: choices, Required: true},
+			{Name: "differs", Label: "Possible duplicates", Kind: fieldTicks, Options: []option{{"yes", "I have checked that they are other payments"}}},
+		},
+		Plan: func() (*plan, error) { return req.planDecisions("assign", req.value("to")) },
 	}, err
 }
 
@@ -198,12 +211,20 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 			if err != nil {
 				return err
 			}
+			line, differsFrom := append([]string{"billing", verb, key}, strings.Fields(registrar)...), uint64(0)
+			if rows := v.SimilarRows(number, registry.RegistrarID(registrar)); registrar != "" && len(rows) > 0 {
+				payment.SimilarRows, differsFrom = rows, slices.Max(rows)
+				line = append(line, fmt.Sprint("--differs-from=", differsFrom))
+			}
 			d := decisionDifference(payment, registrar)
-			if payment.Row != 0 || registrar == "" && payment.State == string(store.BankDismissed) {
+			switch {
+			case payment.Row != 0 || registrar == "" && payment.State == string(store.BankDismissed):
 				d.Problem = "It is already " + payment.Outcome()
-			} else {
-				p.Commands = append(p.Commands, payment.Decision(registrar))
-				p.Lines = append(p.Lines, req.reasoned(append([]string{"billing", verb, key}, strings.Fields(registrar)...)...))
+			case differsFrom != 0 && req.value("differs") == "":
+				d.Problem = "It may be booked already, as " + fsm.LedgerRowsText(payment.SimilarRows)
+			default:
+				p.Commands = append(p.Commands, payment.Decision(registrar, differsFrom))
+				p.Lines = append(p.Lines, req.reasoned(line...))
 				p.Button = upperFirst(verb) + " " + counted(len(p.Commands), "payment", "payments")
 			}
 			p.Rows = append(p.Rows, d)

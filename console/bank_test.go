@@ -34,11 +34,20 @@ func TestStoryBankStatement(t *testing.T) {
 		{"billing import " + file + " --column date=Day --unchecked --dry-run", "0 booked, 1 waiting for a person, 3 imported before"},
 		{"billing payments", "no such payments"}, {"billing import " + file + " --column date=Day --opening 0 --closing 102", "1 waiting"},
 		{"billing payments", "waits: no known reference"}, {"billing assign 4 registrar-b", "Booked 5.00 EUR to registrar-b"}, {"check", ""},
+		{"registrar set registrar-b --deposit 1000.00", ""},
 	} {
 		if out := s.run(t, strings.Fields(step[0])...); !strings.Contains(out, step[1]) {
 			t.Errorf("%s: %s", step[0], out)
 		}
 	}
+
+	later := finance.get("/billing/import").submit(showChanges,
+		"file", "date;amount;text\n9. 3. 2027;1.000;none\n", "currency", "EUR", "decimal-mark", "comma", "opening", "200", "closing", "1200.00")
+	later.has("the balance was 102.00 on 2027-03-04, and the next statement begins with 200.00").submit("Import 1 payment")
+	finance.get("/billing/assign?key=5").submit(showChanges, "to", "registrar-b").has("It may be booked already").lacks("Assign 1 payment")
+	finance.get("/billing/assign?key=5").submit(showChanges, "to", "registrar-b", "differs", "yes").has("--differs-from=").
+		submit("Assign 1 payment", "reason", "a second one")
+	finance.get("/billing/payments").has("There is no such payment")
 }
 
 func TestStoryPromotionAndRevenue(t *testing.T) {

@@ -22,6 +22,10 @@ const (
 	MaxQuotedReferences = 8
 	// creditorReferenceBytes is the most that ISO 11649 allows.
 	creditorReferenceBytes = 25
+	// maxOtherReferences allows that of the transaction and that of its batch.
+	maxOtherReferences = 2
+	// maxAccountBytes is the most that ISO 20022 allows for an IBAN or another account number.
+	maxAccountBytes = 34
 	// maxWaitingPayments bounds the queue, and so the names of payers that the state holds.
 	maxWaitingPayments = 10_000
 )
@@ -35,20 +39,8 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) ([]store.BankPayment, 
 		if !im.currencies[given.GetCurrency()] {
 			return nil, refuse(registry.CodeParameterPolicy, "currency", given.GetCurrency(), "the statement is in a currency in which no registrar has an account; nothing was booked")
 		}
-		day, _ := time.Parse(time.DateOnly, given.GetDay()) // the command is valid
-		p := &plan[i]
-		*p = store.BankPayment{
-			ID: given.GetId(), Day: day, Currency: given.GetCurrency(), AmountMinor: given.GetAmountMinor(),
-			Reference: given.GetReference(), Payer: given.GetPayer(), Text: given.GetText(),
-		}
-		if _, isCounted := im.lookalikes[lookOf(p)]; !isCounted {
-			im.lookalikes[lookOf(p)] = tx.CountLookalikes(p)
-		}
-		number, _ := tx.ImportedAs(p)
-		if stored, found := tx.BankPayment(number); found {
-			*p = *stored
-			im.lookalikes[lookOf(p)]--
-		}
+		plan[i] = im.recognise(given)
+		im.isListed[plan[i].Number] = true
 	}
 	for i := range plan {
 		if p := &plan[i]; p.Number == 0 {
@@ -66,28 +58,23 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) ([]store.BankPayment, 
 	return plan, nil
 }
 
-// look is what a payment has in common with itself in any other file.
-type look struct {
-	currency    string
-	day         int64
-	amountMinor int64
-}
-
-func lookOf(p *store.BankPayment) look { return look{p.Currency, p.Day.Unix(), p.AmountMinor} }
-
 // bankImport matches the payments of one file.
 type bankImport struct {
 	tx          *store.ReadTx
+	twins       *Twins
 	byReference map[string]*registry.Registrar
 	currencies  map[string]bool
-	// lookalikes counts the earlier payments that no payment of this file accounts for. A new payment
-	// may be one of them under another id, as when a day comes once as camt.053 and once as CSV.
-	lookalikes map[look]int
+	// isListed has the numbers of the earlier payments that this file has too. A new payment may be
+	// any other under a new id, as when a day comes once as camt.053 and once as CSV.
+	isListed   map[uint64]bool
 	references map[string]bool
 }
 
 func newBankImport(tx *store.ReadTx) *bankImport {
-	im := &bankImport{tx: tx, byReference: map[string]*registry.Registrar{}, currencies: map[string]bool{}, lookalikes: map[look]int{}, references: map[string]bool{}}
+	im := &bankImport{
+		tx: tx, twins: NewTwins(tx), byReference: map[string]*registry.Registrar{}, currencies: map[string]bool{},
+		isListed: map[uint64]bool{}, references: map[string]bool{},
+	}
 	for _, registrar := range tx.Registrars() {
 		im.byReference[registry.PaymentReference(registrar.ID)] = registrar
 		for _, account := range registrar.Accounts() {
@@ -97,9 +84,46 @@ func newBankImport(tx *store.ReadTx) *bankImport {
 	return im
 }
 
-// match returns the registrar that a new payment names, and why it must wait, if it must.
-func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (id registry.RegistrarID, doubt store.BankDoubt) {
-	var named []*registry.Registrar
+// recognise returns the payment as it is stored, or without a number if it is new.
+func (im *bankImport) recognise(given *fsmpb.BankPayment) store.BankPayment {
+	day, _ := time.Parse(time.DateOnly, given.GetDay()) // the command is valid
+	p := store.BankPayment{
+		ID: given.GetId(), Day: day, Currency: given.GetCurrency(), AmountMinor: given.GetAmountMinor(), BatchMinor: given.GetBatchMinor(),
+		Reference: given.GetReference(), OtherReferences: given.GetOtherReferences(), Payer: given.GetPayer(), Text: given.GetText(),
+		ExactThousandths: given.GetExactThousandths(),
+	}
+	number, _ := im.tx.ImportedAs(&p)
+	stored, found := im.tx.BankPayment(number)
+	if len(given.GetFullId()) > 0 {
+		p.ID = given.GetFullId()
+		if number, isKnown := im.tx.ImportedAs(&p); isKnown {
+			stored, found = im.tx.BankPayment(number)
+		} else if found {
+			id, _ := im.quoted(given)
+			found = mayHaveQuoted(stored, id)
+		}
+	}
+	if found {
+		return *stored
+	}
+	return p
+}
+
+// mayHaveQuoted compares what else is known of a payment that was stored without a full id. The id
+// that it has can be that of another payment too, on another page of its statement.
+func mayHaveQuoted(stored *store.BankPayment, id registry.RegistrarID) bool {
+	switch {
+	case stored.Doubt == store.DoubtNoReference || stored.Doubt == store.DoubtSeveral:
+		return id == ""
+	case stored.Doubt == store.DoubtBatch, stored.Doubt != "" && stored.State == store.BankBooked: // staff chose the registrar
+		return true
+	default:
+		return stored.Registrar == id
+	}
+}
+
+// quoted returns the registrars whose references a payment quotes, and the id if that is just one.
+func (im *bankImport) quoted(given *fsmpb.BankPayment) (id registry.RegistrarID, named []*registry.Registrar) {
 	for _, reference := range given.GetCreditorReferences() {
 		if registrar := im.byReference[reference]; registrar != nil && !slices.Contains(named, registrar) {
 			named = append(named, registrar)
@@ -108,12 +132,24 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (id 
 	if len(named) == 1 {
 		id = named[0].ID
 	}
-	_, isBooked := im.tx.BookedReference(p.Reference)
-	// All payments of the look wait, since nothing tells which of them is the earlier one.
-	isDoubled := isBooked || im.references[p.Reference] || im.lookalikes[lookOf(p)] > 0
+	return id, named
+}
+
+// match returns the registrar that a new payment names, and why it must wait, if it must.
+func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (registry.RegistrarID, store.BankDoubt) {
+	id, named := im.quoted(given)
+	isBooked := slices.ContainsFunc(bankReferences(p), func(reference string) bool {
+		_, found := im.tx.BookedReference(reference)
+		return found
+	})
+	// All payments that are alike wait, since nothing tells which of them is the earlier one.
+	hasTwin := slices.ContainsFunc(im.twins.sameDay(p), func(other *store.BankPayment) bool {
+		return im.twins.areAlike(p, other) && !im.isListed[other.Number]
+	})
+	isDoubled := isBooked || hasTwin || im.references[p.Reference] || len(im.twins.byHand(p, id)) > 0
 	im.references[p.Reference] = true
 	switch {
-	case given.GetIsReversal() && im.lookalikes[lookOf(p)] == 0: // it may have the reference of what it reverses
+	case given.GetIsReversal() && !hasTwin: // it may have the reference of what it reverses
 		return id, store.DoubtReversal
 	case isDoubled:
 		return id, store.DoubtDuplicate
@@ -127,6 +163,8 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (id 
 		return "", store.DoubtSeveral
 	case !named[0].HasAccount(p.Currency):
 		return id, store.DoubtCurrency
+	case p.ExactThousandths != 0:
+		return id, store.DoubtFraction
 	default:
 		return id, ""
 	}
@@ -157,7 +195,18 @@ func (r *applier) billingImport(c *fsmpb.BillingImport) (*fsmpb.Result, error) {
 		p.Number = last
 		r.tx.PutBankPayment(p)
 	}
+	for _, day := range c.GetDays() {
+		r.tx.PutBankBalances(BalancesOf(day))
+	}
 	return result, nil
+}
+
+// BalancesOf converts a day of a valid command.
+func BalancesOf(d *fsmpb.BankDay) store.BankBalances {
+	day, _ := time.Parse(time.DateOnly, d.GetDay()) // the command is valid
+	return store.BankBalances{
+		Account: d.GetAccount(), Currency: d.GetCurrency(), Day: day, Page: d.GetPage(), OpeningMinor: d.GetOpeningMinor(), ClosingMinor: d.GetClosingMinor(),
+	}
 }
 
 func (r *applier) bookBankPayment(p *store.BankPayment, id registry.RegistrarID) (err error) {
@@ -191,6 +240,9 @@ func (r *applier) billingDecide(c *fsmpb.BillingDecide) (*fsmpb.Result, error) {
 	case c.GetDismiss():
 		p.State = store.BankDismissed
 	default:
+		if err := r.requireNoTwin(p, registry.RegistrarID(c.GetRegistrar()), c.GetDiffersFromRow()); err != nil {
+			return nil, err
+		}
 		if err := r.bookBankPayment(p, registry.RegistrarID(c.GetRegistrar())); err != nil {
 			return nil, err
 		}
@@ -249,11 +301,35 @@ func (k *checker) billingImport(c *fsmpb.BillingImport) {
 			k.require(text == "" || isLine(text) && len(text) <= MaxBankTextBytes, "text", "", "a payer and a text are each one line of at most %d bytes", MaxBankTextBytes)
 		}
 		seen[string(p.GetId())] = true
+		if id := string(p.GetFullId()); id != "" {
+			k.require(len(id) == BankPaymentIDBytes && !seen[id], "full_id", "", "each payment has an id of its own, of %d bytes", BankPaymentIDBytes)
+			seen[id] = true
+		}
+		k.count("other_references", len(p.GetOtherReferences()), maxOtherReferences)
+		for _, reference := range p.GetOtherReferences() {
+			k.require(reference != "", "other_references", "", "a reference is not empty")
+			k.reference(reference)
+		}
+		k.statementAccount(p.GetAccount())
 	}
+	k.statementAccount(c.GetAcceptedAccount())
+	k.count("days", len(c.GetDays()), MaxBankPayments)
+	for _, d := range c.GetDays() {
+		_, err := time.Parse(time.DateOnly, d.GetDay())
+		k.require(err == nil && d.GetDay() >= "1971", "day", d.GetDay(), "want the day of the balances, such as 2027-03-31")
+		k.require(len(d.GetCurrency()) == 3 && isLine(d.GetCurrency()), "currency", d.GetCurrency(), "want a code of three letters, such as EUR")
+		k.statementAccount(d.GetAccount())
+	}
+}
+
+func (k *checker) statementAccount(account string) {
+	k.require(account == "" || len(account) <= maxAccountBytes && isMadeOf(account, decimalDigits+capitalLetters), "account", account,
+		"want an IBAN or account number of up to %d digits and capital letters", maxAccountBytes)
 }
 
 func (k *checker) billingDecide(c *fsmpb.BillingDecide) {
 	k.require(c.GetDismiss() == (c.GetRegistrar() == ""), "registrar", c.GetRegistrar(), "either name a registrar or dismiss the payment")
 	k.optionalLine("registrar", c.GetRegistrar())
+	k.require(!c.GetDismiss() || c.GetDiffersFromRow() == 0, "differs_from_row", fmt.Sprint(c.GetDiffersFromRow()), "only an assignment names a row")
 	k.require(c.GetAmountMinor() != 0 && c.GetAmountMinor() >= -maxBookedMinor, "amount", "", "give the amount of the payment")
 }

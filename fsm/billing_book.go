@@ -50,7 +50,7 @@ func (r *applier) billingBook(c *fsmpb.BillingBook) (*fsmpb.Result, error) {
 	result := ok()
 	switch {
 	case c.GetKind() == BookPayment:
-		row.Number, err = r.bookPayment(registrar, account.Currency, c.GetAmountMinor(), c.GetReference(), c.GetText(), day)
+		row.Number, err = r.bookByHand(registrar, account.Currency, c.GetAmountMinor(), c.GetReference(), c.GetText(), day)
 	case c.GetKind() == BookReversal:
 		err = r.bookReversal(c, &row, day)
 	case c.GetInvoice() != "":

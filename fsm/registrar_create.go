@@ -56,7 +56,7 @@ func (r *applier) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 	changePublic(&registrar.Public, c.GetPublic())
 	r.watchBalance(id, registrar.Currency)
 	r.tx.PutRegistrar(registrar)
-	if _, err := r.bookPayment(registrar, "", c.GetOpeningDepositMinor(), "", "", time.Time{}); err != nil {
+	if _, err := r.bookByHand(registrar, "", c.GetOpeningDepositMinor(), "", "", time.Time{}); err != nil {
 		return nil, err
 	}
 	result := ok()

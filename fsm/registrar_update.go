@@ -80,7 +80,7 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	r.retryClosing(next.ID)
 	bookedOn, err := r.givenDay(c.GetDepositBookedOn())
 	if err == nil {
-		_, err = r.bookPayment(&next, c.GetAccountCurrency(), c.GetDepositMinor(), c.GetDepositReference(), "", bookedOn)
+		_, err = r.bookByHand(&next, c.GetAccountCurrency(), c.GetDepositMinor(), c.GetDepositReference(), "", bookedOn)
 	}
 	return ok(), err
 }

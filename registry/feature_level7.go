@@ -64,6 +64,10 @@ const LevelWholeFreeze uint32 = 7
 // records from removing its DS records, unless the TLD's policy has override_locks.
 const LevelLockedAutomation uint32 = 7
 
+// LevelPaymentIdentity recognises a bank payment as a part of a batch and among those booked by hand,
+// judges a waiting one again when it is assigned, and keeps the balances of statements.
+const LevelPaymentIdentity uint32 = 7
+
 // LevelJudgedRollback has the gate judge the rollback of an automatic change of DS records.
 const LevelJudgedRollback uint32 = 7
 

@@ -102,6 +102,18 @@ func (u Unit) Format(minor int64) string {
 // FormatAmount writes an amount as its currency has it: 1357 for yen, 13.57 for euros, 1.250 for dinars.
 func FormatAmount(minor int64, currency string) string { return UnitOf(currency).Format(minor) }
 
+// FormatThousandths is FormatAmount for an amount as a bank has it, which can have a third decimal.
+func FormatThousandths(thousandths int64, currency string) string {
+	if thousandths%10 == 0 {
+		return FormatAmount(thousandths/10, currency)
+	}
+	text := Hundredths.Format(max(thousandths, -thousandths)/10) + strconv.FormatInt(max(thousandths, -thousandths)%10, 10)
+	if thousandths < 0 {
+		return "-" + text
+	}
+	return text
+}
+
 // FormatMoney is FormatAmount with the currency behind it.
 func FormatMoney(minor int64, currency string) string {
 	return FormatAmount(minor, currency) + " " + currency

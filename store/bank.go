@@ -12,6 +12,7 @@ const (
 	tableBankPayment table = 0xd4 // number → payment
 	tableBankDay     table = 0xd5 // currency, day, amount, id → number
 	tableBankWaiting table = 0xd6 // number of a payment that waits
+	tableHandPayment table = 0xd3 // registrar, currency, amount, ledger row of a payment that staff booked by hand
 )
 
 // BankState says what became of a payment on a statement. Stored.
@@ -36,6 +37,7 @@ const (
 	DoubtNoReference BankDoubt = "no_reference"
 	DoubtSeveral     BankDoubt = "several_references"
 	DoubtCurrency    BankDoubt = "currency"
+	DoubtFraction    BankDoubt = "fraction"
 )
 
 // BankPayment is a payment on a bank statement. It is kept for ever, so that it is imported once.
@@ -47,10 +49,16 @@ type BankPayment struct {
 	Currency string
 	// AmountMinor is negative for money that left the bank account.
 	AmountMinor int64
+	// ExactThousandths is the bank's amount if that has a third decimal, and otherwise 0.
+	ExactThousandths int64
 	// Reference is the bank's, and that of the ledger row unless another row had it before.
 	Reference string
-	State     BankState
-	Doubt     BankDoubt
+	// OtherReferences are the bank's too: that of the transaction, and that of its batch.
+	OtherReferences []string
+	// BatchMinor is the sum of the batch that it is a part of, or 0.
+	BatchMinor int64
+	State      BankState
+	Doubt      BankDoubt
 	// Registrar is the one that it was booked to, or else the one whose reference it quotes.
 	Registrar registry.RegistrarID
 	Row       uint64
@@ -71,11 +79,16 @@ func bankPaymentFields(f *fields, p *BankPayment) {
 	number(f, 10, &p.Row)
 	text(f, 11, &p.Payer)
 	text(f, 12, &p.Text)
+	texts(f, 13, &p.OtherReferences)
+	f.signed(14, &p.BatchMinor)
+	f.signed(15, &p.ExactThousandths)
 }
 
-func (p *BankPayment) dayKey() key {
-	return tableBankDay.key().str(p.Currency).uint(uint64(p.Day.Unix())).uint(uint64(p.AmountMinor))
+func bankDayKey(currency string, day time.Time) key {
+	return tableBankDay.key().str(currency).uint(uint64(day.Unix()))
 }
+
+func (p *BankPayment) dayKey() key { return bankDayKey(p.Currency, p.Day).uint(uint64(p.AmountMinor)) }
 
 // PutBankPayment writes a payment. It drops the payer and the text of one that does not wait.
 func (tx *Tx) PutBankPayment(p BankPayment) {
@@ -86,6 +99,12 @@ func (tx *Tx) PutBankPayment(p BankPayment) {
 	}
 	tx.set(tableBankPayment.key().uint(p.Number), writeRow(&p, bankPaymentFields))
 	tx.set(p.dayKey().bytes(p.ID), uintRow(p.Number))
+	// Whoever books it by hand later may know it by any of its references.
+	for _, reference := range p.OtherReferences {
+		if k := tableBookedReference.key().tail(reference); p.Row != 0 && !tx.has(k) {
+			tx.set(k, uintRow(p.Row))
+		}
+	}
 }
 
 // BankPayment returns the payment with the number.
@@ -111,10 +130,37 @@ func (tx *ReadTx) ImportedAs(p *BankPayment) (number uint64, found bool) {
 	return tx.rowNumber(p.dayKey().bytes(p.ID))
 }
 
-// CountLookalikes returns how many payments have the same currency, day and amount.
-func (tx *ReadTx) CountLookalikes(p *BankPayment) (count int) {
-	tx.scan(p.dayKey(), nil, func(_, _ []byte) bool { count++; return true })
-	return count
+// BankPaymentsOn returns the payments that the bank booked on a day.
+func (tx *ReadTx) BankPaymentsOn(currency string, day time.Time) (payments []*BankPayment) {
+	tx.scan(bankDayKey(currency, day), nil, func(_, value []byte) bool {
+		p, found := tx.BankPayment(decodeUint("bank payment", value))
+		if !found {
+			corrupt("index of bank payments", errRow)
+		}
+		payments = append(payments, p)
+		return true
+	})
+	return payments
+}
+
+func handPaymentKey(id registry.RegistrarID, currency string, amountMinor int64) key {
+	return tableHandPayment.key().str(string(id)).str(currency).uint(uint64(amountMinor))
+}
+
+// PutHandPayment records that a ledger row is a payment that came from no statement.
+func (tx *Tx) PutHandPayment(id registry.RegistrarID, currency string, amountMinor int64, row uint64) {
+	tx.set(handPaymentKey(id, currency, amountMinor).uint(row), uintRow(row))
+}
+
+// HandPaymentsBack calls fn for those of an account and amount, newest first, until it returns false.
+func (tx *ReadTx) HandPaymentsBack(id registry.RegistrarID, currency string, amountMinor int64, fn func(*LedgerRow) bool) {
+	tx.scanBack(handPaymentKey(id, currency, amountMinor), nil, func(rest, _ []byte) bool {
+		row, found := tx.LedgerRow(decodeUint("payment by hand", rest))
+		if !found {
+			corrupt("index of payments by hand", errRow)
+		}
+		return fn(row)
+	})
 }
 
 // IsBankPaymentQueued reports whether the payment is on the list of those that wait.

@@ -1,16 +1,18 @@
 // Package bankfile reads bank statements: camt.053 (ISO 20022) and banks' CSV files. It checks their
 // balances and gives each payment an id that is the same in every file that has the payment.
 //
+// Amounts are in thousandths ("milli") here, since a bank may write three decimals.
+//
 // Start with bankfile.go.
 package bankfile
 
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -25,14 +27,16 @@ import (
 const (
 	// MaxBytes bounds a file: four kilobytes of XML for each payment of the largest import.
 	MaxBytes = 4096 * fsm.MaxBankPayments
-	// maxMinor keeps the sums over a file far from the end of an int64.
-	maxMinor = 1e14
+	// maxMilli keeps the sums over a file far from the end of an int64.
+	maxMilli = 1e15
 	// maxBankReferenceBytes leaves room in a reference for the position within a batch.
 	maxBankReferenceBytes = 120
 )
 
 // Options say how to read a file. A camt.053 file needs none of them.
 type Options struct {
+	// Account is the registry's bank account that the file is of, whether or not the settings have it.
+	Account string
 	// Encoding is that of the file, and Decode reads it; nil stands for textfile.NamedReader.
 	Encoding string
 	Decode   func(r io.Reader, encoding string) (io.Reader, error)
@@ -41,6 +45,8 @@ type Options struct {
 	Currency string
 	// DateOrder is "dmy" or "mdy".
 	DateOrder string
+	// DecimalMark is "point" or "comma". Without it, only amounts that can mean one thing are read.
+	DecimalMark string
 	// Opening and Closing are the balances before and after the file.
 	Opening, Closing string
 	// Unchecked accepts a table without Opening and Closing.
@@ -53,8 +59,7 @@ type File struct {
 	// Notes say what was checked and what was left out.
 	Notes []string
 
-	// seen counts the payments that have the same identity.
-	seen           map[string]int
+	payments       []payment
 	pending, zeros int
 }
 
@@ -62,19 +67,24 @@ type File struct {
 type payment struct {
 	day      time.Time
 	currency string
-	minor    int64
-	// account and reference are the bank's. Without a reference, place says where the payment stands.
-	account, reference, place string
-	// position counts from 1 within a batch.
-	position int
+	milli    int64
+	// account is the registry's. reference is the bank's for the entry, and transaction the one in its details.
+	account, reference, transaction string
+	// place says where the payment stands, and part in which page or export of its day.
+	place, part string
+	// position counts from 1 within a batch, whose sum is batchMilli.
+	position   int
+	batchMilli int64
 	// text is shown to staff. It and more are searched for creditor references.
 	payer, text, more   string
 	isReversal, isBatch bool
+	// hasBalance says that place includes the balance after the payment.
+	hasBalance bool
 }
 
 // Read reads a whole file or nothing. Its error is a *registry.Error.
 func Read(content []byte, o Options) (*File, error) {
-	f := &File{Import: &fsmpb.BillingImport{}, seen: map[string]int{}}
+	f := &File{Import: &fsmpb.BillingImport{AcceptedAccount: compact(o.Account)}}
 	if err := f.read(content, o); err != nil {
 		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "file", Reason: "nothing was booked: " + err.Error()}
 	}
@@ -91,22 +101,28 @@ func (f *File) read(content []byte, o Options) error {
 	if len(content) > MaxBytes {
 		return fmt.Errorf("the file has more than %d bytes: export a shorter period", MaxBytes)
 	}
+	if bytes.HasPrefix(content, []byte("PK\x03\x04")) {
+		return errors.New("the file is a ZIP archive or a spreadsheet: unpack it, or save it as CSV")
+	}
 	text, err := decode(content, o)
 	switch start := strings.TrimSpace(text); {
 	case err != nil:
 		return err
 	case start == "":
 		return errors.New("the file is empty")
+	case o.Account != "" && compact(o.Account) == "":
+		return fmt.Errorf("the account %.40q is no IBAN or account number", o.Account)
 	case !strings.HasPrefix(start, "<"):
 		err = f.readTable(text, o)
-	case len(o.Columns) > 0 || o.Currency+o.DateOrder+o.Opening+o.Closing != "" || o.Unchecked:
-		return errors.New("columns, currency, order of dates and balances are for CSV files, and this is XML: leave them out")
+	case len(o.Columns) > 0 || o.Currency+o.DateOrder+o.DecimalMark+o.Opening+o.Closing != "" || o.Unchecked:
+		return errors.New("columns, currency, order of dates, decimal mark and balances are for CSV files, and this is XML: leave them out")
 	default:
 		err = f.readCamt(start)
 	}
 	if err != nil {
 		return err
 	}
+	f.Import.Payments = identify(f.payments)
 	return fsm.Validate(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: f.Import}})
 }
 
@@ -131,31 +147,33 @@ func (f *File) note(format string, args ...any) {
 	f.Notes = append(f.Notes, fmt.Sprintf(format, args...))
 }
 
-// add appends a payment. Its id covers day and amount too, because some banks use references again.
 func (f *File) add(p payment) error {
-	if p.minor == 0 {
+	if p.milli == 0 {
 		f.zeros++
 		return nil
 	}
-	if len(f.Import.GetPayments()) == fsm.MaxBankPayments {
+	if len(f.payments) == fsm.MaxBankPayments {
 		return fmt.Errorf("the file has more than %d payments: export a shorter period", fsm.MaxBankPayments)
 	}
-	reference := bankReference(p.reference)
-	day := p.day.Format(time.DateOnly)
-	identity := fmt.Sprintf("%q %s %s %d %q %d", compact(p.account), p.currency, day, p.minor, cmp.Or(reference, p.place), p.position)
-	f.seen[identity]++
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d", identity, f.seen[identity]))
-	if reference == "" {
-		reference = fmt.Sprintf("bank-%x", sum[:8])
-	} else if p.position > 0 {
-		reference += fmt.Sprint("/", p.position)
-	}
-	f.Import.Payments = append(f.Import.Payments, &fsmpb.BankPayment{
-		Id: sum[:fsm.BankPaymentIDBytes], Day: day, Currency: p.currency, AmountMinor: p.minor, Reference: reference,
-		CreditorReferences: creditorReferences(p.text + " " + p.more), IsReversal: p.isReversal, IsBatch: p.isBatch,
-		Payer: oneLine(p.payer, fsm.MaxBankTextBytes), Text: oneLine(p.text, fsm.MaxBankTextBytes),
-	})
+	f.payments = append(f.payments, p)
 	return nil
+}
+
+// addDays records the balances around each day of a statement's payments, and returns those before
+// each day. start has the statement's account, currency and page.
+func (f *File) addDays(start *fsmpb.BankDay, opening int64, payments []payment) (before map[string]int64) {
+	moved, before, balance := map[string]int64{}, map[string]int64{}, opening
+	for i := range payments {
+		moved[payments[i].day.Format(time.DateOnly)] += payments[i].milli
+	}
+	for _, day := range slices.Sorted(maps.Keys(moved)) {
+		before[day], balance = balance, balance+moved[day]
+		f.Import.Days = append(f.Import.Days, &fsmpb.BankDay{
+			Account: start.GetAccount(), Currency: start.GetCurrency(), Page: start.GetPage(), Day: day,
+			OpeningMinor: minorOf(before[day]), ClosingMinor: minorOf(balance),
+		})
+	}
+	return before
 }
 
 // bankReference returns "" for what banks write where a payment has no reference.
@@ -203,12 +221,15 @@ func oneLine(text string, limit int) string {
 	return strings.TrimSpace(strings.ToValidUTF8(text[:min(len(text), limit)], ""))
 }
 
+// minorOf cuts an amount to the hundredths in which the ledger counts, but never to nothing.
+func minorOf(milli int64) int64 { return cmp.Or(milli/10, int64(cmp.Compare(milli, 0))) }
+
 func errBalances(opening, moved, closing int64, currency string) error {
+	format := func(milli int64) string { return registry.FormatThousandths(milli, currency) }
 	return fmt.Errorf("the opening balance of %s and the entries of %s make %s, but the closing balance is %s: entries are missing or changed",
-		registry.FormatAmount(opening, currency), registry.FormatAmount(moved, currency), registry.FormatAmount(opening+moved, currency),
-		registry.FormatAmount(closing, currency))
+		format(opening), format(moved), format(opening+moved), format(closing))
 }
 
 func (f *File) noteBalances(what string, opening, closing int64, currency string) {
-	f.note("%s adds up: from %s to %s %s.", what, registry.FormatAmount(opening, currency), registry.FormatAmount(closing, currency), currency)
+	f.note("%s adds up: from %s to %s %s.", what, registry.FormatThousandths(opening, currency), registry.FormatThousandths(closing, currency), currency)
 }

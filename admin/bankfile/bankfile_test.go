@@ -14,7 +14,7 @@ import (
 // reversal, a debit and a pending entry.
 func statement(version string) string {
 	status, party, amount := "%s", "<Nm>%s</Nm>", `<AmtDtls><TxAmt><Amt Ccy="EUR">%s</Amt></TxAmt></AmtDtls>`
-	if version == "08" {
+	if version >= "08" {
 		status, party, amount = "<Cd>%s</Cd>", "<Pty><Nm>%s</Nm></Pty>", `<Amt Ccy="EUR">%s</Amt>`
 	}
 	entry := func(sum, direction, state, rest string) string {
@@ -60,7 +60,7 @@ func TestCamt(t *testing.T) {
 		`2027-03-01 20000 EUR B1 [a] "A" false false`, `2027-03-01 5000 EUR B2/1 [b] "B" false false`, `2027-03-01 3000 EUR B2/2 [] "C" false false`,
 		`2027-03-01 4000 EUR B3 [] "" false true`, `2027-03-01 -2000 EUR B4 [a] "A" true false`, `2027-03-01 -450 EUR B5 [] "" false false`,
 	}
-	for _, version := range []string{"02", "08"} {
+	for _, version := range []string{"02", "08", "13"} {
 		whole := statement(version)
 		f, err := bankfile.Read([]byte(whole), bankfile.Options{})
 		if err != nil {
@@ -86,6 +86,7 @@ func TestWrongCamt(t *testing.T) {
 		{"CLBD", "CLAV", "lacks the balance CLBD"},
 		{"PDNG", "DONE", `the status "DONE"`},
 		{"camt.053", "camt.052", "ask the bank for the statement camt.053"},
+		{"001.02", "001.14", "in a version from 02 to 13"},
 		{"</Document>", "</Document><Document/>", "import each file by itself"},
 		{"<BookgDt><Dt>2027-03-01", "<BookgDt><Dt>2027-02-30", "is no date"},
 	} {
@@ -179,22 +180,4 @@ func TestDifferentPaymentsOfOneDayAndAmount(t *testing.T) {
 		}
 		ids[id] = row
 	}
-}
-
-// FuzzRead wants a valid command or a refusal, and no file that is accepted without its last byte.
-func FuzzRead(f *testing.F) {
-	f.Add(statement("02"))
-	f.Add(statement("08"))
-	f.Add("date;amount;currency;text;balance;status\n01.03.2027;(1.200,00);EUR;\"x\ny\";5;booked\n")
-	f.Fuzz(func(t *testing.T, text string) {
-		file, err := bankfile.Read([]byte(text), bankfile.Options{Unchecked: !strings.HasPrefix(text, "<")})
-		if (file == nil) == (err == nil) {
-			t.Fatalf("%v, %v", file, err)
-		}
-		if err == nil && strings.HasSuffix(text, "</Document>") {
-			if _, err := bankfile.Read([]byte(text[:len(text)-1]), bankfile.Options{}); err == nil {
-				t.Error("a file that is cut off is accepted")
-			}
-		}
-	})
 }

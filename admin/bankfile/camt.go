@@ -11,20 +11,26 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/registry"
+	"cadastre/fsm/fsmpb"
 )
 
 // camtNamespace is followed by two digits for the version.
 const camtNamespace = "urn:iso:std:iso:20022:tech:xsd:camt.053.001."
 
-// The elements of camt.053 that are read. Where versions 02 and 08 differ, both forms are listed.
+// The elements of camt.053 that are read. Where versions 02 to 13 differ, both forms are listed.
 type (
 	camtDocument struct {
 		XMLName    xml.Name
+		Page       camtPage        `xml:"BkToCstmrStmt>GrpHdr>MsgPgntn"`
 		Statements []camtStatement `xml:"BkToCstmrStmt>Stmt"`
+	}
+	camtPage struct {
+		Number uint32 `xml:"PgNb"`
+		IsLast bool   `xml:"LastPgInd"`
 	}
 	camtStatement struct {
 		ID           string        `xml:"Id"`
+		Page         camtPage      `xml:"StmtPgntn"`
 		IBAN         string        `xml:"Acct>Id>IBAN"`
 		OtherAccount string        `xml:"Acct>Id>Othr>Id"`
 		Currency     string        `xml:"Acct>Ccy"`
@@ -35,6 +41,8 @@ type (
 		Type      string     `xml:"Tp>CdOrPrtry>Cd"`
 		Amount    camtAmount `xml:"Amt"`
 		Direction string     `xml:"CdtDbtInd"`
+		Day       string     `xml:"Dt>Dt"`
+		Time      string     `xml:"Dt>DtTm"`
 	}
 	camtAmount struct {
 		Value    string `xml:",chardata"`
@@ -58,6 +66,7 @@ type (
 		Info         string            `xml:"AddtlNtryInf"`
 	}
 	camtTransaction struct {
+		Reference  string     `xml:"Refs>AcctSvcrRef"`
 		EndToEnd   string     `xml:"Refs>EndToEndId"`
 		Amount     camtAmount `xml:"Amt"`
 		Amount02   camtAmount `xml:"AmtDtls>TxAmt>Amt"`
@@ -94,13 +103,15 @@ func (f *File) readCamt(text string) error {
 		}
 	}
 	version, isCamt := strings.CutPrefix(document.XMLName.Space, camtNamespace)
-	if !isCamt || len(version) != 2 || version < "02" || version > "08" {
-		return fmt.Errorf("the file is of the kind %.80q: ask the bank for the statement camt.053, in version 02 or 08", cmp.Or(document.XMLName.Space, document.XMLName.Local))
+	if !isCamt || len(version) != 2 || version < "02" || version > "13" {
+		return fmt.Errorf("the file is of the kind %.80q: ask the bank for the statement camt.053, in a version from 02 to 13",
+			cmp.Or(document.XMLName.Space, document.XMLName.Local))
 	}
 	if len(document.Statements) == 0 {
 		return errors.New("the file has no statement (Stmt)")
 	}
 	for i := range document.Statements {
+		document.Statements[i].Page = cmp.Or(document.Statements[i].Page, document.Page)
 		if err := f.readStatement(&document.Statements[i]); err != nil {
 			return fmt.Errorf("statement %.40q: %w", document.Statements[i].ID, err)
 		}
@@ -113,13 +124,11 @@ func (f *File) readStatement(s *camtStatement) error {
 	if account == "" || len(s.Balances) == 0 {
 		return errors.New("it lacks the account (Acct) or the balances (Bal)")
 	}
-	s.Currency = strings.TrimSpace(cmp.Or(s.Currency, s.Balances[0].Amount.Currency))
-	opening, openingErr := s.balance("OPBD", "PRCD")
-	closing, closingErr := s.balance("CLBD")
-	if err := cmp.Or(openingErr, closingErr); err != nil {
-		return err
+	if s.Currency = strings.TrimSpace(s.Currency); s.Currency == "" || s.Currency == "XXX" { // XXX is an account for several currencies
+		s.Currency = strings.TrimSpace(s.Balances[0].Amount.Currency)
 	}
 	var moved int64
+	first := len(f.payments)
 	for i := range s.Entries {
 		payments, err := s.Entries[i].payments(s.Currency)
 		if err != nil {
@@ -133,41 +142,88 @@ func (f *File) readStatement(s *camtStatement) error {
 			if err := f.add(p); err != nil {
 				return err
 			}
-			moved += p.minor
+			moved += p.milli
 		}
 	}
-	if opening+moved != closing {
-		return errBalances(opening, moved, closing, s.Currency)
+	opening, last, err := s.ends(moved)
+	if err != nil {
+		return err
 	}
+	closing, start := opening+moved, &fsmpb.BankDay{Account: compact(account), Currency: s.Currency, Page: s.Page.Number}
+	payments := f.payments[first:]
+	for i := range payments {
+		payments[i].part = fmt.Sprint(s.Page.Number, opening)
+	}
+	if day, err := camtDay(cmp.Or(last.Day, last.Time)); err == nil && len(payments) == 0 {
+		payments = []payment{{day: day}} // a statement without entries still shows the balance
+	}
+	f.addDays(start, opening, payments)
 	f.noteBalances(fmt.Sprintf("Statement %s of %s", oneLine(s.ID, 40), oneLine(account, 40)), opening, closing, oneLine(s.Currency, 3))
 	return nil
 }
 
-// balance returns the balance of the first of the types that the statement has.
-func (s *camtStatement) balance(types ...string) (int64, error) {
-	for _, kind := range types {
-		if at := slices.IndexFunc(s.Balances, func(b camtBalance) bool { return strings.TrimSpace(b.Type) == kind }); at >= 0 {
-			return s.Balances[at].Amount.minor(s.Balances[at].Direction, s.Currency)
+// ends returns the opening balance and the closing one between which the entries lead. The pages of a
+// long statement are joined by interim balances, and may repeat those of the whole statement.
+func (s *camtStatement) ends(moved int64) (opening int64, last *camtBalance, err error) {
+	openings, closings, interim := s.balances("OPBD", "PRCD"), s.balances("CLBD"), s.balances("ITBD")
+	if (len(openings) == 0 || s.Page.Number > 1) && len(interim) > 0 {
+		openings = slices.Concat(interim[:1], openings)
+	}
+	if (len(closings) == 0 || s.Page.Number > 0 && !s.Page.IsLast) && len(interim) > 0 {
+		closings = slices.Concat(interim[len(interim)-1:], closings)
+	}
+	var mismatch error
+	for _, from := range openings {
+		for _, to := range closings {
+			opening, openingErr := from.Amount.thousandths(from.Direction, s.Currency)
+			closing, closingErr := to.Amount.thousandths(to.Direction, s.Currency)
+			switch err := cmp.Or(openingErr, closingErr); {
+			case err != nil:
+				return 0, nil, err
+			case from == to:
+			case opening+moved == closing:
+				return opening, to, nil
+			case mismatch == nil:
+				mismatch = errBalances(opening, moved, closing, s.Currency)
+			}
 		}
 	}
-	return 0, fmt.Errorf("it lacks the balance %s, so nothing shows that it is complete", types[0])
+	lacking := "CLBD"
+	if len(s.balances("OPBD", "PRCD")) == 0 {
+		lacking = "OPBD"
+	}
+	return 0, nil, cmp.Or(mismatch, fmt.Errorf("it lacks the balance %s, or ITBD in its place, so nothing shows that it is complete", lacking))
 }
 
-func (a camtAmount) minor(direction, currency string) (int64, error) {
-	text := strings.TrimPrefix(strings.TrimSpace(a.Value), "+")
-	if strings.Contains(text, ".") { // the schema allows five decimals, and none before the point
-		text = strings.TrimRight("0"+text, "0")
+// balances returns those of the first of the types that the statement has. Only interim ones can be several.
+func (s *camtStatement) balances(types ...string) (found []*camtBalance) {
+	for _, kind := range types {
+		for i := range s.Balances {
+			if strings.TrimSpace(s.Balances[i].Type) == kind && (len(found) == 0 || kind == "ITBD") {
+				found = append(found, &s.Balances[i])
+			}
+		}
 	}
-	minor, err := registry.ParseAmount(text, currency)
+	return found
+}
+
+// camtDay reads a date, which may be followed by a time or a zone.
+func camtDay(text string) (time.Time, error) {
+	text = strings.TrimSpace(text)
+	return time.Parse(time.DateOnly, text[:min(len(text), len(time.DateOnly))])
+}
+
+func (a camtAmount) thousandths(direction, currency string) (int64, error) {
+	milli, isAmount := parsePlain(strings.TrimPrefix(strings.TrimSpace(a.Value), "+"), currency)
 	switch direction = strings.TrimSpace(direction); {
-	case err != nil || minor < 0 || minor > maxMinor:
-		return 0, fmt.Errorf("%.40q is no amount with at most two decimals", a.Value)
+	case !isAmount:
+		return 0, fmt.Errorf("%.40q is no amount with at most %s decimals", a.Value, decimalsOf(currency))
 	case a.Currency != currency:
 		return 0, fmt.Errorf("an amount is in %.10q, but the account is in %.10q", a.Currency, currency)
 	case direction == "CRDT":
-		return minor, nil
+		return milli, nil
 	case direction == "DBIT":
-		return -minor, nil
+		return -milli, nil
 	default:
 		return 0, fmt.Errorf("CdtDbtInd is %.10q, and neither CRDT nor DBIT", direction)
 	}
@@ -183,16 +239,16 @@ func (e *camtEntry) payments(currency string) ([]payment, error) {
 	default:
 		return nil, fmt.Errorf("the status %.10q is none of BOOK, PDNG, INFO and FUTR", status)
 	}
-	minor, err := e.Amount.minor(e.Direction, currency)
+	milli, err := e.Amount.thousandths(e.Direction, currency)
 	if err != nil {
 		return nil, err
 	}
-	date := strings.TrimSpace(cmp.Or(e.Day, e.Time, e.ValueDay))
-	day, err := time.Parse(time.DateOnly, date[:min(len(date), len(time.DateOnly))])
+	date := cmp.Or(e.Day, e.Time, e.ValueDay)
+	day, err := camtDay(date)
 	if err != nil {
 		return nil, fmt.Errorf("the booking date %.40q is no date", date)
 	}
-	whole := payment{day: day, currency: currency, minor: minor, reference: e.Reference, text: e.Info, isReversal: e.IsReversal}
+	whole := payment{day: day, currency: currency, milli: milli, reference: e.Reference, text: e.Info, isReversal: e.IsReversal}
 	if len(e.Transactions) <= 1 && e.BatchSize <= 1 {
 		if len(e.Transactions) == 1 {
 			whole = e.Transactions[0].describe(whole)
@@ -208,15 +264,15 @@ func (e *camtEntry) payments(currency string) ([]payment, error) {
 
 // split returns the payments of a batch, or nil if they do not add up to it.
 func (e *camtEntry) split(whole payment) (parts []payment) {
-	left := whole.minor
+	left := whole.milli
 	for i := range e.Transactions {
 		t, part := &e.Transactions[i], whole
 		var err error
-		if part.minor, err = cmp.Or(t.Amount, t.Amount02).minor(cmp.Or(t.Direction, e.Direction), whole.currency); err != nil {
+		if part.milli, err = cmp.Or(t.Amount, t.Amount02).thousandths(cmp.Or(t.Direction, e.Direction), whole.currency); err != nil {
 			return nil
 		}
-		part.position, part.text = i+1, "" // the batch's text is not about this payment
-		parts, left = append(parts, t.describe(part)), left-part.minor
+		part.position, part.batchMilli, part.text = i+1, whole.milli, "" // the batch's text is not about this payment
+		parts, left = append(parts, t.describe(part)), left-part.milli
 	}
 	if left != 0 {
 		return nil
@@ -225,9 +281,9 @@ func (e *camtEntry) split(whole payment) (parts []payment) {
 }
 
 func (t *camtTransaction) describe(p payment) payment {
-	p.isReversal = p.isReversal || t.Return != nil
+	p.transaction, p.isReversal = t.Reference, p.isReversal || t.Return != nil
 	other := t.Debtor
-	if (p.minor < 0) != p.isReversal {
+	if (p.milli < 0) != p.isReversal {
 		other = t.Creditor
 	}
 	p.payer, p.more = cmp.Or(other.Name, other.Name02), strings.Join([]string{t.EndToEnd, t.Info, p.text}, " ")

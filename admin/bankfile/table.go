@@ -7,7 +7,9 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
+	"cadastre/fsm/fsmpb"
 	"cadastre/internal/rowfile"
 	"cadastre/registry"
 )
@@ -95,6 +97,9 @@ func openTable(text string, o Options) (*table, error) {
 	if o.DateOrder != "" && o.DateOrder != "dmy" && o.DateOrder != "mdy" {
 		return nil, fmt.Errorf("the order of dates is dmy or mdy, not %.10q", o.DateOrder)
 	}
+	if o.DecimalMark != "" && o.DecimalMark != "point" && o.DecimalMark != "comma" {
+		return nil, fmt.Errorf("the decimal mark is point or comma, not %.10q", o.DecimalMark)
+	}
 	_, lacking := columns.places(nil)
 	rows, err := rowfile.NewTable(strings.NewReader(text), func(headings []string) int {
 		places, missing := columns.places(headings)
@@ -127,7 +132,7 @@ func openTable(text string, o Options) (*table, error) {
 // movement is what a row does to the balance.
 type movement struct {
 	line           int
-	minor, balance int64
+	milli, balance int64
 	hasBalance     bool
 }
 
@@ -157,7 +162,7 @@ func (f *File) readTable(text string, o Options) error {
 	if !strings.HasSuffix(text, "\n") && !strings.HasSuffix(text, "\r") && (o.Opening == "" || o.Closing == "") {
 		return errors.New("the last line has no line break, so the file may be cut off: give the opening and the closing balance to show that it is whole")
 	}
-	if t.unmarked > 0 {
+	if t.unmarked > 0 && (o.Opening == "" || o.Closing == "") {
 		f.note("Rows with neither an id nor a balance: %d. An equal row of the same day in another file counts as the same payment, so export whole days.", t.unmarked)
 	}
 	return f.checkBalances(t, movements)
@@ -192,17 +197,21 @@ func (f *File) readRow(t *table, cells []string) (*movement, error) {
 		return nil, err
 	}
 	m := &movement{hasBalance: t.value(cells, "balance") != ""}
-	if m.minor, err = t.amount(cells); err == nil && m.hasBalance {
-		m.balance, err = parseAmount(t.value(cells, "balance"), currency)
+	if m.milli, err = t.amount(cells); err == nil && m.hasBalance {
+		m.balance, err = parseAmount(t.value(cells, "balance"), currency, t.options.DecimalMark)
 	}
 	if err != nil {
 		return nil, err
 	}
-	p := payment{day: day, currency: currency, minor: m.minor, reference: t.value(cells, "id"), payer: t.value(cells, "payer"), text: t.value(cells, "text")}
+	p := payment{day: day, currency: currency, milli: m.milli, reference: t.value(cells, "id"), payer: t.value(cells, "payer"), text: t.value(cells, "text")}
 	// A row moves when another period is exported, so what it says stands for its place.
-	p.place = strings.ToUpper(strings.Join(strings.Fields(p.payer+"\x00"+p.text), ""))
+	p.place = squeezed(p.payer + "\x00" + p.text)
+	if isRounded(p.reference) {
+		return nil, fmt.Errorf("the id %.40q is a number that a spreadsheet has rounded: import the file as it came from the bank", p.reference)
+	}
 	if m.hasBalance {
-		p.place += fmt.Sprint(" ", m.balance)
+		p.place += fmt.Sprint(" ", minorOf(m.balance))
+		p.hasBalance = true
 	} else if bankReference(p.reference) == "" {
 		t.unmarked++
 	}
@@ -212,22 +221,22 @@ func (f *File) readRow(t *table, cells []string) (*movement, error) {
 // amount reads one column with a sign, one with a direction beside it, or one for each direction.
 func (t *table) amount(cells []string) (int64, error) {
 	if t.places["amount"] == nil {
-		credit, creditErr := parseAmount(cmp.Or(t.value(cells, "credit"), "0"), t.currency)
-		debit, debitErr := parseAmount(cmp.Or(t.value(cells, "debit"), "0"), t.currency)
+		credit, creditErr := parseAmount(cmp.Or(t.value(cells, "credit"), "0"), t.currency, t.options.DecimalMark)
+		debit, debitErr := parseAmount(cmp.Or(t.value(cells, "debit"), "0"), t.currency, t.options.DecimalMark)
 		if credit != 0 && debit != 0 {
 			return 0, errors.New("the row has both a credit and a debit")
 		}
 		return credit - max(debit, -debit), cmp.Or(creditErr, debitErr)
 	}
-	minor, err := parseAmount(t.value(cells, "amount"), t.currency)
+	milli, err := parseAmount(t.value(cells, "amount"), t.currency, t.options.DecimalMark)
 	if err != nil || t.places["direction"] == nil {
-		return minor, err
+		return milli, err
 	}
 	switch word := t.value(cells, "direction"); strings.ToLower(word) {
 	case "d", "dr", "db", "dbit", "debit", "-", "s", "soll", "af", "débit":
-		return -max(minor, -minor), nil
+		return -max(milli, -milli), nil
 	case "c", "cr", "crdt", "credit", "+", "h", "haben", "bij", "crédit":
-		return minor, nil
+		return milli, nil
 	default:
 		return 0, fmt.Errorf("the direction %.20q is not known: want credit or debit, or C or D", word)
 	}
@@ -240,11 +249,14 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 	var ends [2]movement
 	for i, text := range []string{o.Opening, o.Closing} {
 		if text != "" {
-			minor, err := parseAmount(text, t.currency)
+			milli, err := parseAmount(text, t.currency, o.DecimalMark)
+			if err != nil { // a person types it, perhaps with another mark than the bank's
+				milli, err = parseAmount(text, t.currency, "")
+			}
 			if err != nil {
 				return fmt.Errorf("the opening or closing balance: %w", err)
 			}
-			ends[i] = movement{balance: minor, hasBalance: true}
+			ends[i] = movement{balance: milli, hasBalance: true}
 		}
 	}
 	opening, closing, err := follow(slices.Concat(ends[:1], movements, ends[1:]), t.currency)
@@ -263,9 +275,17 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 		return errors.New("nothing shows that the table is whole: give both the opening and the closing balance from the bank's statement, or accept the file unchecked")
 	case hasColumn:
 		f.note("The rows lead from %s to %s %s. Rows that are missing at either end would not be noticed.",
-			registry.FormatAmount(opening, t.currency), registry.FormatAmount(closing, t.currency), oneLine(t.currency, 3))
+			registry.FormatThousandths(opening, t.currency), registry.FormatThousandths(closing, t.currency), oneLine(t.currency, 3))
 	default:
 		f.note("The balances were not checked.")
+		return nil
+	}
+	before := f.addDays(&fsmpb.BankDay{Account: compact(o.Account), Currency: t.currency}, opening, f.payments)
+	for i := range f.payments {
+		// The balance before its day tells a row from an equal one in another part of that day.
+		if p := &f.payments[i]; !p.hasBalance {
+			p.part = fmt.Sprint(before[p.day.Format(time.DateOnly)])
+		}
 	}
 	return nil
 }
@@ -275,7 +295,7 @@ func follow(movements []movement, currency string) (opening, closing int64, err 
 	var moved int64
 	isKnown := false
 	for _, m := range movements {
-		switch moved += m.minor; {
+		switch moved += m.milli; {
 		case !m.hasBalance:
 		case !isKnown:
 			opening, isKnown = m.balance-moved, true
@@ -283,7 +303,7 @@ func follow(movements []movement, currency string) (opening, closing int64, err 
 			return 0, 0, errBalances(opening, moved, m.balance, currency)
 		case opening+moved != m.balance:
 			return 0, 0, fmt.Errorf("line %d: the balance is %s, but the rows before make %s: rows are missing or changed, or the columns are named wrongly",
-				m.line, registry.FormatAmount(m.balance, currency), registry.FormatAmount(opening+moved, currency))
+				m.line, registry.FormatThousandths(m.balance, currency), registry.FormatThousandths(opening+moved, currency))
 		}
 	}
 	return opening, opening + moved, nil

@@ -1,16 +1,19 @@
 package bankfile
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
+	"unicode/utf8"
 
-	"cadastre/registry/policy/document"
+	"cadastre/registry"
 )
 
 // parseAmount reads an amount with the signs and currency marks that banks put around it.
-func parseAmount(text, currency string) (int64, error) {
-	symbol := map[string]string{"EUR": "€", "USD": "$", "GBP": "£"}[currency]
+func parseAmount(text, currency, decimalMark string) (int64, error) {
+	symbol := map[string]string{"EUR": "€", "USD": "$", "GBP": "£", "JPY": "¥", "KRW": "₩", "INR": "₹", "CZK": "Kč", "HUF": "Ft", "PLN": "zł"}[currency]
 	plain := strings.ReplaceAll(text, "−", "-")
 	for _, mark := range []string{currency, symbol} {
 		plain = strings.TrimSpace(strings.Replace(plain, mark, "", 1))
@@ -26,12 +29,67 @@ func parseAmount(text, currency string) (int64, error) {
 	default:
 		plain, sign = strings.Trim(plain, "+"), 1
 	}
-	minor, err := document.ParseAmount(plain, currency)
-	if err != nil || minor < 0 || minor > maxMinor {
-		return 0, fmt.Errorf("%.40q is no amount in %.10s with at most two decimals, such as 1500.00 or -1.500,00", text, currency)
+	plain = strings.TrimSpace(plain)
+	var found []int64
+	for _, mark := range [][2]string{{"point", "."}, {"comma", ","}} {
+		if milli, isAmount := parseGrouped(plain, mark[1], currency); isAmount && (decimalMark == "" || decimalMark == mark[0]) {
+			found = append(found, sign*milli)
+		}
 	}
-	return sign * minor, nil
+	switch {
+	case len(found) == 0:
+		example := map[string]string{"point": "-1,500.00", "comma": "-1.500,00", "": "1500.00 or -1.500,00"}[decimalMark]
+		return 0, fmt.Errorf("%.40q is no amount in %.10s with at most %s decimals, such as %s", text, currency, decimalsOf(currency), example)
+	case decimalMark == "" && hasOneMarkBeforeThree(plain):
+		return 0, fmt.Errorf("the amount %.40q could have decimals or thousands after its mark: give the decimal mark, point or comma", text)
+	}
+	return found[0], nil
 }
+
+// hasOneMarkBeforeThree reports whether a number is like 1.250, the only form that the two marks read differently.
+func hasOneMarkBeforeThree(text string) bool {
+	at := strings.IndexAny(text, ".,")
+	return at >= 1 && at <= 3 && at == len(text)-4 && text[0] != '0'
+}
+
+// parseGrouped reads a number that has this decimal mark, and perhaps another between groups of digits.
+// India's groups have two digits before the last three.
+func parseGrouped(text, mark, currency string) (milli int64, isAmount bool) {
+	whole, fraction, _ := strings.Cut(text, mark)
+	if at := strings.IndexAny(whole, ".,'’ \u00a0\u202f"); at >= 0 {
+		separator, _ := utf8.DecodeRuneInString(whole[at:])
+		groups := strings.Split(whole, string(separator))
+		for i, group := range groups {
+			if len(group) > 3 || i == 0 && (group == "" || group[0] == '0') || i > 0 && len(group) < 2 || i == len(groups)-1 && len(group) < 3 {
+				return 0, false
+			}
+		}
+		whole = strings.Join(groups, "")
+	}
+	return parsePlain(whole+"."+fraction, currency)
+}
+
+// parsePlain reads digits with a decimal point. Zeros may pad them at either end.
+func parsePlain(text, currency string) (milli int64, isAmount bool) {
+	whole, fraction, _ := strings.Cut(text, ".")
+	if whole+fraction == "" || strings.Trim(whole+fraction, "0123456789") != "" {
+		return 0, false
+	}
+	plain := cmp.Or(strings.TrimLeft(whole, "0"), "0") + "." + strings.TrimRight(fraction, "0")
+	milli, err := registry.ParseThousandths(strings.TrimSuffix(plain, "."), currency)
+	return milli, err == nil && milli <= maxMilli
+}
+
+// decimalsOf says in a word how many decimals are read.
+func decimalsOf(currency string) string {
+	if registry.UnitOf(currency).Decimals() == 3 {
+		return "three"
+	}
+	return "two"
+}
+
+// numericDate matches three numbers, the mark after the first and a final dot, such as 2026. 11. 23. or 2026年11月23日.
+const numericDate = `^(\d{1,4})\p{Zs}*([./年년-])\p{Zs}*(\d{1,2})\p{Zs}*[./月월-]\p{Zs}*(\d{1,4})(\.?)(?:$|[\p{Zs}T,日일rг])`
 
 // parseDay reads a date, and ignores a time behind it. Without an order, a date that ends with the
 // year is read only if it has dots, which no country uses with the month first.
@@ -42,10 +100,16 @@ func parseDay(text, order string) (time.Time, error) {
 		}
 	}
 	date, _, _ := strings.Cut(strings.Replace(text, "T", " ", 1), " ")
-	if order == "" && strings.Contains(date, ".") {
-		order = "dmy"
+	if parts := regexp.MustCompile(numericDate).FindStringSubmatch(text); parts != nil {
+		date = parts[1] + "-" + parts[3] + "-" + parts[4]
+		// Hungary ends a date with a dot, and puts even a short year first.
+		if order == "" && parts[2] == "." && (len(parts[4]) == 4 || parts[5] == "") {
+			order = "dmy"
+		}
+		if parts[2] == "." && len(parts[1]) <= 2 && len(parts[4]) <= 2 && order == "" {
+			return time.Time{}, fmt.Errorf("the date %.40q could have the day or the year first: export years with four digits, or give the order dmy", text)
+		}
 	}
-	date = strings.NewReplacer(".", "-", "/", "-").Replace(date)
 	layouts := map[string][]string{"dmy": {"2-1-2006", "2-1-06"}, "mdy": {"1-2-2006", "1-2-06"}}[order]
 	for _, layout := range append([]string{"2006-1-2", "20060102"}, layouts...) {
 		if day, err := time.Parse(layout, date); err == nil {
@@ -56,6 +120,12 @@ func parseDay(text, order string) (time.Time, error) {
 		return time.Time{}, fmt.Errorf("the date %.40q could have the day or the month first: give the order of dates, dmy or mdy", text)
 	}
 	return time.Time{}, fmt.Errorf("%.40q is no date such as 2027-03-31 or 31.03.2027; delete rows that are no payments, such as sums", text)
+}
+
+// isRounded reports whether the text is a long number as a spreadsheet shortens it, such as 1.23457E+15.
+func isRounded(text string) bool {
+	mantissa, exponent, found := strings.Cut(text, "E+")
+	return found && mantissa != "" && len(exponent) == 2 && strings.Trim(mantissa+exponent, "0123456789.,") == ""
 }
 
 // parseStatus reports whether the bank has booked a row.

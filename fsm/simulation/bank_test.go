@@ -37,6 +37,7 @@ func bankGenerators() []generator {
 // amount of its own, and another id in each of two formats.
 func (g *dice) billingImport() proto.Message {
 	c, first, format := &fsmpb.BillingImport{}, g.IntN(20), pick(g, "xml", "xml", "csv")
+	isDetailed := first%4 != 0 // the others are as an older program sends them
 	for n := first; n < first+4; n++ {
 		p := &fsmpb.BankPayment{
 			Id: fmt.Appendf(nil, "%s%13d", format, n), Day: "2000-01-01", Currency: "EUR", AmountMinor: int64(700 + n), Reference: fmt.Sprint(format, n), Payer: "Payer",
@@ -46,6 +47,10 @@ func (g *dice) billingImport() proto.Message {
 		}
 		if n%3 != 0 {
 			p.CreditorReferences = []string{registry.PaymentReference(g.by)}
+		}
+		if isDetailed {
+			p.FullId, p.OtherReferences = fmt.Appendf(nil, "full %s%8d", format, n), []string{fmt.Sprint("T-", n)}
+			c.Days = append(c.Days, &fsmpb.BankDay{Currency: "EUR", Day: p.GetDay(), Page: uint32(n), OpeningMinor: int64(n), ClosingMinor: int64(n + 1)})
 		}
 		c.Payments = append(c.Payments, p)
 	}
@@ -62,10 +67,16 @@ func bankMinor(c *fsmpb.Command) int64 {
 }
 
 func (w *world) checkBankPayments(tx *store.ReadTx) {
-	seen := map[int64]bool{}
+	seen, booked := map[int64]bool{}, map[int64]bool{}
 	tx.BankPaymentsAfter(0, false, func(p *store.BankPayment) bool {
 		if p.Doubt == "" && (seen[p.AmountMinor] || p.AmountMinor < 0) || (p.Payer != "") != (p.State == store.BankWaiting) {
 			w.books.fail(bankPayments, "", "%+v is a debit or a duplicate that was booked without a person, or its payer is kept wrongly", *p)
+		}
+		if _, isReversed := tx.ReversalOf(p.Row); p.Row != 0 && !isReversed && len(p.OtherReferences) > 0 {
+			if booked[p.AmountMinor] {
+				w.books.fail(bankPayments, "", "%+v is booked twice, although nobody said that it is another payment", *p)
+			}
+			booked[p.AmountMinor] = true
 		}
 		seen[p.AmountMinor] = true
 		return true

@@ -21,6 +21,11 @@ func (c *checker) bankPayments() {
 		if (p.State == store.BankBooked) != (p.Row != 0) || p.Row != 0 && (rows[p.Row] || !c.isBookedAs(p)) {
 			c.problem(WrongLedger, object, "it is %s, which does not fit its ledger row %d", p.State, p.Row)
 		}
+		for _, reference := range p.OtherReferences {
+			if _, isBooked := c.tx.BookedReference(reference); p.Row != 0 && !isBooked {
+				c.problem(WrongIndex, object, "one of its references is not on record as booked, so it could be booked again by hand")
+			}
+		}
 		if rows[p.Row] = true; waits {
 			waiting++
 		}

@@ -2,7 +2,10 @@ package invoice
 
 import (
 	"fmt"
+	"slices"
 	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -18,20 +21,33 @@ type BankPayment struct {
 	Currency  string `json:"currency"`
 	Reference string `json:"reference" doc:"The bank's reference."`
 	State     string `json:"state" enum:"booked,waiting,dismissed"`
-	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency" doc:"Why the import did not book it."`
+	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction" doc:"Why it was not booked."`
 	Registrar string `json:"registrar,omitempty" doc:"The registrar that it was booked to, or else the one whose reference it quotes."`
 	Row       uint64 `json:"row,omitempty" doc:"Its row in the ledger."`
 	Payer     string `json:"payer,omitempty" doc:"The other party. It is kept only while the payment waits."`
 	Text      string `json:"text,omitempty" doc:"The remittance text. It is kept only while the payment waits."`
+
+	Exact       string   `json:"exact,omitempty" doc:"The bank's amount, if it has a third decimal. The ledger gets the amount without it."`
+	SimilarRows []uint64 `json:"similar_rows,omitempty" doc:"The ledger rows that may already be this payment, which is not booked, in order."`
 }
 
 // PaymentOf describes a payment.
 func PaymentOf(p *store.BankPayment) BankPayment {
-	return BankPayment{
-		Number: p.Number, Day: p.Day.UTC().Format(time.DateOnly), Amount: registry.FormatAmount(p.AmountMinor, p.Currency), Currency: p.Currency,
-		Reference: p.Reference,
-		State:     string(p.State), Doubt: string(p.Doubt), Registrar: string(p.Registrar), Row: p.Row, Payer: p.Payer, Text: p.Text,
+	exact := ""
+	if p.ExactThousandths != 0 {
+		exact = registry.FormatThousandths(p.ExactThousandths, p.Currency)
 	}
+	return BankPayment{
+		Number: p.Number, Day: p.Day.UTC().Format(time.DateOnly), Amount: registry.FormatAmount(p.AmountMinor, p.Currency), Exact: exact, Currency: p.Currency,
+		Reference: p.Reference, State: string(p.State), Doubt: string(p.Doubt), Registrar: string(p.Registrar), Row: p.Row, Payer: p.Payer, Text: p.Text,
+	}
+}
+
+// JudgedPaymentOf is PaymentOf with what the ledger has by now.
+func JudgedPaymentOf(twins *fsm.Twins, p *store.BankPayment) BankPayment {
+	described := PaymentOf(p)
+	described.SimilarRows = twins.BookedRows(p, p.Registrar)
+	return described
 }
 
 // Outcome says in words what became of the payment.
@@ -45,7 +61,11 @@ func (p *BankPayment) Outcome() string {
 	why := map[store.BankDoubt]string{
 		store.DoubtDuplicate: "may be a duplicate", store.DoubtReversal: "a reversal", store.DoubtDebit: "a debit", store.DoubtBatch: "a batch without full details",
 		store.DoubtNoReference: "no known reference", store.DoubtSeveral: "references of several registrars", store.DoubtCurrency: "no account in " + p.Currency,
+		store.DoubtFraction: "the bank has " + p.Exact,
 	}[store.BankDoubt(p.Doubt)]
+	if len(p.SimilarRows) > 0 {
+		why = "may be a duplicate of " + fsm.LedgerRowsText(p.SimilarRows)
+	}
 	if p.Registrar != "" {
 		why += ", for " + p.Registrar
 	}
@@ -67,8 +87,9 @@ func (p *BankPayment) AmountMinor() int64 {
 }
 
 // Decision returns the command that assigns the payment to a registrar, or dismisses it if that is "".
-func (p *BankPayment) Decision(registrar string) *fsmpb.Command {
-	decide := &fsmpb.BillingDecide{Registrar: registrar, Number: p.Number, AmountMinor: p.AmountMinor(), Dismiss: registrar == ""}
+// differsFrom is the last of the similar rows if a person has found that none of them is this payment.
+func (p *BankPayment) Decision(registrar string, differsFrom uint64) *fsmpb.Command {
+	decide := &fsmpb.BillingDecide{Registrar: registrar, Number: p.Number, AmountMinor: p.AmountMinor(), Dismiss: registrar == "", DiffersFromRow: differsFrom}
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingDecide{BillingDecide: decide}}
 }
 
@@ -92,7 +113,22 @@ func (c ImportCounts) Summary() string {
 // ImportPlan is what an import would do with each payment of a file.
 type ImportPlan struct {
 	ImportCounts
-	Payments []BankPayment `json:"payments"`
+	Payments []BankPayment    `json:"payments"`
+	LeftOut  []LeftOutAccount `json:"left_out,omitempty" doc:"The accounts in the file that are not imported."`
+	Gaps     []string         `json:"gaps,omitempty" doc:"Where the balances show that a statement is missing before or after this one."`
+	NewDays  uint32           `json:"new_days,omitempty" doc:"The days whose balances no earlier statement had."`
+	Detailed bool             `json:"detailed,omitempty" doc:"The cluster keeps balances, batches and all references. It does once its upgrade is complete."`
+}
+
+// HasNews reports whether the import would change anything.
+func (p *ImportPlan) HasNews() bool { return p.Booked+p.Waiting+p.NewDays > 0 }
+
+// Warnings are what staff must know besides the payments.
+func (p *ImportPlan) Warnings() (all []string) {
+	for _, a := range p.LeftOut {
+		all = append(all, fmt.Sprintf("The account %s in %s is left out: %s.", a.Account, a.Currency, a.Reason))
+	}
+	return append(all, p.Gaps...)
 }
 
 // PlanImport changes nothing.
@@ -100,8 +136,14 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
 	if err := fsm.Validate(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: c}}); err != nil {
 		return nil, err
 	}
+	plan := &ImportPlan{Payments: []BankPayment{}, Detailed: tx.FeatureLevel() >= registry.LevelPaymentIdentity}
+	var err error
+	if plan.LeftOut, err = leftOutAccounts(tx, c); err != nil {
+		return nil, err
+	}
+	c = plan.accepted(c)
+	plan.NewDays, plan.Gaps = gapsAround(tx, c.GetDays())
 	payments, err := fsm.PlanImport(tx, c)
-	plan := &ImportPlan{Payments: []BankPayment{}}
 	for i := range payments {
 		switch p := &payments[i]; {
 		case p.Number != 0:
@@ -116,9 +158,28 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
 	return plan, err
 }
 
-// Command returns the command for the import that was planned. Payers and texts stay in c only where
+// accepted returns a copy of the import without the accounts that are left out, and without what the
+// cluster does not understand yet.
+func (p *ImportPlan) accepted(file *fsmpb.BillingImport) *fsmpb.BillingImport {
+	isLeftOut := func(account, currency string) bool {
+		return slices.ContainsFunc(p.LeftOut, func(a LeftOutAccount) bool { return a.Account == account && a.Currency == currency })
+	}
+	c := proto.CloneOf(file)
+	c.Payments = slices.DeleteFunc(c.Payments, func(payment *fsmpb.BankPayment) bool { return isLeftOut(payment.GetAccount(), payment.GetCurrency()) })
+	c.Days = slices.DeleteFunc(c.Days, func(day *fsmpb.BankDay) bool { return isLeftOut(day.GetAccount(), day.GetCurrency()) })
+	if !p.Detailed {
+		c.Days, c.AcceptedAccount = nil, ""
+		for _, payment := range c.GetPayments() {
+			payment.FullId, payment.OtherReferences, payment.BatchMinor, payment.Account = nil, nil, 0, ""
+		}
+	}
+	return c
+}
+
+// Command returns the command for the import that was planned. It has payers and texts only where
 // a person will need them, so that the others never reach the log.
-func (p *ImportPlan) Command(c *fsmpb.BillingImport) *fsmpb.Command {
+func (p *ImportPlan) Command(file *fsmpb.BillingImport) *fsmpb.Command {
+	c := p.accepted(file)
 	for i, payment := range c.GetPayments() {
 		if planned := &p.Payments[i]; planned.Number != 0 || planned.State != string(store.BankWaiting) {
 			payment.Payer, payment.Text = "", ""

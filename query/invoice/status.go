@@ -75,7 +75,7 @@ func ReadStatus(tx *store.ReadTx) *BillingStatus {
 	default:
 		s.Summary = fmt.Sprintf("%s is over and can be closed.", next)
 	}
-	s.Warnings = append(warnings(tx, &books, next), taxWarnings(tx, &books, next)...)
+	s.Warnings = append(append(warnings(tx, &books, next), taxWarnings(tx, &books, next)...), missingStatements(tx, &books)...)
 	return s
 }
 

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"strings"
 
+	"cadastre/fsm"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
@@ -28,8 +29,9 @@ func (v *View) Payments(f PaymentFilter) iter.Seq[invoice.BankPayment] {
 		if !v.seesAllTLDs() {
 			return
 		}
+		twins := fsm.NewTwins(v.tx)
 		v.tx.BankPaymentsAfter(f.After, f.OnlyWaiting, func(stored *store.BankPayment) bool {
-			p := invoice.PaymentOf(stored)
+			p := invoice.JudgedPaymentOf(twins, stored)
 			isSelected := (f.Month == 0 || f.Month == registry.MonthOf(stored.Day)) && (f.Search == "" || paymentContains(&p, f.Search))
 			return (!isSelected || yield(p)) && v.viewer.ctx.Err() == nil
 		})
@@ -47,7 +49,16 @@ func (v *View) Payment(number uint64) (*invoice.BankPayment, error) {
 	if !found || !v.seesAllTLDs() {
 		return nil, errNotFound("payment", fmt.Sprint(number), "there is no such payment; see: cadastre billing payments")
 	}
-	return new(invoice.PaymentOf(stored)), nil
+	return new(invoice.JudgedPaymentOf(fsm.NewTwins(v.tx), stored)), nil
+}
+
+// SimilarRows returns the ledger rows that may already be the bank payment, if it is for that registrar.
+func (v *View) SimilarRows(number uint64, id registry.RegistrarID) []uint64 {
+	stored, found := v.tx.BankPayment(number)
+	if !found || !v.seesAllTLDs() {
+		return nil
+	}
+	return fsm.NewTwins(v.tx).BookedRows(stored, id)
 }
 
 // CountWaitingPayments returns the number of bank payments that wait for a person.

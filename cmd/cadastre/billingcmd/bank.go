@@ -25,7 +25,8 @@ func newImportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Book a bank statement",
 		Long: `Reads a statement in camt.053, or a bank's CSV file, and checks its balances. Payments that quote a registrar's
 payment reference are booked. All others wait for a person: see "billing payments". Importing a file again, or one that
-overlaps with it, books nothing twice. A file that is damaged books nothing at all.
+overlaps with it, books nothing twice. A file that is damaged books nothing at all. Accounts that the billing settings
+do not have are left out, and a statement that is missing between two others is reported.
 
 The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.`,
 		Example: "  cadastre billing import march.xml --dry-run\n  cadastre billing import march.csv --currency EUR --column date=Booked --column text=Purpose --opening 5000.00 --closing 6237.50",
@@ -41,7 +42,7 @@ The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.`,
 				if err != nil {
 					return err
 				}
-				if !isDryRun && plan.Booked+plan.Waiting > 0 {
+				if !isDryRun && plan.HasNews() {
 					command := plan.Command(file.Import)
 					command.Reason = reason
 					result, err := client.Commit(ctx, command)
@@ -50,7 +51,7 @@ The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.`,
 					}
 					plan.ImportCounts = invoice.CountsOf(result)
 				}
-				return printImport(a, plan, file.Notes, isDryRun)
+				return printImport(a, plan, append(file.Notes, plan.Warnings()...), isDryRun)
 			})
 		},
 	}
@@ -59,6 +60,8 @@ The fields of --column are ` + strings.Join(bankfile.Fields(), ", ") + `.`,
 	f.StringArrayVar(&o.Columns, "column", nil, "CSV: FIELD=HEADING, once for each column whose heading is not the name of its field")
 	f.StringVar(&o.Currency, "currency", "", "CSV: the currency, if no column has it")
 	f.StringVar(&o.DateOrder, "date-order", "", "CSV: dmy or mdy, for dates such as 03/04/2027")
+	f.StringVar(&o.DecimalMark, "decimal-mark", "", "CSV: point or comma, for amounts such as 1.000")
+	f.StringVar(&o.Account, "account", "", "the bank account of a CSV file, or one in a camt.053 file that the billing settings lack")
 	f.StringVar(&o.Opening, "opening", "", "CSV: the balance before the first payment")
 	f.StringVar(&o.Closing, "closing", "", "CSV: the balance after the last payment")
 	f.BoolVar(&o.Unchecked, "unchecked", false, "CSV: accept a file without --opening and --closing")
@@ -138,17 +141,21 @@ func newPaymentsCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 }
 
 func newAssignCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	return withDecision(a, flags, &cobra.Command{
-		Use:     "assign NUMBER ID",
-		Short:   "Book a waiting bank payment to a registrar",
-		Long:    "Books the whole payment to the registrar's account in its currency. A debit or a reversal is taken from the account. A payment that was dismissed can still be assigned.",
+	var differsFrom uint64
+	cmd := withDecision(a, flags, &differsFrom, &cobra.Command{
+		Use:   "assign NUMBER ID",
+		Short: "Book a waiting bank payment to a registrar",
+		Long: `Books the whole payment to the registrar's account in its currency. A debit or a reversal is taken from the account.
+A payment that was dismissed can still be assigned. One that may be booked already, by hand or from another file, is refused.`,
 		Example: "  cadastre billing assign 17 acme --reason 'Confirmed by phone'",
 		Args:    cobra.ExactArgs(2),
 	})
+	cmd.Flags().Uint64Var(&differsFrom, "differs-from", 0, "book it although it looks like this ledger row, which is another payment")
+	return cmd
 }
 
 func newDismissCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	return withDecision(a, flags, &cobra.Command{
+	return withDecision(a, flags, new(uint64), &cobra.Command{
 		Use:     "dismiss NUMBER",
 		Short:   "Take a waiting bank payment off the list",
 		Long:    "For a payment that concerns no registrar, or is booked already. Nothing is booked, and no later import brings it back.",
@@ -158,7 +165,7 @@ func newDismissCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 }
 
 // withDecision lets a command assign a payment to its second argument, or dismiss it if it has none.
-func withDecision(a *cli.App, flags *cli.ConnFlags, cmd *cobra.Command) *cobra.Command {
+func withDecision(a *cli.App, flags *cli.ConnFlags, differsFrom *uint64, cmd *cobra.Command) *cobra.Command {
 	var reason string
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the audit log; put no payer's name here")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -174,7 +181,7 @@ func withDecision(a *cli.App, flags *cli.ConnFlags, cmd *cobra.Command) *cobra.C
 			if err != nil {
 				return err
 			}
-			command := p.Decision(registrar)
+			command := p.Decision(registrar, *differsFrom)
 			command.Reason = reason
 			result, err := client.Commit(ctx, command)
 			if err != nil {

@@ -1,0 +1,109 @@
+package bankfile
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+)
+
+// mark is a reference as the bank uses it. A returned payment may have that of the original.
+type mark struct {
+	reference string
+	position  int
+	isDebit   bool
+}
+
+func (p *payment) entryMark() mark { return mark{bankReference(p.reference), p.position, p.milli < 0} }
+
+func (p *payment) transactionMark() mark {
+	return mark{bankReference(p.transaction), 0, p.milli < 0}
+}
+
+// identities gives the payments of a file their ids and references.
+type identities struct {
+	// entries and transactions count the uses of each reference. One that repeats identifies nothing.
+	entries, transactions map[mark]int
+	// seen counts the payments that nothing tells apart.
+	seen map[string]int
+}
+
+// identify returns the payments as the import takes them.
+func identify(payments []payment) (all []*fsmpb.BankPayment) {
+	ids := &identities{entries: map[mark]int{}, transactions: map[mark]int{}, seen: map[string]int{}}
+	for i := range payments {
+		ids.entries[payments[i].entryMark()]++
+		ids.transactions[payments[i].transactionMark()]++
+	}
+	for i := range payments {
+		p := &payments[i]
+		out := &fsmpb.BankPayment{
+			Id: ids.shortID(p), FullId: ids.fullID(p), Account: compact(p.account), Day: p.day.Format(time.DateOnly), Currency: p.currency,
+			AmountMinor: minorOf(p.milli), BatchMinor: minorOf(p.batchMilli), CreditorReferences: creditorReferences(p.text + " " + p.more),
+			IsReversal: p.isReversal, IsBatch: p.isBatch, Payer: oneLine(p.payer, fsm.MaxBankTextBytes), Text: oneLine(p.text, fsm.MaxBankTextBytes),
+		}
+		if p.milli%10 != 0 {
+			out.ExactThousandths = p.milli
+		}
+		out.Reference = fmt.Sprintf("bank-%x", out.GetFullId()[:8])
+		if references := ids.references(p); len(references) > 0 {
+			out.Reference, out.OtherReferences = references[0], references[1:]
+		}
+		all = append(all, out)
+	}
+	return all
+}
+
+func (ids *identities) hash(identity string) []byte {
+	ids.seen[identity]++
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d", identity, ids.seen[identity]))
+	return sum[:fsm.BankPaymentIDBytes]
+}
+
+// shortID is the id under which version 0.3.0 stored a payment, so it must never change. Payments on
+// two pages of a statement can share it.
+func (ids *identities) shortID(p *payment) []byte {
+	return ids.hash(fmt.Sprintf("%q %s %s %d %q %d",
+		compact(p.account), p.currency, p.day.Format(time.DateOnly), minorOf(p.milli), cmp.Or(bankReference(p.reference), p.place), p.position))
+}
+
+// fullID is stored too, and must never change either. It covers all that the file says of the payment:
+// two payments that share an id would lose one, while one payment with two ids only waits for a person.
+func (ids *identities) fullID(p *payment) []byte {
+	entry, place := p.entryMark(), p.place+"\x00"+p.part
+	if entry.reference != "" && ids.entries[entry] == 1 || ids.ownReference(p) != "" {
+		place = "" // it is the same payment wherever it stands in an overlapping file
+	}
+	return ids.hash(fmt.Sprintf("full %q %s %s %d %q %q %d %q %q", compact(p.account), p.currency, p.day.Format(time.DateOnly), p.milli,
+		entry.reference, bankReference(p.transaction), p.position, squeezed(p.payer+"\x00"+p.text+"\x00"+p.more), place))
+}
+
+// ownReference returns the reference in the payment's details, if no other payment has it.
+func (ids *identities) ownReference(p *payment) string {
+	if own := p.transactionMark(); ids.transactions[own] == 1 {
+		return own.reference
+	}
+	return ""
+}
+
+// references returns those by which the bank knows the payment, first the one for the ledger.
+func (ids *identities) references(p *payment) (all []string) {
+	entry, inBatch := bankReference(p.reference), ""
+	if entry != "" && p.position > 0 {
+		inBatch = fmt.Sprint(entry, "/", p.position)
+	}
+	for _, reference := range []string{inBatch, entry, ids.ownReference(p)} {
+		if reference != "" && !slices.Contains(all, reference) {
+			all = append(all, reference)
+		}
+	}
+	return all
+}
+
+// squeezed makes a text the same however it is spaced and capitalised.
+func squeezed(text string) string { return strings.ToUpper(strings.Join(strings.Fields(text), "")) }

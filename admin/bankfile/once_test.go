@@ -1,0 +1,173 @@
+package bankfile_test
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"cadastre/admin/bankfile"
+	"cadastre/query/invoice"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// history is what happened on a bank account, by day.
+type history [][]bankEntry
+
+// randomHistory has few amounts and payers, so that many payments look alike.
+func randomHistory(r *rand.Rand) (h history) {
+	style, n := r.IntN(4), 0 // which references the bank gives
+	for day := range 4 {
+		var entries []bankEntry
+		for range 1 + r.IntN(4) {
+			n++
+			e := bankEntry{day: fmt.Sprintf("2027-01-%02d", 4+day*3)}
+			if style&1 != 0 {
+				e.reference = fmt.Sprint("E-", n)
+			}
+			to := []registry.RegistrarID{regA, regB}[r.IntN(2)]
+			for part := range []int{1, 1, 1, 2, 3}[r.IntN(5)] {
+				t := transfer{minor: int64(100_00 * (1 + r.IntN(4))), to: to, isQuoted: r.IntN(5) > 0}
+				if style&2 != 0 {
+					t.reference = fmt.Sprint("T-", n, "-", part)
+				}
+				e.parts = append(e.parts, t)
+			}
+			entries = append(entries, e)
+		}
+		h = append(h, entries)
+	}
+	return h
+}
+
+type bankFile struct {
+	text    string
+	options bankfile.Options
+}
+
+// files writes some days as one statement, as its pages, or as tables.
+func (h history) files(r *rand.Rand, from, to int) (files []bankFile) {
+	opening, entries := sumOf(slices.Concat(h[:from]...)), slices.Concat(h[from:to]...)
+	format, size, columns := r.IntN(3), len(entries), r.IntN(4)
+	if r.IntN(2) == 0 {
+		size = 1 + r.IntN(3)
+	}
+	pages := slices.Collect(slices.Chunk(entries, size))
+	for i, page := range pages {
+		var file bankFile
+		if format == 0 {
+			file.text, file.options = tableOf(opening, page, columns&1 != 0, columns&2 != 0)
+		} else {
+			s := camtStatement{id: fmt.Sprint("S", from, to), opening: opening, entries: page, hidesParts: format == 2 && columns == 0}
+			if len(pages) > 1 {
+				s.page, s.pages = i+1, len(pages)
+			}
+			file.text = camtOf(s)
+		}
+		files, opening = append(files, file), opening+sumOf(page)
+	}
+	return files
+}
+
+// TestEachTransferIsBookedOnce imports the same transfers in several forms and in any order, books some
+// by hand, and assigns whatever the registry lets a careless person assign.
+func TestEachTransferIsBookedOnce(t *testing.T) {
+	for seed := range uint64(60) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			r := rand.New(rand.NewPCG(seed, 0))
+			h, w := randomHistory(r), newBooks(t, registry.MaxFeatureLevel)
+			files := h.files(r, 0, len(h))
+			for range r.IntN(4) {
+				from := r.IntN(len(h))
+				files = append(files, h.files(r, from, from+1+r.IntN(len(h)-from))...)
+			}
+			files = append(files, files[r.IntN(len(files))], files[r.IntN(len(files))])
+			r.Shuffle(len(files), func(i, j int) { files[i], files[j] = files[j], files[i] })
+			all := slices.Concat(h...)
+			unbooked := r.Perm(len(all))
+			for _, file := range files {
+				if len(unbooked) > 0 && r.IntN(3) == 0 {
+					e := all[unbooked[0]]
+					unbooked = unbooked[1:]
+					_ = w.byHand(e.parts[0].to, e.minor(), []string{"", e.reference}[r.IntN(2)], e.day) // refused if a file has booked it
+				}
+				w.mustImport(file.text, file.options)
+				if r.IntN(3) == 0 {
+					w.assignCarelessly(r)
+				}
+				w.wantNothingTwice(all)
+			}
+			w.wantNothingLost(all)
+			for _, file := range files {
+				if plan := w.mustImport(file.text, file.options); plan.HasNews() {
+					t.Fatalf("the second import of a file has news: %+v\n%s", plan, file.text)
+				}
+			}
+		})
+	}
+}
+
+// assignCarelessly tries to book each waiting payment to its payer, without a look at the ledger.
+func (w *books) assignCarelessly(r *rand.Rand) {
+	waiting := w.payments(true)
+	for _, i := range r.Perm(len(waiting)) {
+		_ = w.assign(waiting[i].Number, payerOf(waiting[i]), 0) // refused if it may be booked
+	}
+}
+
+// payerOf reads the payer's name, which a batch without details has in its text.
+func payerOf(p invoice.BankPayment) registry.RegistrarID {
+	return registry.RegistrarID(strings.TrimPrefix(cmp.Or(p.Payer, p.Text), "Payer "))
+}
+
+// bookedOn sums the ledger by registrar and the bank's day.
+func (w *books) bookedOn() map[string]int64 {
+	sums := map[string]int64{}
+	w.view(func(tx *store.ReadTx) {
+		tx.EachLedgerRow(store.AccountBank, func(row *store.LedgerRow) bool {
+			id, _ := row.Registrar()
+			sums[row.BookedOn.UTC().Format(time.DateOnly)+" "+string(id)] += row.AmountMinor
+			return true
+		})
+	})
+	return sums
+}
+
+func paidOn(all []bankEntry) map[string]int64 {
+	sums := map[string]int64{}
+	for _, e := range all {
+		sums[e.day+" "+string(e.parts[0].to)] += e.minor()
+	}
+	return sums
+}
+
+func (w *books) wantNothingTwice(all []bankEntry) {
+	w.t.Helper()
+	paid := paidOn(all)
+	for key, minor := range w.bookedOn() {
+		if minor > paid[key] {
+			w.t.Fatalf("%s: %d are booked, and %d were paid\n%+v\n%+v", key, minor, paid[key], all, w.payments(false))
+		}
+	}
+}
+
+// wantNothingLost wants all that is not in the ledger in the queue, and no statement missed.
+func (w *books) wantNothingLost(all []bankEntry) {
+	w.t.Helper()
+	seen := w.bookedOn()
+	for _, p := range w.payments(true) {
+		seen[p.Day+" "+string(payerOf(p))] += p.AmountMinor()
+	}
+	for key, minor := range paidOn(all) {
+		if seen[key] < minor {
+			w.t.Fatalf("%s: %d were paid, and only %d are booked or wait\n%+v\n%+v", key, minor, seen[key], all, w.payments(false))
+		}
+	}
+	if gaps := w.missing(); len(gaps) > 0 {
+		w.t.Fatalf("all statements are there, but: %q\n%+v", gaps, all)
+	}
+}

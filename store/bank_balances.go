@@ -1,0 +1,44 @@
+package store
+
+import "time"
+
+const tableBankBalances table = 0xd2 // currency, day, page, account, opening, closing → BankBalances
+
+// BankBalances are the balances of a bank account before and after the entries that one statement,
+// or one page of it, has of a day.
+type BankBalances struct {
+	// Account is empty if the file did not say.
+	Account, Currency          string
+	Day                        time.Time
+	Page                       uint32
+	OpeningMinor, ClosingMinor int64
+}
+
+func bankBalancesFields(f *fields, b *BankBalances) {
+	text(f, 1, &b.Account)
+	text(f, 2, &b.Currency)
+	f.time(3, &b.Day)
+	number(f, 4, &b.Page)
+	f.signed(5, &b.OpeningMinor)
+	f.signed(6, &b.ClosingMinor)
+}
+
+func (b *BankBalances) key() key {
+	return tableBankBalances.key().str(b.Currency).uint(uint64(b.Day.Unix())).uint32(b.Page).
+		str(b.Account).uint(uint64(b.OpeningMinor)).uint(uint64(b.ClosingMinor))
+}
+
+// PutBankBalances writes them. Statements that say the same of a day share a row.
+func (tx *Tx) PutBankBalances(b BankBalances) { tx.set(b.key(), writeRow(&b, bankBalancesFields)) }
+
+// HasBankBalances reports whether an earlier statement said the same.
+func (tx *ReadTx) HasBankBalances(b BankBalances) bool { return tx.has(b.key()) }
+
+// AllBankBalances returns those of all statements: about one for each account and day with entries.
+func (tx *ReadTx) AllBankBalances() (all []BankBalances) {
+	tx.scan(tableBankBalances.key(), nil, func(_, value []byte) bool {
+		all = append(all, readValue("bank balances", value, bankBalancesFields))
+		return true
+	})
+	return all
+}
