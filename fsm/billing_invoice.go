@@ -38,7 +38,7 @@ func (r *applier) issue(books *store.Books, settings *registry.BillingSettings, 
 	invoice.Sequence, invoice.SettingsRevision, invoice.Unit = nextInvoice(books, settings), settings.Revision, r.unit(invoice.Currency)
 	invoice.Number = settings.InvoiceNumber(invoice.Sequence, invoice.Day())
 	if _, invoice.TaxMinor = invoice.Sums.Total(); len(invoice.Sums) == 0 {
-		invoice.TaxMinor = invoice.Details.Tax.On(invoice.NetMinor, invoice.Unit)
+		invoice.TaxMinor = invoice.Details.Tax.InUnit(invoice.NetMinor, invoice.Unit)
 	}
 	r.addInvoice(books, invoice)
 }
@@ -232,7 +232,7 @@ func recoveredSums(c *fsmpb.RecoveredInvoice) []*fsmpb.RecoveredSum {
 // recoveredTax reports whether the tax of a lost document follows from its net amounts.
 func (k *checker) recoveredTax(lost *fsmpb.RecoveredInvoice) bool {
 	if k.level < registry.LevelTaxOfSale {
-		return lost.GetTaxMinor() == taxFromProto(lost.GetTax()).On(lost.GetNetMinor(), registry.Hundredths)
+		return lost.GetTaxMinor() == taxFromProto(lost.GetTax()).On(lost.GetNetMinor())
 	}
 	k.count("sums", len(lost.GetSums()), maxRecoveredSums)
 	isNamed := lost.GetUndoes() == "" || isNumberText(lost.GetUndoes()) && lost.GetCorrects() == ""

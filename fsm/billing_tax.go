@@ -44,9 +44,9 @@ func (r *applier) soldFrom(closing registry.Month) func(*store.BillingLine) time
 // the rounded tax before and after, so that when all is taken back, in whatever parts, so is all the tax.
 func taxOn(m *store.TaxedMonth, tax registry.Tax, netMinor int64) int64 {
 	left, unit := m.Left.Of(m.Month, tax), registry.UnitOf(m.Currency)
-	taxMinor := tax.On(left.NetMinor+netMinor, unit) - left.TaxMinor
+	taxMinor := tax.InUnit(left.NetMinor+netMinor, unit) - left.TaxMinor
 	if netMinor == 0 || !tax.Allows(netMinor, taxMinor) {
-		return tax.On(netMinor, unit)
+		return tax.InUnit(netMinor, unit)
 	}
 	return taxMinor
 }

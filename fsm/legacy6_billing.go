@@ -22,7 +22,7 @@ func (r *applier) closeAccountAtOneRate(books *store.Books, settings *registry.B
 			c.WaitsFor = a.Registrar
 			return false
 		}
-		gross := net + details.Tax.On(net, r.unit(a.Currency))
+		gross := net + details.Tax.InUnit(net, r.unit(a.Currency))
 		owed := r.tx.BilledMinor(a.Registrar, a.Currency) + unbilled + gross - a.PaidMinor
 		invoice := &store.Invoice{Registrar: a.Registrar, Currency: a.Currency, Month: c.Month, Details: details, NetMinor: net, DueMinor: max(0, min(gross, owed))}
 		r.issue(books, settings, invoice)

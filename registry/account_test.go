@@ -21,7 +21,7 @@ func TestMod97(t *testing.T) {
 
 func TestTaxRoundsHalfAwayFromZero(t *testing.T) {
 	for net, want := range map[int64]int64{2250: 473, -2250: -473, 2: 0, 3: 1, 4e18: 84e16} {
-		if got := (registry.Tax{Rate: 2100}).On(net, registry.Hundredths); got != want {
+		if got := (registry.Tax{Rate: 2100}).On(net); got != want {
 			t.Errorf("21 percent of %d is %d, want %d", net, got, want)
 		}
 	}

@@ -37,8 +37,11 @@ type Tax struct {
 	Note string
 }
 
-// On returns the tax on a net amount, with half a unit rounded away from zero.
-func (t Tax) On(netMinor int64, unit Unit) int64 {
+// On returns the tax on a net amount, with half a hundredth rounded away from zero.
+func (t Tax) On(netMinor int64) int64 { return t.InUnit(netMinor, Hundredths) }
+
+// InUnit is On for a currency whose unit may be another.
+func (t Tax) InUnit(netMinor int64, unit Unit) int64 {
 	return unit.Share(netMinor, int64(t.Rate), WholeTaxRate)
 }
 

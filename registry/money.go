@@ -142,16 +142,22 @@ func ParseThousandths(text, currency string) (int64, error) {
 }
 
 // FormatPercent writes hundredths of a percent, such as a rate of tax, with two decimals.
-func FormatPercent(hundredths int64) string { return Hundredths.Format(hundredths) }
+func FormatPercent(hundredths int64) string { return FormatMinorUnits(hundredths) }
 
 // ParsePercent reads a percentage as hundredths of a percent.
 func ParsePercent(text string) (int64, error) {
-	value, isNumber := parseDecimal(text, 2)
-	if !isNumber {
+	value, err := ParseMinorUnits(text)
+	if err != nil {
 		return 0, &Error{Code: CodeParameterSyntax, Field: "rate", Value: text, Reason: "a percentage is digits with at most two decimals"}
 	}
-	return value / 10, nil
+	return value, nil
 }
+
+// FormatMinorUnits writes hundredths with two decimals. For money, use FormatAmount.
+func FormatMinorUnits(minor int64) string { return Hundredths.Format(minor) }
+
+// ParseMinorUnits reads a number with at most two decimals as hundredths. For money, use ParseAmount.
+func ParseMinorUnits(s string) (int64, error) { return ParseAmount(s, "") }
 
 // parseDecimal reads a number with at most so many decimals, of up to three, as thousandths.
 func parseDecimal(text string, decimals int) (int64, bool) {

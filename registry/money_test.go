@@ -34,7 +34,7 @@ func TestTaxIsRoundedOnce(t *testing.T) {
 		rate uint32
 		want int64
 	}{{1000, 495, 0}, {1000, 500, 100}, {-1000, 500, -100}, {123400, 1000, 12300}, {1e18, 2100, 21e16}} {
-		if got := (registry.Tax{Rate: test.rate}).On(test.net, registry.WholeAmounts); got != test.want {
+		if got := (registry.Tax{Rate: test.rate}).InUnit(test.net, registry.WholeAmounts); got != test.want {
 			t.Errorf("%+v: %d", test, got)
 		}
 	}

@@ -29,7 +29,7 @@ func (t Tax) IsSame(other Tax) bool { return t.Category == other.Category && t.R
 // than one whole unit of the currency (BR-CO-17).
 func (t Tax) Allows(netMinor, taxMinor int64) bool {
 	const whole = 100
-	off := taxMinor - t.On(netMinor, Hundredths)
+	off := taxMinor - t.On(netMinor)
 	return off == 0 || t.Rate != 0 && -whole < off && off < whole
 }
 

@@ -166,8 +166,8 @@ func (tx *ReadTx) accruedTax(r *registry.Registrar, currency string, row []byte,
 		case month == whileReserved || month == present:
 			presentMinor += minor
 		case !settings.NoInvoices || books.CountsTaxIn(settings, month):
-			taxMinor += settings.HighestTaxIn(r, month).On(minor, unit)
+			taxMinor += settings.HighestTaxIn(r, month).InUnit(minor, unit)
 		}
 	}
-	return taxMinor + settings.HighestTaxIn(r, present).On(presentMinor, unit)
+	return taxMinor + settings.HighestTaxIn(r, present).InUnit(presentMinor, unit)
 }

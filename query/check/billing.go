@@ -114,7 +114,7 @@ func (c *checker) bookedSums(object string, a *store.AccountMonth, booked store.
 // hasRightTax reports whether the tax of a document follows from its net amounts.
 func hasRightTax(i *store.Invoice) bool {
 	if len(i.Sums) == 0 {
-		return i.TaxMinor == i.Details.Tax.On(i.NetMinor, i.Unit)
+		return i.TaxMinor == i.Details.Tax.InUnit(i.NetMinor, i.Unit)
 	}
 	net, tax := i.Sums.Total()
 	return net == i.NetMinor && tax == i.TaxMinor && !slices.ContainsFunc(i.Sums, func(s store.TaxedSum) bool { return !s.Tax.Allows(s.NetMinor, s.TaxMinor) })
