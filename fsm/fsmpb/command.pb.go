@@ -4003,9 +4003,12 @@ type BillingBook struct {
 	// Of a reversal: the ledger row.
 	Undoes uint64 `protobuf:"varint,8,opt,name=undoes,proto3" json:"undoes,omitempty"`
 	// Of a payment or its reversal: the day on which the bank booked it, such as 2027-03-31.
-	BookedOn      string `protobuf:"bytes,70,opt,name=booked_on,json=bookedOn,proto3" json:"booked_on,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	BookedOn string `protobuf:"bytes,70,opt,name=booked_on,json=bookedOn,proto3" json:"booked_on,omitempty"`
+	// Of a payment or its reversal: the ledger row from a statement that looks like it, and that staff
+	// have found to be another one.
+	DiffersFromRow uint64 `protobuf:"varint,71,opt,name=differs_from_row,json=differsFromRow,proto3" json:"differs_from_row,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *BillingBook) Reset() {
@@ -4099,6 +4102,13 @@ func (x *BillingBook) GetBookedOn() string {
 		return x.BookedOn
 	}
 	return ""
+}
+
+func (x *BillingBook) GetDiffersFromRow() uint64 {
+	if x != nil {
+		return x.DiffersFromRow
+	}
+	return 0
 }
 
 // BillingParty is a registry.Party.
@@ -5049,8 +5059,14 @@ type BankPayment struct {
 	Account string `protobuf:"bytes,14,opt,name=account,proto3" json:"account,omitempty"`
 	// The bank's amount in thousandths, if the ledger cannot hold it and amount_minor is rounded.
 	ExactThousandths int64 `protobuf:"varint,15,opt,name=exact_thousandths,json=exactThousandths,proto3" json:"exact_thousandths,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// Which statement of the file has it, from 0. Two statements of one file may overlap.
+	Statement uint32 `protobuf:"varint,16,opt,name=statement,proto3" json:"statement,omitempty"`
+	// A payment on another page or of another account can have the same id, though not the same full_id.
+	IsIdShared bool `protobuf:"varint,17,opt,name=is_id_shared,json=isIdShared,proto3" json:"is_id_shared,omitempty"`
+	// The instant of the booking, if the file has one. The registry's time zone then decides the day.
+	BookedAtMs    int64 `protobuf:"varint,18,opt,name=booked_at_ms,json=bookedAtMs,proto3" json:"booked_at_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *BankPayment) Reset() {
@@ -5184,6 +5200,27 @@ func (x *BankPayment) GetAccount() string {
 func (x *BankPayment) GetExactThousandths() int64 {
 	if x != nil {
 		return x.ExactThousandths
+	}
+	return 0
+}
+
+func (x *BankPayment) GetStatement() uint32 {
+	if x != nil {
+		return x.Statement
+	}
+	return 0
+}
+
+func (x *BankPayment) GetIsIdShared() bool {
+	if x != nil {
+		return x.IsIdShared
+	}
+	return false
+}
+
+func (x *BankPayment) GetBookedAtMs() int64 {
+	if x != nil {
+		return x.BookedAtMs
 	}
 	return 0
 }
@@ -8031,6 +8068,8 @@ type RegistrarUpdate struct {
 	DepositReference string `protobuf:"bytes,840,opt,name=deposit_reference,json=depositReference,proto3" json:"deposit_reference,omitempty"`
 	// The day on which the bank booked the deposit, such as 2027-03-31.
 	DepositBookedOn string `protobuf:"bytes,70,opt,name=deposit_booked_on,json=depositBookedOn,proto3" json:"deposit_booked_on,omitempty"`
+	// The ledger row from a statement that looks like the deposit, and that staff have found to be another payment.
+	DepositDiffersFromRow uint64 `protobuf:"varint,71,opt,name=deposit_differs_from_row,json=depositDiffersFromRow,proto3" json:"deposit_differs_from_row,omitempty"`
 	// Opens accounts in further currencies.
 	AddCurrencies []string `protobuf:"bytes,841,rep,name=add_currencies,json=addCurrencies,proto3" json:"add_currencies,omitempty"`
 	// The account that deposit, credit limit and low balance are for; empty: the main one.
@@ -8191,6 +8230,13 @@ func (x *RegistrarUpdate) GetDepositBookedOn() string {
 		return x.DepositBookedOn
 	}
 	return ""
+}
+
+func (x *RegistrarUpdate) GetDepositDiffersFromRow() uint64 {
+	if x != nil {
+		return x.DepositDiffersFromRow
+	}
+	return 0
 }
 
 func (x *RegistrarUpdate) GetAddCurrencies() []string {
@@ -23323,7 +23369,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04Seen\x12\x12\n" +
 	"\x04roid\x18\x01 \x01(\tR\x04roid\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x19\n" +
-	"\bin_entry\x18\x03 \x01(\rR\ainEntry\"\xff\x01\n" +
+	"\bin_entry\x18\x03 \x01(\rR\ainEntry\"\xa9\x02\n" +
 	"\vBillingBook\x12\x1c\n" +
 	"\tregistrar\x18\x01 \x01(\tR\tregistrar\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12!\n" +
@@ -23333,7 +23379,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04text\x18\x06 \x01(\tR\x04text\x12\x18\n" +
 	"\ainvoice\x18\a \x01(\tR\ainvoice\x12\x16\n" +
 	"\x06undoes\x18\b \x01(\x04R\x06undoes\x12\x1b\n" +
-	"\tbooked_on\x18F \x01(\tR\bbookedOn\"\xb6\x02\n" +
+	"\tbooked_on\x18F \x01(\tR\bbookedOn\x12(\n" +
+	"\x10differs_from_row\x18G \x01(\x04R\x0ediffersFromRow\"\xb6\x02\n" +
 	"\fBillingParty\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06street\x18\x02 \x03(\tR\x06street\x12\x1f\n" +
@@ -23414,7 +23461,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x03day\x18\x03 \x01(\tR\x03day\x12\x12\n" +
 	"\x04page\x18\x04 \x01(\rR\x04page\x12#\n" +
 	"\ropening_minor\x18\x05 \x01(\x03R\fopeningMinor\x12#\n" +
-	"\rclosing_minor\x18\x06 \x01(\x03R\fclosingMinor\"\xcf\x03\n" +
+	"\rclosing_minor\x18\x06 \x01(\x03R\fclosingMinor\"\xb1\x04\n" +
 	"\vBankPayment\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\tR\x03day\x12\x1a\n" +
@@ -23433,7 +23480,12 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\vbatch_minor\x18\r \x01(\x03R\n" +
 	"batchMinor\x12\x18\n" +
 	"\aaccount\x18\x0e \x01(\tR\aaccount\x12+\n" +
-	"\x11exact_thousandths\x18\x0f \x01(\x03R\x10exactThousandths\"\xac\x01\n" +
+	"\x11exact_thousandths\x18\x0f \x01(\x03R\x10exactThousandths\x12\x1c\n" +
+	"\tstatement\x18\x10 \x01(\rR\tstatement\x12 \n" +
+	"\fis_id_shared\x18\x11 \x01(\bR\n" +
+	"isIdShared\x12 \n" +
+	"\fbooked_at_ms\x18\x12 \x01(\x03R\n" +
+	"bookedAtMs\"\xac\x01\n" +
 	"\rBillingDecide\x12\x1c\n" +
 	"\tregistrar\x18\x01 \x01(\tR\tregistrar\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12!\n" +
@@ -23678,7 +23730,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\f_abuse_emailB\x0e\n" +
 	"\f_abuse_phoneB\x10\n" +
 	"\x0e_rdap_base_urlB\x0f\n" +
-	"\r_whois_server\"\xcf\v\n" +
+	"\r_whois_server\"\x88\f\n" +
 	"\x0fRegistrarUpdate\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x17\n" +
 	"\x04name\x18\x02 \x01(\tH\x00R\x04name\x88\x01\x01\x12\x19\n" +
@@ -23696,7 +23748,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x05state\x18\f \x01(\rH\x06R\x05state\x88\x01\x01\x12(\n" +
 	"\rdeposit_minor\x18\r \x01(\x03H\aR\fdepositMinor\x88\x01\x01\x12,\n" +
 	"\x11deposit_reference\x18\xc8\x06 \x01(\tR\x10depositReference\x12*\n" +
-	"\x11deposit_booked_on\x18F \x01(\tR\x0fdepositBookedOn\x12&\n" +
+	"\x11deposit_booked_on\x18F \x01(\tR\x0fdepositBookedOn\x127\n" +
+	"\x18deposit_differs_from_row\x18G \x01(\x04R\x15depositDiffersFromRow\x12&\n" +
 	"\x0eadd_currencies\x18\xc9\x06 \x03(\tR\raddCurrencies\x12*\n" +
 	"\x10account_currency\x18\xca\x06 \x01(\tR\x0faccountCurrency\x12:\n" +
 	"\abilling\x18\xcb\x06 \x01(\v2\x1f.cadastre.fsm.v1.BillingDetailsR\abilling\x12/\n" +
