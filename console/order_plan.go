@@ -104,7 +104,9 @@ func (o *ordering) plan() (*plan, error) {
 func sumsOf(items []*orderItem) map[string]int64 {
 	sums := map[string]int64{}
 	for _, i := range items {
-		sums[i.tld.Policy.Currency] += i.priceMinor
+		if i.tld != nil { // contacts and hosts have none, and cost nothing
+			sums[i.tld.Policy.Currency] += i.priceMinor
+		}
 	}
 	return sums
 }
