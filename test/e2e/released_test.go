@@ -168,6 +168,7 @@ func printedTypes() map[string]reflect.Type {
 func printingFiles() map[string]string {
 	return map[string]string{
 		"billingcmd/bank.go":                    "billing import",
+		"billingcmd/close.go":                   "billing close",
 		"clustercmd/ca_rotate.go":               "ca rotate",
 		"clustercmd/clock_confirm.go":           "clock confirm",
 		"clustercmd/cluster_features.go":        "cluster features",
