@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -153,6 +155,12 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 	}{"query-rate": {&c.queryRate, &update.QueryRate}, "transform-rate": {&c.transformRate, &update.TransformRate}, "change-limit": {&c.changeLimit, &update.ChangeLimit}, "iana-id": {&c.ianaID, &update.IanaId}} {
 		if given(flag) {
 			*field.into = field.value
+		}
+	}
+	for flag, text := range map[string]string{"credit-limit": c.credit, "deposit": c.deposit, "low-balance": c.lowBalance} {
+		// Marks and decimals are judged once the account's currency is known.
+		if _, err := document.ParseAmount(text, c.currency); err != nil && strings.ContainsFunc(text, unicode.IsLetter) {
+			return nil, fmt.Errorf("--%s: %w", flag, err)
 		}
 	}
 	if given("no-automation") {
