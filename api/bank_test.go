@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"encoding/base64"
+	"regexp"
 	"testing"
 
 	"cadastre/registry"
@@ -9,7 +10,8 @@ import (
 
 func TestStoryBankByAPI(t *testing.T) {
 	t.Parallel()
-	staff := newSite(t, 1).as("operator")
+	s := newSite(t, 1)
+	staff := s.as("operator")
 	table := "date,amount,payer,text,id\n2027-03-01,70.00,A," + registry.PaymentReference("registrar-a") + ",B1\n2027-03-02,30.00,Holding,Domains,B2\n2027-03-03,-3.00,Bank,Charges,B3\n"
 	file := func(closing string) string {
 		return `{"file": "` + base64.StdEncoding.EncodeToString([]byte(table)) + `", "currency": "EUR", "opening": "0", "closing": "` + closing + `"}`
@@ -23,6 +25,10 @@ func TestStoryBankByAPI(t *testing.T) {
 	// The registrar began with 1000000.00, and has registered one name for 10.00.
 	staff.call("POST /v1/bank-payments/2/assign", `{"registrar": "registrar-b"}`).is(200, `{"balance": "1000020.00", "currency": "EUR"}`)
 	staff.call("POST /v1/bank-payments/2/assign", `{"registrar": "registrar-a"}`).is(409)
+	const byHand = `{"amount": "70.00", "currency": "EUR", "reference": "R-1", "booked_on": "2027-03-02"`
+	staff.call("POST /v1/registrars/registrar-a/payments", byHand+`}`).is(409)
+	row := regexp.MustCompile(`(?m)^\s*(\d+) .*B1`).FindStringSubmatch(s.run("registrar ledger registrar-a"))[1]
+	staff.call("POST /v1/registrars/registrar-a/payments", byHand+`, "differs_from": `+row+`}`).is(201)
 	staff.call("POST /v1/bank-payments/3/dismiss", `{}`).is(200)
 	staff.call("GET /v1/bank-payments?all=true", "").is(200, `{"items": [{"state": "booked"}, {"registrar": "registrar-b", "payer": null}, {"state": "dismissed", "text": null}]}`)
 }

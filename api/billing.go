@@ -234,11 +234,13 @@ type bookInput struct {
 	Invoice   string  `json:"invoice,omitempty" doc:"For a credit: the number of the invoice to correct."`
 	Undoes    uint64  `json:"undoes,omitempty" max:"9007199254740991" doc:"For a reversal: the number of the entry."`
 	BookedOn  string  `json:"booked_on,omitempty" doc:"For the reversal of a payment: the day on which the bank returned it. The default is the payment's own."`
+
+	DiffersFrom uint64 `json:"differs_from,omitempty" doc:"For the reversal of a payment: the last of the ledger rows that look like its return, if none is."`
 }
 
 func book(c *call, in *bookInput) (*Outcome, error) {
 	b := &fsmpb.BillingBook{Registrar: string(in.ID), Kind: in.Kind, Currency: in.Currency, Text: in.Reason, Reference: in.Reference, Invoice: in.Invoice, Undoes: in.Undoes}
-	b.BookedOn = in.BookedOn
+	b.BookedOn, b.DiffersFromRow = in.BookedOn, in.DiffersFrom
 	if in.Amount != nil {
 		if err := c.view(func(tx *store.ReadTx) error {
 			minor, err := in.Amount.in("amount", fsm.CurrencyOfBooking(tx, b))

@@ -223,6 +223,8 @@ type bookPaymentInput struct {
 	BookedOn  string `json:"booked_on,omitempty" example:"2027-03-01" doc:"The day on which the bank booked it. The default is today."`
 	Text      string `json:"text,omitempty" doc:"What statements say about it."`
 	Reason    string `json:"reason,omitempty"`
+
+	DiffersFrom uint64 `json:"differs_from,omitempty" doc:"The last of the ledger rows that look like this payment, if none of them is it."`
 }
 
 func bookPayment(c *call, in *bookPaymentInput) (*Outcome, error) {
@@ -232,7 +234,7 @@ func bookPayment(c *call, in *bookPaymentInput) (*Outcome, error) {
 	}
 	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_BillingBook{BillingBook: &fsmpb.BillingBook{
 		Registrar: string(in.ID), Kind: "payment", AmountMinor: *minor, Currency: in.Currency, Reference: in.Reference, Text: in.Text,
-		BookedOn: in.BookedOn,
+		BookedOn: in.BookedOn, DiffersFromRow: in.DiffersFrom,
 	}}})
 }
 

@@ -159,6 +159,7 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 		Fields: []field{
 			{Name: "row", Label: "Number of the entry", Required: true},
 			{Name: "booked-on", Label: "Booking day", Hint: "Only if the bank returned a payment: its day, such as 2027-03-31."},
+			differsFromField(),
 			{Name: "text", Label: "Why", Hint: "The registrar sees this. Put no personal data here.", Required: true},
 		},
 		Plan: func() (p *plan, err error) {
@@ -174,6 +175,11 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 				if book.BookedOn = req.value("booked-on"); book.GetBookedOn() != "" {
 					line = append(line, "--booked-on", book.GetBookedOn())
 				}
+				differsFrom, more, err := req.differsFrom()
+				if err != nil {
+					return err
+				}
+				book.DiffersFromRow, line = differsFrom, append(line, more...)
 				p, err = bookingPlan(book, "Reversal of the "+strings.ToLower(what)+" of "+formatMinute(row.At), line)
 				return err
 			})

@@ -23,7 +23,7 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 		Head: accountHead(r, "Pay in", "Book a payment that has arrived. Entries are never changed: a wrong one is reversed. A negative amount is a payout."),
 		Fields: currencyFields(r, field{Name: "amount", Label: "Amount in " + r.Currency, Required: true},
 			field{Name: "reference", Label: "Reference", Hint: "Such as the bank's. A reference is booked only once, ever."},
-			field{Name: "booked-on", Label: "Booking day", Hint: "The day on which the bank booked it, such as 2027-03-31. Empty is today."}),
+			field{Name: "booked-on", Label: "Booking day", Hint: "The day on which the bank booked it, such as 2027-03-31. Empty is today."}, differsFromField()),
 		Back: accountPath(r), Subject: r.ROID,
 		Plan: func() (*plan, error) {
 			minor, err := req.parseAmount(r.Currency)
@@ -39,6 +39,11 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 			if day := req.value("booked-on"); day != "" {
 				update.DepositBookedOn, rows, flags = day, append(rows, difference{Subject: "Booking day", After: day}), append(flags, "--booked-on", day)
 			}
+			differsFrom, more, err := req.differsFrom()
+			if err != nil {
+				return nil, err
+			}
+			update.DepositDiffersFromRow, flags = differsFrom, append(flags, more...)
 			p := registrarPlan(r, update, "Book "+amount, "Booked "+amount+".", rows, flags...)
 			p.Dangerous = true
 			return p, req.view(func(tx *store.ReadTx) error { // not a row, or every registration meanwhile would be a conflict

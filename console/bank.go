@@ -173,6 +173,23 @@ func bankEffects(tx *store.ReadTx, v *visible.View, body any) []difference {
 	return nil
 }
 
+// differsFromField lets staff book by hand what looks like a payment from a statement.
+func differsFromField() field {
+	return field{Name: "differs-from", Label: "Differs from entry", Hint: "Only after a refusal: the number that it names, if that entry is another payment."}
+}
+
+// differsFrom reads that field, and returns the flags that say the same.
+func (req *request) differsFrom() (row uint64, flags []string, err error) {
+	text := req.value("differs-from")
+	if text == "" {
+		return 0, nil, nil
+	}
+	if row, err = strconv.ParseUint(text, 10, 63); err != nil {
+		return 0, nil, invalid("differs-from", "Give the number of an entry in the ledger")
+	}
+	return row, []string{"--differs-from", text}, nil
+}
+
 func assignPayments(req *request) (*change, error) {
 	choices := []option{{"", "Choose"}}
 	err := req.view(func(tx *store.ReadTx) error {

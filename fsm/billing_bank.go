@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -40,7 +41,7 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) ([]store.BankPayment, 
 			return nil, refuse(registry.CodeParameterPolicy, "currency", given.GetCurrency(), "the statement is in a currency in which no registrar has an account; nothing was booked")
 		}
 		plan[i] = im.recognise(given)
-		im.isListed[plan[i].Number] = true
+		im.isListed[listing{given.GetStatement(), plan[i].Number}] = true
 	}
 	for i := range plan {
 		if p := &plan[i]; p.Number == 0 {
@@ -49,6 +50,7 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) ([]store.BankPayment, 
 				p.State = store.BankWaiting
 				waiting++
 			}
+			im.current = append(im.current, p)
 		}
 	}
 	if waiting > 0 && waiting+tx.CountWaitingPayments() > maxWaitingPayments {
@@ -58,22 +60,51 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) ([]store.BankPayment, 
 	return plan, nil
 }
 
+// RequirePastDays refuses a statement with a day that is still to come, as when day and month are swapped.
+func RequirePastDays(tx *store.ReadTx, c *fsmpb.BillingImport, now time.Time) error {
+	var last string
+	for _, p := range c.GetPayments() {
+		last = max(last, p.GetDay())
+	}
+	for _, d := range c.GetDays() {
+		last = max(last, d.GetDay())
+	}
+	day, _ := time.Parse(time.DateOnly, last) // the command is valid
+	today := tx.Calendar().Day(now)
+	if tx.FeatureLevel() < registry.LevelPaymentIdentity || !isToCome(day, today) {
+		return nil
+	}
+	return refuse(registry.CodeParameterRange, "day", last,
+		"this day is still to come, since today is %s; nothing was booked: check the order of day and month, or import the file on that day",
+		today.Format(time.DateOnly))
+}
+
+// listing is an earlier payment in one of the statements of a file.
+type listing struct {
+	statement uint32
+	number    uint64
+}
+
 // bankImport matches the payments of one file.
 type bankImport struct {
 	tx          *store.ReadTx
 	twins       *Twins
 	byReference map[string]*registry.Registrar
 	currencies  map[string]bool
-	// isListed has the numbers of the earlier payments that this file has too. A new payment may be
-	// any other under a new id, as when a day comes once as camt.053 and once as CSV.
-	isListed   map[uint64]bool
+	calendar    registry.Calendar
+	// isListed has the earlier payments that each statement has too. A new payment may be any other
+	// under a new id, as when a day comes once as camt.053 and once as CSV.
+	isListed   map[listing]bool
 	references map[string]bool
+	// before has the new payments of the statements that are done, and current those of this one.
+	before, current []*store.BankPayment
+	statement       uint32
 }
 
 func newBankImport(tx *store.ReadTx) *bankImport {
 	im := &bankImport{
 		tx: tx, twins: NewTwins(tx), byReference: map[string]*registry.Registrar{}, currencies: map[string]bool{},
-		isListed: map[uint64]bool{}, references: map[string]bool{},
+		calendar: tx.Calendar(), isListed: map[listing]bool{}, references: map[string]bool{},
 	}
 	for _, registrar := range tx.Registrars() {
 		im.byReference[registry.PaymentReference(registrar.ID)] = registrar
@@ -92,21 +123,54 @@ func (im *bankImport) recognise(given *fsmpb.BankPayment) store.BankPayment {
 		Reference: given.GetReference(), OtherReferences: given.GetOtherReferences(), Payer: given.GetPayer(), Text: given.GetText(),
 		ExactThousandths: given.GetExactThousandths(),
 	}
-	number, _ := im.tx.ImportedAs(&p)
-	stored, found := im.tx.BankPayment(number)
+	byShortID, found := im.stored(&p)
+	if im.twins.isStrict {
+		im.adjust(&p, given)
+	}
 	if len(given.GetFullId()) > 0 {
 		p.ID = given.GetFullId()
-		if number, isKnown := im.tx.ImportedAs(&p); isKnown {
-			stored, found = im.tx.BankPayment(number)
-		} else if found {
-			id, _ := im.quoted(given)
-			found = mayHaveQuoted(stored, id)
-		}
+		id, _ := im.quoted(given)
+		found = found && mayHaveQuoted(byShortID, id) && (!given.GetIsIdShared() || byShortID.Reference == p.Reference)
 	}
-	if found {
+	if stored, isKnown := im.stored(&p); isKnown {
 		return *stored
 	}
+	if found {
+		return *byShortID
+	}
 	return p
+}
+
+func (im *bankImport) stored(p *store.BankPayment) (*store.BankPayment, bool) {
+	number, _ := im.tx.ImportedAs(p)
+	return im.tx.BankPayment(number)
+}
+
+// adjust gives a payment its day in the registry's time zone, and cuts off a fraction that its
+// currency does not have, but never down to nothing.
+func (im *bankImport) adjust(p *store.BankPayment, given *fsmpb.BankPayment) {
+	if given.GetBookedAtMs() != 0 {
+		if day := im.calendar.Day(time.UnixMilli(given.GetBookedAtMs())); !day.Equal(p.Day) {
+			p.Day, p.WrittenDay = day, p.Day
+		}
+	}
+	step := registry.UnitAt(im.tx.FeatureLevel(), p.Currency).Step()
+	if p.AmountMinor%step != 0 {
+		p.ExactThousandths = cmp.Or(p.ExactThousandths, p.AmountMinor*10)
+		p.AmountMinor = step * cmp.Or(p.AmountMinor/step, int64(cmp.Compare(p.AmountMinor, 0)))
+	}
+}
+
+// hasTwin reports whether another file, or another statement of this one, had a payment that is alike.
+// All that are alike wait, since nothing tells which of them is the earlier one.
+func (im *bankImport) hasTwin(p *store.BankPayment, statement uint32) bool {
+	if statement != im.statement {
+		im.before, im.current, im.statement = append(im.before, im.current...), nil, statement
+	}
+	isStored := slices.ContainsFunc(im.twins.sameDay(p), func(other *store.BankPayment) bool {
+		return im.twins.areAlike(p, other) && !im.isListed[listing{statement, other.Number}]
+	})
+	return isStored || slices.ContainsFunc(im.before, func(other *store.BankPayment) bool { return shareDay(p, other) && im.twins.areAlike(p, other) })
 }
 
 // mayHaveQuoted compares what else is known of a payment that was stored without a full id. The id
@@ -142,10 +206,7 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 		_, found := im.tx.BookedReference(reference)
 		return found
 	})
-	// All payments that are alike wait, since nothing tells which of them is the earlier one.
-	hasTwin := slices.ContainsFunc(im.twins.sameDay(p), func(other *store.BankPayment) bool {
-		return im.twins.areAlike(p, other) && !im.isListed[other.Number]
-	})
+	hasTwin := im.hasTwin(p, given.GetStatement())
 	isDoubled := isBooked || hasTwin || im.references[p.Reference] || len(im.twins.byHand(p, id)) > 0
 	im.references[p.Reference] = true
 	switch {
@@ -172,6 +233,9 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 
 // billingImport books the payments of a bank statement that match, and queues the others.
 func (r *applier) billingImport(c *fsmpb.BillingImport) (*fsmpb.Result, error) {
+	if err := RequirePastDays(&r.tx.ReadTx, c, r.now); err != nil {
+		return nil, err
+	}
 	plan, err := PlanImport(&r.tx.ReadTx, c)
 	if err != nil {
 		return nil, err
@@ -239,6 +303,9 @@ func (r *applier) billingDecide(c *fsmpb.BillingDecide) (*fsmpb.Result, error) {
 		return nil, refuse(registry.CodeObjectExists, "payment", value, "it is already dismissed")
 	case c.GetDismiss():
 		p.State = store.BankDismissed
+		if r.has(registry.LevelPaymentIdentity) {
+			p.DismissedAt, p.DismissedAfter = r.now, r.tx.LedgerLength()
+		}
 	default:
 		if err := r.requireNoTwin(p, registry.RegistrarID(c.GetRegistrar()), c.GetDiffersFromRow()); err != nil {
 			return nil, err
@@ -284,7 +351,7 @@ func (k *checker) billingImport(c *fsmpb.BillingImport) {
 	k.count("payments", len(c.GetPayments()), MaxBankPayments)
 	seen := map[string]bool{}
 	for _, p := range c.GetPayments() {
-		_, err := time.Parse(time.DateOnly, p.GetDay())
+		day, err := time.Parse(time.DateOnly, p.GetDay())
 		minor := p.GetAmountMinor()
 		k.require(err == nil && p.GetDay() >= "1971", "day", p.GetDay(), "want the day on which the bank booked it, such as 2027-03-31")
 		k.require(len(p.GetId()) == BankPaymentIDBytes && !seen[string(p.GetId())], "id", "", "each payment has an id of its own, of %d bytes", BankPaymentIDBytes)
@@ -311,6 +378,8 @@ func (k *checker) billingImport(c *fsmpb.BillingImport) {
 			k.reference(reference)
 		}
 		k.statementAccount(p.GetAccount())
+		k.require(p.GetBookedAtMs() == 0 || time.UnixMilli(p.GetBookedAtMs()).Sub(day.Add(12*time.Hour)).Abs() <= 12*time.Hour+registry.MaxOffset,
+			"booked_at_ms", fmt.Sprint(p.GetBookedAtMs()), "want an instant that is on %s in some time zone", p.GetDay())
 	}
 	k.statementAccount(c.GetAcceptedAccount())
 	k.count("days", len(c.GetDays()), MaxBankPayments)

@@ -14,6 +14,8 @@ const (
 	// handDays is how far the day of a payment that staff booked by hand may be from the bank's: a
 	// transfer that is announced before a long weekend arrives within that time.
 	handDays = 5
+	// maxZoneDays is by how many days the dates in two time zones can differ.
+	maxZoneDays = 2
 	// maxTwinRows bounds the ledger rows that are named to staff. One is enough to hold a payment back.
 	maxTwinRows = 8
 )
@@ -28,8 +30,8 @@ type Twins struct {
 }
 
 type bankDay struct {
-	currency string
-	day      int64
+	currency        string
+	day, writtenDay int64
 }
 
 // NewTwins returns a finder that is good until the state changes.
@@ -39,11 +41,21 @@ func NewTwins(tx *store.ReadTx) *Twins {
 
 // sameDay returns the imported payments of p's day and currency.
 func (t *Twins) sameDay(p *store.BankPayment) []*store.BankPayment {
-	day := bankDay{p.Currency, p.Day.Unix()}
+	day := bankDay{p.Currency, p.Day.Unix(), p.WrittenDay.Unix()}
 	if _, isRead := t.days[day]; !isRead {
-		t.days[day] = t.tx.BankPaymentsOn(p.Currency, p.Day)
+		t.days[day] = nil
+		for offset := -maxZoneDays; offset <= maxZoneDays; offset++ {
+			others := t.tx.BankPaymentsOn(p.Currency, p.Day.AddDate(0, 0, offset))
+			t.days[day] = append(t.days[day], slices.DeleteFunc(others, func(other *store.BankPayment) bool { return !shareDay(p, other) })...)
+		}
 	}
 	return t.days[day]
+}
+
+// shareDay reports whether two payments are in one currency and of one day, in the registry's time zone or in the bank's.
+func shareDay(a, b *store.BankPayment) bool {
+	isOn := func(day time.Time) bool { return day.Equal(b.Day) || day.Equal(b.WrittenDay) }
+	return a.Currency == b.Currency && (isOn(a.Day) || !a.WrittenDay.IsZero() && isOn(a.WrittenDay))
 }
 
 // areAlike reports whether two payments of one day may be the same, or one a part of the other.
@@ -62,7 +74,8 @@ func bankReferences(p *store.BankPayment) []string {
 }
 
 // byHand returns the rows in which staff have booked the payment's amount, or that of its batch, to
-// the registrar. Only the newest are returned, and none that is reversed.
+// the registrar. Only the newest are returned. One that is reversed counts too, since the bank may
+// have returned that payment, and its reversal then holds the return back.
 func (t *Twins) byHand(p *store.BankPayment, id registry.RegistrarID) (rows []uint64) {
 	from := p.Day.AddDate(0, 0, -handDays)
 	for _, minor := range []int64{p.AmountMinor, p.BatchMinor} {
@@ -70,13 +83,46 @@ func (t *Twins) byHand(p *store.BankPayment, id registry.RegistrarID) (rows []ui
 			if row.At.Before(from) {
 				return false
 			}
-			isNear := row.BookedOn.IsZero() || row.BookedOn.Sub(p.Day).Abs() <= handDays*24*time.Hour
-			if isNear && t.stands(row.Number) {
+			if mayBeOfDay(row, p.Day) {
 				rows = append(rows, row.Number)
 			}
 			return len(rows) < maxTwinRows
 		})
 	}
+	return rows
+}
+
+// mayBeOfDay judges a row that staff booked. A reversal can have the day of the payment that it undoes.
+func mayBeOfDay(row *store.LedgerRow, day time.Time) bool {
+	return row.BookedOn.IsZero() || row.Kind == store.LedgerReversal || row.BookedOn.Sub(day).Abs() <= handDays*24*time.Hour
+}
+
+// paidIn returns what a row of a payment brought to the registrar. That is negative if it took money away.
+func paidIn(row *store.LedgerRow) int64 {
+	if row.To == store.AccountBank {
+		return -row.AmountMinor
+	}
+	return row.AmountMinor
+}
+
+// parts returns the first rows that may be the parts of a dismissed payment: smaller ones that staff
+// booked by hand, to any registrar, in the days after they dismissed it.
+func (t *Twins) parts(p *store.BankPayment) (rows []uint64) {
+	if p.State != store.BankDismissed || p.DismissedAt.IsZero() {
+		return nil
+	}
+	t.tx.AccountRowsAfter(store.AccountBank, p.DismissedAfter, func(row *store.LedgerRow) bool {
+		if row.At.After(p.DismissedAt.AddDate(0, 0, handDays)) {
+			return false
+		}
+		id, _ := row.Registrar()
+		minor := paidIn(row)
+		isPart := row.Kind == store.LedgerDeposit && min(0, p.AmountMinor) < minor && minor < max(0, p.AmountMinor)
+		if isPart && mayBeOfDay(row, p.Day) && t.tx.IsHandPayment(id, p.Currency, minor, row.Number) && t.stands(row.Number) {
+			rows = append(rows, row.Number)
+		}
+		return len(rows) < maxTwinRows
+	})
 	return rows
 }
 
@@ -91,16 +137,19 @@ func (t *Twins) BookedRows(p *store.BankPayment, id registry.RegistrarID) []uint
 	if !t.isStrict || p.State == store.BankBooked {
 		return nil
 	}
-	rows := t.byHand(p, id)
+	rows := append(t.byHand(p, id), t.parts(p)...)
 	var sameBatch []uint64
 	for _, other := range t.sameDay(p) {
 		later := p
 		if other.Number > p.Number {
 			later = other
 		}
+		isTwin := other.Number != p.Number && later.Doubt == store.DoubtDuplicate && t.areAlike(p, other) // or else one statement had both
 		switch {
+		case isTwin && other.Row == 0:
+			rows = append(rows, t.parts(other)...)
 		case other.Row == 0:
-		case later.Doubt == store.DoubtDuplicate && t.areAlike(p, other): // or else one file had both
+		case isTwin && (other.Registrar == id || t.stands(other.Row)): // one that the bank returned is not paid again
 			rows = append(rows, other.Row)
 		case p.BatchMinor != 0 && other.BatchMinor == p.BatchMinor:
 			sameBatch = append(sameBatch, other.Row)
@@ -108,7 +157,7 @@ func (t *Twins) BookedRows(p *store.BankPayment, id registry.RegistrarID) []uint
 	}
 	for _, reference := range bankReferences(p) {
 		number, isBooked := t.tx.BookedReference(reference)
-		if !isBooked || slices.Contains(sameBatch, number) {
+		if !isBooked || slices.Contains(sameBatch, number) || !t.stands(number) {
 			continue
 		}
 		// A returned payment may have the reference of the original, and goes the other way.
@@ -116,14 +165,14 @@ func (t *Twins) BookedRows(p *store.BankPayment, id registry.RegistrarID) []uint
 			rows = append(rows, number)
 		}
 	}
+	return newestRows(rows)
+}
+
+// newestRows returns the last maxTwinRows of the rows, in order and each once.
+func newestRows(rows []uint64) []uint64 {
 	slices.Sort(rows)
-	var standing []uint64
-	for _, row := range slices.Backward(slices.Compact(rows)) {
-		if len(standing) < maxTwinRows && t.stands(row) {
-			standing = slices.Insert(standing, 0, row)
-		}
-	}
-	return standing
+	rows = slices.Compact(rows)
+	return rows[max(0, len(rows)-maxTwinRows):]
 }
 
 // LedgerRowsText names rows in a message.
@@ -141,25 +190,4 @@ func (r *applier) requireNoTwin(p *store.BankPayment, id registry.RegistrarID, d
 	}
 	return refuse(registry.CodeObjectExists, "payment", fmt.Sprint(p.Number),
 		"it may be booked already, as %s; if so, dismiss it; if it is another payment, assign it with --differs-from %d", LedgerRowsText(rows), rows[len(rows)-1])
-}
-
-// bookByHand is bookPayment for a payment that comes from no statement. With the bank's day, it is
-// refused if a statement has brought it, under whichever reference.
-func (r *applier) bookByHand(registrar *registry.Registrar, currency string, amountMinor int64, reference, text string, day time.Time) (uint64, error) {
-	account, found := registrar.Account(currency)
-	if !found || amountMinor == 0 || !r.has(registry.LevelPaymentIdentity) {
-		return r.bookPayment(registrar, currency, amountMinor, reference, text, day)
-	}
-	twins := NewTwins(&r.tx.ReadTx)
-	for _, p := range r.tx.BankPaymentsOn(account.Currency, day) {
-		if p.Row != 0 && p.Registrar == registrar.ID && (p.AmountMinor == amountMinor || p.BatchMinor == amountMinor) && twins.stands(p.Row) {
-			return 0, refuse(registry.CodeObjectExists, "booked_on", day.Format(time.DateOnly),
-				"a bank statement has brought such a payment of that day, as ledger row %d; if this is another one, import its statement or leave the day out", p.Row)
-		}
-	}
-	row, err := r.bookPayment(registrar, currency, amountMinor, reference, text, day)
-	if err == nil {
-		r.tx.PutHandPayment(registrar.ID, account.Currency, amountMinor, row)
-	}
-	return row, err
 }

@@ -50,7 +50,9 @@ func (r *applier) billingBook(c *fsmpb.BillingBook) (*fsmpb.Result, error) {
 	result := ok()
 	switch {
 	case c.GetKind() == BookPayment:
-		row.Number, err = r.bookByHand(registrar, account.Currency, c.GetAmountMinor(), c.GetReference(), c.GetText(), day)
+		row.Number, err = r.bookByHand(registrar, handPayment{
+			currency: account.Currency, amountMinor: c.GetAmountMinor(), reference: c.GetReference(), text: c.GetText(), day: day, differsFrom: c.GetDiffersFromRow(),
+		})
 	case c.GetKind() == BookReversal:
 		err = r.bookReversal(c, &row, day)
 	case c.GetInvoice() != "":
@@ -112,8 +114,7 @@ func (r *applier) requireNewReference(reference string) error {
 	return refuse(registry.CodeObjectExists, "reference", reference, "this reference is already booked as ledger row %d%s; nothing was booked again", number, what)
 }
 
-// bookReversal undoes a row that staff booked, and completes the row that does so. Without a day,
-// the reversal of a payment has that payment's booking day.
+// bookReversal undoes a row that staff booked, and completes the row that does so.
 func (r *applier) bookReversal(c *fsmpb.BillingBook, row *store.LedgerRow, day time.Time) error {
 	value := fmt.Sprint(c.GetUndoes())
 	undone, found := r.tx.LedgerRow(c.GetUndoes())
@@ -141,7 +142,9 @@ func (r *applier) bookReversal(c *fsmpb.BillingBook, row *store.LedgerRow, day t
 		}
 	}
 	row.Kind, row.From, row.To, row.AmountMinor, row.Currency, row.Undoes = store.LedgerReversal, undone.To, undone.From, undone.AmountMinor, undone.Currency, undone.Number
-	r.datePayment(row, cmp.Or(day, undone.BookedOn))
+	if undone.IsPayment() && r.has(registry.LevelPaymentIdentity) {
+		return r.reversePayment(row, undone, day, c.GetDiffersFromRow())
+	}
 	row.Number = r.post(*row)
 	return nil
 }
@@ -177,4 +180,5 @@ func (k *checker) billingBook(c *fsmpb.BillingBook) {
 	k.optionalLine("reason", c.GetText())
 	k.reference(c.GetReference())
 	k.bookingDay(c.GetBookedOn(), kind == BookPayment || kind == BookReversal)
+	k.differsFrom(c.GetDiffersFromRow(), kind == BookPayment || kind == BookReversal)
 }

@@ -58,15 +58,17 @@ func (k *checker) bookingDay(day string, isPayment bool) {
 	k.require(day == "" || isPayment, "booked_on", day, "only a payment has a booking day")
 }
 
-// givenDay returns the booking day that staff have given, zero for none. It may be tomorrow, since the
-// bank may be further east.
+// givenDay returns the booking day that staff have given, zero for none.
 func (r *applier) givenDay(text string) (time.Time, error) {
 	day, _ := time.Parse(time.DateOnly, text)
-	if today := r.tx.Calendar().Day(r.now); day.After(today.AddDate(0, 0, 1)) {
+	if today := r.tx.Calendar().Day(r.now); isToCome(day, today) {
 		return day, refuse(registry.CodeParameterRange, "booked_on", text, "this day is still to come; today is %s", today.Format(time.DateOnly))
 	}
 	return day, nil
 }
+
+// isToCome reports whether no bank can have booked on the day yet. One that is further east has tomorrow already.
+func isToCome(day, today time.Time) bool { return day.After(today.AddDate(0, 0, 1)) }
 
 // datePayment gives the row of a payment its booking day, if that is known. A month that is closed
 // takes no more payments, so they count in the first open one.

@@ -98,6 +98,7 @@ func (k *checker) registrarAccounts(c *fsmpb.RegistrarUpdate) {
 	k.count("currency", len(c.GetAddCurrencies()), maxAccounts)
 	k.reference(c.GetDepositReference())
 	k.bookingDay(c.GetDepositBookedOn(), c.GetDepositMinor() != 0)
+	k.differsFrom(c.GetDepositDiffersFromRow(), c.GetDepositMinor() != 0)
 	k.require(c.GetDepositReference() == "" || c.GetDepositMinor() != 0, "reference", c.GetDepositReference(), "a reference belongs to a payment; give the amount too")
 	k.require(c.GetAccountCurrency() == "" || c.DepositMinor != nil || c.CreditLimitMinor != nil || c.LowBalanceMinor != nil,
 		"currency", c.GetAccountCurrency(), "this selects the account for a deposit, a credit limit or a low balance; give one of them")

@@ -81,7 +81,8 @@ func rolesForUpdate(command *fsmpb.Command) []registry.PersonRole {
 	command.GetRegistrarUpdate().ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
 		switch field.Name() {
 		case "id":
-		case "deposit_minor", "credit_limit_minor", "low_balance_minor", "deposit_reference", "add_currencies", "account_currency", "billing":
+		case "deposit_minor", "credit_limit_minor", "low_balance_minor", "add_currencies", "account_currency", "billing",
+			"deposit_reference", "deposit_booked_on", "deposit_differs_from_row":
 			money = true
 		case "house": // its credit has no limit
 			money, rest = true, true
@@ -133,7 +134,7 @@ func versionOfAccount(tx *store.ReadTx, command *fsmpb.Command) string {
 // and on nothing else about it.
 func isPureDeposit(c *fsmpb.RegistrarUpdate) bool {
 	return c.GetDepositMinor() != 0 && proto.Equal(c, &fsmpb.RegistrarUpdate{
-		Id: c.GetId(), DepositMinor: c.DepositMinor, DepositBookedOn: c.GetDepositBookedOn(),
+		Id: c.GetId(), DepositMinor: c.DepositMinor, DepositBookedOn: c.GetDepositBookedOn(), DepositDiffersFromRow: c.GetDepositDiffersFromRow(),
 		DepositReference: c.GetDepositReference(), AccountCurrency: c.GetAccountCurrency(),
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"strconv"
 	"strings"
-	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -56,7 +55,7 @@ func (r *applier) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 	changePublic(&registrar.Public, c.GetPublic())
 	r.watchBalance(id, registrar.Currency)
 	r.tx.PutRegistrar(registrar)
-	if _, err := r.bookByHand(registrar, "", c.GetOpeningDepositMinor(), "", "", time.Time{}); err != nil {
+	if _, err := r.bookByHand(registrar, handPayment{amountMinor: c.GetOpeningDepositMinor()}); err != nil {
 		return nil, err
 	}
 	result := ok()

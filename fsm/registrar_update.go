@@ -80,7 +80,10 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	r.retryClosing(next.ID)
 	bookedOn, err := r.givenDay(c.GetDepositBookedOn())
 	if err == nil {
-		_, err = r.bookByHand(&next, c.GetAccountCurrency(), c.GetDepositMinor(), c.GetDepositReference(), "", bookedOn)
+		_, err = r.bookByHand(&next, handPayment{
+			currency: c.GetAccountCurrency(), amountMinor: c.GetDepositMinor(), reference: c.GetDepositReference(),
+			day: bookedOn, differsFrom: c.GetDepositDiffersFromRow(),
+		})
 	}
 	return ok(), err
 }

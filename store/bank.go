@@ -44,12 +44,14 @@ const (
 type BankPayment struct {
 	Number uint64
 	// ID tells it from other payments of the same day and amount.
-	ID       []byte
-	Day      time.Time
-	Currency string
+	ID  []byte
+	Day time.Time
+	// WrittenDay is the date that the file gave with an instant, if that is another day in the registry's time zone.
+	WrittenDay time.Time
+	Currency   string
 	// AmountMinor is negative for money that left the bank account.
 	AmountMinor int64
-	// ExactThousandths is the bank's amount if that has a third decimal, and otherwise 0.
+	// ExactThousandths is the bank's amount if that is finer than the ledger takes, and otherwise 0.
 	ExactThousandths int64
 	// Reference is the bank's, and that of the ledger row unless another row had it before.
 	Reference string
@@ -62,6 +64,9 @@ type BankPayment struct {
 	// Registrar is the one that it was booked to, or else the one whose reference it quotes.
 	Registrar registry.RegistrarID
 	Row       uint64
+	// DismissedAt is when staff dismissed it, and DismissedAfter the last ledger row by then.
+	DismissedAt    time.Time
+	DismissedAfter uint64
 	// Payer and Text help a person to decide, and are empty unless the payment waits.
 	Payer, Text string
 }
@@ -82,6 +87,9 @@ func bankPaymentFields(f *fields, p *BankPayment) {
 	texts(f, 13, &p.OtherReferences)
 	f.signed(14, &p.BatchMinor)
 	f.signed(15, &p.ExactThousandths)
+	f.time(16, &p.WrittenDay)
+	f.time(17, &p.DismissedAt)
+	number(f, 18, &p.DismissedAfter)
 }
 
 func bankDayKey(currency string, day time.Time) key {
@@ -147,9 +155,14 @@ func handPaymentKey(id registry.RegistrarID, currency string, amountMinor int64)
 	return tableHandPayment.key().str(string(id)).str(currency).uint(uint64(amountMinor))
 }
 
-// PutHandPayment records that a ledger row is a payment that came from no statement.
+// PutHandPayment records that a ledger row is a payment, or the reversal of one, that came from no statement.
 func (tx *Tx) PutHandPayment(id registry.RegistrarID, currency string, amountMinor int64, row uint64) {
 	tx.set(handPaymentKey(id, currency, amountMinor).uint(row), uintRow(row))
+}
+
+// IsHandPayment reports whether PutHandPayment has recorded the row.
+func (tx *ReadTx) IsHandPayment(id registry.RegistrarID, currency string, amountMinor int64, row uint64) bool {
+	return tx.has(handPaymentKey(id, currency, amountMinor).uint(row))
 }
 
 // HandPaymentsBack calls fn for those of an account and amount, newest first, until it returns false.

@@ -70,6 +70,13 @@ type payment struct {
 	milli    int64
 	// account is the registry's. reference is the bank's for the entry, and transaction the one in its details.
 	account, reference, transaction string
+	// namedAccount is the account that staff gave for a table, which names none itself.
+	namedAccount string
+	// statement counts those of the file from 0, and isPaged says that it is one of several pages.
+	statement uint32
+	isPaged   bool
+	// atMs is the instant of the booking, or 0 if the file has only a day.
+	atMs int64
 	// place says where the payment stands, and part in which page or export of its day.
 	place, part string
 	// position counts from 1 within a batch, whose sum is batchMilli.

@@ -40,7 +40,7 @@ func (t transfer) text() string {
 	return "Domains"
 }
 
-// bankEntry is a line of the bank's books: one transfer, or a batch of them.
+// bankEntry is a line of the bank's books: one transfer, or a batch of them. A negative one is a return.
 type bankEntry struct {
 	day, reference string
 	parts          []transfer
@@ -92,12 +92,16 @@ func camtOf(statements ...camtStatement) string {
 			fmt.Fprintf(&b, `<Bal><Tp><CdOrPrtry><Cd>%s</Cd></CdOrPrtry></Tp><Amt Ccy="EUR">%s</Amt><CdtDbtInd>CRDT</CdtDbtInd></Bal>`, kinds[i], euros(minor))
 		}
 		for _, e := range s.entries {
-			fmt.Fprintf(&b, `<Ntry><Amt Ccy="EUR">%s</Amt><CdtDbtInd>CRDT</CdtDbtInd><Sts><Cd>BOOK</Cd></Sts>`, euros(e.minor()))
+			direction := "<CdtDbtInd>CRDT</CdtDbtInd>"
+			if e.minor() < 0 {
+				direction = "<CdtDbtInd>DBIT</CdtDbtInd><RvslInd>true</RvslInd>"
+			}
+			fmt.Fprintf(&b, `<Ntry><Amt Ccy="EUR">%s</Amt>%s<Sts><Cd>BOOK</Cd></Sts>`, euros(max(e.minor(), -e.minor())), direction)
 			fmt.Fprintf(&b, "<BookgDt><Dt>%s</Dt></BookgDt><AcctSvcrRef>%s</AcctSvcrRef><NtryDtls>", e.day, e.reference)
 			for _, t := range e.parts {
 				fmt.Fprintf(&b, "<TxDtls><Refs><AcctSvcrRef>%s</AcctSvcrRef></Refs>", t.reference)
 				if !s.hidesParts {
-					fmt.Fprintf(&b, `<Amt Ccy="EUR">%s</Amt>`, euros(t.minor))
+					fmt.Fprintf(&b, `<Amt Ccy="EUR">%s</Amt>`, euros(max(t.minor, -t.minor)))
 				}
 				fmt.Fprintf(&b, "<RltdPties><Dbtr><Pty><Nm>Payer %s</Nm></Pty></Dbtr></RltdPties><RmtInf><Ustrd>%s</Ustrd></RmtInf></TxDtls>", t.to, t.text())
 			}
@@ -197,6 +201,11 @@ func (w *books) mustImport(text string, o bankfile.Options) *invoice.ImportPlan 
 
 func (w *books) byHand(id registry.RegistrarID, minor int64, reference, day string) error {
 	return w.do("registrar_update", `"id": %q, "deposit_minor": %d, "deposit_reference": %q, "deposit_booked_on": %q`, id, minor, reference, day)
+}
+
+func (w *books) reverse(id registry.RegistrarID, row uint64, day string, differsFrom uint64) error {
+	return w.do("billing_book", `"registrar": %q, "kind": "reversal", "undoes": %d, "text": "returned", "booked_on": %q, "differs_from_row": %d`,
+		id, row, day, differsFrom)
 }
 
 func (w *books) assign(number uint64, id registry.RegistrarID, differsFrom uint64) error {

@@ -23,6 +23,9 @@ type (
 		XMLName    xml.Name
 		Page       camtPage        `xml:"BkToCstmrStmt>GrpHdr>MsgPgntn"`
 		Statements []camtStatement `xml:"BkToCstmrStmt>Stmt"`
+		// An envelope (BizMsgEnvlp) has the document beside a header, in one of two places.
+		Enclosed []camtDocument `xml:"Document"`
+		InDoc    []camtDocument `xml:"Doc>Document"`
 	}
 	camtPage struct {
 		Number uint32 `xml:"PgNb"`
@@ -102,6 +105,12 @@ func (f *File) readCamt(text string) error {
 			return errors.New("something follows the end of the XML document: import each file by itself")
 		}
 	}
+	if enclosed := slices.Concat(document.Enclosed, document.InDoc); document.XMLName.Local == "BizMsgEnvlp" {
+		if len(enclosed) != 1 {
+			return fmt.Errorf("the envelope has %d documents: import each statement in a file of its own", len(enclosed))
+		}
+		document = enclosed[0]
+	}
 	version, isCamt := strings.CutPrefix(document.XMLName.Space, camtNamespace)
 	if !isCamt || len(version) != 2 || version < "02" || version > "13" {
 		return fmt.Errorf("the file is of the kind %.80q: ask the bank for the statement camt.053, in a version from 02 to 13",
@@ -112,14 +121,14 @@ func (f *File) readCamt(text string) error {
 	}
 	for i := range document.Statements {
 		document.Statements[i].Page = cmp.Or(document.Statements[i].Page, document.Page)
-		if err := f.readStatement(&document.Statements[i]); err != nil {
+		if err := f.readStatement(&document.Statements[i], uint32(i)); err != nil {
 			return fmt.Errorf("statement %.40q: %w", document.Statements[i].ID, err)
 		}
 	}
 	return nil
 }
 
-func (f *File) readStatement(s *camtStatement) error {
+func (f *File) readStatement(s *camtStatement, number uint32) error {
 	account := cmp.Or(s.IBAN, s.OtherAccount)
 	if account == "" || len(s.Balances) == 0 {
 		return errors.New("it lacks the account (Acct) or the balances (Bal)")
@@ -139,6 +148,7 @@ func (f *File) readStatement(s *camtStatement) error {
 		}
 		for _, p := range payments {
 			p.account, p.place = account, fmt.Sprintf("statement %s, entry %d", strings.TrimSpace(s.ID), i+1)
+			p.statement, p.isPaged = number, s.Page.Number > 1 || s.Page.Number == 1 && !s.Page.IsLast
 			if err := f.add(p); err != nil {
 				return err
 			}
@@ -213,6 +223,16 @@ func camtDay(text string) (time.Time, error) {
 	return time.Parse(time.DateOnly, text[:min(len(text), len(time.DateOnly))])
 }
 
+// camtInstant reads a time with its offset from UTC, and returns 0 for anything else. That includes
+// midnight, which banks write when they mean the whole day.
+func camtInstant(text string) int64 {
+	at, err := time.Parse(time.RFC3339, strings.TrimSpace(text))
+	if hour, minute, second := at.Clock(); err != nil || hour+minute+second == 0 {
+		return 0
+	}
+	return at.UnixMilli()
+}
+
 func (a camtAmount) thousandths(direction, currency string) (int64, error) {
 	milli, isAmount := parsePlain(strings.TrimPrefix(strings.TrimSpace(a.Value), "+"), currency)
 	switch direction = strings.TrimSpace(direction); {
@@ -248,7 +268,7 @@ func (e *camtEntry) payments(currency string) ([]payment, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the booking date %.40q is no date", date)
 	}
-	whole := payment{day: day, currency: currency, milli: milli, reference: e.Reference, text: e.Info, isReversal: e.IsReversal}
+	whole := payment{day: day, atMs: camtInstant(date), currency: currency, milli: milli, reference: e.Reference, text: e.Info, isReversal: e.IsReversal}
 	if len(e.Transactions) <= 1 && e.BatchSize <= 1 {
 		if len(e.Transactions) == 1 {
 			whole = e.Transactions[0].describe(whole)

@@ -14,20 +14,23 @@ import (
 
 // mark is a reference as the bank uses it. A returned payment may have that of the original.
 type mark struct {
+	statement uint32
 	reference string
 	position  int
 	isDebit   bool
 }
 
-func (p *payment) entryMark() mark { return mark{bankReference(p.reference), p.position, p.milli < 0} }
+func (p *payment) entryMark() mark {
+	return mark{p.statement, bankReference(p.reference), p.position, p.milli < 0}
+}
 
 func (p *payment) transactionMark() mark {
-	return mark{bankReference(p.transaction), 0, p.milli < 0}
+	return mark{p.statement, bankReference(p.transaction), 0, p.milli < 0}
 }
 
 // identities gives the payments of a file their ids and references.
 type identities struct {
-	// entries and transactions count the uses of each reference. One that repeats identifies nothing.
+	// entries and transactions count the uses of each reference within a statement. One that repeats identifies nothing.
 	entries, transactions map[mark]int
 	// seen counts the payments that nothing tells apart.
 	seen map[string]int
@@ -46,6 +49,7 @@ func identify(payments []payment) (all []*fsmpb.BankPayment) {
 			Id: ids.shortID(p), FullId: ids.fullID(p), Account: compact(p.account), Day: p.day.Format(time.DateOnly), Currency: p.currency,
 			AmountMinor: minorOf(p.milli), BatchMinor: minorOf(p.batchMilli), CreditorReferences: creditorReferences(p.text + " " + p.more),
 			IsReversal: p.isReversal, IsBatch: p.isBatch, Payer: oneLine(p.payer, fsm.MaxBankTextBytes), Text: oneLine(p.text, fsm.MaxBankTextBytes),
+			Statement: p.statement, IsIdShared: p.isPaged || p.namedAccount != "", BookedAtMs: p.atMs,
 		}
 		if p.milli%10 != 0 {
 			out.ExactThousandths = p.milli
@@ -66,7 +70,7 @@ func (ids *identities) hash(identity string) []byte {
 }
 
 // shortID is the id under which version 0.3.0 stored a payment, so it must never change. Payments on
-// two pages of a statement can share it.
+// two pages of a statement, or in the tables of two accounts, can share it.
 func (ids *identities) shortID(p *payment) []byte {
 	return ids.hash(fmt.Sprintf("%q %s %s %d %q %d",
 		compact(p.account), p.currency, p.day.Format(time.DateOnly), minorOf(p.milli), cmp.Or(bankReference(p.reference), p.place), p.position))
@@ -79,7 +83,7 @@ func (ids *identities) fullID(p *payment) []byte {
 	if entry.reference != "" && ids.entries[entry] == 1 || ids.ownReference(p) != "" {
 		place = "" // it is the same payment wherever it stands in an overlapping file
 	}
-	return ids.hash(fmt.Sprintf("full %q %s %s %d %q %q %d %q %q", compact(p.account), p.currency, p.day.Format(time.DateOnly), p.milli,
+	return ids.hash(fmt.Sprintf("full %q %s %s %d %q %q %d %q %q", compact(cmp.Or(p.account, p.namedAccount)), p.currency, p.day.Format(time.DateOnly), p.milli,
 		entry.reference, bankReference(p.transaction), p.position, squeezed(p.payer+"\x00"+p.text+"\x00"+p.more), place))
 }
 

@@ -15,17 +15,22 @@ import (
 	"cadastre/store"
 )
 
+// The bank books on every third day up to the one before today.
+const firstBankDay, lastBankDay = 10, 19
+
+func january(day int) string { return fmt.Sprintf("2027-01-%02d", day) }
+
 // history is what happened on a bank account, by day.
 type history [][]bankEntry
 
-// randomHistory has few amounts and payers, so that many payments look alike.
+// randomHistory has few amounts and payers, so that many payments look alike. One may be returned on the last day.
 func randomHistory(r *rand.Rand) (h history) {
 	style, n := r.IntN(4), 0 // which references the bank gives
 	for day := range 4 {
 		var entries []bankEntry
 		for range 1 + r.IntN(4) {
 			n++
-			e := bankEntry{day: fmt.Sprintf("2027-01-%02d", 4+day*3)}
+			e := bankEntry{day: january(firstBankDay + day*3)}
 			if style&1 != 0 {
 				e.reference = fmt.Sprint("E-", n)
 			}
@@ -40,6 +45,11 @@ func randomHistory(r *rand.Rand) (h history) {
 			entries = append(entries, e)
 		}
 		h = append(h, entries)
+	}
+	if e := h[r.IntN(len(h))][0]; len(e.parts) == 1 {
+		returned := e.parts[0]
+		returned.minor = -returned.minor
+		h[len(h)-1] = append(h[len(h)-1], bankEntry{january(lastBankDay), e.reference, []transfer{returned}})
 	}
 	return h
 }
@@ -73,10 +83,49 @@ func (h history) files(r *rand.Rand, from, to int) (files []bankFile) {
 	return files
 }
 
+// overlapping writes one file with several statements, each of any days.
+func (h history) overlapping(r *rand.Rand) bankFile {
+	var statements []camtStatement
+	for range 2 + r.IntN(2) {
+		from := r.IntN(len(h))
+		to := from + 1 + r.IntN(len(h)-from)
+		opening, entries := sumOf(slices.Concat(h[:from]...)), slices.Concat(h[from:to]...)
+		statements = append(statements, camtStatement{id: fmt.Sprint("S", from, to), opening: opening, entries: entries})
+	}
+	return bankFile{text: camtOf(statements...)}
+}
+
+// bookCarelessly books an entry by hand, with a day that may be one off or left out, and without a look
+// at the ledger. The registry refuses it if a file has booked it.
+func (w *books) bookCarelessly(r *rand.Rand, e bankEntry) {
+	day, err := time.Parse(time.DateOnly, e.day)
+	w.must(err)
+	given, to := january(day.Day()-1+r.IntN(3)), e.parts[0].to
+	if day.Day() == lastBankDay && r.IntN(2) == 0 {
+		given = ""
+	}
+	if e.minor() > 0 {
+		_ = w.byHand(to, e.minor(), []string{"", e.reference, "own number " + e.reference}[r.IntN(3)], given)
+		return
+	}
+	var paid uint64
+	w.view(func(tx *store.ReadTx) {
+		tx.EachLedgerRow(store.RegistrarAccount(to), func(row *store.LedgerRow) bool {
+			if row.From == store.AccountBank && row.AmountMinor == -e.minor() {
+				paid = row.Number
+			}
+			return paid == 0
+		})
+	})
+	if paid != 0 {
+		_ = w.reverse(to, paid, given, 0)
+	}
+}
+
 // TestEachTransferIsBookedOnce imports the same transfers in several forms and in any order, books some
-// by hand, and assigns whatever the registry lets a careless person assign.
+// by hand before or after that, and assigns whatever the registry lets a careless person assign.
 func TestEachTransferIsBookedOnce(t *testing.T) {
-	for seed := range uint64(60) {
+	for seed := range uint64(80) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			h, w := randomHistory(r), newBooks(t, registry.MaxFeatureLevel)
@@ -85,15 +134,14 @@ func TestEachTransferIsBookedOnce(t *testing.T) {
 				from := r.IntN(len(h))
 				files = append(files, h.files(r, from, from+1+r.IntN(len(h)-from))...)
 			}
-			files = append(files, files[r.IntN(len(files))], files[r.IntN(len(files))])
+			files = append(files, h.overlapping(r), files[r.IntN(len(files))], files[r.IntN(len(files))])
 			r.Shuffle(len(files), func(i, j int) { files[i], files[j] = files[j], files[i] })
 			all := slices.Concat(h...)
 			unbooked := r.Perm(len(all))
 			for _, file := range files {
-				if len(unbooked) > 0 && r.IntN(3) == 0 {
-					e := all[unbooked[0]]
+				for len(unbooked) > 0 && r.IntN(2) == 0 {
+					w.bookCarelessly(r, all[unbooked[0]])
 					unbooked = unbooked[1:]
-					_ = w.byHand(e.parts[0].to, e.minor(), []string{"", e.reference}[r.IntN(2)], e.day) // refused if a file has booked it
 				}
 				w.mustImport(file.text, file.options)
 				if r.IntN(3) == 0 {
@@ -102,6 +150,11 @@ func TestEachTransferIsBookedOnce(t *testing.T) {
 				w.wantNothingTwice(all)
 			}
 			w.wantNothingLost(all)
+			for _, i := range unbooked {
+				w.bookCarelessly(r, all[i])
+			}
+			w.assignCarelessly(r)
+			w.wantNothingTwice(all)
 			for _, file := range files {
 				if plan := w.mustImport(file.text, file.options); plan.HasNews() {
 					t.Fatalf("the second import of a file has news: %+v\n%s", plan, file.text)
@@ -124,13 +177,25 @@ func payerOf(p invoice.BankPayment) registry.RegistrarID {
 	return registry.RegistrarID(strings.TrimPrefix(cmp.Or(p.Payer, p.Text), "Payer "))
 }
 
-// bookedOn sums the ledger by registrar and the bank's day.
+// sumKey keeps apart what a registrar paid on each of the bank's days, and what was returned to it.
+func sumKey(day string, id registry.RegistrarID, minor int64) string {
+	if minor < 0 {
+		day = "returned to"
+	}
+	return day + " " + string(id)
+}
+
+// bookedOn sums the ledger by registrar and the nearest of the bank's days.
 func (w *books) bookedOn() map[string]int64 {
 	sums := map[string]int64{}
 	w.view(func(tx *store.ReadTx) {
 		tx.EachLedgerRow(store.AccountBank, func(row *store.LedgerRow) bool {
 			id, _ := row.Registrar()
-			sums[row.BookedOn.UTC().Format(time.DateOnly)+" "+string(id)] += row.AmountMinor
+			day, minor := cmp.Or(row.BookedOn, row.At).UTC().Day(), row.AmountMinor
+			if row.To == store.AccountBank {
+				minor = -minor
+			}
+			sums[sumKey(january(firstBankDay+(day-firstBankDay+1)/3*3), id, minor)] += row.AmountMinor
 			return true
 		})
 	})
@@ -140,7 +205,7 @@ func (w *books) bookedOn() map[string]int64 {
 func paidOn(all []bankEntry) map[string]int64 {
 	sums := map[string]int64{}
 	for _, e := range all {
-		sums[e.day+" "+string(e.parts[0].to)] += e.minor()
+		sums[sumKey(e.day, e.parts[0].to, e.minor())] += max(e.minor(), -e.minor())
 	}
 	return sums
 }
@@ -160,7 +225,7 @@ func (w *books) wantNothingLost(all []bankEntry) {
 	w.t.Helper()
 	seen := w.bookedOn()
 	for _, p := range w.payments(true) {
-		seen[p.Day+" "+string(payerOf(p))] += p.AmountMinor()
+		seen[sumKey(p.Day, payerOf(p), p.AmountMinor())] += max(p.AmountMinor(), -p.AmountMinor())
 	}
 	for key, minor := range paidOn(all) {
 		if seen[key] < minor {

@@ -204,6 +204,7 @@ func (f *File) readRow(t *table, cells []string) (*movement, error) {
 		return nil, err
 	}
 	p := payment{day: day, currency: currency, milli: m.milli, reference: t.value(cells, "id"), payer: t.value(cells, "payer"), text: t.value(cells, "text")}
+	p.namedAccount = t.options.Account
 	// A row moves when another period is exported, so what it says stands for its place.
 	p.place = squeezed(p.payer + "\x00" + p.text)
 	if isRounded(p.reference) {

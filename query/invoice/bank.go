@@ -27,7 +27,7 @@ type BankPayment struct {
 	Payer     string `json:"payer,omitempty" doc:"The other party. It is kept only while the payment waits."`
 	Text      string `json:"text,omitempty" doc:"The remittance text. It is kept only while the payment waits."`
 
-	Exact       string   `json:"exact,omitempty" doc:"The bank's amount, if it has a third decimal. The ledger gets the amount without it."`
+	Exact       string   `json:"exact,omitempty" doc:"The bank's amount, if it is finer than the ledger takes. The ledger gets it without the rest."`
 	SimilarRows []uint64 `json:"similar_rows,omitempty" doc:"The ledger rows that may already be this payment, which is not booked, in order."`
 }
 
@@ -142,6 +142,9 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
 		return nil, err
 	}
 	c = plan.accepted(c)
+	if err := fsm.RequirePastDays(tx, c, tx.Now()); err != nil {
+		return nil, err
+	}
 	plan.NewDays, plan.Gaps = gapsAround(tx, c.GetDays())
 	payments, err := fsm.PlanImport(tx, c)
 	for i := range payments {
@@ -171,6 +174,7 @@ func (p *ImportPlan) accepted(file *fsmpb.BillingImport) *fsmpb.BillingImport {
 		c.Days, c.AcceptedAccount = nil, ""
 		for _, payment := range c.GetPayments() {
 			payment.FullId, payment.OtherReferences, payment.BatchMinor, payment.Account = nil, nil, 0, ""
+			payment.Statement, payment.IsIdShared, payment.BookedAtMs = 0, false, 0
 		}
 	}
 	return c

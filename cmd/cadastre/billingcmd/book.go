@@ -57,6 +57,7 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 		cmd.Flags().StringVar(&book.Currency, "currency", "", "currency of the account (default: the main account)")
 	} else {
 		cmd.Flags().StringVar(&book.BookedOn, "booked-on", "", "day on which the bank returned a payment (default: the payment's own booking day)")
+		cmd.Flags().Uint64Var(&book.DiffersFromRow, "differs-from", 0, "reverse a payment although this ledger row looks like its return")
 	}
 	cmd.Flags().StringVar(&book.Text, "reason", "", "what it is for; the registrar sees this on its statement and invoice")
 	cmd.Flags().StringVar(&book.Reference, "reference", "", "your own reference, which is booked only once, ever")

@@ -30,6 +30,7 @@ type registrarChange struct {
 	credit, deposit, changeReason         string
 	lowBalance, reference, currency       string
 	bookedOn                              string
+	differsFrom                           uint64
 	addCurrencies                         []string
 	noAutomation, isHouse                 bool
 	addOwnCerts                           []string
@@ -98,6 +99,7 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringVar(&change.deposit, "deposit", "", "payment to book to the account; negative for a payout")
 	f.StringVar(&change.reference, "reference", "", "reference of the payment, which is then booked only once, ever")
 	f.StringVar(&change.bookedOn, "booked-on", "", "day on which the bank booked the payment, such as 2027-03-31 (default: today)")
+	f.Uint64Var(&change.differsFrom, "differs-from", 0, "book the payment although it looks like this ledger row, which is another one")
 	f.StringVar(&change.currency, "currency", "", "currency of the account that --deposit, --credit-limit and --low-balance are for (default: the main account)")
 	f.StringSliceVar(&change.addCurrencies, "add-currency", nil, "currency in which to open a further account (repeatable)")
 	f.StringVar(&change.changeReason, "reason", "", "reason, recorded in the history")
@@ -134,7 +136,7 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 	update := &fsmpb.RegistrarUpdate{
 		Id: id, AddTlds: c.addTLDs, RemoveTlds: c.removeTLDs, AddThinTlds: c.addThin, RemoveThinTlds: c.removeThin,
 		AddSources: c.addSources, RemoveSources: c.removeSources, DepositReference: c.reference, AccountCurrency: c.currency, AddCurrencies: c.addCurrencies,
-		DepositBookedOn: c.bookedOn,
+		DepositBookedOn: c.bookedOn, DepositDiffersFromRow: c.differsFrom,
 	}
 	given := cmd.Flags().Changed
 	update.Public = c.public.message(given)

@@ -1,0 +1,109 @@
+package fsm
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// What staff book by hand is compared with what bank statements have brought.
+
+// returnDays is how long before the reversal of a payment a statement may have brought its return.
+const returnDays = 60
+
+// handPayment is a payment that comes from no statement.
+type handPayment struct {
+	currency        string
+	amountMinor     int64
+	reference, text string
+	// day is the bank's, or zero for today.
+	day time.Time
+	// differsFrom is the last of the rows that look like it, if staff have found that none of them is it.
+	differsFrom uint64
+}
+
+// bookByHand is bookPayment for a payment that a statement may have brought already.
+func (r *applier) bookByHand(registrar *registry.Registrar, h handPayment) (uint64, error) {
+	account, found := registrar.Account(h.currency)
+	if !found || h.amountMinor == 0 || !r.has(registry.LevelPaymentIdentity) {
+		return r.bookPayment(registrar, h.currency, h.amountMinor, h.reference, h.text, h.day)
+	}
+	h.currency = account.Currency
+	day := cmp.Or(h.day, r.tx.Calendar().Day(r.now))
+	rows := r.importedLike(registrar.ID, h, day.AddDate(0, 0, -handDays), day.AddDate(0, 0, handDays))
+	if err := cmp.Or(r.requireNewReference(h.reference), h.requireNoneOf(rows)); err != nil {
+		return 0, err
+	}
+	row, err := r.bookPayment(registrar, h.currency, h.amountMinor, h.reference, h.text, h.day)
+	if err == nil {
+		r.tx.PutHandPayment(registrar.ID, h.currency, h.amountMinor, row)
+	}
+	return row, err
+}
+
+// reversePayment books the row that undoes a payment, unless a statement has brought its return.
+// Without a day, it counts on that of the payment.
+func (r *applier) reversePayment(row, undone *store.LedgerRow, day time.Time, differsFrom uint64) error {
+	id, _ := row.Registrar()
+	h := handPayment{currency: row.Currency, amountMinor: paidIn(row), differsFrom: differsFrom}
+	calendar := r.tx.Calendar()
+	around := cmp.Or(day, calendar.Day(r.now))
+	rows := r.importedLike(id, h, around.AddDate(0, 0, -returnDays), around.AddDate(0, 0, handDays))
+	if h.amountMinor > 0 { // what came in before a payout or a return is not its return
+		rows = slices.DeleteFunc(rows, func(number uint64) bool { return number < undone.Number })
+	}
+	if err := h.requireNoneOf(rows); err != nil {
+		return err
+	}
+	r.datePayment(row, cmp.Or(day, undone.BookedOn, calendar.Day(undone.At)))
+	row.Number = r.post(*row)
+	r.tx.PutHandPayment(id, h.currency, h.amountMinor, row.Number)
+	return nil
+}
+
+// importedLike returns, in order, the newest rows in which statements of some days have brought such a payment.
+// One that is reversed counts too: a payment that the bank returned is not paid again.
+func (r *applier) importedLike(id registry.RegistrarID, h handPayment, from, to time.Time) (rows []uint64) {
+	for day := from; !day.After(to); day = day.AddDate(0, 0, 1) {
+		for _, p := range r.tx.BankPaymentsOn(h.currency, day) {
+			isAlike := p.Row != 0 && p.Registrar == id && (p.AmountMinor == h.amountMinor || p.BatchMinor == h.amountMinor)
+			if isAlike && !isOtherReference(h.reference, p) {
+				rows = append(rows, p.Row)
+			}
+		}
+	}
+	return newestRows(rows)
+}
+
+// isOtherReference reports whether a reference that is not booked yet shows that it is of another
+// payment than p. It does if it has the form of the bank's: one of staff's own numbers shows nothing.
+func isOtherReference(reference string, p *store.BankPayment) bool {
+	form := func(text string) string {
+		return strings.Map(func(c rune) rune {
+			if strings.ContainsRune(decimalDigits+capitalLetters, c) || c >= 'a' && c <= 'z' {
+				return 'x'
+			}
+			return c
+		}, text)
+	}
+	return slices.ContainsFunc(bankReferences(p), func(own string) bool { return form(own) == form(reference) })
+}
+
+// requireNoneOf refuses the payment if rows look like it, unless staff have named the newest.
+func (h handPayment) requireNoneOf(rows []uint64) error {
+	if len(rows) == 0 || rows[len(rows)-1] == h.differsFrom {
+		return nil
+	}
+	return refuse(registry.CodeObjectExists, "amount", registry.FormatAmount(h.amountMinor, h.currency),
+		"a bank statement has brought such a payment, as %s; nothing was booked; if this is another one, book it with --differs-from %d",
+		LedgerRowsText(rows), rows[len(rows)-1])
+}
+
+func (k *checker) differsFrom(row uint64, isPayment bool) {
+	k.require(row == 0 || isPayment, "differs_from", fmt.Sprint(row), "only a payment or its reversal is compared with other rows")
+}
