@@ -11,7 +11,7 @@ func secretRoutes() []route {
 	staff := calls.AccessTo(clusterpb.Admin_Secrets_FullMethodName)
 	return []route{
 		handle("GET /v1/secrets", "listSecrets", "List the links, invitations, tokens and transfer codes that still work", staff, listSecrets).
-			explained("The secrets themselves are never shown. Of transfer codes, the list has those of the house registrar's names, and the one that about names."),
+			explained("The secrets themselves are never shown. Of transfer codes, the list has those of the house registrar's names, and those of the object in about."),
 		handle("POST /v1/secrets/{id}/end", "endSecret", "End a link, an invitation, a token or a transfer code for good", staff, endSecret).
 			explained("Tokens, invitations and links to the console need the role keeper, and all other secrets the role support."),
 	}

@@ -75,7 +75,8 @@ func (s *site) checkListAndEnd() {
 	staff.call(end, `{"reason": "wrong person"}`).is(404)
 
 	code := s.as("manager-a").call("POST /v1/domains/meadow.example/transfer-code", "").is(200).text("code")
-	staff.call("GET /v1/secrets?about=meadow.example", "").is(200, `{"items": [{"id": "transfer-code:meadow.example", "created_by": "manager-a"}]}`)
+	staff.call("GET /v1/secrets?about=meadow.example", "").is(200,
+		`{"items": [{"id": "contact-code:holder-a"}, {"id": "transfer-code:meadow.example", "created_by": "manager-a"}]}`)
 	s.run("secret end transfer-code:meadow.example --reason leaked")
 	s.as("manager-b").call("POST /v1/domains/meadow.example/transfer", `{"code": "`+code+`"}`).is(422, `{"code": "wrong_transfer_code"}`)
 }
