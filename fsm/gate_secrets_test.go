@@ -79,7 +79,9 @@ func TestCodeThatComesWithTheRegistrantStays(t *testing.T) {
 func TestApprovedCodeIsThatOfWhoOrderedIt(t *testing.T) {
 	r := withRule(t, registry.ApproveNames)
 	r.Must("nic/staff:clerk" + setShopsCode)
-	sendAs(t, r, "second", "", approveFirst)
+	if got := sendAs(t, r, "second", "", approveFirst); got != granted {
+		t.Fatalf("the approval: %d", got)
+	}
 	if by := domainIn(r, "shop.example").AuthInfo.MadeBy; by.Staff != "clerk" {
 		t.Errorf("the code was made by %+v", by)
 	}
@@ -185,7 +187,9 @@ func TestConfirmingAnAddressTakesASecondPerson(t *testing.T) {
 		t.Errorf("one clerk gets %v", got)
 	}
 	expect(t, r, denied, "nic/contact:theirs"+setShopsCode)
-	sendAs(t, r, "second", "", approveFirst)
+	if got := sendAs(t, r, "second", "", approveFirst); got != granted {
+		t.Fatalf("the approval: %d", got)
+	}
 	expect(t, r, granted, "nic/contact:theirs"+setShopsCode)
 }
 
