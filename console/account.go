@@ -124,7 +124,7 @@ func accountPage(req *request) error {
 		case unread != nil:
 			h.Title, h.Subtitle = formatMoney(tx.Balance(r.ID), r.Currency), req.explain(unread)
 		default:
-			h.Title, h.Subtitle = req.accountMessages(r, account)
+			h.Title, h.Subtitle = req.accountMessages(tx, r, account)
 			page.Money = req.accountMoney(tx, r, account)
 		}
 		return nil
@@ -174,9 +174,11 @@ func (page *accountView) readNames(req *request, tx *store.ReadTx) (sum uint64) 
 }
 
 // accountMessages returns the balance and how long it will last, as text.
-func (req *request) accountMessages(r *registry.Registrar, a *ledger.Account) (title, subtitle string) {
+func (req *request) accountMessages(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) (title, subtitle string) {
 	title, subtitle = formatMoney(a.BalanceMinor, r.Currency), "Nothing was spent lately."
-	dailySpend, left := a.DailySpendMinor(req.now), a.BalanceMinor+r.CreditLimit
+	account, _ := r.Account(r.Currency)
+	left, tax := tx.SpendableMinor(r, account, 0)
+	dailySpend := a.DailySpendMinor(req.now)
 	if dailySpend > 0 {
 		subtitle = "Spending is about " + formatAmount(dailySpend, r.Currency) + " a day."
 	}
@@ -191,7 +193,10 @@ func (req *request) accountMessages(r *registry.Registrar, a *ledger.Account) (t
 	default:
 		title += ", enough until about " + formatTime(req.now.AddDate(0, 0, int(left/dailySpend)), "2 January")
 	}
-	if r.LowBalanceMinor > 0 && a.BalanceMinor < r.LowBalanceMinor {
+	if tax != 0 {
+		subtitle += " Of the balance, " + formatAmount(tax, r.Currency) + " is kept for tax that is not yet invoiced."
+	}
+	if _, isLow := tx.LowBalance(r, account); isLow {
 		subtitle += " The balance is below the warning level of " + formatAmount(r.LowBalanceMinor, r.Currency) + "."
 	}
 	if r.CreditLimit == 0 {
@@ -202,8 +207,10 @@ func (req *request) accountMessages(r *registry.Registrar, a *ledger.Account) (t
 
 func (req *request) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) *accountMoney {
 	month := tx.Calendar().MonthOf(req.now)
+	account, _ := r.Account(r.Currency)
+	spendable, _ := tx.SpendableMinor(r, account, 0)
 	m := &accountMoney{
-		Plot: plotBalance(r, a, req.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},
+		Plot: plotBalance(r, a, spendable, req.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},
 		Month: sumsOfMonth(r, a.Month(month), month), Previous: month.Add(-1), Warning: registry.FormatAmount(r.LowBalanceMinor, r.Currency),
 	}
 	m.Others, m.Tasks = req.otherAccounts(tx, r), req.allowed([]link{

@@ -33,7 +33,7 @@ type balanceMark struct {
 	Text string
 }
 
-func plotBalance(r *registry.Registrar, a *ledger.Account, now time.Time) *balancePlot {
+func plotBalance(r *registry.Registrar, a *ledger.Account, spendableMinor int64, now time.Time) *balancePlot {
 	first := now.UTC().Truncate(24*time.Hour).AddDate(0, 0, -balancePastDays)
 	balances := make([]int64, balancePastDays+1)
 	for i := range balances {
@@ -41,7 +41,7 @@ func plotBalance(r *registry.Registrar, a *ledger.Account, now time.Time) *balan
 	}
 	dailySpend, ahead := max(0, a.DailySpendMinor(now)), int64(balanceComingDays)
 	if dailySpend > 0 {
-		ahead = min(ahead, max(0, a.BalanceMinor+r.CreditLimit)/dailySpend)
+		ahead = min(ahead, max(0, spendableMinor)/dailySpend)
 	}
 	expected := a.BalanceMinor - dailySpend*ahead
 	low, high := -roundBalanceUp(-min(0, slices.Min(balances), expected)), roundBalanceUp(max(100_00, slices.Max(balances), r.LowBalanceMinor))

@@ -82,7 +82,7 @@ func changeBillingDetails(req *request, r *registry.Registrar) (*change, error) 
 			}
 			next := &invoice.BillingDetails{Party: invoice.BillingParty{Street: req.linesOf("street")}, TermsDays: days[0]}
 			req.readTexts(next.Texts())
-			next.TaxChanges = req.taxChanges()
+			next.TaxChanges = append(details.Own.TaxChanges[:0:0], req.taxChanges()...) // empty and not nil removes them
 			line := []string{"billing", "details", string(r.ID), "--terms-days", fmt.Sprint(next.TermsDays), "--street="}
 			for _, street := range next.Party.Street {
 				line = append(line, "--street="+street)
@@ -220,6 +220,7 @@ func changeBillingSettings(req *request) (*change, error) {
 			if len(req.file("logo")) > 0 {
 				rows = append(rows, difference{Subject: "Logo", After: describeFile(next.Logo)})
 			}
+			next.Replace(old)
 			command, err := next.Command()
 			return billingPlan(command, err, "Change the settings", "The billing settings are changed.", rows, commandLine("billing", "settings", "-f", "FILE"))
 		},

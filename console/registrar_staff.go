@@ -54,14 +54,14 @@ func shortageOf(tx *store.ReadTx, r *registry.Registrar) (shortage string) {
 		return ""
 	}
 	for _, a := range r.Accounts() {
-		balance, in := tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency), ""
+		in := ""
 		if len(r.OtherAccounts) > 0 {
 			in = " in " + a.Currency
 		}
 		if spendable, _ := tx.SpendableMinor(r, a, 0); spendable <= 0 {
 			return "out of money" + in
 		}
-		if a.LowBalanceMinor > 0 && balance < a.LowBalanceMinor {
+		if _, isLow := tx.LowBalance(r, a); isLow {
 			shortage = "balance is low" + in
 		}
 	}

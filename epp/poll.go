@@ -242,8 +242,12 @@ func shownBalance(b *registry.LowBalance) extensionData {
 }
 
 func lowBalanceText(b *registry.LowBalance) string {
-	return fmt.Sprintf("The balance of the account fell to %s %s, below the threshold of %s; its credit limit is %s",
-		registry.FormatAmount(b.BalanceMinor, b.Currency), b.Currency, registry.FormatAmount(b.ThresholdMinor, b.Currency),
+	lessTax := ""
+	if b.TaxMinor != 0 {
+		lessTax = " less " + registry.FormatAmount(b.TaxMinor, b.Currency) + " of tax that is not yet invoiced"
+	}
+	return fmt.Sprintf("The balance of the account fell to %s %s%s, below the threshold of %s; its credit limit is %s",
+		registry.FormatAmount(b.BalanceMinor, b.Currency), b.Currency, lessTax, registry.FormatAmount(b.ThresholdMinor, b.Currency),
 		registry.FormatAmount(b.CreditLimitMinor, b.Currency))
 }
 

@@ -186,6 +186,9 @@ func (r *applier) recoverInvoice(books *store.Books, settings *registry.BillingS
 	invoice.Details = registry.BillingDetails{Tax: taxFromProto(c.GetTax()), TermsDays: c.GetTermsDays()}
 	invoice.Unit = recoveredUnit(r.level, c)
 	if invoice.Corrects != "" {
+		if r.has(registry.LevelTaxOfSale) { // its tax was declared for the month of its date, which is given as a day
+			invoice.Month = min(invoice.Month, max(registry.MonthOf(invoice.IssuedAt), books.Closed.Add(1)))
+		}
 		r.recoverSums(invoice, c)
 		r.addInvoice(books, invoice)
 		r.bookCreditNote(invoice, &store.LedgerRow{})
@@ -208,7 +211,7 @@ func (r *applier) recoverSums(invoice *store.Invoice, c *fsmpb.RecoveredInvoice)
 	}
 	invoice.Undoes, invoice.TaxCurrency, invoice.ExchangeRate = c.GetUndoes(), c.GetTaxCurrency(), c.GetExchangeRate()
 	soldIn := invoice.Month
-	named, found := r.tx.Invoice(cmp.Or(invoice.Corrects, invoice.Undoes))
+	named, found := r.tx.Invoice(invoice.Named())
 	if found = found && named.Registrar == invoice.Registrar && named.Currency == invoice.Currency; found {
 		soldIn = named.TaxedSums()[0].SoldIn
 	} else if invoice.Undoes != "" { // that one is void, and most refunds are of the month before

@@ -36,6 +36,11 @@ func (r *applier) billingSettings(c *fsmpb.BillingSettings) (*fsmpb.Result, erro
 		if err := requireOpenDays(&books, old.TaxChanges, next.TaxChanges); err != nil {
 			return nil, err
 		}
+		if r.has(registry.LevelKeptTaxSettings) && hasNewerSettings(old) && !hasNewerSettings(next) && !c.GetRemovesOmitted() {
+			return nil, refuse(registry.CodeParameterMissing, "settings", "",
+				"this would remove the time zone, the changes of tax, count_tax_from and the tax currency, which an older client does not know; "+
+					"use the command line of the cluster's version, or confirm it in the API with an empty list of tax_changes")
+		}
 		if books.LastInvoice != 0 && max(1, next.FirstNumber) != max(1, old.FirstNumber) {
 			return nil, refuse(registry.CodeStatusProhibits, "first_number", fmt.Sprint(next.FirstNumber), "invoices were issued from number %d on, so this cannot change", max(1, old.FirstNumber))
 		}
@@ -52,11 +57,19 @@ func (r *applier) billingSettings(c *fsmpb.BillingSettings) (*fsmpb.Result, erro
 	if books.Closing != nil {
 		books.Closing.WaitsFor = ""
 	}
+	if books.SettingsRevision == 0 && r.has(registry.LevelAccruedTax) {
+		books.UncountedRows = r.tx.LedgerLength()
+	}
 	next.Revision = books.SettingsRevision + 1
 	books.SettingsRevision, books.IssuesInvoices, books.CloseOnDay = next.Revision, !next.NoInvoices, next.CloseOnDay
 	r.tx.PutBillingSettings(next)
 	r.tx.PutBooks(&books)
 	return ok(), nil
+}
+
+// hasNewerSettings reports whether any is set that came with registry.LevelKeptTaxSettings.
+func hasNewerSettings(s *registry.BillingSettings) bool {
+	return s.TimeZone != "" || len(s.TaxChanges) > 0 || s.CountTaxFrom != 0 || s.TaxCurrency != ""
 }
 
 // changeAccounts applies what an update says about the accounts and the billing details of a registrar.
@@ -83,6 +96,9 @@ func (r *applier) changeAccounts(next *registry.Registrar, c *fsmpb.RegistrarUpd
 	setIf(threshold, c.LowBalanceMinor)
 	if details := c.GetBilling(); details != nil {
 		changes := taxChangesFromProto(details.GetTaxChanges())
+		if len(changes) == 0 && !details.GetRemovesTaxChanges() && r.has(registry.LevelKeptTaxSettings) {
+			changes = next.TaxChanges()
+		}
 		if err := requireOpenDays(new(r.tx.Books()), next.TaxChanges(), changes); err != nil {
 			return err
 		}

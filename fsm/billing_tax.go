@@ -86,11 +86,40 @@ func (r *applier) taxesOfAccount(c *store.Closing, taxes []registry.TaxChange) *
 		t.month(s.SoldIn).Left.Add(s)
 		t.sums.Add(store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, NetMinor: -s.NetMinor})
 	}
+	for _, m := range t.months[1:] {
+		t.limitToLeft(m)
+	}
 	for n := range t.sums {
 		s := &t.sums[n]
 		s.TaxMinor = taxOn(t.month(s.SoldIn), s.Tax, s.NetMinor)
 	}
 	return t
+}
+
+// limitToLeft keeps the undoing of an earlier month's sales from giving back the tax that a credit note
+// of staff has given back. Such a note names no line, so what it has not left at the rate of a sale
+// comes off the month's other rates, and the rest has no tax. What is charged again makes up for that rest first.
+func (t *accountTaxes) limitToLeft(m *store.TaxedMonth) {
+	if !t.tx.IsMonthCorrected(m) {
+		return
+	}
+	untaxed := m.Left.Of(m.Month, registry.Tax{})
+	excess := -untaxed.NetMinor
+	for n, s := range t.sums {
+		if least := -max(0, m.Left.Of(m.Month, s.Tax).NetMinor); s.SoldIn == m.Month && s.Tax.Category != "" && s.NetMinor < least {
+			t.sums[n].NetMinor, excess = least, excess+least-s.NetMinor
+		}
+	}
+	for _, left := range m.Left {
+		if part := min(excess, left.NetMinor+t.sums.Of(m.Month, left.Tax).NetMinor); part > 0 && left.Tax.Category != "" {
+			t.sums.Add(store.TaxedSum{SoldIn: m.Month, Tax: left.Tax, NetMinor: -part})
+			excess -= part
+		}
+	}
+	if untaxed.NetMinor = -excess - untaxed.NetMinor; untaxed.NetMinor != 0 {
+		t.sums.Add(untaxed)
+		m.Left.Add(untaxed)
+	}
 }
 
 func (t *accountTaxes) month(month registry.Month) *store.TaxedMonth {
@@ -168,7 +197,7 @@ func (r *applier) splitCredit(invoice *store.Invoice, amountMinor int64) (parts 
 		left = slices.DeleteFunc(left, func(s store.TaxedSum) bool { return s.NetMinor <= 0 })
 		rest, _ = left.Total()
 	}
-	m := r.tx.TaxedMonth(invoice.Registrar, invoice.Currency, left[0].SoldIn)
+	m := r.tx.TaxedMonth(invoice.Registrar, invoice.Currency, r.tx.SoldIn(invoice))
 	for n, s := range left {
 		share := s.NetMinor
 		if amountMinor != rest {

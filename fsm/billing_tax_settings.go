@@ -36,7 +36,7 @@ func requireOpenDays(books *store.Books, old, next []registry.TaxChange) error {
 func (r *applier) beginAccruedTax() {
 	if r.tx.LedgerLength() > 0 {
 		books := r.tx.Books()
-		books.PredatesAccruedTax = true
+		books.PredatesAccruedTax, books.UncountedRows = true, r.tx.LedgerLength()
 		r.tx.PutBooks(&books)
 	}
 }

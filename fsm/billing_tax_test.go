@@ -81,7 +81,7 @@ func TestRateHoldsFromItsDay(t *testing.T) {
 	w.must(billingSettings + fmt.Sprintf(change, "2000-01-25"))
 	w.closeMonth("2000-01") // 2.10 on 10.01, and 2.00 on 20.02
 	w.wantAnswer(billingSettings+fmt.Sprintf(change, "2000-01-26"), "2000-01 is closed")
-	w.must(billingSettings + `}`)
+	w.must(billingSettings + `, "removes_omitted": true}`)
 	w.must(deleteOf("two"))
 	w.closeMonth("2000-02")
 	w.wantInvoices("2000-000001 reg-a 3003 410 0", "2000-000002 reg-a -2002 -200 0")

@@ -39,7 +39,11 @@ func (r *applier) watchBalance(id registry.RegistrarID, currency string) {
 
 func isLow(tx *store.Tx, registrar *registry.Registrar, currency string) bool {
 	account, _ := registrar.Account(currency)
-	return account.LowBalanceMinor > 0 && tx.BalanceMinor(store.RegistrarAccount(registrar.ID), currency) < account.LowBalanceMinor
+	if account.LowBalanceMinor == 0 { // which spares most sales the reading
+		return false
+	}
+	_, is := tx.LowBalance(registrar, account)
+	return is
 }
 
 // tellLowBalances puts a message into the queue of every registrar whose balance fell below
@@ -51,13 +55,11 @@ func (r *applier) tellLowBalances() {
 			continue
 		}
 		account, _ := registrar.Account(w.currency)
+		balance, _ := r.tx.LowBalance(registrar, account)
 		r.repeatLowBalance(registrar.ID, w.currency)
 		r.notify(registry.PollMessage{
 			Registrar: registrar.ID, Kind: registry.PollLowBalance, Object: registry.KindRegistrar, Key: string(registrar.ID), ROID: registrar.ROID,
-			LowBalance: &registry.LowBalance{
-				BalanceMinor:   r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), w.currency),
-				ThresholdMinor: account.LowBalanceMinor, CreditLimitMinor: account.CreditLimitMinor, Currency: w.currency,
-			},
+			LowBalance: &balance,
 		})
 	}
 }

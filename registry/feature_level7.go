@@ -44,6 +44,8 @@ const (
 	// LevelTaxOfSale taxes each sale by its day, has what undoes it take back that tax, and counts the
 	// payments up to the closing against an invoice.
 	LevelTaxOfSale uint32 = 7
+	// LevelKeptTaxSettings keeps a client that knows no dated taxes or time zone from removing them.
+	LevelKeptTaxSettings uint32 = 7
 	// LevelAccruedTax has the credit check count the tax that is not yet taken.
 	LevelAccruedTax uint32 = 7
 )

@@ -84,6 +84,8 @@ type LowBalance struct {
 	ThresholdMinor   int64
 	CreditLimitMinor int64
 	Currency         string
+	// TaxMinor is the part of the balance that is kept for tax, from LevelAccruedTax on.
+	TaxMinor int64
 }
 
 // PollQueue is how a registrar's queue stands: how many messages wait, and which is first.

@@ -66,6 +66,8 @@ func (tx *Tx) accruesIn(row *LedgerRow) (month registry.Month, accrues bool) {
 	switch {
 	case !isReserved && !isUndoing && row.To != AccountRevenue, tx.FeatureLevel() < registry.LevelAccruedTax, tx.sharedBooks().SettingsRevision == 0:
 		return 0, false
+	case row.Undoes != 0 && row.To != AccountRevenue && row.Undoes <= tx.sharedBooks().UncountedRows:
+		return 0, false // what was never counted must not hide the tax on something else
 	case isReserved:
 		return whileReserved, true
 	}
@@ -145,6 +147,17 @@ func (tx *ReadTx) SpendableMinor(r *registry.Registrar, account registry.Account
 	return spendable + account.CreditLimitMinor - taxMinor, taxMinor
 }
 
+// LowBalance returns how an account stands, and whether its balance, less the tax that closings will
+// take from it, is below its warning level.
+func (tx *ReadTx) LowBalance(r *registry.Registrar, account registry.Account) (b registry.LowBalance, isLow bool) {
+	spendable, tax := tx.SpendableMinor(r, account, 0)
+	b = registry.LowBalance{
+		BalanceMinor: spendable + tax - account.CreditLimitMinor, TaxMinor: tax,
+		ThresholdMinor: account.LowBalanceMinor, CreditLimitMinor: account.CreditLimitMinor, Currency: account.Currency,
+	}
+	return b, b.ThresholdMinor > 0 && b.BalanceMinor-tax < b.ThresholdMinor
+}
+
 // accruedTax takes each month at the highest rate that the registrar has in it.
 func (tx *ReadTx) accruedTax(r *registry.Registrar, currency string, row []byte, presentMinor int64) (taxMinor int64) {
 	books := tx.sharedBooks()
@@ -162,7 +175,7 @@ func (tx *ReadTx) accruedTax(r *registry.Registrar, currency string, row []byte,
 	}
 	for at := balanceBytes; at < len(row); at += untaxedBytes {
 		switch month, minor := untaxedAt(row, at); {
-		case minor <= 0: // more was released or refunded than was counted, since counting began later
+		case minor <= 0:
 		case month == whileReserved || month == present:
 			presentMinor += minor
 		case !settings.NoInvoices || books.CountsTaxIn(settings, month):

@@ -48,6 +48,8 @@ type Books struct {
 	FirstRecovered registry.Month
 	// PredatesAccruedTax is set if the registry had a ledger before registry.LevelAccruedTax.
 	PredatesAccruedTax bool
+	// UncountedRows is the last ledger row from before that level or the first settings. No tax has accrued for those.
+	UncountedRows uint64
 	// Closing is nil unless a month is being closed.
 	Closing *Closing
 }
@@ -214,6 +216,7 @@ func booksFields(f *fields, b *Books) {
 	number(f, 7, &b.LastInvoice)
 	f.flag(8, &b.IsHeld)
 	monthField(f, 9, &b.FirstRecovered)
+	number(f, 58, &b.UncountedRows)
 	optional(f, 10, &b.Closing, func(f *fields, c *Closing) {
 		message(f, 1, &c.ClosedMonth, true, closedMonthFields)
 		number(f, 2, &c.BegunIndex)

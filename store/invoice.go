@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"math"
 	"sort"
 	"time"
@@ -47,6 +48,9 @@ type Invoice struct {
 
 // GrossMinor returns the total with tax.
 func (i *Invoice) GrossMinor() int64 { return i.NetMinor + i.TaxMinor }
+
+// Named returns the number of the invoice that a document names, whether staff or a closing issued it.
+func (i *Invoice) Named() string { return cmp.Or(i.Corrects, i.Undoes) }
 
 // Day returns the day of issue.
 func (i *Invoice) Day() time.Time {
@@ -149,54 +153,61 @@ func (tx *ReadTx) IsInvoiceIndexed(i *Invoice) bool {
 	return tx.has(keys[0]) && tx.has(keys[1])
 }
 
-// CreditableMinor returns the part of an invoice's net amount that no credit note has corrected.
-func (tx *ReadTx) CreditableMinor(invoice *Invoice) int64 {
-	left := invoice.NetMinor
-	tx.InvoicesBack(invoice.Registrar, func(later *Invoice) bool {
-		if later.Corrects == invoice.Number {
-			left += later.NetMinor
-		}
-		return later.Sequence > invoice.Sequence
-	})
+// UncorrectedMinor returns an invoice's net amount less the credit notes of staff alone. For what can
+// still be given back, see ReturnableMinor.
+func (tx *ReadTx) UncorrectedMinor(invoice *Invoice) int64 {
+	left, _ := tx.uncorrectedSums(invoice).Total()
 	return left
 }
 
 // ReturnableMinor returns the most that a credit note for the invoice can give back, without tax.
 func (tx *ReadTx) ReturnableMinor(invoice *Invoice) int64 {
+	left, _ := tx.UncreditedSums(invoice).Total()
+	month := invoice.Month
 	if invoice.Undoes != "" {
-		return max(0, tx.CreditableMinor(invoice))
+		month = tx.SoldIn(invoice)
 	}
-	left, _ := tx.UnreturnedMinor(invoice.Registrar, invoice.Currency, invoice.Month)
-	return max(0, min(left, tx.CreditableMinor(invoice)))
+	ofMonth, _ := tx.UnreturnedMinor(invoice.Registrar, invoice.Currency, month)
+	return max(0, min(left, ofMonth))
 }
 
 // UnreturnedMinor returns what an account was invoiced for a month without tax, less the credit notes
-// for that and the later reversals of the month's rows. It also returns the number of the month's
-// invoice, "" if there is none. If there are several, it is the first.
+// for that, the later reversals of the month's rows, and the refunds of closed months. It also returns
+// the number of the month's invoice, "" if there is none. If there are several, it is the first.
 func (tx *ReadTx) UnreturnedMinor(id registry.RegistrarID, currency string, month registry.Month) (left int64, number string) {
 	calendar := tx.Calendar()
 	tx.InvoicesBack(id, func(i *Invoice) bool {
 		if i.Month == month && i.Currency == currency && i.Corrects == "" && i.Undoes == "" {
-			left, number = left+tx.CreditableMinor(i), i.Number
+			left, number = left+tx.UncorrectedMinor(i), i.Number
 		}
 		return !i.IssuedAt.Before(calendar.Begin(month)) || i.IsRecovered // whose date is what staff entered
 	})
-	account := RegistrarAccount(id)
+	account, recorded := RegistrarAccount(id), tx.recordedLeft(id, currency, month)
+	recordedMinor, _ := recorded.Total()
 	tx.scanBack(tableReversedRow.key(), tableReversedRow.key().uint(math.MaxUint64), func(rest, value []byte) bool {
 		row, found := tx.LedgerRow(decodeUint("reversed row", rest))
 		if !found || row.Currency != currency || row.IsPayment() || calendar.MonthOf(row.At) != month {
 			return !found || !row.At.Before(calendar.Begin(month))
 		}
 		reversal, found := tx.LedgerRow(decodeUint("number of a ledger row", value))
+		var change int64
 		switch {
 		case found && reversal.At.Before(calendar.End(month)): // both are on the invoice
 		case row.From == account:
-			left -= row.AmountMinor
+			change = -row.AmountMinor
 		case row.To == account:
-			left += row.AmountMinor
+			change = row.AmountMinor
+		}
+		if left += change; found && change != 0 {
+			if _, isClosed := tx.AccountMonth(id, currency, calendar.MonthOf(reversal.At)); !isClosed {
+				recordedMinor += change
+			}
 		}
 		return true
 	})
+	if len(recorded) > 0 {
+		left = min(left, recordedMinor)
+	}
 	return left, number
 }
 

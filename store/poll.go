@@ -144,6 +144,7 @@ func lowBalanceFields(f *fields, b *registry.LowBalance) {
 	f.signed(2, &b.ThresholdMinor)
 	f.signed(3, &b.CreditLimitMinor)
 	text(f, 4, &b.Currency)
+	f.signed(50, &b.TaxMinor)
 }
 
 func applicationStepFields(f *fields, s *registry.ApplicationStep) {

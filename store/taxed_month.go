@@ -68,6 +68,7 @@ type TaxedMonth struct {
 	// Taxes were in force from their days on. There are none if the month's sales were not taxed.
 	Taxes []registry.TaxChange
 	// Left is what was taxed and has not been taken back since, with the invoices that first had it.
+	// Its sum without a tax is what refunds gave back when credit notes had left nothing.
 	Left TaxedSums
 	// Booked is what closing the month booked: its own sales, and the undoing of earlier ones. It is
 	// empty for a month that was closed before registry.LevelTaxOfSale.
@@ -98,7 +99,7 @@ func (tx *ReadTx) TaxedMonth(id registry.RegistrarID, currency string, month reg
 	}
 	a, _ := tx.AccountMonth(id, currency, month)
 	if invoice, found := tx.InvoiceAt(cmp.Or(a.Recovered, a.Invoice)); found {
-		m.Taxes, m.Left = []registry.TaxChange{{From: month.Begin(), Tax: invoice.Details.Tax}}, tx.UncreditedSums(invoice)
+		m.Taxes, m.Left = []registry.TaxChange{{From: month.Begin(), Tax: invoice.Details.Tax}}, tx.uncorrectedSums(invoice)
 	}
 	return m
 }
@@ -128,8 +129,48 @@ func (i *Invoice) TaxedSums() TaxedSums {
 	return sums
 }
 
-// UncreditedSums returns the parts of an invoice less what credit notes have corrected of each.
+// UncreditedSums returns the net parts of an invoice less all that has been taken back of each: by the
+// credit notes of staff, and by the refunds and reversals of closed months.
 func (tx *ReadTx) UncreditedSums(invoice *Invoice) TaxedSums {
+	sums := tx.uncorrectedSums(invoice)
+	recorded := tx.recordedLeft(invoice.Registrar, invoice.Currency, sums[0].SoldIn)
+	for n, s := range sums {
+		if left := recorded.Of(s.SoldIn, s.Tax); left.Invoice != 0 {
+			s.NetMinor = min(max(left.NetMinor, min(0, s.NetMinor)), max(0, s.NetMinor))
+		}
+		sums[n].NetMinor, sums[n].TaxMinor = s.NetMinor, 0
+	}
+	return sums
+}
+
+// recordedLeft returns TaxedMonth.Left, or nothing if no closing has taxed the month's sales.
+func (tx *ReadTx) recordedLeft(id registry.RegistrarID, currency string, month registry.Month) TaxedSums {
+	if m := tx.TaxedMonth(id, currency, month); len(m.Taxes) > 0 && tx.FeatureLevel() >= registry.LevelTaxOfSale {
+		return m.Left
+	}
+	return nil
+}
+
+// SoldIn returns the month whose sales a document charges or takes back.
+func (tx *ReadTx) SoldIn(i *Invoice) registry.Month {
+	if corrected, found := tx.Invoice(i.Corrects); found && len(i.Sums) == 0 {
+		i = corrected
+	}
+	return i.TaxedSums()[0].SoldIn
+}
+
+// IsMonthCorrected reports whether staff have issued a credit note for the month's sales.
+func (tx *ReadTx) IsMonthCorrected(m *TaxedMonth) (is bool) {
+	begin := tx.Calendar().Begin(m.Month)
+	tx.InvoicesBack(m.Registrar, func(i *Invoice) bool {
+		is = i.Corrects != "" && i.Currency == m.Currency && tx.SoldIn(i) == m.Month
+		return !is && (!i.IssuedAt.Before(begin) || i.IsRecovered)
+	})
+	return is
+}
+
+// uncorrectedSums returns the parts of an invoice less the credit notes of staff alone.
+func (tx *ReadTx) uncorrectedSums(invoice *Invoice) TaxedSums {
 	left := invoice.TaxedSums()
 	tx.InvoicesBack(invoice.Registrar, func(later *Invoice) bool {
 		if later.Corrects == invoice.Number {

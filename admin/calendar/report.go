@@ -105,7 +105,9 @@ type Account struct {
 	CreditLimitMinor int64  `json:"credit_limit_minor"`
 	// BalanceMinor has the balance at the end of each of the report's dates.
 	BalanceMinor []int64 `json:"balance_minor"`
-	// OutOfCredit is the first day on which the balance is below the credit limit, "" if there is none.
+	// LeastCoverMinor is the lowest that the balance less the accrued tax has been, or 0 if that is lower.
+	LeastCoverMinor int64 `json:"-"`
+	// OutOfCredit is the first day on which the balance less the accrued tax is below the credit limit, "" if there is none.
 	OutOfCredit string `json:"out_of_credit,omitempty"`
 }
 

@@ -33,14 +33,15 @@ func (r *run) endDayOfAccounts() {
 	r.view(func(tx *store.ReadTx) {
 		for _, a := range r.report.Accounts {
 			id := registry.RegistrarID(a.Registrar)
-			isHouse := false // which needs no credit
-			if registrar, found := tx.Registrar(id); found {
-				account, _ := registrar.Account(a.Currency)
-				a.CreditLimitMinor, isHouse = account.CreditLimitMinor, registrar.House
+			a.BalanceMinor = append(a.BalanceMinor, tx.BalanceMinor(store.RegistrarAccount(id), a.Currency))
+			registrar, found := tx.Registrar(id)
+			if !found {
+				continue
 			}
-			balance := tx.BalanceMinor(store.RegistrarAccount(id), a.Currency)
-			a.BalanceMinor = append(a.BalanceMinor, balance)
-			if balance+a.CreditLimitMinor < 0 && a.OutOfCredit == "" && !isHouse {
+			account, _ := registrar.Account(a.Currency)
+			spendable, _ := tx.SpendableMinor(registrar, account, 0)
+			a.CreditLimitMinor, a.LeastCoverMinor = account.CreditLimitMinor, min(a.LeastCoverMinor, spendable-account.CreditLimitMinor)
+			if spendable < 0 && a.OutOfCredit == "" && !registrar.House { // which needs no credit
 				a.OutOfCredit = calendar.Date(r.now)
 			}
 		}
@@ -58,7 +59,7 @@ func (r *run) endAccounts() {
 		text := fmt.Sprintf("the registrar is out of credit, with a balance of %s: it can register, renew and restore nothing",
 			registry.FormatMoney(balance, a.Currency))
 		fix := "have it pay before that day, or raise its credit limit"
-		if missing := -slices.Min(a.BalanceMinor) - a.CreditLimitMinor; missing > 0 {
+		if missing := -a.LeastCoverMinor - a.CreditLimitMinor; missing > 0 {
 			fix += fmt.Sprintf("; %s %s more would last until %s", registry.FormatAmount(missing, a.Currency), a.Currency, calendar.Date(r.report.Until))
 		}
 		r.find(a.Currency, a.OutOfCredit, calendar.KindCredit, a.Registrar, text, fix)

@@ -4473,9 +4473,12 @@ type BillingDetails struct {
 	Tax            *BillingTax            `protobuf:"bytes,2,opt,name=tax,proto3" json:"tax,omitempty"`
 	TermsDays      uint32                 `protobuf:"varint,3,opt,name=terms_days,json=termsDays,proto3" json:"terms_days,omitempty"`
 	BuyerReference string                 `protobuf:"bytes,4,opt,name=buyer_reference,json=buyerReference,proto3" json:"buyer_reference,omitempty"`
-	TaxChanges     []*BillingTaxChange    `protobuf:"bytes,80,rep,name=tax_changes,json=taxChanges,proto3" json:"tax_changes,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// If there are none, the registrar keeps those that it has, because older clients send none.
+	TaxChanges []*BillingTaxChange `protobuf:"bytes,80,rep,name=tax_changes,json=taxChanges,proto3" json:"tax_changes,omitempty"`
+	// Removes them instead.
+	RemovesTaxChanges bool `protobuf:"varint,81,opt,name=removes_tax_changes,json=removesTaxChanges,proto3" json:"removes_tax_changes,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *BillingDetails) Reset() {
@@ -4541,6 +4544,13 @@ func (x *BillingDetails) GetTaxChanges() []*BillingTaxChange {
 		return x.TaxChanges
 	}
 	return nil
+}
+
+func (x *BillingDetails) GetRemovesTaxChanges() bool {
+	if x != nil {
+		return x.RemovesTaxChanges
+	}
+	return false
 }
 
 // BillingBankAccount is a registry.BankAccount.
@@ -4625,8 +4635,10 @@ type BillingSettings struct {
 	CountTaxFrom  string                 `protobuf:"bytes,81,opt,name=count_tax_from,json=countTaxFrom,proto3" json:"count_tax_from,omitempty"`
 	TaxCurrency   string                 `protobuf:"bytes,82,opt,name=tax_currency,json=taxCurrency,proto3" json:"tax_currency,omitempty"`
 	ExchangeRates []*BillingExchangeRate `protobuf:"bytes,83,rep,name=exchange_rates,json=exchangeRates,proto3" json:"exchange_rates,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// Confirms that the time zone and the four fields above are all meant to be empty, as older clients send them.
+	RemovesOmitted bool `protobuf:"varint,84,opt,name=removes_omitted,json=removesOmitted,proto3" json:"removes_omitted,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *BillingSettings) Reset() {
@@ -4769,6 +4781,13 @@ func (x *BillingSettings) GetExchangeRates() []*BillingExchangeRate {
 		return x.ExchangeRates
 	}
 	return nil
+}
+
+func (x *BillingSettings) GetRemovesOmitted() bool {
+	if x != nil {
+		return x.RemovesOmitted
+	}
+	return false
 }
 
 // BillingClose begins to close a month, such as 2027-03; ticks do the work.
@@ -23410,7 +23429,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\fRecoveredSum\x12-\n" +
 	"\x03tax\x18\x01 \x01(\v2\x1b.cadastre.fsm.v1.BillingTaxR\x03tax\x12\x1b\n" +
 	"\tnet_minor\x18\x02 \x01(\x03R\bnetMinor\x12\x1b\n" +
-	"\ttax_minor\x18\x03 \x01(\x03R\btaxMinor\"\x80\x02\n" +
+	"\ttax_minor\x18\x03 \x01(\x03R\btaxMinor\"\xb0\x02\n" +
 	"\x0eBillingDetails\x123\n" +
 	"\x05party\x18\x01 \x01(\v2\x1d.cadastre.fsm.v1.BillingPartyR\x05party\x12-\n" +
 	"\x03tax\x18\x02 \x01(\v2\x1b.cadastre.fsm.v1.BillingTaxR\x03tax\x12\x1d\n" +
@@ -23418,11 +23437,12 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"terms_days\x18\x03 \x01(\rR\ttermsDays\x12'\n" +
 	"\x0fbuyer_reference\x18\x04 \x01(\tR\x0ebuyerReference\x12B\n" +
 	"\vtax_changes\x18P \x03(\v2!.cadastre.fsm.v1.BillingTaxChangeR\n" +
-	"taxChanges\"V\n" +
+	"taxChanges\x12.\n" +
+	"\x13removes_tax_changes\x18Q \x01(\bR\x11removesTaxChanges\"V\n" +
 	"\x12BillingBankAccount\x12\x1a\n" +
 	"\bcurrency\x18\x01 \x01(\tR\bcurrency\x12\x12\n" +
 	"\x04iban\x18\x02 \x01(\tR\x04iban\x12\x10\n" +
-	"\x03bic\x18\x03 \x01(\tR\x03bic\"\xc8\x05\n" +
+	"\x03bic\x18\x03 \x01(\tR\x03bic\"\xf1\x05\n" +
 	"\x0fBillingSettings\x125\n" +
 	"\x06seller\x18\x01 \x01(\v2\x1d.cadastre.fsm.v1.BillingPartyR\x06seller\x12H\n" +
 	"\rbank_accounts\x18\x02 \x03(\v2#.cadastre.fsm.v1.BillingBankAccountR\fbankAccounts\x12-\n" +
@@ -23444,7 +23464,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"taxChanges\x12$\n" +
 	"\x0ecount_tax_from\x18Q \x01(\tR\fcountTaxFrom\x12!\n" +
 	"\ftax_currency\x18R \x01(\tR\vtaxCurrency\x12K\n" +
-	"\x0eexchange_rates\x18S \x03(\v2$.cadastre.fsm.v1.BillingExchangeRateR\rexchangeRates\"?\n" +
+	"\x0eexchange_rates\x18S \x03(\v2$.cadastre.fsm.v1.BillingExchangeRateR\rexchangeRates\x12'\n" +
+	"\x0fremoves_omitted\x18T \x01(\bR\x0eremovesOmitted\"?\n" +
 	"\fBillingClose\x12\x14\n" +
 	"\x05month\x18\x01 \x01(\tR\x05month\x12\x19\n" +
 	"\blong_ago\x18F \x01(\bR\alongAgo\"B\n" +

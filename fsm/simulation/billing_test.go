@@ -24,7 +24,7 @@ func billingGenerators() []generator {
 				Seller:       &fsmpb.BillingParty{Name: "Registry", Country: "NL", TaxNumber: "NL000099998B57", RegistrationNumber: "1"},
 				Tax:          &fsmpb.BillingTax{Category: "S", Rate: pick[uint32](g, 2100, 810)},
 				NumberPrefix: pick(g, "A-", "{year}-"), FirstNumber: 7, CloseOnDay: pick[uint32](g, 0, 0, 1, 5), NoInvoices: g.oneIn(10), TermsDays: 14,
-				TaxChanges: g.taxChanges(),
+				TaxChanges: g.taxChanges(), RemovesOmitted: g.w.hasLevel(registry.LevelKeptTaxSettings) && g.now.Day()%4 != 0,
 			}
 			if g.oneIn(2) {
 				settings.TimeZone, settings.Offsets = "Some/Zone", []*fsmpb.BillingOffset{{FromMs: g.now.UnixMilli(), Seconds: pick[int32](g, -12, 1, 14) * 3600}}
@@ -34,7 +34,7 @@ func billingGenerators() []generator {
 		{"registrar_update", "billing", 4, finance, func(g *dice) proto.Message {
 			return &fsmpb.RegistrarUpdate{Id: string(g.by), AddCurrencies: some(g, 3, "CHF"), Billing: &fsmpb.BillingDetails{
 				Party: &fsmpb.BillingParty{Country: "DE", TaxNumber: "DE123456789"}, Tax: &fsmpb.BillingTax{Category: pick(g, "", "", "AE", "O")},
-				TaxChanges: g.taxChanges(),
+				TaxChanges: g.taxChanges(), RemovesTaxChanges: g.w.hasLevel(registry.LevelKeptTaxSettings) && g.now.Day()%4 != 0,
 			}}
 		}},
 		{"billing_book", "billing", 8, finance, (*dice).billingBook},
@@ -141,7 +141,8 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 			isIssued[which], invoiced[k] = true, invoiced[k]+i.NetMinor
 		}
 		require(onDocument[i.Number] == booked, "the ledger has %d for %s, want %d", onDocument[i.Number], i.Number, booked)
-		require(i.DueMinor >= 0 && i.DueMinor <= max(0, i.GrossMinor()) && (i.NetMinor < 0 || tx.CreditableMinor(i) >= 0), "more than all of %s is due or credited", i.Number)
+		require(i.DueMinor >= 0 && i.DueMinor <= max(0, i.GrossMinor()) && (i.NetMinor < 0 || tx.UncorrectedMinor(i) >= 0),
+			"more than all of %s is due or credited", i.Number)
 		return true
 	})
 	require(next == 0 || next == 6, "the numbers up to %d are missing", next)

@@ -22,7 +22,7 @@ func (g *dice) taxChanges() []*fsmpb.BillingTaxChange {
 func (w *world) checkTaxes(tx *store.ReadTx) {
 	sold, isExcused := map[accountOfMonth]store.TaxedSums{}, map[accountOfMonth]bool{}
 	tx.InvoicesBack("", func(i *store.Invoice) bool {
-		named, isUndoing := tx.Invoice(i.Undoes + i.Corrects)
+		named, isUndoing := tx.Invoice(i.Named())
 		for _, s := range i.TaxedSums() {
 			k := accountOfMonth{i.Registrar, i.Currency, s.SoldIn}
 			isExcused[k] = isExcused[k] || i.IsRecovered || len(i.Sums) == 0 // whose tax follows other rules

@@ -41,9 +41,8 @@ func describeBalance(_ *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 		return Item{}, false
 	}
 	account, _ := r.Account(n.Subject) // one that is closed has no warning level
-	balance := tx.BalanceMinor(store.RegistrarAccount(r.ID), account.Currency)
-	item := Item{Name: id, Amount: registry.FormatMoney(balance, account.Currency), Limit: registry.FormatMoney(account.LowBalanceMinor, account.Currency)}
-	return item, account.LowBalanceMinor > 0 && balance < account.LowBalanceMinor
+	b, isLow := tx.LowBalance(r, account)
+	return Item{Name: id, Amount: registry.FormatMoney(b.BalanceMinor-b.TaxMinor, b.Currency), Limit: registry.FormatMoney(b.ThresholdMinor, b.Currency)}, isLow
 }
 
 func findCertificates(s *Sender, tx *store.ReadTx) (found []occasion) {

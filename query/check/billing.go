@@ -137,6 +137,7 @@ func (c *checker) invoices() {
 		next, tax[i.Currency] = i.Sequence-1, tax[i.Currency]+i.TaxMinor
 		return c.next()
 	})
+	c.returnedTax()
 	c.tx.EachTaxedMonth(func(m *store.TaxedMonth) bool {
 		for _, s := range m.Booked {
 			if s.Invoice == 0 {

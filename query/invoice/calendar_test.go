@@ -22,7 +22,9 @@ func (w *world) changeSettings(change func(*invoice.BillingSettings)) {
 	w.t.Helper()
 	var settings *invoice.BillingSettings
 	w.view(func(tx *store.ReadTx) (err error) { settings, err = invoice.ReadSettings(tx, 0); return err })
+	old := *settings
 	change(settings)
+	settings.Replace(&old)
 	command, err := settings.Command()
 	check(w.t, err)
 	command.Actor = w.command("operator", "tick", "").GetActor()
@@ -221,4 +223,16 @@ func TestBalancesWithoutInvoicesKeepTheRegistrarsDetails(t *testing.T) {
 	w.closeMonth()
 	w.must("operator", "registrar_update", `"id": "acme", "name": "Renamed", "billing": {"party": {"country": "NL"}}`)
 	w.wantIn("balances", "2026-01", ",acme,Acme,EUR,", ",AE,DE123456789")
+}
+
+func TestClosingWarnsOfMoneyThatIsOnNoAccount(t *testing.T) {
+	w := oneAccount(t)
+	w.passTo("2026-02-01T00:00:00Z")
+	w.must("operator", "billing_import", `"payments": [{"id": "AAAAAAAAAAAAAAAAAAAAAQ==", "day": "2026-01-05", "currency": "EUR",
+		"amount_minor": 100, "reference": "B-1"}],
+		"days": [{"currency": "EUR", "day": "2026-01-05", "closing_minor": 100},
+		{"currency": "EUR", "day": "2026-01-15", "opening_minor": 900, "closing_minor": 900}]`)
+	w.wantIn(invoice.WhatDryRun, "2026-01", "is missing", "wait for a decision: 1")
+	w.closeAt("2026-02-01T00:00:00Z", "2026-01")
+	w.wantIn(invoice.WhatTotals, "2026-01", "is missing", "wait for a decision: 1")
 }

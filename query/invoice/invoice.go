@@ -159,6 +159,16 @@ func linesOf(tx *store.ReadTx, i *store.Invoice) []InvoiceLine {
 	} else {
 		eachLineOf(tx, i, add, addWhole)
 	}
+	for at, s := range sums { // the closing gives back no more than credit notes have left
+		for _, line := range order {
+			if line.sum == at {
+				s.NetMinor -= quantities[line] * line.UnitMinor
+			}
+		}
+		if s.NetMinor != 0 && i.Undoes != "" {
+			addWhole(store.Product{Row: i.Sequence, Text: "Adjustment for earlier credit notes"}, s, s.NetMinor)
+		}
+	}
 	lines := make([]InvoiceLine, len(order))
 	for n, line := range order {
 		quantity := quantities[line]

@@ -26,7 +26,7 @@ type account struct {
 }
 
 // Open returns the unpaid invoices of a registrar, or of all if id is empty, the oldest first.
-// Payments settle the oldest invoices of their account; a credit note settles the one that it corrects.
+// Payments settle the oldest invoices of their account; a credit note settles the one that it names.
 func Open(tx *store.ReadTx, id registry.RegistrarID) []OpenInvoice {
 	books, paidSince := tx.Books(), map[account]int64{}
 	open := []OpenInvoice{}
@@ -57,8 +57,8 @@ func Open(tx *store.ReadTx, id registry.RegistrarID) []OpenInvoice {
 func openOf(tx *store.ReadTx, a account, owed int64) (open []OpenInvoice) {
 	credited, today := map[string]int64{}, tx.Calendar().Day(tx.Now())
 	tx.InvoicesBack(a.id, func(i *store.Invoice) bool {
-		if i.Corrects != "" {
-			credited[i.Corrects] -= i.GrossMinor()
+		if i.GrossMinor() < 0 {
+			credited[i.Named()] -= i.GrossMinor()
 		}
 		if part := min(owed, i.GrossMinor()-credited[i.Number]); part > 0 && i.Currency == a.currency {
 			owed -= part

@@ -1,6 +1,7 @@
 package invoice_test
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -20,7 +21,8 @@ import (
 // randomBooks is a year in which taxes change on random days, and everything that is sold is undone
 // later. "prepaid" has no credit and buys all that it is allowed to. "postpaid" is charged fees that
 // are reversed, and "credited" fees whose invoices are credited in parts. With an odd seed, some
-// months have no invoices, and "credited" buys nothing.
+// months have no invoices, and "credited" buys nothing. With an even one, "both" has its invoices
+// credited and its names refunded too, so that it gets more back than it was charged, but never more tax.
 type randomBooks struct {
 	*world
 	*rand.Rand
@@ -63,6 +65,9 @@ func newRandomBooks(t testing.TB, seed uint64) *randomBooks {
 		b.must("operator", "registrar_update", `"id": %q, "add_currencies": ["JPY", "KWD"], "add_tlds": ["eur", "jpy", "kwd"]`, id)
 		b.sendTaxes(id)
 	}
+	b.must("operator", "registrar_create", `"id": "both", "roid": "RB", "currency": "EUR", "tlds": ["eur"], "credit_limit_minor": 10000000,
+		"public": {"country_code": "NL"}`)
+	b.must("operator", "registrar_update", `"id": "both", "billing": {"party": {"country": "DE", "tax_number": "DE123456789"}}`)
 	b.sendTaxes("")
 	for day := range lastDay {
 		b.live(day, seed%2 == 1)
@@ -119,7 +124,8 @@ func (b *randomBooks) live(day int, switchesInvoices bool) {
 		b.close(registry.MonthOf(b.now).Add(-1))
 	}
 	if !switchesInvoices {
-		b.credit()
+		b.credit("credited")
+		b.sellAndCredit(day)
 	}
 	b.view(func(tx *store.ReadTx) error {
 		for _, currency := range currencies() {
@@ -160,13 +166,47 @@ func (b *randomBooks) sell(day int) {
 	undoOn(80, b.command("operator", "billing_book", `"registrar": "postpaid", "kind": "reversal", "undoes": %d, "text": "y"`, fee.GetLedgerRow()))
 }
 
-// credit gives back a part of the oldest invoice of "credited" that has something left, or all of that.
-func (b *randomBooks) credit() {
+// sellAndCredit is a day of "both".
+func (b *randomBooks) sellAndCredit(day int) {
+	if day < sellingDays {
+		name, on := fmt.Sprintf("both%d.eur", day), day+1+b.IntN(58)
+		b.must("both", "domain_create", `"name": %q, "roid": "B%d", "period_years": 1`, name, day)
+		b.undoings[on] = append(b.undoings[on], b.command("both", "domain_delete", `"name": %q`, name))
+	}
+	if b.IntN(4) == 0 {
+		b.credit("both")
+	}
+}
+
+// checkReturns reads the documents alone: their lines add up, and no credit note gives back more than
+// the invoice that it names has left.
+func checkReturns(t *testing.T, documents []*invoice.InvoiceDocument) {
+	t.Helper()
+	left := map[string]int64{}
+	for _, d := range documents {
+		amount := func(text string) int64 {
+			minor, err := registry.ParseAmount(text, d.Invoice.Currency)
+			check(t, err)
+			return minor
+		}
+		var lines int64
+		for _, line := range d.Lines {
+			lines += amount(line.Sum)
+		}
+		named := cmp.Or(d.Invoice.Corrects, d.Invoice.Undoes, d.Invoice.Number)
+		if left[named] += amount(d.Invoice.Net); left[named] < 0 || lines != amount(d.Invoice.Net) {
+			t.Errorf("%+v has lines of %d, and leaves %d of %s", d.Invoice, lines, left[named], named)
+		}
+	}
+}
+
+// credit gives back a part of the registrar's oldest invoice that has something left, or all of that.
+func (b *randomBooks) credit(id registry.RegistrarID) {
 	var oldest *store.Invoice
 	var left int64
 	b.view(func(tx *store.ReadTx) error {
-		tx.InvoicesBack("credited", func(i *store.Invoice) bool {
-			if rest := tx.CreditableMinor(i); rest > 0 {
+		tx.InvoicesBack(id, func(i *store.Invoice) bool {
+			if rest := tx.ReturnableMinor(i); rest > 0 {
 				oldest, left = i, rest
 			}
 			return true
@@ -174,8 +214,8 @@ func (b *randomBooks) credit() {
 		return nil
 	})
 	if oldest != nil {
-		b.must("operator", "billing_book", `"registrar": "credited", "kind": "credit", "invoice": %q, "amount_minor": %d, "text": "z"`,
-			oldest.Number, min(left, b.amount(oldest.Currency)))
+		b.must("operator", "billing_book", `"registrar": %q, "kind": "credit", "invoice": %q, "amount_minor": %d, "text": "z"`,
+			id, oldest.Number, min(left, b.amount(oldest.Currency)))
 	}
 }
 
@@ -185,13 +225,17 @@ func TestTaxOfSalesAndUndoingsAddsUpToNothing(t *testing.T) {
 		b.view(func(tx *store.ReadTx) error {
 			tx.EachBalance(func(account store.Account, currency string, minor int64) {
 				want := map[store.Account]int64{store.RegistrarAccount("prepaid"): b.paid[currency], store.AccountBank: -b.paid[currency]}[account]
-				if minor != want {
+				if account == store.AccountRevenue && currency == "EUR" {
+					want = -tx.Balance("both")
+				}
+				if minor != want && account != store.RegistrarAccount("both") {
 					t.Errorf("seed %d: all is undone, and %s has %d %s, want %d", seed, account, minor, currency, want)
 				}
 			})
 			return nil
 		})
 		documents := b.documents()
+		checkReturns(t, documents)
 		for _, d := range documents {
 			if d.Invoice.Registrar == "prepaid" && d.Invoice.DueOn != "" || d.Invoice.Currency == "JPY" && strings.Contains(d.Invoice.Tax, ".") {
 				t.Errorf("seed %d: a prepaid account owes, or a yen is split: %+v", seed, d.Invoice)

@@ -52,7 +52,7 @@ type BillingDetails struct {
 	Tax            BillingTax         `json:"tax,omitempty"`
 	TermsDays      uint32             `json:"terms_days,omitempty"`
 	BuyerReference string             `json:"buyer_reference,omitempty"`
-	TaxChanges     []BillingTaxChange `json:"tax_changes,omitempty" doc:"Each takes the place of tax for what is sold from its day on."`
+	TaxChanges     []BillingTaxChange `json:"tax_changes,omitempty" doc:"Each takes the place of tax from its day on. Left out, they stay as they are."`
 }
 
 // RegistrarBilling is what was set for a registrar, and what its invoices say as a result.
@@ -191,12 +191,22 @@ func (t *BillingTax) message() (*fsmpb.BillingTax, error) {
 }
 
 // Command returns the command that gives a registrar these details in the place of all that it has.
+// Its changes of tax stay if TaxChanges is nil.
 func (d *BillingDetails) Command(registrar string) (*fsmpb.Command, error) {
 	tax, err := d.Tax.message()
 	changes, wrongChange := taxChangeMessages(d.TaxChanges)
 	err = cmp.Or(err, wrongChange)
 	details := &fsmpb.BillingDetails{Party: d.Party.message(), Tax: tax, TermsDays: d.TermsDays, BuyerReference: d.BuyerReference, TaxChanges: changes}
+	details.RemovesTaxChanges = d.TaxChanges != nil && len(changes) == 0
 	return &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: registrar, Billing: details}}}, err
+}
+
+// Replace confirms that they remove whatever they lack of the old ones. It does so only where that is
+// needed, because a cluster of 0.3.0 does not know the confirmation.
+func (s *BillingSettings) Replace(old *BillingSettings) {
+	if s.TaxChanges == nil && (len(old.TaxChanges) > 0 || old.TimeZone+old.CountTaxFrom+old.TaxCurrency != "") {
+		s.TaxChanges = []BillingTaxChange{}
+	}
 }
 
 // Command returns the command that sets them.
@@ -219,6 +229,7 @@ func (s *BillingSettings) Command() (*fsmpb.Command, error) {
 	changes, wrongChange := taxChangeMessages(s.TaxChanges)
 	err = cmp.Or(err, wrongChange)
 	c.TaxChanges, c.CountTaxFrom, c.TaxCurrency = changes, s.CountTaxFrom, s.TaxCurrency
+	c.RemovesOmitted = s.TaxChanges != nil && len(changes) == 0
 	for _, e := range s.ExchangeRates {
 		c.ExchangeRates = append(c.ExchangeRates, &fsmpb.BillingExchangeRate{Month: e.Month, Currency: e.Currency, Rate: e.Rate})
 	}

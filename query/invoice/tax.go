@@ -142,11 +142,11 @@ func (e *export) taxes() {
 	write := func(i *store.Invoice, sums store.TaxedSums) bool {
 		for _, s := range sums {
 			tax, home := taxOf(s.Tax), cmp.Or(converted(i, s.TaxMinor), &ConvertedTax{})
-			if corrected, found := e.tx.Invoice(i.Corrects); found && len(i.Sums) == 0 {
-				s.SoldIn = corrected.Month
+			if i.Corrects != "" {
+				s.SoldIn = e.tx.SoldIn(i)
 			}
 			if tax.Category != "" && e.covers(i.Registrar) {
-				e.row(e.closed.Month.String(), string(i.Registrar), i.Currency, i.Number, cmp.Or(i.Corrects, i.Undoes), s.SoldIn.String(), tax.Category, tax.Rate,
+				e.row(e.closed.Month.String(), string(i.Registrar), i.Currency, i.Number, i.Named(), s.SoldIn.String(), tax.Category, tax.Rate,
 					registry.FormatAmount(s.NetMinor, i.Currency), registry.FormatAmount(s.TaxMinor, i.Currency), home.Currency, home.Rate, home.Amount)
 			}
 		}

@@ -21,7 +21,7 @@ type MonthTotals struct {
 	Accounts uint32           `json:"accounts"`
 	Invoices uint32           `json:"invoices" doc:"The invoices and credit notes that the closing issues."`
 	Totals   []CurrencyTotals `json:"totals" doc:"Empty if the closing would wait."`
-	Warnings []string         `json:"warnings" doc:"What to consider before the closing. Empty for a closed month."`
+	Warnings []string         `json:"warnings" doc:"What to consider before the closing. For a closed month, only what the bank import still lacks."`
 }
 
 // CurrencyTotals are the sums over all accounts in one currency.
@@ -73,8 +73,30 @@ func emptyTotals(tx *store.ReadTx, month registry.Month) *MonthTotals {
 	calendar := tx.Calendar()
 	text := func(at time.Time) string { return calendar.In(at).Format(time.RFC3339) }
 	return &MonthTotals{
-		Month: month.String(), From: text(calendar.Begin(month)), Until: text(calendar.End(month)), Totals: []CurrencyTotals{}, Warnings: []string{},
+		Month: month.String(), From: text(calendar.Begin(month)), Until: text(calendar.End(month)),
+		Totals: []CurrencyTotals{}, Warnings: bankWarnings(tx, month),
 	}
+}
+
+// bankWarnings names the money that may have arrived by the end of a month, and is on no account.
+func bankWarnings(tx *store.ReadTx, month registry.Month) []string {
+	all, waiting := []string{}, 0
+	for _, g := range findGaps(tx.AllBankBalances()) {
+		if registry.MonthOf(g.before.Day) <= month && month <= registry.MonthOf(g.after.Day) {
+			all = append(all, g.String())
+		}
+	}
+	tx.BankPaymentsAfter(0, true, func(p *store.BankPayment) bool {
+		if registry.MonthOf(p.Day) <= month {
+			waiting++
+		}
+		return true
+	})
+	if waiting > 0 {
+		all = append(all, fmt.Sprintf("Bank payments up to the end of %s that wait for a decision: %d. They are on no account, so an invoice may ask for them again.",
+			month, waiting))
+	}
+	return all
 }
 
 // DryRun returns the totals that closing the month now would give, and refuses what the closing would.

@@ -123,13 +123,18 @@ func showDryRun(ctx context.Context, a *cli.App, client *cli.Client, month strin
 
 func showClosed(ctx context.Context, a *cli.App, client *cli.Client, m *invoice.ClosedMonth) error {
 	t, err := read[*invoice.MonthTotals](ctx, client, &clusterpb.BillingRequest{What: invoice.WhatTotals, Month: m.Month})
-	if err != nil {
-		return fmt.Errorf("%s is closed, but its totals cannot be read: %w", m.Month, err)
+	if err != nil { // the month is closed all the same
+		t = &invoice.MonthTotals{
+			Totals:   []invoice.CurrencyTotals{},
+			Warnings: []string{fmt.Sprintf("The node gave no totals, as one of 0.3.0 does not; see: cadastre billing export --month %s (%v)", m.Month, err)},
+		}
 	}
+	closed := fmt.Sprintf("%sClosed %s. Accounts: %d. Invoices and credit notes: %d.", totalsTable(t), m.Month, m.Accounts, m.Invoices)
 	return a.PrintResult(struct {
 		*invoice.ClosedMonth
-		Totals []invoice.CurrencyTotals `json:"totals"`
-	}{m, t.Totals}, fmt.Sprintf("%sClosed %s. Accounts: %d. Invoices and credit notes: %d.", totalsTable(t), m.Month, m.Accounts, m.Invoices))
+		Totals   []invoice.CurrencyTotals `json:"totals"`
+		Warnings []string                 `json:"warnings,omitempty"`
+	}{m, t.Totals, t.Warnings}, strings.Join(append([]string{closed}, t.Warnings...), "\n"))
 }
 
 // totalsTable ends with a line break, unless it is empty.

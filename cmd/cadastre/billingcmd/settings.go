@@ -78,11 +78,14 @@ func setSettings(ctx context.Context, a *cli.App, client *cli.Client, path, reas
 	if err := tomlfile.Decode(bytes.NewReader(content), path, file); err != nil {
 		return &cli.UsageError{Reason: err.Error()}
 	}
+	old, unread := readSettings(ctx, client)
+	if unread == nil { // otherwise these are the first, or the cluster refuses what they would remove
+		file.Replace(old)
+	}
 	switch logo := file.LogoFile; {
 	case logo == keptLogo:
-		old, err := readSettings(ctx, client)
-		if err != nil {
-			return err
+		if unread != nil {
+			return unread
 		}
 		file.Logo = old.Logo
 	case logo != "":

@@ -1,0 +1,47 @@
+package check
+
+import (
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// salesKey names the sales of one account in one month.
+type salesKey struct {
+	id       registry.RegistrarID
+	currency string
+	month    registry.Month
+}
+
+// invoicedSales is what the documents up to some number have left of such sales.
+type invoicedSales struct {
+	left store.TaxedSums
+	// isRecovered is set if a restore lost one of them, so that they need not tell the whole story.
+	isCorrected, isRecovered bool
+}
+
+// returnedTax checks that credit notes have not given the same tax back twice. Without one by staff, a
+// refund may exceed its invoice, because that can have had credits among its lines.
+func (c *checker) returnedTax() {
+	all, last := map[salesKey]invoicedSales{}, c.tx.Books().LastInvoice
+	first := last + 1
+	c.tx.InvoicesBack("", func(i *store.Invoice) bool { first = i.Sequence; return c.next() })
+	for sequence := first; sequence <= last && c.next(); sequence++ {
+		i, found := c.tx.InvoiceAt(sequence)
+		if !found {
+			continue
+		}
+		k := salesKey{i.Registrar, i.Currency, c.tx.SoldIn(i)}
+		sales := all[k]
+		sales.isCorrected, sales.isRecovered = sales.isCorrected || i.Corrects != "", sales.isRecovered || i.IsRecovered
+		for _, s := range i.TaxedSums() {
+			s.SoldIn = k.month
+			sales.left.Add(s)
+			left := sales.left.Of(k.month, s.Tax)
+			if sales.isCorrected && !sales.isRecovered && len(i.Sums) > 0 && s.TaxMinor < 0 && left.NetMinor < 0 && left.TaxMinor < 0 {
+				c.problem(WrongLedger, "invoice "+i.Number, "with it, %s more tax was given back than was invoiced for %s",
+					formatMoney(-left.TaxMinor, i.Currency), k.month)
+			}
+		}
+		all[k] = sales
+	}
+}
