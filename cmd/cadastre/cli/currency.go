@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"cadastre/cluster/clusterpb"
 )
 
@@ -38,6 +41,9 @@ func (c *Client) CurrencyOfAccount(ctx context.Context, id, given string) (strin
 		return given, nil
 	}
 	list, err := c.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
+	if status.Code(err) == codes.PermissionDenied { // a registrar's people write two decimals, or name the currency
+		return "", nil
+	}
 	if err != nil {
 		return "", fmt.Errorf("find the currency of %s: %w", id, UserError(err))
 	}
