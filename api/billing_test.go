@@ -15,9 +15,9 @@ func rightsOfBilling() []right {
 	return []right{
 		{"GET /v1/billing", "", "billing status", ""},
 		{"GET /v1/billing/settings", "", "billing settings", ""},
-		{"PUT /v1/billing/settings", `{"no_invoices": true}`, "/billing/settings", ""},
 		{"POST /v1/billing/months/2027-02/close", "", "/billing/close", ""},
 		{"GET /v1/billing/months/2027-02/dry-run", "", "billing close --month 2027-02 --dry-run", ""},
+		{"PUT /v1/billing/settings", `{"no_invoices": true}`, "/billing/settings", ""},
 		{"GET /v1/billing/months/2027-02", "", "billing status", ""},
 		{"GET /v1/billing/months/2027-03/exports/lines", "", "/billing/export", ""},
 		{"POST /v1/billing/resume", `{"last": "none"}`, "/billing/resume", ""},
