@@ -146,6 +146,7 @@ func productionSteps(t *testing.T, page string) (steps []productionStep) {
 			steps = append(steps, productionStep{machines: machines, commands: block[2]})
 		case block[1] == "text" && len(steps) > 0:
 			steps[len(steps)-1].shown += block[2]
+		case block[1] == "bash": // as on other pages, for what a new registry cannot do yet, such as closing a month
 		default:
 			t.Fatalf("this block is neither commands for named machines nor their output:\n%s", block[0])
 		}
