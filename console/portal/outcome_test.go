@@ -155,3 +155,21 @@ func TestCopyOfADeletedContactHasItsNotices(t *testing.T) {
 	})
 	w.requireConsistent()
 }
+
+func TestErasureTakesAnApplicationWhileALaterChangeWaits(t *testing.T) {
+	w := newWorld(t)
+	must(t, w.decide(w.apply("new.example", "nora@mail.test"), "APPROVE"))
+	d := w.domain("new.example")
+	links := ""
+	for _, link := range d.Contacts {
+		links += fmt.Sprintf(`, {"role": %q, "id": %q}`, link.Role, link.ID)
+	}
+	w.Must(`nic domain_update {"name": "new.example", "registrant": "bert", "remove_contacts": [` + links[min(1, len(links)):] + `]}`)
+	w.setPolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor, p.Approval.IsGiven = registry.StaffNeeds(), true })
+	w.as("bert").post("/names/new.example/servers", "servers", "ns1.hoster.test").leadsTo("/names/new.example?done=pending")
+	before := len(w.requests(registry.RequestApproved))
+	w.Must(fmt.Sprintf(`staff contact_erase {"id": %q}`, d.Registrant))
+	if after := len(w.requests(registry.RequestApproved)); before != 1 || after != 0 {
+		t.Errorf("%d approved applications before the erasure and %d after it, want 1 and 0", before, after)
+	}
+}
