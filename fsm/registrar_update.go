@@ -78,14 +78,20 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	r.tx.PutRegistrar(&next)
 	r.followRegistrarState(old, &next)
 	r.retryClosing(next.ID)
+	return ok(), r.bookDeposit(&next, c)
+}
+
+// bookDeposit books the payment that comes with an update, if there is one.
+func (r *applier) bookDeposit(registrar *registry.Registrar, c *fsmpb.RegistrarUpdate) error {
 	bookedOn, err := r.givenDay(c.GetDepositBookedOn())
-	if err == nil {
-		_, err = r.bookByHand(&next, handPayment{
-			currency: c.GetAccountCurrency(), amountMinor: c.GetDepositMinor(), reference: c.GetDepositReference(),
-			day: bookedOn, differsFrom: c.GetDepositDiffersFromRow(),
-		})
+	if err != nil {
+		return err
 	}
-	return ok(), err
+	_, err = r.bookByHand(registrar, handPayment{
+		currency: c.GetAccountCurrency(), amountMinor: c.GetDepositMinor(), reference: c.GetDepositReference(),
+		day: bookedOn, differsFrom: c.GetDepositDiffersFromRow(),
+	})
+	return err
 }
 
 func setIf[T any](field, value *T) {
