@@ -89,7 +89,7 @@ func decimalsOf(currency string) string {
 }
 
 // numericDate matches three numbers, the mark after the first and a final dot, such as 2026. 11. 23. or 2026年11月23日.
-const numericDate = `^(\d{1,4})\p{Zs}*([./年년-])\p{Zs}*(\d{1,2})\p{Zs}*[./月월-]\p{Zs}*(\d{1,4})(\.?)(?:$|[\p{Zs}T,日일rг])`
+var numericDate = regexp.MustCompile(`^(\d{1,4})\p{Zs}*([./年년-])\p{Zs}*(\d{1,2})\p{Zs}*[./月월-]\p{Zs}*(\d{1,4})(\.?)(?:$|[\p{Zs}T,日일rг])`)
 
 // parseDay reads a date, and ignores a time behind it. Without an order, a date that ends with the
 // year is read only if it has dots, which no country uses with the month first.
@@ -100,7 +100,7 @@ func parseDay(text, order string) (time.Time, error) {
 		}
 	}
 	date, _, _ := strings.Cut(strings.Replace(text, "T", " ", 1), " ")
-	if parts := regexp.MustCompile(numericDate).FindStringSubmatch(text); parts != nil {
+	if parts := numericDate.FindStringSubmatch(text); parts != nil {
 		date = parts[1] + "-" + parts[3] + "-" + parts[4]
 		// Hungary ends a date with a dot, and puts even a short year first.
 		if order == "" && parts[2] == "." && (len(parts[4]) == 4 || parts[5] == "") {
