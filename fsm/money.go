@@ -49,7 +49,7 @@ func (r *applier) balance(tld *registry.TLD) int64 {
 	return r.tx.BalanceMinor(store.RegistrarAccount(r.registrarID()), tld.Policy.Currency)
 }
 
-// requireCredit says whether the registrar can pay the amount, and the tax that closings will take.
+// requireCredit refuses an amount that the registrar cannot pay beside the tax that closings will take.
 func (r *applier) requireCredit(tld *registry.TLD, registrar *registry.Registrar, amountMinor int64) error {
 	account, found := registrar.Account(tld.Policy.Currency)
 	if !found {
