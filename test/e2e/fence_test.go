@@ -159,10 +159,14 @@ func TestStoryALeaderWithAnotherStateFencesItself(t *testing.T) {
 	c.KillNode("n3")
 	waitGone(t, c, "n3")
 	c.MustCLI("cluster", "token") // n3's log ends before this, so that n1 must lead the two of them
-	for _, id := range []string{"n2", "n1"} {
-		c.KillNode(id)
-		waitGone(t, c, id)
+	c.KillNode("n2")
+	waitGone(t, c, "n2")
+	// After a kill, n1 would apply its last entries again. A tick among them has the hash of the
+	// unaltered state, and would stop n1 before it leads.
+	if err := syscall.Kill(c.Node("n1").PID, syscall.SIGTERM); err != nil {
+		t.Fatal(err)
 	}
+	waitGone(t, c, "n1")
 	alterState(t, &node.Config{NodeID: "n1", DataDir: filepath.Join(c.Dir, "n1", "data")})
 	startTogether(t, c, "n1", "n3")
 	c.Eventually(30*time.Second, "n1 and n3 find that they differ", func() error {
