@@ -157,8 +157,8 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 			a, _ := tx.AccountMonth(k.id, k.currency, closed.Month)
 			require(a.OpeningMinor == opening && a.ClosingMinor == opening+moved[at] && a.PaymentsMinor == paid[at] && a.ChargesMinor == charged[at],
 				"%+v: the ledger opens at %d, moves %d, with payments of %d and charges of %d", a, opening, moved[at], paid[at], charged[at])
-			invoiced[at] += bookedWithoutInvoice(tx, at)
-			require(a.Invoice == 0 && (closed.Invoices == 0 || wasHouseBy(tx, k.id, closed.ClosedAt)) || invoiced[at]+a.RecoveredMinor == charged[at], "%v was charged %d and invoiced %d", at, charged[at], invoiced[at]+a.RecoveredMinor)
+			booked := invoiced[at] + bookedWithoutInvoice(tx, at) + a.RecoveredMinor
+			require(a.Invoice == 0 && (closed.Invoices == 0 || wasHouseBy(tx, k.id, closed.ClosedAt)) || booked == charged[at], "%v was charged %d and invoiced %d", at, charged[at], booked)
 		}
 	}
 }
