@@ -158,7 +158,18 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 			require(a.OpeningMinor == opening && a.ClosingMinor == opening+moved[at] && a.PaymentsMinor == paid[at] && a.ChargesMinor == charged[at],
 				"%+v: the ledger opens at %d, moves %d, with payments of %d and charges of %d", a, opening, moved[at], paid[at], charged[at])
 			booked := invoiced[at] + bookedWithoutInvoice(tx, at) + a.RecoveredMinor
-			require(a.Invoice == 0 && (closed.Invoices == 0 || wasHouseBy(tx, k.id, closed.ClosedAt)) || booked == charged[at], "%v was charged %d and invoiced %d", at, charged[at], booked)
+			// An account that gets no documents gets none to correct a recovered invoice either.
+			getsNone := wasHouseBy(tx, k.id, closed.ClosedAt) || closed.Invoices == 0 && hadNoInvoices(tx)
+			require(a.Invoice == a.Recovered && getsNone || booked == charged[at], "%v was charged %d and invoiced %d", at, charged[at], booked)
+		}
+	}
+}
+
+// hadNoInvoices reports whether any revision of the billing settings has no_invoices.
+func hadNoInvoices(tx *store.ReadTx) bool {
+	for revision := uint64(1); ; revision++ {
+		if settings, found := tx.BillingSettings(revision); !found || settings.NoInvoices {
+			return found
 		}
 	}
 }
