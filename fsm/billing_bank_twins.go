@@ -77,13 +77,13 @@ func bankReferences(p *store.BankPayment) []string {
 // the registrar. Only the newest are returned. One that is reversed counts too, since the bank may
 // have returned that payment, and its reversal then holds the return back.
 func (t *Twins) byHand(p *store.BankPayment, id registry.RegistrarID) (rows []uint64) {
-	from := p.Day.AddDate(0, 0, -handDays)
+	from, reversalsFrom := p.Day.AddDate(0, 0, -handDays), p.Day.AddDate(0, 0, -returnDays)
 	for _, minor := range []int64{p.AmountMinor, p.BatchMinor} {
 		t.tx.HandPaymentsBack(id, p.Currency, minor, func(row *store.LedgerRow) bool {
-			if row.At.Before(from) {
+			if row.At.Before(reversalsFrom) {
 				return false
 			}
-			if mayBeOfDay(row, p.Day) {
+			if row.Kind == store.LedgerReversal || !row.At.Before(from) && mayBeOfDay(row, p.Day) {
 				rows = append(rows, row.Number)
 			}
 			return len(rows) < maxTwinRows
@@ -92,9 +92,9 @@ func (t *Twins) byHand(p *store.BankPayment, id registry.RegistrarID) (rows []ui
 	return rows
 }
 
-// mayBeOfDay judges a row that staff booked. A reversal can have the day of the payment that it undoes.
+// mayBeOfDay reports whether a payment that staff booked may be one of that day at the bank.
 func mayBeOfDay(row *store.LedgerRow, day time.Time) bool {
-	return row.BookedOn.IsZero() || row.Kind == store.LedgerReversal || row.BookedOn.Sub(day).Abs() <= handDays*24*time.Hour
+	return row.BookedOn.IsZero() || row.BookedOn.Sub(day).Abs() <= handDays*24*time.Hour
 }
 
 // paidIn returns what a row of a payment brought to the registrar. That is negative if it took money away.
@@ -105,7 +105,7 @@ func paidIn(row *store.LedgerRow) int64 {
 	return row.AmountMinor
 }
 
-// parts returns the first rows that may be the parts of a dismissed payment: smaller ones that staff
+// parts returns the first rows that may be a dismissed payment or its parts: those that staff
 // booked by hand, to any registrar, in the days after they dismissed it.
 func (t *Twins) parts(p *store.BankPayment) (rows []uint64) {
 	if p.State != store.BankDismissed || p.DismissedAt.IsZero() {
@@ -117,7 +117,7 @@ func (t *Twins) parts(p *store.BankPayment) (rows []uint64) {
 		}
 		id, _ := row.Registrar()
 		minor := paidIn(row)
-		isPart := row.Kind == store.LedgerDeposit && min(0, p.AmountMinor) < minor && minor < max(0, p.AmountMinor)
+		isPart := row.Kind == store.LedgerDeposit && min(0, p.AmountMinor) <= minor && minor <= max(0, p.AmountMinor)
 		if isPart && mayBeOfDay(row, p.Day) && t.tx.IsHandPayment(id, p.Currency, minor, row.Number) && t.stands(row.Number) {
 			rows = append(rows, row.Number)
 		}

@@ -13,7 +13,7 @@ import (
 
 // What staff book by hand is compared with what bank statements have brought.
 
-// returnDays is how long before the reversal of a payment a statement may have brought its return.
+// returnDays is how far apart the reversal of a payment and its return in a statement may be.
 const returnDays = 60
 
 // handPayment is a payment that comes from no statement.
@@ -52,8 +52,10 @@ func (r *applier) reversePayment(row, undone *store.LedgerRow, day time.Time, di
 	id, _ := row.Registrar()
 	h := handPayment{currency: row.Currency, amountMinor: paidIn(row), differsFrom: differsFrom}
 	calendar := r.tx.Calendar()
-	around := cmp.Or(day, calendar.Day(r.now))
-	rows := r.importedLike(id, h, around.AddDate(0, 0, -returnDays), around.AddDate(0, 0, handDays))
+	var rows []uint64
+	for _, around := range slices.CompactFunc([]time.Time{cmp.Or(day, calendar.Day(r.now)), calendar.Day(r.now)}, time.Time.Equal) {
+		rows = newestRows(append(rows, r.importedLike(id, h, around.AddDate(0, 0, -returnDays), around.AddDate(0, 0, handDays))...))
+	}
 	if h.amountMinor > 0 { // what came in before a payout or a return is not its return
 		rows = slices.DeleteFunc(rows, func(number uint64) bool { return number < undone.Number })
 	}
@@ -69,12 +71,19 @@ func (r *applier) reversePayment(row, undone *store.LedgerRow, day time.Time, di
 // importedLike returns, in order, the newest rows in which statements of some days have brought such a payment.
 // One that is reversed counts too: a payment that the bank returned is not paid again.
 func (r *applier) importedLike(id registry.RegistrarID, h handPayment, from, to time.Time) (rows []uint64) {
+	var payments []*store.BankPayment
 	for day := from; !day.After(to); day = day.AddDate(0, 0, 1) {
-		for _, p := range r.tx.BankPaymentsOn(h.currency, day) {
-			isAlike := p.Row != 0 && p.Registrar == id && (p.AmountMinor == h.amountMinor || p.BatchMinor == h.amountMinor)
-			if isAlike && !isOtherReference(h.reference, p) {
-				rows = append(rows, p.Row)
-			}
+		payments = append(payments, slices.DeleteFunc(r.tx.BankPaymentsOn(h.currency, day), func(p *store.BankPayment) bool {
+			return p.AmountMinor != h.amountMinor && p.BatchMinor != h.amountMinor
+		})...)
+	}
+	// The reference of a possible duplicate is not booked, and yet shows no other payment.
+	isOfDuplicate := slices.ContainsFunc(payments, func(p *store.BankPayment) bool {
+		return p.Doubt == store.DoubtDuplicate && slices.Contains(bankReferences(p), h.reference)
+	})
+	for _, p := range payments {
+		if p.Row != 0 && p.Registrar == id && (isOfDuplicate || !isOtherReference(h.reference, p)) {
+			rows = append(rows, p.Row)
 		}
 	}
 	return newestRows(rows)

@@ -131,10 +131,11 @@ func tableOf(opening int64, entries []bankEntry, hasID, hasBalance bool) (string
 
 // books is a state machine with two registrars and a bank account, on 20 January 2027.
 type books struct {
-	t       *testing.T
-	store   *store.Store
-	machine *fsm.Machine
-	index   uint64
+	t          *testing.T
+	store      *store.Store
+	machine    *fsm.Machine
+	index      uint64
+	daysPassed int
 }
 
 func newBooks(t *testing.T, level uint32) *books {
@@ -172,7 +173,7 @@ func (w *books) do(verb, fields string, args ...any) error {
 
 func (w *books) apply(c *fsmpb.Command) error {
 	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "operator"}
-	now := time.Date(2027, 1, 20, 0, 0, 0, 0, time.UTC)
+	now := time.Date(2027, 1, 20+w.daysPassed, 0, 0, 0, 0, time.UTC)
 	data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: now.UnixMilli(), Commands: []*fsmpb.Command{c}})
 	w.must(err)
 	w.index++

@@ -53,7 +53,7 @@ func TestAnotherReferenceOfTheBankIsAnotherPayment(t *testing.T) {
 
 func TestReturnIsTakenOnce(t *testing.T) {
 	paid, returned := statementOf(0, paying(monday, "B-1", 500, regA)), statementOf(500, paying(yesterday, "B-2", -500, regA))
-	for _, day := range []string{"", yesterday} {
+	for _, day := range []string{"", yesterday, monday} {
 		w := newBooks(t, registry.MaxFeatureLevel)
 		w.mustImport(paid, bankfile.Options{})
 		w.must(w.reverse(regA, 1, day, 0))
@@ -172,4 +172,31 @@ func TestStatementInAnEnvelope(t *testing.T) {
 		_, err = bankfile.Read(fmt.Appendf(nil, form, strings.Replace(document, "camt.053", "camt.052", 1)), bankfile.Options{})
 		wantRefusal(t, err, "camt.052")
 	}
+}
+
+func TestReferenceOfADismissedCopyIsNotNew(t *testing.T) {
+	w := newBooks(t, registry.MaxFeatureLevel)
+	w.wantImport(statementOf(0, paying(yesterday, "B-1", 500, regA)), bankfile.Options{}, bookedA)
+	w.wantImport(statementOf(0, paying(yesterday, "C-9", 500, regA)), bankfile.Options{}, doubledA)
+	w.must(w.assign(2, "", 0))
+	wantRefusal(t, w.byHand(regA, 500, "C-9", yesterday), "--differs-from 1")
+	w.wantPaid(500)
+}
+
+func TestDismissedPaymentThatWasBookedWhole(t *testing.T) {
+	w := newBooks(t, registry.MaxFeatureLevel)
+	w.mustImport(statementOf(0, bankEntry{yesterday, "B-3", []transfer{{minor: 900, to: regA}}}), bankfile.Options{})
+	w.must(w.assign(1, "", 0))
+	w.must(w.byHand(regB, 900, "", ""))
+	wantRefusal(t, w.assign(1, regA, 0), "as ledger row 1;")
+}
+
+func TestReturnWeeksAfterTheReversal(t *testing.T) {
+	w := newBooks(t, registry.MaxFeatureLevel)
+	w.mustImport(statementOf(0, paying(today, "B-1", 500, regA)), bankfile.Options{})
+	w.must(w.reverse(regA, 1, "", 0))
+	w.daysPassed = 21
+	w.must(w.byHand(regB, 1, "", "")) // moves the registry's time
+	w.mustImport(statementOf(500, paying("2027-02-10", "B-2", -500, regA)), bankfile.Options{})
+	wantRefusal(t, w.assign(2, regA, 0), "as ledger row 2;")
 }
