@@ -146,3 +146,13 @@ func FuzzTable(f *testing.F) {
 		})
 	})
 }
+
+func TestDebitsWithBothSignsAreRefused(t *testing.T) {
+	for _, table := range []string{
+		"date,credit,debit,text\n2027-01-04,,5.00,fee\n2027-01-05,,-5.00,fee back\n",
+		"date,amount,direction,text\n2027-01-04,5.00,D,fee\n2027-01-05,-5.00,D,fee back\n",
+	} {
+		_, err := bankfile.Read([]byte(table), bankfile.Options{Currency: "EUR", Opening: "10", Closing: "0"})
+		wantRefusal(t, err, "with and without a minus")
+	}
+}

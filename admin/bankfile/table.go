@@ -87,6 +87,8 @@ type table struct {
 	currency string
 	// unmarked counts the rows that nothing tells from an equal payment of the same day.
 	unmarked int
+	// firstDebit is as the table writes it, with or without a minus.
+	firstDebit int64
 }
 
 func openTable(text string, o Options) (*table, error) {
@@ -227,7 +229,8 @@ func (t *table) amount(cells []string) (int64, error) {
 		if credit != 0 && debit != 0 {
 			return 0, errors.New("the row has both a credit and a debit")
 		}
-		return credit - max(debit, -debit), cmp.Or(creditErr, debitErr)
+		debit, signErr := t.debit(debit)
+		return credit + debit, cmp.Or(creditErr, debitErr, signErr)
 	}
 	milli, err := parseAmount(t.value(cells, "amount"), t.currency, t.options.DecimalMark)
 	if err != nil || t.places["direction"] == nil {
@@ -235,12 +238,21 @@ func (t *table) amount(cells []string) (int64, error) {
 	}
 	switch word := t.value(cells, "direction"); strings.ToLower(word) {
 	case "d", "dr", "db", "dbit", "debit", "-", "s", "soll", "af", "débit":
-		return -max(milli, -milli), nil
+		return t.debit(milli)
 	case "c", "cr", "crdt", "credit", "+", "h", "haben", "bij", "crédit":
 		return milli, nil
 	default:
 		return 0, fmt.Errorf("the direction %.20q is not known: want credit or debit, or C or D", word)
 	}
+}
+
+// debit returns a debit as a negative amount. Banks write debits with or without a minus, so in a
+// table that has both, some of them are corrections that bring money in.
+func (t *table) debit(milli int64) (int64, error) {
+	if t.firstDebit = cmp.Or(t.firstDebit, milli); milli != 0 && (milli < 0) != (t.firstDebit < 0) {
+		return 0, errors.New("the table has debits with and without a minus: write a correction that brings money in as a credit")
+	}
+	return -max(milli, -milli), nil
 }
 
 // checkBalances follows the balances through the rows, which may begin with the newest. A table
