@@ -156,3 +156,10 @@ func TestDebitsWithBothSignsAreRefused(t *testing.T) {
 		wantRefusal(t, err, "with and without a minus")
 	}
 }
+
+func TestMistypedAccountIsRefused(t *testing.T) {
+	table, options := tableOf(0, []bankEntry{paying(monday, "", 444, regA)}, false, false)
+	options.Account = "NL91 ABNA 0417 1643 01"
+	_, err := bankfile.Read([]byte(table), options)
+	wantRefusal(t, err, "check digits")
+}
