@@ -48,7 +48,8 @@ func (r *applier) caseOpen(c *fsmpb.CaseOpen) (*fsmpb.Result, error) {
 		if r.tx.HasCaseName(file.ID, name) {
 			continue
 		}
-		if tld, inside := r.tx.TLDOf(name); !inside || name.Parent() != tld.Name {
+		tld, inside := r.tx.TLDOf(name)
+		if !inside || name.Parent() != tld.Name {
 			result.Errors = append(result.Errors, &fsmpb.FieldError{Field: "name", Value: text, Reason: "no domain of this registry can have this name"})
 			continue
 		}
@@ -58,6 +59,7 @@ func (r *applier) caseOpen(c *fsmpb.CaseOpen) (*fsmpb.Result, error) {
 		}
 		if !c.GetCheck() {
 			r.tx.PutCaseName(file.ID, store.CaseName{Name: name, IsRenewed: r.tx.WasRenewedInCase(file.ID, name)})
+			r.indexCaseName(tld, name)
 			file.Names++
 		}
 	}

@@ -9,8 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// Registered, released and reserved names store the key that finds their variants. When the tables of
-// a TLD change, ticks write the new keys, and policy.CheckVariantsKnown holds back what needs them.
+// Registered, released and reserved names and those in cases store the key that finds their variants.
+// When the tables of a TLD change, ticks write the new keys, and policy.CheckVariantsKnown holds back
+// what needs them.
 
 // rekeyStep bounds the names of each of these kinds that one step looks at.
 const rekeyStep = 500
@@ -38,7 +39,7 @@ func (r *applier) beginRekeying(old, next *registry.TLD) {
 		return // the keys come next
 	}
 	next, _ = r.tx.TLD(next.Name) // as it was stored, which keeps its compiled tables
-	if stale := r.findStaleKeys(next, joinFields("", "", "")); stale.hasMore || len(stale.domains)+len(stale.released)+len(stale.reserved) > 0 {
+	if stale := r.findStaleKeys(next, joinFields("", "", "")); stale.hasMore || len(stale.domains)+len(stale.released)+len(stale.reserved)+len(stale.inCases) > 0 {
 		r.tx.PutTask(store.TaskVariantKeys, string(next.Name), joinFields("", "", ""))
 	}
 }
@@ -48,13 +49,14 @@ type staleKeys struct {
 	domains  []*registry.Domain
 	released []*registry.ReleasedName
 	reserved []registry.ReservedLabel
+	inCases  []registry.DomainName
 	cursor   string
 	hasMore  bool
 }
 
 func (r *applier) findStaleKeys(tld *registry.TLD, cursor string) (stale staleKeys) {
-	after, limit := splitFields(cursor, 3), r.bound(rekeyStep)
-	registered, released, reserved := 0, 0, 0
+	after, limit := splitFields(cursor, 4), r.bound(rekeyStep)
+	registered, released, reserved, inCases := 0, 0, 0, 0
 	if r.tx.HasIDNs(tld.Name) { // or the walk would be over the names of other TLDs alone
 		r.tx.EachDomainFrom(idn.Prefix, after[0], func(name registry.DomainName) bool {
 			if name.Parent() == tld.Name {
@@ -80,7 +82,16 @@ func (r *applier) findStaleKeys(tld *registry.TLD, cursor string) (stale staleKe
 		after[2], reserved = entry.Label, reserved+1
 		return reserved < limit && idn.HasPrefix(entry.Label)
 	})
-	stale.cursor, stale.hasMore = joinFields(after...), max(registered, released, reserved) == limit
+	if policy.OffersIDNs(tld) { // or no key is asked for
+		r.tx.EachIDNInCases(registry.DomainName(after[3]), func(name registry.DomainName) bool {
+			if name.Parent() == tld.Name && r.tx.CaseVariantKey(name) != policy.VariantKeyOf(tld, name) {
+				stale.inCases = append(stale.inCases, name)
+			}
+			after[3], inCases = string(name), inCases+1
+			return inCases < limit
+		})
+	}
+	stale.cursor, stale.hasMore = joinFields(after...), max(registered, released, reserved, inCases) == limit
 	return stale
 }
 
@@ -115,6 +126,9 @@ func (r *applier) continueRekeying() {
 	}
 	for _, entry := range stale.reserved {
 		r.indexReserved(tld, entry)
+	}
+	for _, name := range stale.inCases {
+		r.indexCaseName(tld, name)
 	}
 	if stale.hasMore {
 		r.tx.PutTask(store.TaskVariantKeys, task.Subject, stale.cursor)
@@ -161,6 +175,12 @@ func (r *applier) indexReserved(tld *registry.TLD, entry registry.ReservedLabel)
 	}
 }
 
+func (r *applier) indexCaseName(tld *registry.TLD, name registry.DomainName) {
+	if r.has(registry.LevelReservedVariants) && policy.OffersIDNs(tld) && idn.HasPrefix(name.FirstLabel()) {
+		r.tx.PutCaseVariantKey(name, policy.VariantKeyOf(tld, name))
+	}
+}
+
 // raiseVariants begins what variants need at a level that has just been reached.
 func (r *applier) raiseVariants(formerLevel uint32) {
 	if formerLevel < registry.LevelVariantSets && r.has(registry.LevelVariantSets) {
@@ -171,10 +191,10 @@ func (r *applier) raiseVariants(formerLevel uint32) {
 	}
 }
 
-// beginReservedVariants indexes the lists that were loaded at earlier levels.
+// beginReservedVariants indexes the lists and cases of earlier levels.
 func (r *applier) beginReservedVariants() {
 	for _, tld := range r.tx.TLDs() {
-		if tld.HasReservedList && policy.OffersIDNs(tld) {
+		if (tld.HasReservedList || r.tx.HasIDNsInCases()) && policy.OffersIDNs(tld) {
 			r.beginRekeying(nil, tld)
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/policy"
+	"cadastre/store"
 )
 
 const (
@@ -366,6 +368,46 @@ func TestCaseReservesVariants(t *testing.T) {
 			s.register(variant)
 		})
 	}
+}
+
+func TestVariantsInLargeCasesAreIndexed(t *testing.T) {
+	s := newOlderScenario(t, registry.LevelReservedVariants)
+	const (
+		create   = `reg-a domain_create {"name": %q, "registrant": "c-one"}`
+		open     = `operator! case_open {"id": %q, "type": "court", "names": ["%s"]}`
+		reserved = answerRefused + " by policy: the name is reserved"
+	)
+	names := make([]string, 510) // more than one step takes
+	for i := range names {
+		names[i] = aLabels(s, fmt.Sprint("ß", i)) + ".example"
+	}
+	s.setPolicy(offering("de"))
+	for part := range slices.Chunk(names, 100) {
+		s.do(open, "C", strings.Join(part, `", "`))
+	}
+	s.do(`operator feature_level_raise {"level": %d}`, registry.LevelReservedVariants)
+	s.tickAll()
+	for i := range names {
+		s.expect(reserved, create, fmt.Sprint("ss", i, ".example"))
+	}
+	s.view(func(tx *store.ReadTx) {
+		tld, _ := tx.TLD("example")
+		before := s.store.Work()
+		want(s, "the names that are kept", len(policy.KeptByCases(tx, tld, "ss7.example")), 1)
+		s.checkWork("the question for one name", before, 20)
+	})
+
+	s.do(open, "D", names[0]+`", "`+accented)
+	s.do(`operator! case_close {"id": "C"}`)
+	s.tickAll()
+	s.do(create, "ss1.example")
+	s.expect(reserved, create, "ss0.example")
+
+	s.do("operator idn_table_load %s", tableParts("own", 0)[0])
+	s.setPolicy(offering("own"))
+	s.tickAll()
+	s.do(create, "ss0.example")
+	s.expect(reserved, create, simple)
 }
 
 func TestLockedNameThatBecomesAVariantStopsTheTransfer(t *testing.T) {

@@ -90,18 +90,6 @@ func (tx *ReadTx) IsInKnownCase(name registry.DomainName) bool {
 	return slices.ContainsFunc(tx.CasesOf(name), func(c *CaseFile) bool { return !c.IsSecret }) || tx.servesRedirect(name)
 }
 
-// NamesInCases returns the names of a TLD that begin with a prefix and are in an open case.
-func (tx *ReadTx) NamesInCases(tld registry.DomainName, prefix string) (names []registry.DomainName) {
-	tx.scan(tableNameCase.key().tail(prefix), nil, func(rest, _ []byte) bool {
-		end, _ := cutKey("name in a case", rest)
-		if name := registry.DomainName(prefix + end); name.Parent() == tld {
-			names = append(names, name)
-		}
-		return true
-	})
-	return slices.Compact(names)
-}
-
 // CasesOf returns the open cases about a name, by id.
 func (tx *ReadTx) CasesOf(name registry.DomainName) []*CaseFile {
 	var cases []*CaseFile
@@ -181,6 +169,7 @@ func (tx *ReadTx) SecretCaseHadContact(id string, contact registry.ContactID) bo
 func (tx *Tx) LeaveCase(id string, name registry.DomainName) {
 	tx.recordInCase(name)
 	tx.del(tableNameCase.key().str(string(name)).tail(id))
+	tx.forgetCaseVariant(name)
 }
 
 func decodeCase(id string, value []byte) *CaseFile {

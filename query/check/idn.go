@@ -18,6 +18,7 @@ func (o *objectCheck) idnTables() {
 			o.problem(MissingReference, "TLD "+string(tld.Name), "its IDN tables cannot be used: %v", err)
 		}
 		o.reservedVariants(tld)
+		o.caseVariants(tld)
 	}
 	o.variantOrigins()
 }

@@ -4,6 +4,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/policy"
 )
 
 // reservedVariants checks the index by which the variants of a TLD's reserved labels are refused.
@@ -25,6 +26,25 @@ func (o *objectCheck) reservedVariants(tld *registry.TLD) {
 			o.problem(WrongIndex, object(entry.Label), "the index of reserved variants lacks the key that the IDN tables of its TLD give")
 		}
 		return idn.HasPrefix(entry.Label) && o.next()
+	})
+}
+
+// caseVariants checks the index by which the variants of names in cases are refused.
+func (o *objectCheck) caseVariants(tld *registry.TLD) {
+	o.tx.EachCaseVariant(tld.Name, func(label string, isPaired bool) bool {
+		if name := registry.DomainName(label) + "." + tld.Name; !isPaired || len(o.tx.CasesOf(name)) == 0 {
+			o.problem(WrongIndex, "name in a case "+string(name), "its rows in the index of variants do not agree with each other or with the cases")
+		}
+		return o.next()
+	})
+	if o.level < registry.LevelReservedVariants || !policy.OffersIDNs(tld) || o.tx.IsRekeying(tld.Name) {
+		return
+	}
+	o.tx.EachIDNInCases("", func(name registry.DomainName) bool {
+		if name.Parent() == tld.Name && o.tx.CaseVariantKey(name) != policy.VariantKeyOf(tld, name) {
+			o.problem(WrongIndex, "name in a case "+string(name), "the index of variants lacks the key that the IDN tables of its TLD give")
+		}
+		return o.next()
 	})
 }
 

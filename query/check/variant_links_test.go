@@ -19,8 +19,9 @@ func TestLinksOfVariantsAreChecked(t *testing.T) {
 		tx.PutReservedVariantKey("example", "xn--bcher-kva", "")
 		tx.PutReservedVariantKey("example", "xn--mller-kva", "other")
 		tx.PutReservedVariantKey("example", "xn--kln-sna", "unlisted")
+		tx.PutCaseVariantKey("xn--kln-sna.example", "uncased")
 		tx.PutVariantOrigin(&registry.Domain{Provenance: registry.Provenance{ROID: "GONE-EX"}}, "D1-EX")
 	})
 	w.expect("wrong-index: reserved name xn--bcher-kva.example", "wrong-index: reserved name xn--mller-kva.example",
-		"wrong-index: reserved name xn--kln-sna.example", "missing-reference: domain GONE-EX")
+		"wrong-index: reserved name xn--kln-sna.example", "wrong-index: name in a case xn--kln-sna.example", "missing-reference: domain GONE-EX")
 }

@@ -22,7 +22,7 @@ type Names interface {
 	VariantOrigin(d *registry.Domain) registry.ROID
 	// ReservedVariantClass returns the strictest class of the listed internationalised labels with the key.
 	ReservedVariantClass(tld registry.DomainName, common string) registry.ReservedClass
-	// IsRekeying reports whether RegisteredVariants may miss names, because the tables have just changed.
+	// IsRekeying reports whether RegisteredVariants and VariantsInCases may miss names, because the tables have just changed.
 	IsRekeying(tld registry.DomainName) bool
 	Registrar(id registry.RegistrarID) (*registry.Registrar, bool)
 	// IsAppliedFor reports whether an application for a name of the key is not decided.
@@ -32,8 +32,8 @@ type Names interface {
 	// IsInKnownCase leaves out the secret ones.
 	IsInKnownCase(name registry.DomainName) bool
 	HasOpenCases() bool
-	// NamesInCases returns the names of a TLD that begin with a prefix and are in an open case.
-	NamesInCases(tld registry.DomainName, prefix string) []registry.DomainName
+	// VariantsInCases returns up to limit internationalised names of open cases that have the key.
+	VariantsInCases(tld registry.DomainName, common string, limit int) []registry.DomainName
 	// FeatureLevel returns the level by whose rules it is decided.
 	FeatureLevel() uint32
 }
@@ -209,7 +209,7 @@ func KeptByCases(names Names, tld *registry.TLD, name registry.DomainName) (kept
 		return kept
 	}
 	plain := registry.DomainName(common) + "." + tld.Name // an ASCII label is its own key
-	for _, other := range append(names.NamesInCases(tld.Name, idn.Prefix), plain) {
+	for _, other := range append(names.VariantsInCases(tld.Name, common, maxVariants), plain) {
 		if other == name || VariantKeyOf(tld, other) != common || !names.IsInCase(other) {
 			continue
 		}
