@@ -58,6 +58,10 @@ func (r *applier) checkCurrencyChange(old, next *registry.TLD) error {
 	return r.requireNoSeparatePrices(old, next.Policy.Currency)
 }
 
+// maxTokensRead bounds the allocation tokens that a change of currency reads, which takes some tens
+// of milliseconds. They have no index by TLD.
+const maxTokensRead = 100_000
+
 // requireNoSeparatePrices refuses a new currency while amounts that the policy does not show would pass into it unchanged.
 func (r *applier) requireNoSeparatePrices(tld *registry.TLD, currency string) (err error) {
 	if !r.has(registry.LevelPricesKeepCurrency) {
@@ -68,7 +72,13 @@ func (r *applier) requireNoSeparatePrices(tld *registry.TLD, currency string) (e
 			"the loaded premium names have prices in %s; remove them, and load them with new prices afterwards; see: cadastre premium list --tld %s", tld.Policy.Currency, tld.Name)
 		return false
 	})
+	read := 0
 	r.tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
+		if read++; read > maxTokensRead {
+			err = refuse(registry.CodeAssociationForbids, "currency", currency,
+				"the registry has more than %d allocation tokens, too many to search for prices in %s; try again when keep_token_days has removed ended ones",
+				maxTokensRead, tld.Policy.Currency)
+		}
 		isUsable := !t.IsSpent() && t.RevokedAt.IsZero() && (t.ValidUntil.IsZero() || t.ValidUntil.After(r.now))
 		if err == nil && isUsable && t.PriceMinor != 0 && (t.TLD == tld.Name || t.Name.Parent() == tld.Name) {
 			err = refuse(registry.CodeAssociationForbids, "currency", currency,
