@@ -56,7 +56,7 @@ func (r *applier) invoiceRequest(p *registry.PaymentRequest) {
 			sale.Items, sum.NetMinor, sum.TaxMinor = append(sale.Items, item), registry.Sum(sum.NetMinor, item.NetMinor), registry.Sum(sum.TaxMinor, item.GrossMinor, -item.NetMinor)
 		}
 	}
-	invoice := r.adoptRecovered(p, sale, registry.Sum(sum.NetMinor, sum.TaxMinor))
+	invoice := r.adoptRecovered(p, sale)
 	if invoice == nil {
 		invoice = &store.Invoice{
 			Registrar: p.Registrar, Currency: p.Currency, Month: month, NetMinor: sum.NetMinor, Sums: store.TaxedSums{sum}, Direct: sale,
@@ -155,29 +155,54 @@ func IsOfFormerPerson(tx *store.ReadTx, p *registry.PaymentRequest) (isFormer bo
 
 // adoptRecovered gives a sale that is repeated after a restore the invoice that it had before, with the
 // credit notes for that. It returns nil if there is none.
-func (r *applier) adoptRecovered(p *registry.PaymentRequest, sale *store.DirectSale, grossMinor int64) *store.Invoice {
-	var names []string
-	for _, item := range sale.Items {
-		names = append(names, string(item.Name))
+func (r *applier) adoptRecovered(p *registry.PaymentRequest, sale *store.DirectSale) *store.Invoice {
+	i := recoveredInvoiceOf(&r.tx.ReadTx, p, nil)
+	if i == nil {
+		return nil
 	}
-	alike := slices.DeleteFunc(r.tx.InvoicesAwaiting(SaleDigest(sale.Buyer.Name, names)), func(i *store.Invoice) bool {
+	net, tax := r.tx.UncreditedDirect(i)
+	for _, note := range r.tx.RequestInvoices(i.Direct.Request) {
+		if note.Corrects == i.Number && note.Direct.Request != p.Reference {
+			r.tx.SetDirectSale(note, &store.DirectSale{Request: p.Reference})
+		}
+	}
+	r.tx.SetDirectSale(i, sale)
+	p.AddCreditNote(registry.Sum(i.GrossMinor(), -net, -tax))
+	return i
+}
+
+// recoveredInvoiceOf returns the recovered invoice for those items of a request that await one, or nil.
+// It passes over the numbers in isTaken.
+func recoveredInvoiceOf(tx *store.ReadTx, p *registry.PaymentRequest, isTaken map[string]bool) *store.Invoice {
+	var names []string
+	var grossMinor int64
+	for _, item := range p.Items {
+		if item.AwaitsInvoice() {
+			names, grossMinor = append(names, string(item.Name)), registry.Sum(grossMinor, item.GrossMinor)
+		}
+	}
+	alike := slices.DeleteFunc(tx.InvoicesAwaiting(SaleDigest(BuyerOf(tx, p).Name, names)), func(i *store.Invoice) bool {
 		return i.Registrar != p.Registrar || i.Currency != p.Currency || !MayBeRepeatedAt(i, p.CreatedAt)
 	})
-	for _, i := range append(r.tx.RequestInvoices(p.Reference), alike...) {
-		if !i.IsRecovered || i.Corrects != "" || len(i.Direct.Items) > 0 || i.GrossMinor() != grossMinor {
-			continue
+	for _, i := range append(tx.RequestInvoices(p.Reference), alike...) {
+		if i.IsRecovered && i.Corrects == "" && len(i.Direct.Items) == 0 && i.GrossMinor() == grossMinor && !isTaken[i.Number] {
+			return i
 		}
-		net, tax := r.tx.UncreditedDirect(i)
-		for _, note := range r.tx.RequestInvoices(i.Direct.Request) {
-			if note.Corrects == i.Number && note.Direct.Request != p.Reference {
-				r.tx.SetDirectSale(note, &store.DirectSale{Request: p.Reference})
-			}
-		}
-		r.tx.SetDirectSale(i, sale)
-		p.AddCreditNote(registry.Sum(grossMinor, -net, -tax))
-		return i
 	}
 	return nil
+}
+
+// RepeatedSales returns the numbers of the recovered invoices that the next ticks will give to sales
+// which wait for an invoice. It is no part of Apply.
+func RepeatedSales(tx *store.ReadTx) map[string]bool {
+	numbers := map[string]bool{}
+	tx.EachPaymentRequest(store.RequestsToInvoice, func(p *registry.PaymentRequest) bool {
+		if i := recoveredInvoiceOf(tx, p, numbers); i != nil {
+			numbers[i.Number] = true
+		}
+		return true
+	})
+	return numbers
 }
 
 // SaleDigest recognises a sale whose request got another reference after a restore. It is never 0.

@@ -187,6 +187,10 @@ func lostSaleWarnings(tx *store.ReadTx) []string {
 		}
 		return true
 	})
+	if len(numbers) > 0 {
+		isRepeated := fsm.RepeatedSales(tx)
+		numbers = slices.DeleteFunc(numbers, func(number string) bool { return isRepeated[number] })
+	}
 	if len(numbers) == 0 {
 		return nil
 	}

@@ -4,17 +4,22 @@ import (
 	"strings"
 	"testing"
 
+	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/store"
 )
 
 // resumes ends the hold of a restore with two documents of the lost registry.
 func (s shop) resumes(lost shop) {
+	s.apply(s.resumeCommand(lost))
+	s.settle()
+}
+
+func (s shop) resumeCommand(lost shop) *fsmpb.Command {
 	resume, err := invoice.Resume(0, "INV-000002", map[string][]byte{"1": lost.document("INV-000001").UBL(), "2": lost.document("INV-000002").UBL()}, nil)
 	check(s.t, err)
 	resume.Actor = s.command("operator", "tick", "").GetActor()
-	s.apply(resume)
-	s.settle()
+	return resume
 }
 
 func TestRestoreFindsTheInvoiceOfALostRequest(t *testing.T) {
@@ -46,6 +51,21 @@ func TestRestoreFindsTheInvoiceOfALostRequest(t *testing.T) {
 	s.wantRequest(request, "done due 0.00 left 4.84, 10.00+2.10, -4.00+-0.84")
 	wantWarning(false)
 	s.closeMonth()
+}
+
+func TestResumeDoesNotWarnOfARepeatedSale(t *testing.T) {
+	lost := newShop(t, "one", "other")
+	lost.pays(1210, lost.asks("one"))
+	lost.pays(1210, lost.asks("other"))
+
+	s := newShop(t, "one", "other")
+	s.must("offline", "numbers_raise", `"floor": 1000`)
+	s.pays(1210, s.asks("one"))
+	s.apply(s.resumeCommand(lost))
+	s.view(func(tx *store.ReadTx) error {
+		s.wantIn(strings.Join(invoice.ReadStatus(tx).Warnings, " "), "direct sales on INV-000002.")
+		return nil
+	})
 }
 
 func TestRestoreIssuesNoCreditNoteTwice(t *testing.T) {
