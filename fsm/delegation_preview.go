@@ -24,28 +24,17 @@ const testedEffects = effectCreate | effectDelegation | effectDS
 // whose delegation changes and is to be tested. That is the name of the command, or the one above its
 // host, and otherwise some users of the host. There are none if the command would be refused.
 func PreviewDelegations(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (after *store.ReadTx, names []registry.DomainName) {
-	r := trialOf(tx, command, now)
-	r.isApproved = true
+	trial := tx.Trial()
+	r := &applier{
+		tx: trial, now: advanceClock(trial, now.UnixMilli()), level: trial.FeatureLevel(), effects: &Effects{},
+		actor: command.GetActor(), party: partyOf(command.GetActor()), isApproved: true,
+	}
 	var affected affectedNames
 	r.observe = func(c change) { affected.add(r, c) }
 	if _, err := r.apply(command, rowOf(command)); err != nil || affected.effects.has(effectEnd) { // a deletion is never held up
 		return nil, nil
 	}
 	return &r.tx.ReadTx, affected.toTest(r)
-}
-
-// PreviewRefusal returns why a command would be refused at the leader's time now, nil if it would not.
-func PreviewRefusal(tx *store.ReadTx, command *fsmpb.Command, now time.Time) error {
-	_, err := trialOf(tx, command, now).apply(command, rowOf(command))
-	return err
-}
-
-func trialOf(tx *store.ReadTx, command *fsmpb.Command, now time.Time) *applier {
-	trial := tx.Trial()
-	return &applier{
-		tx: trial, now: advanceClock(trial, now.UnixMilli()), level: trial.FeatureLevel(), effects: &Effects{},
-		actor: command.GetActor(), party: partyOf(command.GetActor()),
-	}
 }
 
 // affectedNames gathers what passes the gate during one command.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -59,11 +60,22 @@ func (p *Prober) unfollowed(ctx context.Context, tld *registry.TLD, d *registry.
 		wish, err := c.wishedServers(ctx, p.State)
 		if wish != nil {
 			command := fromAutomation(c.serversCommand(wish, p.NodeID, domain.DelegationDigest()))
-			err = cmp.Or(p.State.View(func(tx *store.ReadTx) error { return fsm.PreviewRefusal(tx, command, c.now) }), notYet(tld))
+			err = cmp.Or(p.refusalOf(ctx, command), notYet(tld))
 		}
 		add("CSYNC", err, serversObstacle)
 	}
 	return findings
+}
+
+// refusalOf returns why a command would be refused, nil if it would not.
+func (p *Prober) refusalOf(ctx context.Context, command *fsmpb.Command) error {
+	return p.State.View(func(tx *store.ReadTx) error {
+		results, err := fsm.DryRun(tx, []*fsmpb.Command{command}, ctx.Err)
+		if err != nil {
+			return err
+		}
+		return fsm.ResultError(results[0])
+	})
 }
 
 // breaksRule returns the rule of the TLD that the DS records would break.
