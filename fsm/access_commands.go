@@ -115,7 +115,7 @@ func groupsOfAPIToken(command *fsmpb.Command, _ *registry.ApprovalRules) []regis
 }
 
 func versionOfPerson[C ofRegistrar](tx *store.ReadTx, command *fsmpb.Command) string {
-	return tx.PersonDigest(registry.RegistrarID(bodyOf[C](command).GetRegistrar()), commandSubject(command))
+	return tx.PersonDigest(registry.RegistrarID(bodyOf[C](command).GetRegistrar()), CommandSubject(command))
 }
 
 func approvedProposal(command *fsmpb.Command) (subject string, count int, isEvent bool) {

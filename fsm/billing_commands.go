@@ -73,7 +73,7 @@ func groupsOfPayment(command *fsmpb.Command, rules *registry.ApprovalRules) []re
 
 // versionOfBooking depends only on who the registrar is.
 func versionOfBooking(tx *store.ReadTx, command *fsmpb.Command) string {
-	if registrar, err := payerNamed(tx, commandSubject(command)); err == nil {
+	if registrar, err := payerNamed(tx, CommandSubject(command)); err == nil {
 		return string(registrar.ROID)
 	}
 	return noObject

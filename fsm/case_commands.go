@@ -76,7 +76,7 @@ var caseCommands = map[protoreflect.Name]commandRow{
 }
 
 func noteStaysWithin(tx *store.ReadTx, _ string, tlds []registry.DomainName, command *fsmpb.Command) bool {
-	subject := commandSubject(command)
+	subject := CommandSubject(command)
 	isWithin := slices.Contains(tlds, registry.DomainName(subject)) || slices.Contains(tlds, tldAbove(tx, subject))
 	return isWithin && tx.FeatureLevel() >= registry.LevelOwnTLD
 }
@@ -89,7 +89,7 @@ func caseStaysWithin(tx *store.ReadTx, operator string, tlds []registry.DomainNa
 		tld := tldAbove(tx, name)
 		return tld != "" && !slices.Contains(tlds, tld)
 	}
-	file, found := tx.CaseFile(commandSubject(command))
+	file, found := tx.CaseFile(CommandSubject(command))
 	return (!found || SeesCase(tx, operator, tlds, file)) && !slices.ContainsFunc(command.GetCaseOpen().GetNames(), isOutside)
 }
 
@@ -138,7 +138,7 @@ func (r *applier) isWideningInForce(_ *registry.Proposal, command *fsmpb.Command
 }
 
 func versionOfWidening(tx *store.ReadTx, command *fsmpb.Command) string {
-	return versionOfMeasures(tx, commandSubject(command))
+	return versionOfMeasures(tx, CommandSubject(command))
 }
 
 // versionOfRelease covers the whole case if an action is undone, which would otherwise reach names that came meanwhile.

@@ -90,12 +90,12 @@ func EventOf(command *fsmpb.Command) (subject string, count int, isEvent bool) {
 	case event.of != nil:
 		return event.of(command)
 	default:
-		return commandSubject(command), 0, true
+		return CommandSubject(command), 0, true
 	}
 }
 
 func counting(rows func(*fsmpb.Command) int) func(*fsmpb.Command) (string, int, bool) {
-	return func(command *fsmpb.Command) (string, int, bool) { return commandSubject(command), rows(command), true }
+	return func(command *fsmpb.Command) (string, int, bool) { return CommandSubject(command), rows(command), true }
 }
 
 func withoutSubject(*fsmpb.Command) (subject string, count int, isEvent bool) { return "", 0, true }

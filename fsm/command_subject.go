@@ -27,8 +27,8 @@ func named[C proto.Message](name func(C) string) subject { return about(0, name)
 
 func noSubject() subject { return subject{name: func(proto.Message) string { return "" }} }
 
-// commandSubject returns the name or id of what a command is about, "" for nothing.
-func commandSubject(command *fsmpb.Command) string {
+// CommandSubject returns the name or id of what a command is about, "" for nothing.
+func CommandSubject(command *fsmpb.Command) string {
 	row := rowOf(command)
 	if row.subject.name == nil {
 		return ""
@@ -36,18 +36,18 @@ func commandSubject(command *fsmpb.Command) string {
 	return row.subject.name(row.body)
 }
 
-// storedSubject is commandSubject for the audit log and for results. Older levels took the first field
+// storedSubject is CommandSubject for the audit log and for results. Older levels took the first field
 // of any command for its subject.
 func storedSubject(tx *store.ReadTx, command *fsmpb.Command) string {
 	if tx.FeatureLevel() >= registry.LevelStatedSubjects {
-		return commandSubject(command)
+		return CommandSubject(command)
 	}
-	return cmp.Or(commandSubject(command), command.GetRegistrarPassword().GetPasswordHash(), command.GetRetentionSet().GetUnusedContacts())
+	return cmp.Or(CommandSubject(command), command.GetRegistrarPassword().GetPasswordHash(), command.GetRetentionSet().GetUnusedContacts())
 }
 
 // roidOfSubject returns the object that a command is about, "" if there is none.
 func roidOfSubject(tx *store.ReadTx, command *fsmpb.Command) registry.ROID {
-	switch name := commandSubject(command); rowOf(command).subject.kind {
+	switch name := CommandSubject(command); rowOf(command).subject.kind {
 	case registry.KindDomain:
 		if d, found := tx.Domain(registry.DomainName(name)); found {
 			return d.ROID
@@ -88,9 +88,9 @@ func tldOf(tx *store.ReadTx, command *fsmpb.Command) (tld registry.DomainName, i
 	case row.tld != nil:
 		tld = row.tld(tx, command)
 	case row.subject.kind == registry.KindTLD:
-		tld = registry.DomainName(commandSubject(command))
+		tld = registry.DomainName(CommandSubject(command))
 	case row.subject.kind == registry.KindDomain, row.subject.kind == registry.KindHost:
-		tld = tldAbove(tx, commandSubject(command))
+		tld = tldAbove(tx, CommandSubject(command))
 	}
 	return tld, tld != ""
 }

@@ -134,7 +134,7 @@ func TestRowsFitTheirCommands(t *testing.T) {
 
 func TestAPasswordIsNoSubject(t *testing.T) {
 	command := &fsmpb.Command{Body: &fsmpb.Command_RegistrarPassword{RegistrarPassword: &fsmpb.RegistrarPassword{PasswordHash: "hash"}}}
-	if subject := commandSubject(command); subject != "" {
+	if subject := CommandSubject(command); subject != "" {
 		t.Errorf("refusals would quote %q", subject)
 	}
 }

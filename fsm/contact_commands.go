@@ -93,6 +93,6 @@ var contactCommands = map[protoreflect.Name]commandRow{
 }
 
 func (r *applier) isCheckOpen(p *registry.Proposal, command *fsmpb.Command) bool {
-	contact, found := r.tx.Contact(registry.ContactID(commandSubject(command)))
+	contact, found := r.tx.Contact(registry.ContactID(CommandSubject(command)))
 	return found && Concerns(p, contact.ROID) && slices.ContainsFunc(contact.Checks, registry.ContactCheck.IsOpen)
 }

@@ -268,7 +268,7 @@ func redactProposal(p *registry.Proposal, r *store.Redaction) (subject string) {
 	command := proposedCommand(p)
 	redactMessage(command.ProtoReflect(), r)
 	p.Command, r.Case = marshal(command), citedCase(command).GetId()
-	return commandSubject(command)
+	return CommandSubject(command)
 }
 
 // redactMessage redacts the free texts, transaction ids, marks and references to evidence anywhere in a message.

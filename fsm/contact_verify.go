@@ -193,7 +193,7 @@ func checkedFields(names []string) []registry.CheckedField {
 func (r *applier) effectsOfCheck(command *fsmpb.Command) effect {
 	request := command.GetContactVerificationRequest()
 	if request.GetWithdraw() || request == nil && !command.GetContactVerify().GetCheck().GetFailed() {
-		contact, found := r.tx.Contact(registry.ContactID(commandSubject(command)))
+		contact, found := r.tx.Contact(registry.ContactID(CommandSubject(command)))
 		return when(found && (len(DueFields(&r.tx.ReadTx, contact)) > 0 || request != nil && len(contact.WrongValues) > 0), effectUnlock)
 	}
 	return effectHold | when(slices.ContainsFunc(r.tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.VerifyDeleteAfterDays != 0 }), effectEnd)
@@ -220,7 +220,7 @@ func checkStaysWithin(tx *store.ReadTx, _ string, tlds []registry.DomainName, co
 		return false
 	}
 	needsAll := command.GetContactVerificationRequest() != nil || command.GetContactVerify().GetCheck().GetFailed() || opensNames(tx, command.GetContactVerify())
-	isAny, isAll := ContactReach(tx, registry.ContactID(commandSubject(command)), tlds)
+	isAny, isAll := ContactReach(tx, registry.ContactID(CommandSubject(command)), tlds)
 	return isAll || isAny && !needsAll
 }
 

@@ -137,6 +137,6 @@ func rolesForServerSet(command *fsmpb.Command) []registry.PersonRole {
 }
 
 func (r *applier) isServerHoldInForce(p *registry.Proposal, command *fsmpb.Command) bool {
-	d, found := r.tx.Domain(registry.DomainName(commandSubject(command)))
+	d, found := r.tx.Domain(registry.DomainName(CommandSubject(command)))
 	return found && Concerns(p, d.ROID) && d.OwnStatuses().Has(registry.StatusServerHold)
 }

@@ -55,5 +55,5 @@ func tldOfImport(tx *store.ReadTx, command *fsmpb.Command) registry.DomainName {
 	if tx.FeatureLevel() >= registry.LevelStatedSubjects {
 		return ""
 	}
-	return tldAbove(tx, commandSubject(command))
+	return tldAbove(tx, CommandSubject(command))
 }

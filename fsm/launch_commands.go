@@ -78,7 +78,7 @@ func tldOfAllocationToken(_ *store.ReadTx, command *fsmpb.Command) registry.Doma
 }
 
 func tldOfApplication(tx *store.ReadTx, command *fsmpb.Command) registry.DomainName {
-	if a, found := tx.Application(commandSubject(command)); found {
+	if a, found := tx.Application(CommandSubject(command)); found {
 		return a.Domain.TLD
 	}
 	return ""

@@ -37,7 +37,7 @@ func (r *applier) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	isConfirmed := c.GetApprove() && p.State == registry.ProposalUrgent
 	if c.GetApprove() && p.State == registry.ProposalWaits && p.Method == "" && p.Group != registry.ApproveRegistration {
 		if command := proposedCommand(p); baseVersion(&r.tx.ReadTx, command) != p.Seen {
-			return nil, refuse(registry.CodeConflict, "proposal", number, "%s has changed since it was proposed: refuse the proposal, review the object and send the command again", commandSubject(command))
+			return nil, refuse(registry.CodeConflict, "proposal", number, "%s has changed since it was proposed: refuse the proposal, review the object and send the command again", CommandSubject(command))
 		}
 		var err error
 		if result, err = r.applyProposed(p); err != nil {

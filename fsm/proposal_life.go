@@ -101,7 +101,7 @@ func (r *applier) beginProposalLife() {
 	tx := &r.tx.ReadTx
 	r.tx.BeginProposalQueues()
 	r.tx.EachOpenProposal(store.QueueOfRegistrars, 0, func(p *registry.Proposal) bool {
-		d, found := r.tx.Domain(registry.DomainName(commandSubject(proposedCommand(p))))
+		d, found := r.tx.Domain(registry.DomainName(CommandSubject(proposedCommand(p))))
 		if !found || d.Pending == nil || d.Pending.Proposal != p.Number {
 			r.moveProposal(p, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
 		}

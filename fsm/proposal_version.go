@@ -61,7 +61,7 @@ func currencyOfPrices(tx *store.ReadTx, command *fsmpb.Command) string {
 	if command.GetPremiumLoad() == nil || tx.FeatureLevel() < registry.LevelPricesKeepCurrency {
 		return ""
 	}
-	if tld, found := tx.TLD(registry.DomainName(commandSubject(command))); found {
+	if tld, found := tx.TLD(registry.DomainName(CommandSubject(command))); found {
 		return " in " + tld.Policy.Currency
 	}
 	return ""

@@ -19,7 +19,7 @@ import (
 // decideRegistration takes one voice of staff about a registrar's change. It happens once enough
 // agree, and is refused by the first who does not.
 func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDecided bool, err error) {
-	d, found := r.tx.Domain(registry.DomainName(commandSubject(proposedCommand(p))))
+	d, found := r.tx.Domain(registry.DomainName(CommandSubject(proposedCommand(p))))
 	if !found || d.Pending == nil || d.Pending.Proposal != p.Number {
 		r.endProposal(p.Number, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
 		return true, nil

@@ -22,7 +22,7 @@ func casesOfCause(tx *store.ReadTx, command *fsmpb.Command) (cited, secret strin
 	}
 	id := citedCase(command).GetId()
 	if rowOf(command).subject.kind == registry.KindCase {
-		id = commandSubject(command)
+		id = CommandSubject(command)
 	}
 	if id == "" {
 		return "", ""
@@ -48,7 +48,7 @@ func (r *applier) requireCitedCase(command *fsmpb.Command) error {
 		tlds = person.TLDs
 	}
 	file, found := r.tx.CaseFile(cited.GetId())
-	switch name := commandSubject(command); {
+	switch name := CommandSubject(command); {
 	case !found && cited.GetType() != "": // it is kept elsewhere
 		return nil
 	case !found || !SeesCase(&r.tx.ReadTx, r.actor.GetId(), tlds, file):

@@ -35,7 +35,7 @@ func (u siteUser) has(rank contactRank, name registry.DomainName) bool {
 }
 
 func subjectName(command *fsmpb.Command) registry.DomainName {
-	return registry.DomainName(commandSubject(command))
+	return registry.DomainName(CommandSubject(command))
 }
 
 func contactMayUpdateDomain(u siteUser, command *fsmpb.Command) bool {
@@ -98,5 +98,5 @@ func changesOfHost(tx *store.ReadTx, command *fsmpb.Command) (names []registry.D
 }
 
 func changesOfContactUpdate(tx *store.ReadTx, command *fsmpb.Command) (names []registry.DomainName, parts []string) {
-	return tx.ContactUsers(registry.ContactID(commandSubject(command)), MaxNoticesOfStep), []string{"details"}
+	return tx.ContactUsers(registry.ContactID(CommandSubject(command)), MaxNoticesOfStep), []string{"details"}
 }

@@ -119,16 +119,16 @@ func versionOfPremiumLoad(tx *store.ReadTx, command *fsmpb.Command) string {
 	for _, name := range command.GetPremiumLoad().GetNames() {
 		labels = append(labels, name.GetLabel())
 	}
-	tld := registry.DomainName(commandSubject(command))
+	tld := registry.DomainName(CommandSubject(command))
 	return identityOfTLD(tx, tld) + tx.PremiumDigest(tld, labels)
 }
 
 func versionOfPremiumRemoval(tx *store.ReadTx, command *fsmpb.Command) string {
-	tld := registry.DomainName(commandSubject(command))
+	tld := registry.DomainName(CommandSubject(command))
 	return identityOfTLD(tx, tld) + tx.PremiumDigest(tld, command.GetPremiumRemove().GetLabels())
 }
 
 func versionOfReserved[C withLabels](tx *store.ReadTx, command *fsmpb.Command) string {
-	tld := registry.DomainName(commandSubject(command))
+	tld := registry.DomainName(CommandSubject(command))
 	return identityOfTLD(tx, tld) + tx.ReservedDigest(tld, bodyOf[C](command).GetLabels())
 }

@@ -83,5 +83,5 @@ var zoneCommands = map[protoreflect.Name]commandRow{
 }
 
 func versionOfZoneKeys(tx *store.ReadTx, command *fsmpb.Command) string {
-	return versionOfKeys(tx, registry.DomainName(commandSubject(command)))
+	return versionOfKeys(tx, registry.DomainName(CommandSubject(command)))
 }

@@ -95,23 +95,16 @@ func (c *Client) Try(ctx context.Context, commands ...*fsmpb.Command) error {
 			if len(commands) == 1 {
 				return err
 			}
-			return fmt.Errorf("nothing has changed, but after %d of %d were accepted, %s would be refused: %w", i, len(commands), cmp.Or(printableSubject(commands[i]), "the next"), err)
+			return fmt.Errorf("nothing has changed, but after %d of %d were accepted, %s would be refused: %w", i, len(commands), cmp.Or(Printable(fsm.CommandSubject(commands[i])), "the next"), err)
 		}
 		report.add(commands[i], result)
 	}
 	return report
 }
 
-func printableSubject(command *fsmpb.Command) string {
-	message := command.ProtoReflect()
-	body := message.Get(message.WhichOneof(message.Descriptor().Oneofs().ByName("body"))).Message()
-	subject, _ := fsm.SubjectOf(body.Interface())
-	return Printable(subject)
-}
-
 func (r *dryRunReport) add(command *fsmpb.Command, result *fsmpb.Result) {
 	note := func(format string, args ...any) { r.Findings = append(r.Findings, fmt.Sprintf(format, args...)) }
-	if subject := printableSubject(command); subject != "" {
+	if subject := Printable(fsm.CommandSubject(command)); subject != "" {
 		note("The registry would accept this for %s.", subject)
 	} else {
 		note("The registry would accept this.")
