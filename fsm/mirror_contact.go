@@ -23,6 +23,9 @@ func (m *mirror) takeContact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		m.remark("it has been erased here, and stays so")
 		return ImportDeleted, nil
 	}
+	if have == nil && m.staysErased(roid) {
+		return ImportDeleted, nil
+	}
 	id, err := registry.ParseContactID(o.GetKey())
 	switch {
 	case have != nil:
@@ -146,7 +149,7 @@ func (m *mirror) updateContact(o *fsmpb.ImportedObject, have, told *registry.Con
 	switch {
 	case changed == 0:
 		return ImportPresent
-	case m.tx.IsErased(have.ROID) || have.Email == registry.ErasedEmail:
+	case m.tx.IsErased(have.ROID) || have.Email == registry.ErasedEmail && len(m.tx.UnmetErasures(have.ROID)) == 0:
 		m.remark("it has been erased here, and stays so")
 		return ImportPresent
 	case m.hasErasure(have.ROID) && (!m.isUntouched(have.ROID) || !told.UpdatedAt.After(have.UpdatedAt)):

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -83,9 +84,36 @@ func (m *importer) hasErasedVersion(roid registry.ROID) (has bool) {
 
 // scrubAgain has this entry leave the log as an erasure does, if it may bring a contact's erased values.
 func (m *importer) scrubAgain(roid registry.ROID) {
-	if m.writer != nil && m.has(registry.LevelErasure) && m.hasErasedVersion(roid) {
+	if m.writer != nil && m.has(registry.LevelErasure) && (m.hasErasedVersion(roid) || len(m.tx.UnmetErasures(roid)) > 0) {
 		m.writer.tx.NoteErased(m.now)
 	}
+}
+
+// staysErased reports whether a contact that is new to this state was imported and erased in a log that
+// a restore has lost, and makes the remark if so.
+func (m *importer) staysErased(roid registry.ROID) bool {
+	isErased := slices.ContainsFunc(m.tx.UnmetErasures(roid), func(e registry.Erasure) bool { return e.IsWhole() })
+	if isErased {
+		m.remark("it has been erased here, and stays so")
+	}
+	return isErased
+}
+
+// withoutErased puts placeholders into the fields of which such a log has erased values, as a restore
+// does. Nothing tells which values those were, so only a row that is newer than the erasure is spared.
+func (m *importer) withoutErased(told *registry.Contact) *registry.Contact {
+	for _, e := range m.tx.UnmetErasures(told.ROID) {
+		var fields []registry.PersonalField
+		for _, f := range e.Fields {
+			fields = append(fields, f.Field)
+		}
+		if !told.UpdatedAt.After(e.At) && told.HasValuesIn(fields...) {
+			told = told.Without(fields...)
+			m.lose(LossOtherData, "without its values in %s, which may be those that were erased before a restore; give it an updated_at after %s, or have its registrar update it",
+				strings.Join(e.FieldNames(), ", "), e.At.UTC().Format(time.RFC3339))
+		}
+	}
+	return told
 }
 
 // isByAnyImport reports whether an import of objects or of a zone file wrote the version.

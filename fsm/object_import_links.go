@@ -28,6 +28,9 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 			}
 		}
 	}
+	if m.scrubAgain(roid); first == nil && m.staysErased(roid) {
+		return ImportDeleted, nil
+	}
 	id, err := registry.ParseContactID(o.GetKey())
 	switch {
 	case first != nil:
@@ -44,7 +47,6 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	}
 	contact := m.toldContact(o, roid, id)
 	if first != nil {
-		m.scrubAgain(roid)
 		have, found := m.tx.Contact(id)
 		if !found || have.ROID != roid {
 			return m.deleted(), nil
@@ -62,7 +64,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	return other | ImportCreated, nil
 }
 
-// toldContact returns the contact as the source has it.
+// toldContact returns the contact as the source has it, apart from what must stay erased.
 func (m *importer) toldContact(o *fsmpb.ImportedObject, roid registry.ROID, id registry.ContactID) *registry.Contact {
 	c := o.GetContact()
 	contact := &registry.Contact{
@@ -74,7 +76,7 @@ func (m *importer) toldContact(o *fsmpb.ImportedObject, roid registry.ROID, id r
 	for _, p := range c.GetPostal() {
 		contact.Postal = append(contact.Postal, postalFromProto(p))
 	}
-	return contact
+	return m.withoutErased(contact)
 }
 
 // host comes before the domain above it, which may be delegated to it, and waits for that like one

@@ -46,6 +46,8 @@ type erasedMark struct {
 	through registry.LogPlace
 	isWhole bool
 	spared  []SparedVersion
+	// unmet has the numbers of the erasures that a restore repeated in a state without the contact.
+	unmet []uint64
 }
 
 // SparedVersion is a version of a related contact that describes an erased person, and that the erasure
@@ -112,6 +114,7 @@ func erasedMarkFields(f *fields, m *erasedMark) {
 		text(f, 1, &v.ROID)
 		message(f, 2, &v.Place, true, placeFields)
 	})
+	messages(f, 4, &m.unmet, func(f *fields, n *uint64) { number(f, 1, n) })
 }
 
 func (tx *ReadTx) erasedMark(roid registry.ROID) erasedMark {
@@ -139,6 +142,21 @@ func (tx *Tx) PutSparedVersions(roid registry.ROID, spared []SparedVersion) {
 
 // IsErased reports whether a contact is deleted and staff has had all of it erased.
 func (tx *ReadTx) IsErased(roid registry.ROID) bool { return tx.erasedMark(roid).isWhole }
+
+// UnmetErasures returns the erasures of a contact that a restore repeated in a state that did not have
+// it yet. An import that is repeated too gives the same ROID again.
+func (tx *ReadTx) UnmetErasures(roid registry.ROID) (unmet []registry.Erasure) {
+	for _, number := range tx.erasedMark(roid).unmet {
+		value, _ := tx.get(tableErasure.key().uint(number)) // records are kept for ever
+		unmet = append(unmet, readValue("erasure", value, erasureRecordFields).Erasure)
+	}
+	return unmet
+}
+
+// IsUnmet reports whether the erasure is of a contact that the state did not have when it began.
+func (r *ErasureRecord) IsUnmet() bool {
+	return r.Kind == registry.ErasureOfContact && r.ordered == registry.LogPlace{}
+}
 
 // EachErasure calls fn for the records after the number, the oldest first, until it returns false.
 func (tx *ReadTx) EachErasure(after uint64, fn func(*ErasureRecord) bool) {
@@ -234,6 +252,10 @@ func (tx *Tx) BeginExtendedErasure(e, extended *registry.Erasure, by string) {
 		if last.Deleted && e.IsWhole() {
 			tx.markErased(e.ROID, last.Place(), true)
 		}
+	} else if tx.FeatureLevel() >= registry.LevelListedErasures && tx.FirstVersionOf(e.ROID) == nil {
+		mark := tx.erasedMark(e.ROID)
+		mark.unmet = append(mark.unmet, record.Number)
+		tx.set(tableErased.key().tail(string(e.ROID)), writeRow(&mark, erasedMarkFields))
 	}
 	tx.set(tableErasure.key().uint(record.Number), writeRow(record, erasureRecordFields))
 	tx.putErasureJob(&erasureJob{Erasure: *extended, number: record.Number, ordered: record.ordered, from: e.From})

@@ -3,6 +3,8 @@ package check
 import (
 	"fmt"
 
+	"cadastre/fsm"
+	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -14,4 +16,21 @@ func (c *checker) erasures() {
 			Message: fmt.Sprintf("erasure %d is done, but some of the data that it was to remove is still there", record.Number), Fix: fixDamage,
 		})
 	})
+	c.tx.EachErasure(0, func(record *store.ErasureRecord) bool {
+		if record.IsUnmet() && record.IsWhole() && c.isImportedAgain(record.ROID) {
+			c.found(Problem{
+				Kind: UnerasedData, Object: record.About(),
+				Message: fmt.Sprintf("erasure %d is done, but an import after a restore has brought a contact with this ROID", record.Number),
+				Fix:     "If it is the same person, erase it again: cadastre contact erase " + string(record.ROID),
+			})
+		}
+		return c.next()
+	})
+}
+
+// isImportedAgain reports whether the ROID is that of an imported contact that still has the data of
+// its file. Imports below registry.LevelListedErasures know nothing of what a restore has erased.
+func (c *checker) isImportedAgain(roid registry.ROID) bool {
+	first := c.tx.FirstVersionOf(roid)
+	return first != nil && first.Kind == registry.KindContact && fsm.CauseVerb(&first.Cause) == "object_import" && first.Contact().HasValuesIn(registry.AllFields)
 }
