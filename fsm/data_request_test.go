@@ -46,3 +46,22 @@ func TestRequestForDataIsDueIn72Hours(t *testing.T) {
 	w.onDay(35)
 	want("gone")
 }
+
+func TestLateAnswerKeepsNoOtherRequest(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must(`operator! retention_set {"disclosure_log": "30d"}`)
+	for _, id := range []string{"R-1", "R-2"} {
+		w.must(`operator data_request_add {"id": "` + id + `", "requester": "A Lawyer", "subject": "one.example", "purpose": "a trademark"}`)
+	}
+	w.must(`operator! data_request_answer {"id": "R-2"}`)
+	w.onDay(20)
+	w.must(`operator! data_request_answer {"id": "R-1"}`)
+	w.onDay(35)
+	w.view(func(tx *store.ReadTx) {
+		for id, stays := range map[string]bool{"R-1": true, "R-2": false} {
+			if _, found := tx.DataRequest(id); found != stays {
+				t.Errorf("%s is there: %v", id, found)
+			}
+		}
+	})
+}

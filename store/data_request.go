@@ -71,26 +71,33 @@ func dataRequestFields(f *fields, r *registry.DataRequest) {
 	text(f, 10, &r.Reason)
 }
 
-// dropOldDataRequests deletes the answered requests whose time in the log of disclosures is over, and
-// reports whether it is done. They go in the order of their receipt.
-func (tx *Tx) dropOldDataRequests(period registry.RetentionPeriod, budget *int) (isDone bool) {
-	var old []*registry.DataRequest
-	isDone = true
-	tx.EachDataRequest(true, func(r *registry.DataRequest) bool {
-		if !period.IsOver(r.AnsweredAt, tx.Now()) {
-			return false
-		}
-		if isDone = *budget > 0; isDone {
-			old, *budget = append(old, r), *budget-costWrite
-		}
-		return isDone
-	})
-	for _, r := range old {
-		tx.DeleteDataRequest(r)
-		tx.cache.retired.DataRequests++
-		tx.NoteErased(tx.Now())
+// dropOldDataRequests deletes the answered requests from the cursor on whose time in the log of
+// disclosures is over. It returns where to go on, and whether it is done.
+func (tx *Tx) dropOldDataRequests(period registry.RetentionPeriod, from string, budget *int) (cursor string, isDone bool) {
+	if tx.FeatureLevel() < registry.LevelKeptTexts {
+		return "", tx.dropFirstDataRequests(period, budget)
 	}
-	return isDone
+	isTooNew := false
+	cursor, isDone = tx.walkRows(dataRequestQueue(true), from, budget, func(rest, _ []byte) bool {
+		r, found := tx.DataRequest(string(skipBytes(rest, 8)))
+		*budget -= costScan
+		if found && period.IsOver(r.AnsweredAt, tx.Now()) {
+			tx.retireDataRequest(r)
+			*budget -= costWrite
+		}
+		isTooNew = found && !period.IsOver(r.ReceivedAt, tx.Now()) // the queue is in the order of receipt
+		return !isTooNew
+	})
+	if isTooNew {
+		return "", true
+	}
+	return cursor, isDone
+}
+
+func (tx *Tx) retireDataRequest(r *registry.DataRequest) {
+	tx.DeleteDataRequest(r)
+	tx.cache.retired.DataRequests++
+	tx.NoteErased(tx.Now())
 }
 
 func (s *search) dataRequest(k key, value []byte) {

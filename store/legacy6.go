@@ -26,3 +26,23 @@ func (tx *ReadTx) fieldsBeforeLastChange(roid registry.ROID, kept *Version) (for
 	})
 	return former
 }
+
+// dropFirstDataRequests is dropOldDataRequests below LevelKeptTexts: it stops at the first request, in
+// the order of receipt, whose time is not over. It reports whether it is done.
+func (tx *Tx) dropFirstDataRequests(period registry.RetentionPeriod, budget *int) (isDone bool) {
+	var old []*registry.DataRequest
+	isDone = true
+	tx.EachDataRequest(true, func(r *registry.DataRequest) bool {
+		if !period.IsOver(r.AnsweredAt, tx.Now()) {
+			return false
+		}
+		if isDone = *budget > 0; isDone {
+			old, *budget = append(old, r), *budget-costWrite
+		}
+		return isDone
+	})
+	for _, r := range old {
+		tx.retireDataRequest(r)
+	}
+	return isDone
+}

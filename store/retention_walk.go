@@ -101,7 +101,7 @@ func (tx *Tx) CarryOnRetention(budget int, unused func(*registry.Contact) (cost 
 		case walk.stage == walkDisclosures && periods.DisclosureLog.IsSet():
 			isDone = tx.dropOldDisclosures(periods.DisclosureLog, &budget)
 		case walk.stage == walkDataRequests && periods.DisclosureLog.IsSet():
-			isDone = tx.dropOldDataRequests(periods.DisclosureLog, &budget)
+			walk.row, isDone = tx.dropOldDataRequests(periods.DisclosureLog, walk.row, &budget)
 		case walk.stage == walkAbuseReports && periods.DisclosureLog.IsSet():
 			walk.row, isDone = tx.dropOldAbuseReports(periods.DisclosureLog, walk.row, &budget)
 		case walk.stage == walkUnused && periods.UnusedContacts.IsSet():
