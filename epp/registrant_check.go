@@ -3,6 +3,7 @@ package epp
 import (
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/history"
 	"cadastre/registry"
 )
 
@@ -23,15 +24,10 @@ func (c *call) shownChecks(contact *registry.Contact) (shown []eppxml.Registrant
 	if contact.Sponsor != c.registrar {
 		return nil
 	}
-	for _, check := range contact.Checks {
-		if check.State == registry.CheckEnded {
-			continue
-		}
-		v := eppxml.RegistrantVerification{Field: string(check.Field), State: string(check.State), Date: check.At, Method: check.Method, RequestDate: check.RequestedAt}
-		if check.By == string(c.registrar) {
-			v.Reference = check.Reference
-		}
-		shown = append(shown, v)
+	for _, check := range history.ChecksOf(contact, history.SponsorLook(c.registrar)) {
+		shown = append(shown, eppxml.RegistrantVerification{
+			Field: string(check.Field), State: string(check.State), Date: check.At, Method: check.Method, RequestDate: check.RequestedAt, Reference: check.Reference,
+		})
 	}
 	return shown
 }

@@ -10,13 +10,14 @@ import (
 )
 
 // ChecksOf returns the checks of a contact that have not ended. Their references are personal data.
+// A registrar sees who made a check, and its reference, only if it made the check itself.
 func ChecksOf(c *registry.Contact, look Look) []registry.ContactCheck {
 	checks := slices.DeleteFunc(slices.Clone(c.Checks), func(check registry.ContactCheck) bool { return check.State == registry.CheckEnded })
 	for i := range checks {
 		if !look.Opens(c) {
 			checks[i].Reference = ""
 		}
-		if look.isOwn {
+		if look.isOwn || look.sponsor != "" && checks[i].By != string(look.sponsor) {
 			checks[i].By, checks[i].Reference = "", ""
 		}
 	}
