@@ -22,7 +22,9 @@ func (s *Service) History(req *clusterpb.HistoryRequest, stream grpc.ServerStrea
 	defer cancel()
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		h := &sentHistory{rowSender: newRowSender(ctx, stream), at: req.GetAtMs(), view: s.visibleTo(ctx, tx)}
-		h.open = func(id registry.ContactID) history.Look { return s.lookIn(h.view, id, registry.ViaHistory) }
+		h.open = func(id registry.ContactID, roid registry.ROID) history.Look {
+			return s.lookIn(h.view, id, roid, registry.ViaHistory)
+		}
 		objects := h.view.Objects(req.GetName())
 		switch {
 		case len(objects) == 0 && !isHistoryName(req.GetName()):
@@ -54,10 +56,10 @@ type sentHistory struct {
 	*rowSender[clusterpb.HistoryChunk]
 	at   int64 // Unix milliseconds; 0: all versions
 	view *visible.View
-	// open records that the caller reads a contact. opened is the last contact's key, and look what
+	// open records that the caller reads a contact. opened is the last contact's ROID, and look what
 	// came of it.
-	open   func(registry.ContactID) history.Look
-	opened string
+	open   func(registry.ContactID, registry.ROID) history.Look
+	opened registry.ROID
 	look   history.Look
 }
 
@@ -99,8 +101,8 @@ func (h *sentHistory) send(tx *store.ReadTx, o history.Object) error {
 }
 
 func (h *sentHistory) add(v *store.Version, roid registry.ROID, of ...*clusterpb.ObjectFact) error {
-	if id := registry.ContactID(v.Key); v.Kind == registry.KindContact && id.Key() != h.opened {
-		h.opened, h.look = id.Key(), h.open(id)
+	if v.Kind == registry.KindContact && roid != h.opened {
+		h.opened, h.look = roid, h.open(registry.ContactID(v.Key), roid)
 	}
 	version := versionMessage(h.view, v, roid, h.look)
 	version.Facts = append(version.Facts, of...)

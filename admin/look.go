@@ -26,11 +26,11 @@ func (s *Service) readVisible(ctx context.Context, read func(*visible.View) erro
 // look records that the caller reads a contact. If that fails, as it does without a leader, the look
 // opens nothing.
 func (s *Service) look(ctx context.Context, tx *store.ReadTx, id registry.ContactID, via registry.Via) history.Look {
-	return s.lookIn(s.visibleTo(ctx, tx), id, via)
+	return s.lookIn(s.visibleTo(ctx, tx), id, "", via)
 }
 
-func (s *Service) lookIn(v *visible.View, id registry.ContactID, via registry.Via) history.Look {
-	look, err := v.OpenContact(id, via)
+func (s *Service) lookIn(v *visible.View, id registry.ContactID, roid registry.ROID, via registry.Via) history.Look {
+	look, err := v.OpenContactOf(id, roid, via)
 	if err != nil {
 		s.log.Warn("personal data are withheld", "error", err)
 	}

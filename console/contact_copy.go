@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -25,13 +26,17 @@ type copySection struct {
 // exportContact makes the copy for the person, as a page to print.
 func exportContact(req *request) (*change, error) {
 	id := req.path("name")
-	back := pathTo("contacts", id)
+	back := withQuery(pathTo("contacts", id), "at", req.value("at"))
 	return &change{
 		Head: head{Title: "Copy of the personal data of " + id, Crumbs: []link{{Text: "Contacts", URL: "/contacts"}, {Text: id, URL: back}}}, Back: back,
 		Plan: func() (*plan, error) {
+			former, _, err := req.formerContact(registry.ContactID(id))
+			if err != nil {
+				return nil, err
+			}
 			var subject string
-			err := req.readVisible(func(v *visible.View) error {
-				subject = v.ContactArgument(registry.ContactID(id))
+			err = req.readVisible(func(v *visible.View) error {
+				subject = cmp.Or(string(former), v.ContactArgument(registry.ContactID(id)))
 				return nil
 			})
 			if err != nil {

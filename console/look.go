@@ -56,3 +56,19 @@ func viaText(via registry.Via) string {
 		registry.ViaText: "Read a note or a reason", registry.ViaTables: "Exported all contacts",
 	}[via]
 }
+
+// formerContact returns the ROID and the history.KeyToDisclose of the contact that had the id on the date
+// in "at", if another has had the id since. Otherwise both are "".
+func (req *request) formerContact(id registry.ContactID) (roid registry.ROID, key string, err error) {
+	at, err := req.endOfDay("at")
+	if err != nil {
+		return "", "", err
+	}
+	err = req.view(func(tx *store.ReadTx) error {
+		if r := req.findRecord(tx, registry.KindContact, id.Key(), at); r != nil && history.KeyOfLook(tx, id, r.ROID) != string(id) {
+			roid, key = r.ROID, history.KeyToDisclose(tx, r.Contact())
+		}
+		return nil
+	})
+	return roid, key, err
+}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -39,7 +40,7 @@ func (p *recordPage) describeObject() error {
 		p.head.Actions = append(p.head.Actions, erasureLink(p.r.ROID))
 	}
 	if isContact {
-		p.head.Actions = append(p.head.Actions, link{Text: "Copy for the person", URL: p.Address + "/export"})
+		p.head.Actions = append(p.head.Actions, link{Text: "Copy for the person", URL: withQuery(p.Address+"/export", "at", p.At)})
 		if house, found := p.tx.HouseRegistrar(); found && p.isPresent && p.r.Contact().Sponsor == house.ID {
 			p.head.Actions = append(p.head.Actions, link{Text: "Customer", URL: withQuery(customerPath, "contact", p.r.Key)})
 		}
@@ -136,11 +137,15 @@ func discloseContact(req *request) (*change, error) {
 		Head: head{Title: "Show the personal data of " + id, Crumbs: []link{{Text: "Contacts", URL: "/contacts"}, {Text: id, URL: back}}},
 		Back: back,
 		Plan: func() (*plan, error) {
+			_, former, err := req.formerContact(registry.ContactID(id))
+			if err != nil {
+				return nil, err
+			}
 			return &plan{
 				Button: "Put on record and show", Done: "It is on record that you saw these data.",
 				Rows:     []difference{{Subject: "Personal data of " + id, Before: "Hidden", After: fmt.Sprintf("Open to you for %.0f minutes", history.LookLasts.Minutes())}},
 				Notes:    []string{"Your name, the time and your reason go on record, where all staff can read them."},
-				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactDisclose{ContactDisclose: &fsmpb.ContactDisclose{Id: id}}}},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactDisclose{ContactDisclose: &fsmpb.ContactDisclose{Id: cmp.Or(former, id)}}}},
 			}, nil
 		},
 	}, nil

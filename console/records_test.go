@@ -213,3 +213,21 @@ func TestOrganisationsAreLockedLikeNames(t *testing.T) {
 	s.as(t, "manager-b").get("/orgs/Shop-1").is(404)
 	s.as(t, "manager-b").get("/orgs.csv").lacks("Shop-1")
 }
+
+func TestFormerContactOfAnIDIsOpenedByItself(t *testing.T) {
+	s := newSite(t, 1)
+	create := func(name string) {
+		s.epp(t, "registrar-a", "create", "contact", "reused", "--name", name, "--city", "Ghent", "--cc", "BE", "--email", "a@mail.invalid")
+	}
+	create("Fay Former")
+	s.run(t, "clock", "advance", "10d")
+	s.epp(t, "registrar-a", "delete", "contact", "reused")
+	create("Nat Next")
+	support := s.as(t, "support")
+	past := support.get("/contacts/reused?at=2027-03-20").follow("Show it").submit("Put on record", "reason", "her letter").has("Fay Former")
+	support.get("/contacts/reused").lacks("Nat Next")
+	past.follow("Copy for the person").submit("Put on record", "reason", "asked").has("Fay Former", "her letter").lacks("Nat Next")
+	if his := s.run(t, "contact", "export", "reused"); strings.Contains(his, "her letter") {
+		t.Errorf("the next contact's copy has the look:\n%s", his)
+	}
+}

@@ -133,7 +133,7 @@ func Make(ctx context.Context, tx *store.ReadTx, idOrROID string, reader *histor
 		return nil, &registry.Error{Code: registry.CodeUnavailable, Reason: "the registry is still indexing where contacts were used before the upgrade; try again later"}
 	}
 	id := registry.ContactID(first.Key)
-	look, err := reader.Open(ctx, id, registry.ViaExport)
+	look, err := reader.OpenAs(ctx, id, history.KeyOfLook(tx, id, roid), registry.ViaExport)
 	if err != nil {
 		return nil, err
 	}
@@ -182,6 +182,8 @@ type gathering struct {
 	// from is when the contact was created. deletedAt is when it was deleted, and succeededAt when
 	// another one got its id; each is zero if that has not happened.
 	from, deletedAt, succeededAt time.Time
+	// versions are the contact's, oldest first.
+	versions []contactVersion
 	// domains are those that name or named it, by name.
 	domains map[string][]registry.ROID
 	tlds    map[string]bool   // of those domains, once they are asked for
@@ -189,23 +191,44 @@ type gathering struct {
 	out     *Copy
 }
 
+// contactVersion is the contact from a time on, nil while it is deleted.
+type contactVersion struct {
+	at      time.Time
+	contact *registry.Contact
+}
+
 // hadID reports whether the id stood for this contact at the time.
 func (g *gathering) hadID(at time.Time) bool {
 	return !at.Before(g.from) && (g.succeededAt.IsZero() || at.Before(g.succeededAt))
 }
 
+// wasAt reports whether the contact existed at the time, and was as the function asks.
+func (g *gathering) wasAt(at time.Time, is func(*registry.Contact) bool) bool {
+	for _, v := range slices.Backward(g.versions) {
+		if !v.at.After(at) && v.contact != nil && is(v.contact) {
+			return true
+		}
+		if v.at.Before(at) { // several versions may be of that very instant
+			break
+		}
+	}
+	return false
+}
+
 func (g *gathering) addVersions(look history.Look) {
 	g.tx.History(g.roid, func(v *store.Version) bool {
 		version := Version{At: v.At, Action: fsm.CauseVerb(&v.Cause), By: v.Actor, Deleted: v.Deleted, Data: []Fact{}}
+		stored := contactVersion{at: v.At}
 		if v.Deleted {
 			g.deletedAt = v.At
 		} else {
+			stored.contact = v.Contact()
 			g.deletedAt = time.Time{} // it may have been brought back
 			for _, fact := range history.FactsOf(v, g.roid, look) {
 				version.Data = append(version.Data, Fact(fact))
 			}
 		}
-		g.out.Versions = append(g.out.Versions, version)
+		g.versions, g.out.Versions = append(g.versions, stored), append(g.out.Versions, version)
 		return true
 	})
 	roids := g.tx.ROIDsOf(registry.KindContact, g.id.Key())

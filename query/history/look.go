@@ -49,12 +49,30 @@ func OwnLook(c *registry.Contact) Look { return Look{contact: c.ID.Key(), isOwn:
 // RecentLook returns the look of a member of staff who has given a reason for the contact within
 // LookLasts, and otherwise the zero value.
 func RecentLook(tx *store.ReadTx, staff string, c *registry.Contact) Look {
+	key := KeyToDisclose(tx, c)
 	if slices.ContainsFunc(tx.Disclosures("", 0, maxRecentLooks), func(d registry.Disclosure) bool {
-		return d.GrantID == "" && d.Via == "" && d.Requester == staff && strings.EqualFold(d.Key, string(c.ID)) && !d.At.Before(c.CreatedAt) && tx.Now().Sub(d.At) < LookLasts
+		return d.GrantID == "" && d.Via == "" && d.Requester == staff && strings.EqualFold(d.Key, key) && !d.At.Before(c.CreatedAt) && tx.Now().Sub(d.At) < LookLasts
 	}) {
 		return Look{contact: c.ID.Key()}
 	}
 	return Look{}
+}
+
+// KeyOfLook returns what a look at a contact is recorded under. An id stands for the last contact that
+// has had it, so an earlier one goes by its ROID. roid is "" where it is not known.
+func KeyOfLook(tx *store.ReadTx, id registry.ContactID, roid registry.ROID) string {
+	if all := tx.ROIDsOf(registry.KindContact, id.Key()); roid != "" && len(all) > 0 && all[len(all)-1] != roid {
+		return string(roid)
+	}
+	return string(id)
+}
+
+// KeyToDisclose is KeyOfLook for the command contact_disclose, which takes no ROID at older levels.
+func KeyToDisclose(tx *store.ReadTx, c *registry.Contact) string {
+	if tx.FeatureLevel() < registry.LevelOwnContactID {
+		return string(c.ID)
+	}
+	return KeyOfLook(tx, c.ID, c.ROID)
 }
 
 // Proposer commits a command.
@@ -76,9 +94,14 @@ type Reader struct {
 // PurposeOfRequest returns the purpose of a look at a request from the site for registrants.
 func PurposeOfRequest(id string) string { return "request " + id }
 
-// Open records that the reader sees the contact, and only then returns the look.
+// Open records that the reader sees the contact that has the id, and only then returns the look.
 func (r *Reader) Open(ctx context.Context, id registry.ContactID, via registry.Via) (Look, error) {
-	if err := r.Record(ctx, registry.KindContact, string(id), via); err != nil {
+	return r.OpenAs(ctx, id, string(id), via)
+}
+
+// OpenAs is Open for any of the contacts that have had the id. key is its KeyOfLook.
+func (r *Reader) OpenAs(ctx context.Context, id registry.ContactID, key string, via registry.Via) (Look, error) {
+	if err := r.Record(ctx, registry.KindContact, key, via); err != nil {
 		return Look{}, err
 	}
 	return Look{contact: id.Key()}, nil

@@ -71,9 +71,10 @@ func SubjectOf(body proto.Message) string {
 }
 
 // Opened notes that the reader has just been recorded for the contact in another way, or that this failed.
-func (t *Texts) Opened(tx *store.ReadTx, id registry.ContactID, look Look) {
+// key is its KeyOfLook.
+func (t *Texts) Opened(tx *store.ReadTx, id registry.ContactID, key string, look Look) {
 	if t != nil {
-		t.recent(tx)[id.Key()], t.HasFailed = look.contact == id.Key(), t.HasFailed || look.contact != id.Key()
+		t.recent(tx)[registry.ContactID(key).Key()], t.HasFailed = look.contact == id.Key(), t.HasFailed || look.contact != id.Key()
 	}
 }
 
@@ -106,7 +107,7 @@ func (t *Texts) record(tx *store.ReadTx, id registry.ContactID) bool {
 }
 
 // contactsOfText returns the contact that a text is about, or else those contacts of its domain or case
-// of which it has a value.
+// of which it has a value. Each is given by its KeyOfLook.
 func contactsOfText(tx *store.ReadTx, kind registry.ObjectKind, subject, text string) []registry.ContactID {
 	mayBe := func(k registry.ObjectKind) bool { return kind == 0 || kind == k }
 	if mayBe(registry.KindContact) {
@@ -114,7 +115,7 @@ func contactsOfText(tx *store.ReadTx, kind registry.ObjectKind, subject, text st
 			return []registry.ContactID{id}
 		}
 		if v := tx.LastVersionOf(registry.ROID(subject)); v != nil && v.Kind == registry.KindContact {
-			return []registry.ContactID{registry.ContactID(v.Key)}
+			return []registry.ContactID{registry.ContactID(KeyOfLook(tx, registry.ContactID(v.Key), registry.ROID(subject)))}
 		}
 	}
 	var ids []registry.ContactID

@@ -66,7 +66,22 @@ func (v *View) ReasonOf(version *store.Version) Text {
 	if !v.seesReason(&version.Cause) && !v.isToldOfCase(version) {
 		return Text{}
 	}
-	return textAbout(version.Kind, version.Key, reasonIn(&version.Cause))
+	subject, reason := version.Key, reasonIn(&version.Cause)
+	if version.Kind == registry.KindContact && reason != "" {
+		subject = v.keyOfVersion(version)
+	}
+	return textAbout(version.Kind, subject, reason)
+}
+
+// keyOfVersion returns the history.KeyOfLook of the contact that has the version.
+func (v *View) keyOfVersion(version *store.Version) string {
+	id := registry.ContactID(version.Key)
+	for _, roid := range v.tx.ROIDsOf(registry.KindContact, id.Key()) { // a deletion has no row that tells the ROID
+		if v.tx.VersionMadeAt(roid, version.Place()) != nil {
+			return history.KeyOfLook(v.tx, id, roid)
+		}
+	}
+	return version.Key
 }
 
 // ReasonAt is ReasonOf for the version that the command at a place of the log made of an object, if it made one.

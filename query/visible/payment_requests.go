@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"cadastre/fsm"
+	"cadastre/query/history"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
@@ -77,7 +78,7 @@ func (v *View) Invoice(id registry.RegistrarID, number string) (*invoice.Invoice
 	}
 	if reader := v.Reader(); i.Direct.Contact != "" {
 		reader.Purpose = "invoice " + i.Number
-		if err := reader.Record(v.viewer.ctx, registry.KindContact, string(i.Direct.Contact), registry.ViaStatus); err != nil {
+		if err := reader.Record(v.viewer.ctx, registry.KindContact, history.KeyOfLook(v.tx, i.Direct.Contact, i.Direct.Customer), registry.ViaStatus); err != nil {
 			return nil, err
 		}
 	}

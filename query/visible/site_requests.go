@@ -73,7 +73,7 @@ func (v *View) OpenSiteRequest(id string) (*SiteRequest, error) {
 	}
 	reader, kind, key := v.Reader(), registry.KindDomain, string(stored.Name)
 	if reader.Purpose = history.PurposeOfRequest(stored.ID); stored.Kind == registry.RequestErasure {
-		kind, key = registry.KindContact, string(stored.Contact)
+		kind, key = registry.KindContact, history.KeyOfLook(v.tx, stored.Contact, stored.ContactROID)
 	}
 	if err := reader.Record(v.viewer.ctx, kind, key, registry.ViaStatus); err != nil {
 		return nil, err

@@ -65,12 +65,18 @@ func (v *View) Reader() *history.Reader {
 // OpenContact records that staff read a contact, and returns the look. A registrar needs no record,
 // and its look opens only its own contacts. After an error the look opens nothing.
 func (v *View) OpenContact(id registry.ContactID, via registry.Via) (history.Look, error) {
+	return v.OpenContactOf(id, "", via)
+}
+
+// OpenContactOf is OpenContact for the one with the ROID among the contacts that have had the id.
+func (v *View) OpenContactOf(id registry.ContactID, roid registry.ROID, via registry.Via) (history.Look, error) {
 	if v.person.Registrar != "" {
 		return history.SponsorLook(v.person.Registrar), nil
 	}
-	look, err := v.Reader().Open(v.viewer.ctx, id, via)
+	key := history.KeyOfLook(v.tx, id, roid)
+	look, err := v.Reader().OpenAs(v.viewer.ctx, id, key, via)
 	if via == registry.ViaHistory { // that record covers the reasons and notes too
-		v.texts().Opened(v.tx, id, look)
+		v.texts().Opened(v.tx, id, key, look)
 	}
 	return look, err
 }
