@@ -13,7 +13,7 @@ import (
 
 // Own is the part of a Copy that whoever reads the contact's mail may have without a check by staff.
 // A registrar can give a contact anybody's name, so it has no texts that quote the contact. Nor does
-// it reach back to when the contact had another address, and may have been another person.
+// it reach back to when the contact had another address or name, and may have been another person.
 type Own struct {
 	Contact  string    `json:"contact"`
 	ROID     string    `json:"roid"`
@@ -30,14 +30,8 @@ type Own struct {
 // MakeOwn gathers that part. The caller has made sure who asks.
 func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
 	g := &gathering{tx: tx, id: c.ID, roid: c.ROID, domains: map[string][]registry.ROID{}, out: &Copy{Uses: []Use{}, Mail: []Mail{}}}
-	count, foreign := 0, 0
-	tx.History(c.ROID, func(v *store.Version) bool {
-		if count++; !v.Deleted && tx.AddressKey(v.Contact()) != tx.AddressKey(c) {
-			foreign = count
-		}
-		return true
-	})
 	g.addVersions(history.OwnLook(c))
+	foreign := g.countForeignVersions(c)
 	versions := g.out.Versions[foreign:]
 	if len(versions) > 0 {
 		g.from = versions[0].At
@@ -56,4 +50,26 @@ func MakeOwn(tx *store.ReadTx, c *registry.Contact) *Own {
 		Contact: string(c.ID), ROID: string(c.ROID), MadeAt: tx.Now(), Versions: versions, Uses: g.out.Uses, Mail: mail, SiteRequests: g.out.SiteRequests,
 		Payments: g.out.Payments,
 	}
+}
+
+// countForeignVersions returns how many of the first versions may have another person's data. A registrar
+// can write a buyer over a seller in several updates, so those count too that still have a value of the
+// seller which the contact has lost since. In doubt a version counts: staff can make the complete copy.
+func (g *gathering) countForeignVersions(present *registry.Contact) (count int) {
+	own, ofOthers := present.LowerValuesIn(registry.AllFields), map[string]bool{}
+	for i, v := range g.versions {
+		if v.contact == nil {
+			continue
+		}
+		values, isOther := v.contact.LowerValuesIn(registry.AllFields), history.MayBeOtherPerson(v.contact, present)
+		for _, value := range values {
+			if isOther && !slices.Contains(own, value) {
+				ofOthers[value] = true
+			}
+		}
+		if isOther || g.tx.AddressKey(v.contact) != g.tx.AddressKey(present) || slices.ContainsFunc(values, func(value string) bool { return ofOthers[value] }) {
+			count = i + 1
+		}
+	}
+	return count
 }

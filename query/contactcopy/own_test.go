@@ -28,3 +28,36 @@ func TestOwnCopyHasNothingThatWasWrittenForStaff(t *testing.T) {
 		}
 	})
 }
+
+func TestOwnCopyHasNothingOfAFormerHolder(t *testing.T) {
+	postal := func(name, city string) string {
+		return `"postal": [{"type": "int", "name": "` + name + `", "address": {"city": "` + city + `", "country_code": "CH"}}]`
+	}
+	const mail, phone = `"email": "bob@mail.invalid"`, `"voice": {"number": "+41.222222"}`
+	for name, test := range map[string]struct {
+		address string
+		updates []string
+	}{
+		"address first":    {"jane", []string{mail, postal("Bob Miller", "Chur") + "," + phone}},
+		"name first":       {"jane", []string{postal("Bob Miller", "Bern"), mail, postal("Bob Miller", "Chur"), phone}},
+		"the same mailbox": {"bob", []string{postal("Bob Miller", "Chur") + "," + phone}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := logtest.New(t)
+			r.Must(`reg-a contact_create {"id": "cust", "email": "` + test.address + `@mail.invalid", "voice": {"number": "+41.111111"},
+				"postal": [{"type": "int", "name": "Jane Quorvath", "city": "Bern", "country_code": "CH"}]}`)
+			for _, update := range append(test.updates, postal("Bob Miller", "Genf")) {
+				r.Must(`reg-a contact_update {"id": "cust", ` + update + `}`)
+			}
+			r.View(func(tx *store.ReadTx) {
+				c, _ := tx.Contact("cust")
+				content, err := json.Marshal(contactcopy.MakeOwn(tx, c))
+				for text, isWanted := range map[string]bool{"Chur": true, "Genf": true, "Jane": false, "Bern": false, "+41.111111": false} {
+					if err != nil || strings.Contains(string(content), text) != isWanted {
+						t.Errorf("%s is to be in the copy: %v\n%s %v", text, isWanted, content, err)
+					}
+				}
+			})
+		})
+	}
+}
