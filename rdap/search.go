@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"cadastre/query/disclose"
+	"cadastre/query/history"
 	"cadastre/registry"
 )
 
@@ -233,7 +234,7 @@ func (c *call) reverseSearch() error {
 		if found {
 			handle = string(contact.ROID)
 		}
-		c.disclosed = &registry.Disclosure{Kind: registry.KindContact, Key: clip(handle, maxRecordedOctets) + " (reverse search)"}
+		c.disclosed = &registry.Disclosure{Kind: registry.KindContact, Key: history.KeyOfReverseSearch(clip(handle, maxRecordedOctets))}
 	}
 	if in.pattern.hasWildcard || !found || !contact.IsWhole {
 		return fail(http.StatusNotFound, "no contact that you may search by has this handle")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cadastre/query/disclose"
+	"cadastre/query/history"
 	"cadastre/registry"
 )
 
@@ -147,7 +148,7 @@ func (c *call) discloseSearch(in *searchInput) {
 }
 
 func searchOnRecord(kind registry.ObjectKind, in *searchInput) *registry.Disclosure {
-	return &registry.Disclosure{Kind: kind, Key: in.property + "=" + clip(in.values.Get(in.property), maxRecordedOctets) + " (search)"}
+	return &registry.Disclosure{Kind: kind, Key: history.KeyOfSearch(in.property, clip(in.values.Get(in.property), maxRecordedOctets))}
 }
 
 // maxRecordedOctets is how much of a pattern is put on record.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -24,7 +25,7 @@ func (g *gathering) addMentions(ctx context.Context) {
 		return true
 	})
 	fsm.EachQuote(g.tx, g.roid, func(q *store.Quote) bool {
-		if !g.isSecret(q.Subject, q.Case, q.At) {
+		if !g.isSecretQuote(q) {
 			g.out.Mentions = append(g.out.Mentions, Mention{At: q.At, Kind: string(q.Kind), Subject: q.Subject, By: q.By, Texts: q.Texts})
 		}
 		return ctx.Err() == nil
@@ -49,7 +50,7 @@ func (g *gathering) isAbout(subject string, at time.Time) (is bool) {
 func (g *gathering) addRequests() {
 	for _, isAnswered := range []bool{true, false} {
 		g.tx.EachDataRequest(isAnswered, func(r *registry.DataRequest) bool {
-			if g.isAbout(r.Subject, r.ReceivedAt) && !g.isSecret(r.Subject, "", r.ReceivedAt) {
+			if g.isAbout(r.Subject, r.ReceivedAt) && !g.isSecretInquiry(r.Subject, r.ReceivedAt) {
 				g.out.Requests = append(g.out.Requests, Request{At: r.ReceivedAt, Requester: r.Requester, Subject: r.Subject, Purpose: r.Purpose, State: r.State(g.tx.Now())})
 			}
 			return true
@@ -95,17 +96,17 @@ func (g *gathering) addLooks(ctx context.Context) {
 func (g *gathering) addLook(d *registry.Disclosure) {
 	switch {
 	case d.At.Before(g.from) && !g.isOfSiteRequest(d):
-	case d.Via == registry.ViaBackup, d.Via == registry.ViaTables, d.Via == registry.ViaText && d.Key == "", d.Via == registry.ViaDeposit && g.isUsedIn(d.Key):
+	case d.Via == registry.ViaBackup, d.Via == registry.ViaTables, d.Via == registry.ViaText && d.Key == "", d.Via == registry.ViaDeposit && g.isInDeposit(d):
 		at := slices.IndexFunc(g.out.Transfers, func(b BulkLook) bool { return b.Who == d.Requester && b.Via == string(d.Via) })
 		if at < 0 {
 			at, g.out.Transfers = len(g.out.Transfers), append(g.out.Transfers, BulkLook{Who: d.Requester, Via: string(d.Via), Last: d.At})
 		}
 		g.out.Transfers[at].Count, g.out.Transfers[at].First = g.out.Transfers[at].Count+1, d.At
-	case d.Via != registry.ViaDeposit && (g.isAbout(d.Key, d.At) || g.isOfSiteRequest(d)):
+	case d.Via != registry.ViaDeposit && (g.isAbout(d.Key, d.At) || g.isFoundBy(d) || g.isOfSiteRequest(d)):
 		purpose := cmp.Or(d.QueryPurpose, d.Purpose)
 		// That staff looked at the contact tells of no case, but their reason may.
-		isRoutine := d.Via != registry.ViaRequest && d.GrantID == "" && strings.EqualFold(d.Key, string(g.id))
-		if (!isRoutine || purpose != "") && g.isSecret(d.Key, "", d.At) {
+		isRoutine := d.Via != registry.ViaRequest && d.GrantID == "" && (strings.EqualFold(d.Key, string(g.id)) || d.Key == string(g.roid))
+		if (!isRoutine || purpose != "") && g.isSecretInquiry(d.Key, d.At) {
 			if purpose = ""; !isRoutine {
 				return
 			}
@@ -116,6 +117,23 @@ func (g *gathering) addLook(d *registry.Disclosure) {
 		}
 		g.out.Looks = append(g.out.Looks, Look{At: d.At, Who: d.Requester, Subject: d.Key, Via: via, Purpose: purpose})
 	}
+}
+
+// isFoundBy reports whether the record is of a search for the contact's names, or of one that matched it.
+func (g *gathering) isFoundBy(d *registry.Disclosure) bool {
+	if d.Kind != registry.KindContact || d.GrantID == "" {
+		return false
+	}
+	if handle, isReverse := history.HandleOfReverseSearch(d.Key); isReverse {
+		return g.isAbout(handle, d.At)
+	}
+	return g.wasAt(d.At, func(c *registry.Contact) bool { return history.SearchMatches(d.Key, c) })
+}
+
+// isInDeposit reports whether the deposit had the contact. That of the only TLD has unused contacts too.
+func (g *gathering) isInDeposit(d *registry.Disclosure) bool {
+	isOther := func(tld *registry.TLD) bool { return string(tld.Name) != d.Key && !tld.CreatedAt.After(d.At) }
+	return g.isUsedIn(d.Key) || !slices.ContainsFunc(g.tx.TLDs(), isOther) && g.wasAt(d.At, func(*registry.Contact) bool { return true })
 }
 
 // isUsedIn reports whether a name of the TLD names or named the contact.

@@ -9,6 +9,20 @@ import (
 	"cadastre/store"
 )
 
+// isSecretInquiry is isSecret for a record of who asked for data or got them. Whatever it was that they
+// asked for, in the copy it tells that they were after this contact.
+func (g *gathering) isSecretInquiry(subject string, at time.Time) bool {
+	return g.isSecret(subject, "", at) || g.isSecret(string(g.id), "", at)
+}
+
+// isSecretQuote is isSecret for a record that quotes the contact.
+func (g *gathering) isSecretQuote(q *store.Quote) bool {
+	if q.Kind == store.QuoteDisclosure || q.Kind == store.QuoteGrant {
+		return g.isSecretInquiry(q.Subject, q.At)
+	}
+	return g.isSecret(q.Subject, q.Case, q.At)
+}
+
 // isSecret reports whether a record could reveal a secret case, and counts it if so. The record has the
 // subject as staff typed it, and may cite a case.
 func (g *gathering) isSecret(subject, citedCase string, at time.Time) bool {
