@@ -15,7 +15,7 @@ import (
 const (
 	// warningTime is how long a holder has had a request, at least, before her name is deleted. A transfer arrives within it.
 	warningTime = 7 * day
-	// maxPastRequests bounds the newest requests of a customer among which closed ones for a name are looked for.
+	// maxPastRequests bounds the newest requests for a name among which closed ones are looked for.
 	maxPastRequests = 50
 	// maxRefusedSales is how often a paid renewal is refused before the name is given up. The cause may pass.
 	maxRefusedSales = 7
@@ -74,10 +74,10 @@ func (r *applier) moveDeadline(d *registry.Domain, to time.Time) {
 // eachItemOfTerm calls fn for what the holder was lately asked to pay for the name's next term, whatever became of it.
 func (r *applier) eachItemOfTerm(d *registry.Domain, fn func(*registry.PaymentRequest, *registry.PaymentItem)) {
 	holder, _ := r.tx.Contact(d.Registrant) // a billed name has one
-	for _, p := range r.tx.PaymentRequests(store.RequestsOf(holder.ROID), maxPastRequests) {
+	for _, p := range r.tx.PaymentRequests(store.PastRequestsFor(d.ROID), maxPastRequests) {
 		r.extraWork++
 		for _, item := range p.Items {
-			if item.ROID == d.ROID && item.ExpiresAt.Equal(d.ExpiresAt) {
+			if p.Customer == holder.ROID && item.ROID == d.ROID && item.ExpiresAt.Equal(d.ExpiresAt) {
 				fn(p, &item)
 			}
 		}
@@ -110,7 +110,7 @@ func (r *applier) paidRequest(d *registry.Domain, open []*registry.PaymentReques
 		}
 	})
 	p, _ := r.requestFor(d, []registry.PaymentItem{cheapest})
-	if refusals >= maxRefusedSales || !r.coverWithPartPayments(p, store.RequestsFor(d.ROID), store.OpenRequestsOf(p.Customer)) {
+	if refusals >= maxRefusedSales || !r.coverWithPartPayments(p, store.RequestsFor(d.ROID), store.PartPaidOf(p.Customer)) {
 		return nil
 	}
 	return p

@@ -31,7 +31,7 @@ func (r *applier) restorePaidInTime(p *registry.PaymentRequest) {
 		return // it pays for just what was asked
 	}
 	awaitsItsTurn := func(other *registry.PaymentRequest) bool { return other.HasNewPayment }
-	others := slices.DeleteFunc(r.unspentFor(p, store.OpenRequestsOf(p.Customer)), awaitsItsTurn)
+	others := slices.DeleteFunc(r.unspentFor(p, store.PartPaidOf(p.Customer)), awaitsItsTurn)
 	t := &timelyRestore{applier: r, paid: p, sources: append([]*registry.PaymentRequest{p}, others...)}
 	var meant int64 // for the names of p, which may be for more years than a restore brings
 	for _, asked := range p.Items {

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"slices"
 	"time"
 
 	"cadastre/registry"
@@ -43,8 +42,8 @@ func StandingOf(tx *store.ReadTx, p *registry.PaymentRequest) (s Standing) {
 }
 
 func creditFor(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
-	return slices.DeleteFunc(tx.PaymentRequests(store.CreditOf(p.Customer, p.Currency), maxCreditSources), func(source *registry.PaymentRequest) bool {
-		return source.Reference == p.Reference || IsOfFormerPerson(tx, source)
+	return tx.PaymentRequestsIf(store.CreditOf(p.Customer, p.Currency), maxCreditSources, func(source *registry.PaymentRequest) bool {
+		return source.Reference != p.Reference && !IsOfFormerPerson(tx, source)
 	})
 }
 
@@ -190,15 +189,14 @@ func (r *applier) unspentFor(p *registry.PaymentRequest, lists ...store.RequestL
 	var sources []*registry.PaymentRequest
 	isSeen := map[string]bool{p.Reference: true}
 	for _, list := range lists {
-		for _, other := range r.tx.PaymentRequests(list, maxCreditSources) {
+		sources = append(sources, r.tx.PaymentRequestsIf(list, maxCreditSources, func(other *registry.PaymentRequest) bool {
 			if isSeen[other.Reference] || other.Customer != p.Customer || other.Currency != p.Currency || other.SpendableMinor() <= 0 {
-				continue
+				return false
 			}
 			isSeen[other.Reference] = true
-			if r.extraWork += len(other.Items); !StandingOf(&r.tx.ReadTx, other).IsCovered() {
-				sources = append(sources, other)
-			}
-		}
+			r.extraWork += len(other.Items)
+			return !StandingOf(&r.tx.ReadTx, other).IsCovered()
+		})...)
 	}
 	return append(sources, creditFor(&r.tx.ReadTx, p)...)
 }

@@ -40,6 +40,12 @@ func CreditOf(customer registry.ROID, currency string) RequestList {
 	return RequestList("k" + string(customer) + "\x00" + currency + "\x00")
 }
 
+// PartPaidOf lists the open requests of a customer that have money, in the order of OpenRequests.
+func PartPaidOf(customer registry.ROID) RequestList { return RequestList("p" + customer + "\x00") }
+
+// PastRequestsFor lists all requests that have an item for a registered name, the newest first.
+func PastRequestsFor(domain registry.ROID) RequestList { return RequestList("h" + domain + "\x00") }
+
 // RequestsFor lists the requests that have an open item for a registered name.
 func RequestsFor(domain registry.ROID) RequestList { return RequestList("n" + domain + "\x00") }
 
@@ -57,6 +63,7 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 	created, isOpen, hasCustomer := p.CreatedAt.UnixMilli(), p.Has(registry.ItemOpen), p.Customer != ""
 	var first time.Time
 	for _, item := range p.Items {
+		add(item.ROID != "", PastRequestsFor(item.ROID), -created)
 		if item.State == registry.ItemOpen && item.ROID != "" {
 			if add(true, RequestsFor(item.ROID), created); first.IsZero() || item.ExpiresAt.Before(first) {
 				first = item.ExpiresAt
@@ -70,6 +77,7 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 	add(p.AwaitsInvoice(), RequestsToInvoice, created)
 	add(hasCustomer, RequestsOf(p.Customer), -created)
 	add(hasCustomer && isOpen, OpenRequestsOf(p.Customer), first.UnixMilli())
+	add(hasCustomer && isOpen && p.SpendableMinor() > 0, PartPaidOf(p.Customer), first.UnixMilli())
 	add(hasCustomer && !isOpen && p.SpendableMinor() > 0, CreditOf(p.Customer, p.Currency), created)
 	return keys
 }
@@ -105,9 +113,16 @@ func (tx *ReadTx) PaymentRequestsAfter(list RequestList, after string, fn func(c
 }
 
 // PaymentRequests returns up to limit requests from the beginning of a list.
-func (tx *ReadTx) PaymentRequests(list RequestList, limit int) (some []*registry.PaymentRequest) {
+func (tx *ReadTx) PaymentRequests(list RequestList, limit int) []*registry.PaymentRequest {
+	return tx.PaymentRequestsIf(list, limit, func(*registry.PaymentRequest) bool { return true })
+}
+
+// PaymentRequestsIf returns the first requests of a list that pass a filter, up to limit.
+func (tx *ReadTx) PaymentRequestsIf(list RequestList, limit int, passes func(*registry.PaymentRequest) bool) (some []*registry.PaymentRequest) {
 	tx.EachPaymentRequest(list, func(p *registry.PaymentRequest) bool {
-		some = append(some, p)
+		if passes(p) {
+			some = append(some, p)
+		}
 		return len(some) < limit
 	})
 	return some
