@@ -66,7 +66,7 @@ func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.Paym
 		return false
 	}
 	if item.Operation == registry.OperationRestore {
-		return d.Phase == registry.PhaseRedemption && item.Years == yearsOfRestore(tx, d)
+		return d.Phase == registry.PhaseRedemption
 	}
 	return d.Phase == registry.PhaseNone
 }

@@ -126,8 +126,9 @@ func pricedItem(tx *store.ReadTx, d *registry.Domain, years uint32) (item regist
 	return item, err
 }
 
+// yearsOfRestore includes a year if the name may have expired by the time the restore is paid.
 func yearsOfRestore(tx *store.ReadTx, d *registry.Domain) uint32 {
-	if d.ExpiresAt.After(tx.Now()) {
+	if d.ExpiresAt.After(later(tx.Now(), d.PhaseEndsAt)) {
 		return 0
 	}
 	return restoreRenewYears

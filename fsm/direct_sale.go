@@ -23,6 +23,7 @@ const (
 // paidSale is the item of a payment request that the house registrar is ordering.
 type paidSale struct {
 	reference string
+	years     uint32
 	// netMinor is the whole price without tax, and feeMinor the part of it for a restore itself.
 	netMinor, feeMinor int64
 }
@@ -167,9 +168,9 @@ func (r *applier) sell(p *registry.PaymentRequest, item *registry.PaymentItem) b
 		}
 	}
 	net = registry.Sum(p.Tax.NetOf(gross, unit), -net)
-	r.sale = &paidSale{reference: p.Reference, netMinor: net, feeMinor: max(0, registry.Sum(net, -p.Tax.NetOf(registry.Sum(item.GrossMinor, -item.FeeMinor), unit)))}
-	if item.Operation != registry.OperationRestore {
-		r.sale.feeMinor = 0
+	r.sale = &paidSale{reference: p.Reference, years: item.Years, netMinor: net}
+	if item.Operation == registry.OperationRestore {
+		r.sale.feeMinor = max(0, registry.Sum(net, -p.Tax.NetOf(registry.Sum(item.GrossMinor, -item.FeeMinor), unit)))
 	}
 	cause := r.tx.Cause()
 	ordered := cause
@@ -190,6 +191,9 @@ func (r *applier) sell(p *registry.PaymentRequest, item *registry.PaymentItem) b
 			r.extraWork += len(other.Items)
 			r.checkSoon(other)
 		}
+	}
+	if item.Operation == registry.OperationRestore && !d.ExpiresAt.After(r.now) {
+		r.remindCustomer(d.Name)
 	}
 	return true
 }

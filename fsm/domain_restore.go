@@ -69,11 +69,19 @@ func (r *applier) restorableDomain(name string, phase registry.DeletionPhase) (*
 	return domain, tld, nil
 }
 
+// isRenewedByRestore reports whether a restore at that time brings a year. A direct customer gets what she was offered.
+func (r *applier) isRenewedByRestore(domain *registry.Domain, at time.Time) bool {
+	if r.sale != nil {
+		return r.sale.years > 0
+	}
+	return !domain.ExpiresAt.After(at)
+}
+
 // restoreRenewalMinor is the price of the renewal that a restore brings, 0 if the
 // registration has not expired. It is that of the time at which the restore was requested,
 // when the registrar agreed to it.
 func (r *applier) restoreRenewalMinor(tld *registry.TLD, domain *registry.Domain, requestedAt time.Time) int64 {
-	if domain.ExpiresAt.After(r.now) {
+	if !r.isRenewedByRestore(domain, r.now) {
 		return 0
 	}
 	if agreed := domain.RestoreAgreed; !agreed.At.IsZero() { // whatever the policy says by now
@@ -101,7 +109,7 @@ func (r *applier) domainRestoreReport(c *fsmpb.DomainRestoreReport) (*fsmpb.Resu
 	}
 	var price int64
 	var renewal *extension
-	if !domain.ExpiresAt.After(expiredBy) {
+	if r.isRenewedByRestore(domain, expiredBy) {
 		price = r.restoreRenewalMinor(tld, domain, domain.RestoreRequestedAt)
 		r.charge(tld, domain.Sponsor, store.LedgerRenew, domain, restoreRenewYears, price)
 		renewal = &extension{until: policy.AddYears(domain.ExpiresAt, restoreRenewYears)}

@@ -48,7 +48,7 @@ type PaymentItem struct {
 	// ROID and ExpiresAt are those of the name when the request was made, so that no term is sold twice.
 	ROID      ROID
 	ExpiresAt time.Time
-	// Years is 0 for the restore of a name that has not expired.
+	// Years is 0 for the restore of a name that does not expire in its redemption period.
 	Years uint32
 	// GrossMinor is the price with tax. FeeMinor is the part of it that pays for a restore itself.
 	GrossMinor, FeeMinor int64

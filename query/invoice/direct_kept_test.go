@@ -1,0 +1,39 @@
+package invoice_test
+
+import (
+	"fmt"
+	"testing"
+
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func TestCustomerGetsTheRestoreThatSheWasOffered(t *testing.T) {
+	for _, day := range []string{"2027-01-05", "2027-01-12"} { // before and after its expiry
+		s := newShop(t, "one")
+		s.goTo("2027-01-01")
+		check(t, s.staff("domain_server_delete", `"name": "one.example"`))
+		request := s.asks("one")
+		s.goTo(day)
+		s.pays(7260, request)
+		s.wantRequest(request, "done due 0.00 left 0.00, 60.00+12.60")
+		s.wantName("one", "2028")
+	}
+}
+
+func TestCustomerRestoreThatIsHeldUpPastTheExpiry(t *testing.T) {
+	s := newShop(t, "one")
+	s.goTo("2026-12-01")
+	check(t, s.staff("domain_server_delete", `"name": "one.example"`))
+	request := s.asks("one")
+	check(t, s.staff("registrar_update", `"id": "house", "state": %d`, registry.RegistrarSuspended))
+	s.pays(6050, request)
+	s.goTo("2027-01-12")
+	check(t, s.staff("registrar_update", `"id": "house", "state": %d`, registry.RegistrarActive))
+	s.goTo("2027-01-13")
+	s.wantRequest(request, "done due 0.00 left 0.00, 50.00+10.50")
+	s.wantName("one", "2027")
+	s.pays(1210, s.open()...)
+	s.wantName("one", "2028")
+}
