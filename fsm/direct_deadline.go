@@ -22,7 +22,8 @@ const (
 )
 
 // keepBilledName is asked before time deletes a name or ends its redemption period. It keeps one that the
-// customer's money covers, or whose holder was not asked in time, and reports whether it did.
+// customer's money covers, or whose holder was not asked in time, and reports whether it did. It judges by her
+// unspent money and the lowest price that is open to her, and relies on nothing that was done when she paid.
 func (r *applier) keepBilledName(tld *registry.TLD, d *registry.Domain) bool {
 	if !r.has(registry.LevelDirectSales) {
 		return false
@@ -88,6 +89,9 @@ func (r *applier) eachItemOfTerm(d *registry.Domain, fn func(*registry.PaymentRe
 // of its open requests, or else one for this name alone, paid with any unspent money of the customer. The caller writes it.
 func (r *applier) paidRequest(d *registry.Domain, open []*registry.PaymentRequest) *registry.PaymentRequest {
 	cheapest, err := OwnRenewalItem(&r.tx.ReadTx, d, 0)
+	if len(open) > 0 { // staff may have offered what she cannot buy by herself
+		cheapest, err = RenewalItem(&r.tx.ReadTx, d, 0)
+	}
 	for _, p := range open {
 		r.extraWork += len(p.Items)
 		standing := StandingOf(&r.tx.ReadTx, p)
@@ -103,6 +107,7 @@ func (r *applier) paidRequest(d *registry.Domain, open []*registry.PaymentReques
 	if err != nil {
 		return nil
 	}
+	cheapest = r.withoutFeeIfTimely(d, cheapest)
 	refusals := 0
 	r.eachItemOfTerm(d, func(_ *registry.PaymentRequest, item *registry.PaymentItem) {
 		if item.Refusal != 0 && item.Operation == cheapest.Operation {

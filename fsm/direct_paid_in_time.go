@@ -9,6 +9,10 @@ import (
 	"cadastre/store"
 )
 
+// maxOpenRequestsRead bounds the open requests of a customer whose names one payment is tried on, which takes
+// some tens of milliseconds. paidRequest restores any further ones at the end of their redemption period.
+const maxOpenRequestsRead = 1000
+
 // timelyRestore gathers the names that were deleted while their money was at the bank already.
 type timelyRestore struct {
 	*applier
@@ -18,17 +22,20 @@ type timelyRestore struct {
 	items   []registry.PaymentItem
 	// usedMinor is the part of the sources' money that no further name can have.
 	usedMinor int64
+	// hasMore is set if the money is enough for a name for which there is no room among the items.
+	hasMore bool
 }
 
 // restorePaidInTime orders, for the price of their renewal, the restore of the names that a new
-// payment on p would have kept if it had been booked at once. The names of p come first.
-func (r *applier) restorePaidInTime(p *registry.PaymentRequest) {
+// payment on p would have kept if it had been booked at once. The names of p come first. It reports
+// whether there are more than fit into one request, so that p needs another turn.
+func (r *applier) restorePaidInTime(p *registry.PaymentRequest) (hasMore bool) {
 	if !p.HasNewPayment {
-		return
+		return false
 	}
 	standing := StandingOf(&r.tx.ReadTx, p)
 	if len(standing.Items) == len(p.Items) && standing.PriceMinor == p.SpendableMinor() {
-		return // it pays for just what was asked
+		return false // it pays for just what was asked
 	}
 	awaitsItsTurn := func(other *registry.PaymentRequest) bool { return other.HasNewPayment }
 	others := slices.DeleteFunc(r.unspentFor(p, store.PartPaidOf(p.Customer)), awaitsItsTurn)
@@ -43,16 +50,19 @@ func (r *applier) restorePaidInTime(p *registry.PaymentRequest) {
 		t.usedMinor = registry.Sum(t.usedMinor, standing.PriceMinor)
 	}
 	t.addOtherNames()
-	if len(t.items) > 0 {
-		first, _ := r.tx.Domain(t.items[0].Name) // add has found it
-		restore, _ := r.requestFor(first, t.items)
-		if restore.Reference == p.Reference { // a restore costs nothing in this TLD
-			restore = p
-		}
-		sources := slices.DeleteFunc(t.sources, func(source *registry.PaymentRequest) bool { return source.Reference == restore.Reference })
-		r.moveMoney(restore, registry.Sum(restore.SumMinor(registry.ItemOpen), -restore.SpendableMinor()), sources)
-		r.checkSoon(restore)
+	if len(t.items) == 0 {
+		return false
 	}
+	first, _ := r.tx.Domain(t.items[0].Name) // add has found it
+	restore, _ := r.requestFor(first, t.items)
+	if restore.Reference == p.Reference { // a restore costs nothing in this TLD
+		restore = p
+	}
+	before := p.SpendableMinor()
+	sources := slices.DeleteFunc(t.sources, func(source *registry.PaymentRequest) bool { return source.Reference == restore.Reference })
+	r.moveMoney(restore, registry.Sum(restore.SumMinor(registry.ItemOpen), -restore.SpendableMinor()), sources)
+	r.checkSoon(restore)
+	return t.hasMore && registry.IsLess(p.SpendableMinor(), before) // the turns end even if all sales are refused
 }
 
 // addOtherNames tries the names whose restore the customer is asked to pay, in the order of their expiry.
@@ -60,20 +70,24 @@ func (t *timelyRestore) addOtherNames() {
 	if IsOfFormerPerson(&t.tx.ReadTx, t.paid) {
 		return
 	}
-	for _, open := range t.tx.PaymentRequests(store.OpenRequestsOf(t.paid.Customer), maxPastRequests) {
+	read, unspent := 0, spendableOf(t.sources)
+	hasRoom := func() bool { return !t.hasMore && registry.IsLess(t.usedMinor, unspent) }
+	t.tx.EachPaymentRequest(store.OpenRequestsOf(t.paid.Customer), func(open *registry.PaymentRequest) bool {
 		for _, asked := range open.Items {
-			if asked.Operation == registry.OperationRestore && registry.IsLess(t.usedMinor, spendableOf(t.sources)) {
+			if asked.Operation == registry.OperationRestore && hasRoom() {
 				t.add(&asked)
 			}
 		}
-	}
+		read++
+		return hasRoom() && read < maxOpenRequestsRead
+	})
 }
 
 // add takes the name of an item if expiry has deleted it and enough money had come in time. It reports whether it did.
 func (t *timelyRestore) add(asked *registry.PaymentItem) bool {
 	tx := &t.tx.ReadTx
 	d, found := tx.Domain(asked.Name)
-	if !found || d.Phase != registry.PhaseRedemption || asked.ROID != d.ROID || !asked.ExpiresAt.Equal(d.ExpiresAt) || len(t.items) == MaxRequestItems {
+	if !found || d.Phase != registry.PhaseRedemption || asked.ROID != d.ROID || !asked.ExpiresAt.Equal(d.ExpiresAt) {
 		return false
 	}
 	t.extraWork++
@@ -82,9 +96,13 @@ func (t *timelyRestore) add(asked *registry.PaymentItem) bool {
 	if err != nil || !isForSale(tx, t.paid, &item) || timelyMinor(tx, deadline, t.paid) <= 0 || t.isOrdered(d) {
 		return false
 	}
-	item.GrossMinor, item.FeeMinor = t.priceAt(deadline, d, &item), 0
+	item.GrossMinor, item.FeeMinor = t.priceAt(deadline, d, &item, t.paid), 0
 	used := registry.Sum(t.usedMinor, item.GrossMinor)
 	if registry.IsMore(used, timelyMinor(tx, deadline, t.sources...)) {
+		return false
+	}
+	if len(t.items) == MaxRequestItems {
+		t.hasMore = true
 		return false
 	}
 	t.items, t.usedMinor = append(t.items, item), used
@@ -94,29 +112,43 @@ func (t *timelyRestore) add(asked *registry.PaymentItem) bool {
 // isOrdered reports whether the name's restore has its money already.
 func (t *timelyRestore) isOrdered(d *registry.Domain) bool {
 	return slices.ContainsFunc(t.items, func(i registry.PaymentItem) bool { return i.ROID == d.ROID }) ||
-		slices.ContainsFunc(RequestsOfName(&t.tx.ReadTx, d), func(p *registry.PaymentRequest) bool {
-			return !registry.IsLess(p.SpendableMinor(), p.SumMinor(registry.ItemOpen))
-		})
+		slices.ContainsFunc(RequestsOfName(&t.tx.ReadTx, d), hasOwnMoney)
 }
 
 // priceAt returns what the years of a restore cost at the deadline: the price on the paid request,
 // or else the lowest of today's and those that the customer was asked for.
-func (t *timelyRestore) priceAt(deadline time.Time, d *registry.Domain, restore *registry.PaymentItem) int64 {
+func (r *applier) priceAt(deadline time.Time, d *registry.Domain, restore *registry.PaymentItem, paid *registry.PaymentRequest) int64 {
 	held := func(p *registry.PaymentRequest, i *registry.PaymentItem) bool {
 		return i.Operation == registry.OperationRenew && i.Years == restore.Years && (p.EndsAt.IsZero() || p.EndsAt.After(deadline))
 	}
-	for _, asked := range t.paid.Items {
-		if asked.ROID == d.ROID && asked.ExpiresAt.Equal(d.ExpiresAt) && held(t.paid, &asked) {
+	for _, asked := range paid.Items {
+		if asked.ROID == d.ROID && asked.ExpiresAt.Equal(d.ExpiresAt) && held(paid, &asked) {
 			return asked.GrossMinor
 		}
 	}
 	price := registry.Sum(restore.GrossMinor, -restore.FeeMinor)
-	t.eachItemOfTerm(d, func(p *registry.PaymentRequest, asked *registry.PaymentItem) {
+	r.eachItemOfTerm(d, func(p *registry.PaymentRequest, asked *registry.PaymentItem) {
 		if held(p, asked) {
 			price = registry.Least(price, asked.GrossMinor)
 		}
 	})
 	return price
+}
+
+// withoutFeeIfTimely returns the restore of a name for the price of its renewal if the customer has that much
+// unspent money which came before expiry deleted it. Otherwise it returns the item as it is.
+func (r *applier) withoutFeeIfTimely(d *registry.Domain, item registry.PaymentItem) registry.PaymentItem {
+	deadline := missedDeadline(&r.tx.ReadTx, d)
+	if deadline.IsZero() {
+		return item
+	}
+	holder, _ := r.tx.Contact(d.Registrant) // a billed name has one
+	unpaid := &registry.PaymentRequest{Customer: holder.ROID, Currency: r.currencyOf(d)}
+	price := r.priceAt(deadline, d, &item, unpaid)
+	if !registry.IsMore(price, timelyMinor(&r.tx.ReadTx, deadline, r.unspentFor(unpaid, store.RequestsFor(d.ROID), store.PartPaidOf(holder.ROID))...)) {
+		item.GrossMinor, item.FeeMinor = price, 0
+	}
+	return item
 }
 
 // timelyMinor returns the unspent money of the requests that the bank had by the day of a deadline.

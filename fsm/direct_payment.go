@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"slices"
 	"time"
 
 	"cadastre/registry"
@@ -39,6 +40,11 @@ func StandingOf(tx *store.ReadTx, p *registry.PaymentRequest) (s Standing) {
 	}
 	s.DueMinor = max(0, s.DueMinor)
 	return s
+}
+
+// hasOwnMoney reports whether a request can pay for its open items without credit.
+func hasOwnMoney(p *registry.PaymentRequest) bool {
+	return !registry.IsLess(p.SpendableMinor(), p.SumMinor(registry.ItemOpen))
 }
 
 func creditFor(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
@@ -229,9 +235,10 @@ func DebtDueAt(tx *store.ReadTx, p *registry.PaymentRequest) time.Time {
 // offerCredit has the customer's open requests sold that the credit of p now covers. It reports whether there is any.
 func (r *applier) offerCredit(p *registry.PaymentRequest) (isUsed bool) {
 	for _, other := range r.tx.PaymentRequests(store.OpenRequestsOf(p.Customer), maxCreditSources) {
-		if r.extraWork += len(other.Items); other.Currency == p.Currency && StandingOf(&r.tx.ReadTx, other).IsCovered() {
+		r.extraWork += len(other.Items)
+		if standing := StandingOf(&r.tx.ReadTx, other); other.Currency == p.Currency && standing.IsCovered() {
 			r.checkSoon(other)
-			isUsed = true
+			isUsed = isUsed || slices.ContainsFunc(standing.Items, func(i registry.PaymentItem) bool { return !r.givesWay(other, &i) })
 		}
 	}
 	return isUsed

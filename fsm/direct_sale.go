@@ -72,7 +72,9 @@ func (t *ticking) runSales() {
 		}
 		p, _ := t.tx.PaymentRequest(reference) // the one before may have taken its credit
 		t.extraWork += len(p.Items)
-		t.restorePaidInTime(p)
+		if t.restorePaidInTime(p) {
+			continue // it stays due
+		}
 		hasSold = t.checkRequest(p) || hasSold
 	}
 	t.extraWork, t.hasRequestToCheck = 0, false
@@ -141,7 +143,8 @@ func (r *applier) nextCheck(p *registry.PaymentRequest, isCovered bool) time.Tim
 func (r *applier) offerRestores(p *registry.PaymentRequest) {
 	for _, item := range p.Items {
 		d, found := r.tx.Domain(item.Name)
-		if found && item.Refusal == 0 && d.ROID == item.ROID && d.Phase == registry.PhaseRedemption && yearsOfRestore(&r.tx.ReadTx, d) > 0 {
+		isDeleted := found && item.Refusal == 0 && d.ROID == item.ROID && d.Phase == registry.PhaseRedemption
+		if isDeleted && !slices.ContainsFunc(RequestsOfName(&r.tx.ReadTx, d), hasOwnMoney) {
 			r.remindCustomer(d.Name)
 		}
 	}
@@ -151,7 +154,23 @@ func (r *applier) offerRestores(p *registry.PaymentRequest) {
 func (r *applier) isSaleHeldUp(p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	house, _ := r.tx.Registrar(p.Registrar) // isForSale has found it
 	d, isRegistered := r.tx.Domain(item.Name)
-	return house.State != registry.RegistrarActive || r.tx.IsFrozen(item.Name.Parent()) || isRegistered && (d.Transfer.IsPending() || r.hasVersion(d.ROID))
+	return house.State != registry.RegistrarActive || r.tx.IsFrozen(item.Name.Parent()) ||
+		isRegistered && (d.Transfer.IsPending() || r.hasVersion(d.ROID) || r.givesWay(p, item))
+}
+
+// givesWay reports whether an item is left to another request for its name: one that has its own money while p
+// needs credit, or that has it for the same at a lower price. A restore also leaves a new payment the time to order that.
+func (r *applier) givesWay(p *registry.PaymentRequest, item *registry.PaymentItem) bool {
+	needsCredit := !hasOwnMoney(p)
+	isNew := func(source *registry.PaymentRequest) bool { return source.HasNewPayment }
+	if needsCredit && item.Operation == registry.OperationRestore && slices.ContainsFunc(creditFor(&r.tx.ReadTx, p), isNew) {
+		return true
+	}
+	return slices.ContainsFunc(r.tx.PaymentRequests(store.RequestsFor(item.ROID), maxPastRequests), func(other *registry.PaymentRequest) bool {
+		return other.Reference != p.Reference && hasOwnMoney(other) && slices.ContainsFunc(other.Items, func(i registry.PaymentItem) bool {
+			return i.ROID == item.ROID && isForSale(&r.tx.ReadTx, other, &i) && (needsCredit || i.Years == item.Years && registry.IsLess(i.GrossMinor, item.GrossMinor))
+		})
+	})
 }
 
 // sell has the house registrar order an item at the price that was paid, under all rules for
