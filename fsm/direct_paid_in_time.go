@@ -67,7 +67,7 @@ func (r *applier) restorePaidInTime(p *registry.PaymentRequest) (hasMore bool) {
 
 // addOtherNames tries the names whose restore the customer is asked to pay, in the order of their expiry.
 func (t *timelyRestore) addOtherNames() {
-	if IsOfFormerPerson(&t.tx.ReadTx, t.paid) {
+	if hasFormerMoney(&t.tx.ReadTx, t.paid) {
 		return
 	}
 	read, unspent := 0, spendableOf(t.sources)

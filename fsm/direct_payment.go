@@ -49,7 +49,7 @@ func hasOwnMoney(p *registry.PaymentRequest) bool {
 
 func creditFor(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
 	return tx.PaymentRequestsIf(store.CreditOf(p.Customer, p.Currency), maxCreditSources, func(source *registry.PaymentRequest) bool {
-		return source.Reference != p.Reference && !IsOfFormerPerson(tx, source)
+		return source.Reference != p.Reference && !hasFormerMoney(tx, source)
 	})
 }
 
@@ -147,10 +147,8 @@ func (r *applier) countPayment(row *store.LedgerRow) {
 		return
 	}
 	if p, found := r.tx.PaymentRequest(row.Request); found {
-		p.PaidMinor, p.HasNewPayment = registry.Sum(p.PaidMinor, paidIn(row)), p.HasNewPayment || paidIn(row) > 0
-		if paidIn(row) < 0 || row.Undoes != 0 { // money goes back, or a repayment has failed
-			p.RefundMinor = max(0, registry.Least(registry.Sum(p.RefundMinor, paidIn(row)), p.CreditedMinor, p.BalanceMinor()))
-		}
+		r.addPayment(p, row)
+		p.HasNewPayment = p.HasNewPayment || paidIn(row) > 0
 		r.checkSoon(p)
 	}
 }
@@ -209,7 +207,7 @@ func (r *applier) unspentFor(p *registry.PaymentRequest, lists ...store.RequestL
 
 // settleDebts sets the credit of p against what its customer owes, before it can buy anything else.
 func (r *applier) settleDebts(p *registry.PaymentRequest) {
-	if p.Has(registry.ItemOpen) || p.SpendableMinor() <= 0 || IsOfFormerPerson(&r.tx.ReadTx, p) {
+	if p.Has(registry.ItemOpen) || p.SpendableMinor() <= 0 || hasFormerMoney(&r.tx.ReadTx, p) {
 		return
 	}
 	for _, debt := range r.tx.PaymentRequests(store.RequestsOf(p.Customer), maxPastRequests) {

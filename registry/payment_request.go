@@ -83,7 +83,7 @@ type PaymentRequest struct {
 	// PaidMinor is the sum of its payments, less repayments. MovedMinor is the credit that it took from
 	// the customer's other requests, less what it gave them. CreditedMinor is the sum of its credit notes.
 	PaidMinor, MovedMinor, CreditedMinor int64
-	// RefundMinor is the part of the balance that credit notes gave. It buys nothing, and waits to be paid back.
+	// RefundMinor is the part of the balance that buys nothing, and waits to be paid back, such as that of credit notes.
 	RefundMinor int64
 	// HasNewPayment is set until the customer has been told what became of a payment.
 	HasNewPayment bool

@@ -1,0 +1,49 @@
+package fsm
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Some money on a request buys nothing, and waits to be paid back: that of credit notes, of a
+// registration that review has refused, and of a person who is no longer behind the contact.
+
+// hasFormerMoney is IsOfFormerPerson for the credit of a request. A payment that quotes it after the
+// contact has changed is the present person's, while its invoices stay the former's.
+func hasFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest) bool {
+	return IsOfFormerPerson(tx, p) && hasChangedSincePayment(tx, p, tx.RequestPayments(p.Reference))
+}
+
+// hasChangedSincePayment reports whether another person has come behind the contact since the last payment
+// among the rows, or else since the request was made.
+func hasChangedSincePayment(tx *store.ReadTx, p *registry.PaymentRequest, rows []*store.LedgerRow) bool {
+	var paidAt time.Time
+	for _, row := range rows {
+		if _, isReversed := tx.ReversalOf(row.Number); paidIn(row) > 0 && row.Undoes == 0 && !isReversed {
+			paidAt = row.At
+		}
+	}
+	// A request without payments and invoices is judged by when it was made.
+	return IsOfFormerPerson(tx, &registry.PaymentRequest{Reference: "none", Contact: p.Contact, Customer: p.Customer, CreatedAt: later(paidAt, p.CreatedAt)})
+}
+
+// addPayment counts a ledger row on p, and keeps apart what is to be paid back.
+func (r *applier) addPayment(p *registry.PaymentRequest, row *store.LedgerRow) {
+	tx, minor := &r.tx.ReadTx, paidIn(row)
+	switch {
+	case minor < 0:
+		p.RefundMinor = registry.Sum(p.RefundMinor, minor)
+	case row.Undoes != 0: // a repayment has failed
+		p.RefundMinor = registry.Most(p.RefundMinor, registry.Least(registry.Sum(p.RefundMinor, minor), p.CreditedMinor))
+	case IsOfFormerPerson(tx, p):
+		earlier := slices.DeleteFunc(tx.RequestPayments(p.Reference), func(other *store.LedgerRow) bool { return other.Number == row.Number })
+		if hasChangedSincePayment(tx, p, earlier) {
+			p.RefundMinor = max(0, p.BalanceMinor())
+		}
+	}
+	p.PaidMinor = registry.Sum(p.PaidMinor, minor)
+	p.RefundMinor = max(0, registry.Least(p.RefundMinor, p.BalanceMinor()))
+}
