@@ -37,7 +37,11 @@ func (r *applier) addPayment(p *registry.PaymentRequest, row *store.LedgerRow) {
 	case minor < 0:
 		p.RefundMinor = registry.Sum(p.RefundMinor, minor)
 	case row.Undoes != 0: // a repayment has failed
-		p.RefundMinor = registry.Most(p.RefundMinor, registry.Least(registry.Sum(p.RefundMinor, minor), p.CreditedMinor))
+		most := p.CreditedMinor
+		if application, found := tx.PortalRequest(p.Application); found && application.State != registry.RequestApproved && !p.Has(registry.ItemOpen) {
+			most = registry.Sum(p.BalanceMinor(), minor)
+		}
+		p.RefundMinor = registry.Most(p.RefundMinor, registry.Least(registry.Sum(p.RefundMinor, minor), most))
 	case IsOfFormerPerson(tx, p):
 		earlier := slices.DeleteFunc(tx.RequestPayments(p.Reference), func(other *store.LedgerRow) bool { return other.Number == row.Number })
 		if hasChangedSincePayment(tx, p, earlier) {

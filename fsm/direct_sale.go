@@ -287,6 +287,7 @@ func (r *applier) endReviewOfSale(d *registry.Domain, isGranted bool) {
 	if at := slices.IndexFunc(p.Items, func(i registry.PaymentItem) bool { return i.State == registry.ItemInReview }); at >= 0 {
 		if p.Items[at].State = registry.ItemDone; !isGranted {
 			p.Items[at].State, p.Items[at].NetMinor = registry.ItemVoid, 0
+			p.RefundMinor = max(0, p.BalanceMinor())
 		}
 		r.checkSoon(p)
 	}

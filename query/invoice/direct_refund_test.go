@@ -24,3 +24,25 @@ func TestCustomerPaysWithTheReferenceOfAFormerPerson(t *testing.T) {
 		s.wantRequest(old, "done due 0.00 left 12.10, 10.00+2.10")
 	}
 }
+
+func TestMoneyOfARefusedApplicationBuysNothing(t *testing.T) {
+	s := newShop(t)
+	s.changePolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedCreate} })
+	request := s.applies("AAAAAAAAAA", "one")
+	s.pays(2420, request)
+	check(t, s.staff("approval_decide", `"number": 1`))
+	wantRefund := func(want int64) {
+		t.Helper()
+		s.view(func(tx *store.ReadTx) error {
+			if p, _ := tx.PaymentRequest(request); p.BalanceMinor() != want || p.SpendableMinor() != 0 {
+				t.Errorf("the request has %d, of which %d can be spent; want %d and 0", p.BalanceMinor(), p.SpendableMinor(), want)
+			}
+			return nil
+		})
+	}
+	wantRefund(2420)
+	row := s.paidOn("2026-01-10", -1000, request)
+	wantRefund(1420)
+	s.reverses(request, row)
+	wantRefund(2420)
+}
