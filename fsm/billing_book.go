@@ -33,7 +33,8 @@ func (r *applier) billingBook(c *fsmpb.BillingBook) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	registrar := from.Registrar
-	if err := cmp.Or(r.requireNewReference(c.GetReference()), r.requireWholeBooking(c), from.requireBookable(c.GetKind(), c.GetInvoice(), c.GetAmountMinor())); err != nil {
+	if err := cmp.Or(r.requireNewReference(c.GetReference()), r.requireWholeBooking(c),
+		from.requireBookable(&r.tx.ReadTx, c.GetKind(), c.GetInvoice(), c.GetAmountMinor())); err != nil {
 		return nil, err
 	}
 	account, err := from.requireAccount(c.GetCurrency())

@@ -128,15 +128,15 @@ func (p payer) requireAccount(currency string) (registry.Account, error) {
 }
 
 // requireBookable refuses what staff cannot book for a request.
-func (p payer) requireBookable(kind, invoice string, amountMinor int64) error {
+func (p payer) requireBookable(tx *store.ReadTx, kind, invoice string, amountMinor int64) error {
 	switch {
 	case p.request == nil:
 	case kind == BookFee, kind == BookCredit && invoice == "":
 		return refuse(registry.CodeParameterPolicy, "kind", kind, "a payment request takes payments, repayments, their reversals, and credit notes for its invoices")
-	case kind == BookPayment && amountMinor < 0 && registry.IsMore(-amountMinor, p.request.BalanceMinor()):
+	case kind == BookPayment && amountMinor < 0 && registry.IsMore(-amountMinor, repayableMinor(tx, p.request)):
 		return refuse(registry.CodeParameterRange, "amount", registry.FormatAmount(amountMinor, p.request.Currency),
 			"only %s of this request has bought nothing and can be paid back; to give back more, credit its invoice first",
-			registry.FormatMoney(max(0, p.request.BalanceMinor()), p.request.Currency))
+			registry.FormatMoney(max(0, repayableMinor(tx, p.request)), p.request.Currency))
 	}
 	return nil
 }
@@ -205,14 +205,32 @@ func (r *applier) unspentFor(p *registry.PaymentRequest, lists ...store.RequestL
 	return append(sources, creditFor(&r.tx.ReadTx, p)...)
 }
 
-// settleDebts sets the credit of p against what its customer owes, before it can buy anything else.
+// settleDebts sets the credit notes and the credit of p against what its customer owes, before they are paid back
+// or buy anything else, and her credit notes against a debt of p. The caller writes p.
 func (r *applier) settleDebts(p *registry.PaymentRequest) {
-	if p.Has(registry.ItemOpen) || p.SpendableMinor() <= 0 || hasFormerMoney(&r.tx.ReadTx, p) {
+	tx := &r.tx.ReadTx
+	if p.BalanceMinor() < 0 {
+		for _, source := range ofSamePerson(tx, p, store.RefundsOf(p.Customer, p.Currency)) {
+			if cancelDebt(p, source) {
+				r.checkSoon(source)
+			}
+		}
+	}
+	if p.CreditedRefundMinor() > 0 {
+		for _, debt := range ofSamePerson(tx, p, store.DebtsOf(p.Customer, p.Currency)) {
+			if cancelDebt(debt, p) {
+				r.checkSoon(debt)
+			}
+		}
+	}
+	if p.Has(registry.ItemOpen) || p.SpendableMinor() <= 0 || hasFormerMoney(tx, p) {
 		return
 	}
-	for _, debt := range r.tx.PaymentRequests(store.RequestsOf(p.Customer), maxPastRequests) {
-		isOwed := debt.Reference != p.Reference && debt.Currency == p.Currency && debt.BalanceMinor() < 0
-		if isOwed && p.SpendableMinor() > 0 && !IsOfFormerPerson(&r.tx.ReadTx, debt) {
+	isHers := func(debt *registry.PaymentRequest) bool {
+		return debt.Reference != p.Reference && !IsOfFormerPerson(tx, debt)
+	}
+	for _, debt := range tx.PaymentRequestsIf(store.DebtsOf(p.Customer, p.Currency), maxCreditSources, isHers) {
+		if p.SpendableMinor() > 0 {
 			r.moveMoney(debt, -debt.BalanceMinor(), []*registry.PaymentRequest{p})
 			r.checkSoon(debt)
 		}

@@ -51,3 +51,28 @@ func (r *applier) addPayment(p *registry.PaymentRequest, row *store.LedgerRow) {
 	p.PaidMinor = registry.Sum(p.PaidMinor, minor)
 	p.RefundMinor = max(0, registry.Least(p.RefundMinor, p.BalanceMinor()))
 }
+
+// ofSamePerson returns the other requests on a list of p's customer that are the same person's as p.
+func ofSamePerson(tx *store.ReadTx, p *registry.PaymentRequest, list store.RequestList) []*registry.PaymentRequest {
+	return tx.PaymentRequestsIf(list, maxCreditSources, func(other *registry.PaymentRequest) bool {
+		return other.Reference != p.Reference && IsOfFormerPerson(tx, other) == IsOfFormerPerson(tx, p)
+	})
+}
+
+// cancelDebt sets the credit notes of one request against the debt of another, since money that the bank
+// took back may have bought something elsewhere. It reports whether it has changed them. The caller writes both.
+func cancelDebt(debt, credited *registry.PaymentRequest) bool {
+	minor := max(0, registry.Least(-debt.BalanceMinor(), credited.CreditedRefundMinor()))
+	credited.RefundMinor, credited.MovedMinor = registry.Sum(credited.RefundMinor, -minor), registry.Sum(credited.MovedMinor, -minor)
+	debt.MovedMinor = registry.Sum(debt.MovedMinor, minor)
+	return minor > 0
+}
+
+// repayableMinor returns the balance of p without what its next check will set against debts.
+func repayableMinor(tx *store.ReadTx, p *registry.PaymentRequest) int64 {
+	settled := *p
+	for _, debt := range ofSamePerson(tx, p, store.DebtsOf(p.Customer, p.Currency)) {
+		cancelDebt(debt, &settled)
+	}
+	return settled.BalanceMinor()
+}

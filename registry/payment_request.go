@@ -119,6 +119,9 @@ func (p *PaymentRequest) BalanceMinor() int64 {
 // SpendableMinor returns the balance without what waits to be paid back.
 func (p *PaymentRequest) SpendableMinor() int64 { return Sum(p.BalanceMinor(), -p.RefundMinor) }
 
+// CreditedRefundMinor returns the part of RefundMinor that credit notes gave.
+func (p *PaymentRequest) CreditedRefundMinor() int64 { return Least(p.RefundMinor, p.CreditedMinor) }
+
 // AddCreditNote counts the total of a credit note. It cancels a debt first, and the rest is to be paid back.
 func (p *PaymentRequest) AddCreditNote(minor int64) {
 	p.CreditedMinor = Sum(p.CreditedMinor, minor)

@@ -43,6 +43,16 @@ func CreditOf(customer registry.ROID, currency string) RequestList {
 // PartPaidOf lists the open requests of a customer that have money, in the order of OpenRequests.
 func PartPaidOf(customer registry.ROID) RequestList { return RequestList("p" + customer + "\x00") }
 
+// DebtsOf lists the requests of a customer whose balance is negative.
+func DebtsOf(customer registry.ROID, currency string) RequestList {
+	return RequestList("g" + string(customer) + "\x00" + currency + "\x00")
+}
+
+// RefundsOf lists the requests of a customer on which the money of a credit note waits to be paid back.
+func RefundsOf(customer registry.ROID, currency string) RequestList {
+	return RequestList("r" + string(customer) + "\x00" + currency + "\x00")
+}
+
 // PastRequestsFor lists all requests that have an item for a registered name, the newest first.
 func PastRequestsFor(domain registry.ROID) RequestList { return RequestList("h" + domain + "\x00") }
 
@@ -79,6 +89,8 @@ func paymentRequestKeys(p *registry.PaymentRequest) (keys []key) {
 	add(hasCustomer && isOpen, OpenRequestsOf(p.Customer), first.UnixMilli())
 	add(hasCustomer && isOpen && p.SpendableMinor() > 0, PartPaidOf(p.Customer), first.UnixMilli())
 	add(hasCustomer && !isOpen && p.SpendableMinor() > 0, CreditOf(p.Customer, p.Currency), created)
+	add(hasCustomer && p.BalanceMinor() < 0, DebtsOf(p.Customer, p.Currency), created)
+	add(hasCustomer && p.CreditedRefundMinor() > 0, RefundsOf(p.Customer, p.Currency), created)
 	return keys
 }
 

@@ -46,3 +46,22 @@ func TestMoneyOfARefusedApplicationBuysNothing(t *testing.T) {
 	s.reverses(request, row)
 	wantRefund(2420)
 }
+
+func TestCreditNoteCancelsTheDebtOfAnotherRequest(t *testing.T) {
+	for _, isReturnedFirst := range []bool{true, false} {
+		s, paid := expiredShop(t, "one")
+		s.goTo("2027-01-30", tooLate)
+		row := s.paidOn(inTime, 1210, paid)
+		sold := s.document("INV-000001").PaymentReference
+		if isReturnedFirst {
+			s.reverses(paid, row)
+		}
+		check(t, s.staff("billing_book", `"registrar": %q, "kind": "credit", "invoice": "INV-000001", "text": "Waived"`, sold))
+		if !isReturnedFirst {
+			s.reverses(paid, row)
+		}
+		s.wantRequest(paid, "void due 0.00 left 0.00")
+		s.wantRequest(sold, "done due 0.00 left 0.00, 10.00+2.10, -10.00+-2.10")
+		s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -1210`, sold)), "only 0.00 EUR")
+	}
+}
