@@ -288,6 +288,10 @@ func (r *applier) bookBankPayment(p *store.BankPayment, id registry.RegistrarID)
 	if err != nil {
 		return err
 	}
+	if quoted, found := r.tx.PaymentRequest(p.Request); found && from.request == nil && from.ID == quoted.Registrar && p.Currency == quoted.Currency {
+		return refuse(registry.CodeParameterPolicy, "registrar", string(id),
+			"the payment quotes the request of a direct customer, which would not learn of it; assign it to %s instead", p.Request)
+	}
 	reference := p.Reference
 	if _, isTaken := r.tx.BookedReference(reference); isTaken { // a person has said that this is another payment
 		reference = ""

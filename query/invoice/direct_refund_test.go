@@ -65,3 +65,14 @@ func TestCreditNoteCancelsTheDebtOfAnotherRequest(t *testing.T) {
 		s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -1210`, sold)), "only 0.00 EUR")
 	}
 }
+
+func TestReturnedPaymentOfACustomerIsNotTheHouseRegistrars(t *testing.T) {
+	s := newShop(t, "one")
+	request := s.asks("one")
+	s.pays(1210, request)
+	s.statement(-1210, request)
+	const assign = `"number": 2, "amount_minor": -1210, "registrar": %q`
+	s.wantIn(fmt.Sprint(s.staff("billing_decide", assign, "house")), "assign it to "+request)
+	check(t, s.staff("billing_decide", assign, request))
+	s.wantRequest(request, "unpaid due 12.10 left -12.10, 10.00+2.10")
+}
