@@ -29,13 +29,13 @@ func tokenRoutes() []route {
 	}
 }
 
-func tokenState(t *registry.AllocationToken, now time.Time) cell {
+func tokenState(tx *store.ReadTx, t *registry.AllocationToken, now time.Time) cell {
 	switch {
 	case !t.RevokedAt.IsZero():
 		return cell{Text: "Revoked", Value: "revoked", Class: "soft"}
 	case t.IsSpent():
 		return cell{Text: "Used for " + string(t.LastUsedFor), Value: "used", Class: "soft"}
-	case !t.ValidUntil.IsZero() && !now.Before(t.ValidUntil):
+	case tx.HasTokenExpired(t):
 		return cell{Text: "Expired", Value: "expired", Class: "soft"}
 	case now.Before(t.ValidFrom):
 		return cell{Text: "From " + formatMinute(t.ValidFrom), Value: "waiting", Class: "st wait"}
@@ -89,8 +89,8 @@ func listTokens(req *request) (*list, error) {
 				hash := hex.EncodeToString(t.SHA256)
 				cells := []cell{{Text: policy.TokenID(t.SHA256), Class: "m"}, {Text: string(t.Name + t.TLD), Class: "m"}, {Text: cmp.Or(string(t.Registrar), "Any"), Blank: t.Registrar == ""}}
 				if slices.ContainsFunc(cells, func(c cell) bool { return beginsAny(search, c.Text) }) {
-					cells = append(cells, cell{Text: tokenGives(t, tx.CurrencyOf(t.Name+t.TLD))}, tokenState(t, req.now), cell{Text: fmt.Sprint(t.Uses)})
-					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, minuteCell(t.ValidUntil), cell{Text: t.CreatedBy})})
+					cells = append(cells, cell{Text: tokenGives(t, tx.CurrencyOf(t.Name+t.TLD))}, tokenState(tx, t, req.now), cell{Text: fmt.Sprint(t.Uses)})
+					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, minuteCell(tx.WithPresentEnd(t).ValidUntil), cell{Text: t.CreatedBy})})
 				}
 				if read++; read == tokensSearched {
 					stop = &scanStop{Cursor: hash, Message: "Read " + formatCount(read) + " tokens."}
@@ -214,7 +214,7 @@ func revokeTokens(req *request) (*change, error) {
 				if err != nil || !found {
 					return notFound("There is no such token")
 				}
-				p.Rows = append(p.Rows, difference{Subject: policy.TokenID(hash) + " for " + string(t.Name+t.TLD), Before: tokenState(t, req.now).Text, After: "Revoked"})
+				p.Rows = append(p.Rows, difference{Subject: policy.TokenID(hash) + " for " + string(t.Name+t.TLD), Before: tokenState(tx, t, req.now).Text, After: "Revoked"})
 				if t.RevokedAt.IsZero() {
 					p.Lines = append(p.Lines, req.reasoned("token", "revoke", policy.TokenID(hash)))
 					p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenRevoke{AllocationTokenRevoke: &fsmpb.AllocationTokenRevoke{TokenSha256: hash}}})

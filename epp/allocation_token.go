@@ -48,7 +48,7 @@ func (c *call) checkedToken(tx *store.ReadTx, tld *registry.TLD, name registry.D
 		return nil, false
 	}
 	token, _ = tx.AllocationToken(hash)
-	if policy.CheckToken(token, c.registrar, tld.Name, name, tx.Now(), tx.ValidityTime()) != nil {
+	if policy.CheckToken(tx.WithPresentEnd(token), c.registrar, tld.Name, name, tx.Now(), tx.ValidityTime()) != nil {
 		return nil, true
 	}
 	return token, false

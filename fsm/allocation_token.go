@@ -17,7 +17,7 @@ func (r *applier) presentedToken(sha256 []byte, tld *registry.TLD, name registry
 		return nil, nil
 	}
 	token, _ := r.tx.AllocationToken(sha256)
-	if err := policy.CheckToken(token, r.registrarID(), tld.Name, name, r.now, r.tx.ValidityTime()); err != nil {
+	if err := policy.CheckToken(r.tx.WithPresentEnd(token), r.registrarID(), tld.Name, name, r.now, r.tx.ValidityTime()); err != nil {
 		return nil, err
 	}
 	return token, nil

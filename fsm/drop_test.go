@@ -474,3 +474,19 @@ func TestAuctionDoesNotEndWhileTheWinnerWaits(t *testing.T) {
 	drop, _ := s.drop("gold.example")
 	want(s, "the rest of the hold", drop.FreeAt.Sub(s.now), days(1))
 }
+
+func TestWinnersTokenEndsWithTheHold(t *testing.T) {
+	s := newDropScenario(t, `"auction_days": 3`)
+	purge := s.deleteAfterGrace("sold.example", "short.example")
+	s.now = purge
+	s.tickAll()
+	const award = `operator allocation_token_create {"token_sha256": %s, "name": %q, "auction": true, "valid_until_ms": %d}`
+	s.do(award, sumOf("whole"), "sold.example", 0)
+	s.do(award, sumOf("short"), "short.example", purge.Add(days(2)).UnixMilli())
+	s.do(`operator! freeze {"tld": "example", "on": true}`)
+	s.jump(days(2))
+	s.do(`operator! freeze {"tld": "example"}`)
+	s.jump(days(2))
+	s.expect("authorization", "%s", catch("short.example", token("short")))
+	s.expect(answerDone, "%s", catch("sold.example", token("whole")))
+}

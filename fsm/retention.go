@@ -26,7 +26,7 @@ func (r *applier) forgetTokens() (more bool) {
 		if t.Name != "" {
 			tld, found = r.tx.TLDOf(t.Name)
 		}
-		if !found || policy.ForgetsToken(tld, t, r.tx.ValidityTime()) {
+		if !found || policy.ForgetsToken(tld, r.tx.WithPresentEnd(t), r.tx.ValidityTime()) {
 			r.tx.DeleteAllocationToken(t)
 		}
 	})

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"time"
 
 	"cadastre/registry"
@@ -133,4 +134,24 @@ func policyDropFields(f *fields, p *registry.TLDPolicy) {
 		f.signed(2, &fee.AmountMinor)
 	})
 	f.flag(1103, &p.RefundDropFee)
+}
+
+// WithPresentEnd returns a token as it is judged now: that of an auction's winner which was to last for the
+// name's hold ends with that, also if a freeze or a restore has moved it. The result is not for writing, and nil for nil.
+func (tx *ReadTx) WithPresentEnd(t *registry.AllocationToken) *registry.AllocationToken {
+	if t == nil || t.Name == "" || tx.FeatureLevel() < registry.LevelRestoreHolds {
+		return t
+	}
+	held, found := tx.ReleasedName(t.Name)
+	if !found || !bytes.Equal(held.WinnerSHA256, t.SHA256) || t.ValidUntil.Before(held.FreeAt) {
+		return t
+	}
+	moved := *t
+	moved.ValidUntil, _ = tx.Postponed(t.Name.Parent(), held.AsOf, t.ValidUntil)
+	return &moved
+}
+
+// HasTokenExpired reports whether the time of a token is over.
+func (tx *ReadTx) HasTokenExpired(t *registry.AllocationToken) bool {
+	return !t.ValidUntil.IsZero() && !tx.ValidityTime().Before(tx.WithPresentEnd(t).ValidUntil)
 }

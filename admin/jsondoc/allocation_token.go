@@ -51,6 +51,8 @@ func AllocationTokenOf(t *clusterpb.AllocationToken) AllocationToken {
 		d.State = "revoked"
 	case !t.GetUnlimited() && t.GetUses() > 0:
 		d.State = "used"
+	case t.GetExpired():
+		d.State = "expired"
 	}
 	return d
 }

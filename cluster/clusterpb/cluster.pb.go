@@ -12929,6 +12929,7 @@ type AllocationToken struct {
 	// The price or discount does not apply to premium names.
 	SparesPremium bool   `protobuf:"varint,540,opt,name=spares_premium,json=sparesPremium,proto3" json:"spares_premium,omitempty"`
 	Currency      string `protobuf:"bytes,90,opt,name=currency,proto3" json:"currency,omitempty"`
+	Expired       bool   `protobuf:"varint,541,opt,name=expired,proto3" json:"expired,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -13094,6 +13095,13 @@ func (x *AllocationToken) GetCurrency() string {
 		return x.Currency
 	}
 	return ""
+}
+
+func (x *AllocationToken) GetExpired() bool {
+	if x != nil {
+		return x.Expired
+	}
+	return false
 }
 
 // ApplicationsRequest says which applications are wanted; empty and 0: all.
@@ -23541,7 +23549,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x05after\x18\x8e\a \x01(\fR\x05after\"i\n" +
 	"\x15AllocationTokensChunk\x12<\n" +
 	"\x06tokens\x18\x01 \x03(\v2$.cadastre.cluster.v1.AllocationTokenR\x06tokens\x12\x12\n" +
-	"\x04done\x18\x02 \x01(\bR\x04done\"\x98\x05\n" +
+	"\x04done\x18\x02 \x01(\bR\x04done\"\xb3\x05\n" +
 	"\x0fAllocationToken\x12!\n" +
 	"\ftoken_sha256\x18\x01 \x01(\fR\vtokenSha256\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x10\n" +
@@ -23565,7 +23573,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"lastUsedBy\x12\"\n" +
 	"\rlast_used_for\x18\x11 \x01(\tR\vlastUsedFor\x12&\n" +
 	"\x0espares_premium\x18\x9c\x04 \x01(\bR\rsparesPremium\x12\x1a\n" +
-	"\bcurrency\x18Z \x01(\tR\bcurrencyB\x0e\n" +
+	"\bcurrency\x18Z \x01(\tR\bcurrency\x12\x19\n" +
+	"\aexpired\x18\x9d\x04 \x01(\bR\aexpiredB\x0e\n" +
 	"\f_price_minor\"S\n" +
 	"\x13ApplicationsRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x12\n" +

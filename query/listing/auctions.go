@@ -67,7 +67,7 @@ func auctionOf(tx *store.ReadTx, tld *registry.TLD, n *registry.ReleasedName, un
 	a := Auction{Name: n.Name, State: AuctionOpen, OpenedAt: n.PurgedAt, FreeAt: until}
 	if len(n.WinnerSHA256) > 0 {
 		a.TokenID = policy.TokenID(n.WinnerSHA256)
-		if t, found := tx.AllocationToken(n.WinnerSHA256); found && t.RevokedAt.IsZero() && !t.IsSpent() && tx.Now().Before(t.ValidUntil) {
+		if t, found := tx.AllocationToken(n.WinnerSHA256); found && t.RevokedAt.IsZero() && !t.IsSpent() && !tx.HasTokenExpired(t) {
 			a.State = AuctionAwarded
 		}
 	}
