@@ -1,9 +1,6 @@
 package fsm
 
 import (
-	"slices"
-	"time"
-
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -14,23 +11,20 @@ import (
 // hasFormerMoney is IsOfFormerPerson for the credit of a request. A payment that quotes it after the
 // contact has changed is the present person's, while its invoices stay the former's.
 func hasFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest) bool {
-	return IsOfFormerPerson(tx, p) && hasChangedSincePayment(tx, p, tx.RequestPayments(p.Reference))
-}
-
-// hasChangedSincePayment reports whether another person has come behind the contact since the last payment
-// among the rows, or else since the request was made.
-func hasChangedSincePayment(tx *store.ReadTx, p *registry.PaymentRequest, rows []*store.LedgerRow) bool {
-	var paidAt time.Time
-	for _, row := range rows {
+	if !IsOfFormerPerson(tx, p) {
+		return false
+	}
+	paidAt := p.CreatedAt
+	for _, row := range tx.RequestPayments(p.Reference) {
 		if _, isReversed := tx.ReversalOf(row.Number); paidIn(row) > 0 && row.Undoes == 0 && !isReversed {
 			paidAt = row.At
 		}
 	}
 	// A request without payments and invoices is judged by when it was made.
-	return IsOfFormerPerson(tx, &registry.PaymentRequest{Reference: "none", Contact: p.Contact, Customer: p.Customer, CreatedAt: later(paidAt, p.CreatedAt)})
+	return IsOfFormerPerson(tx, &registry.PaymentRequest{Reference: "none", Contact: p.Contact, Customer: p.Customer, CreatedAt: paidAt})
 }
 
-// addPayment counts a ledger row on p, and keeps apart what is to be paid back.
+// addPayment counts on p a row that is about to be posted, and keeps apart what is to be paid back.
 func (r *applier) addPayment(p *registry.PaymentRequest, row *store.LedgerRow) {
 	tx, minor := &r.tx.ReadTx, paidIn(row)
 	switch {
@@ -42,11 +36,8 @@ func (r *applier) addPayment(p *registry.PaymentRequest, row *store.LedgerRow) {
 			most = registry.Sum(p.BalanceMinor(), minor)
 		}
 		p.RefundMinor = registry.Most(p.RefundMinor, registry.Least(registry.Sum(p.RefundMinor, minor), most))
-	case IsOfFormerPerson(tx, p):
-		earlier := slices.DeleteFunc(tx.RequestPayments(p.Reference), func(other *store.LedgerRow) bool { return other.Number == row.Number })
-		if hasChangedSincePayment(tx, p, earlier) {
-			p.RefundMinor = max(0, p.BalanceMinor())
-		}
+	case hasFormerMoney(tx, p):
+		p.RefundMinor = p.BalanceMinor()
 	}
 	p.PaidMinor = registry.Sum(p.PaidMinor, minor)
 	p.RefundMinor = max(0, registry.Least(p.RefundMinor, p.BalanceMinor()))

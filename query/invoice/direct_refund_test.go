@@ -10,12 +10,13 @@ import (
 
 func TestCustomerPaysWithTheReferenceOfAFormerPerson(t *testing.T) {
 	for _, bookedOn := range []string{"2027-01-21", tooLate} {
-		s := newShop(t, "one", "two", "old")
+		s := newShop(t, "one", "old")
 		old := s.asks("old")
 		s.pays(2420, old)
-		s.goTo("2026-02-01")
+		s.goTo("2026-01-11")
+		s.must("house", "domain_create", `"name": "two.example", "roid": "D", "registrant": "jane", "fee": {"amount_minor": 9999}`)
 		s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
-		s.goTo("2026-12-11", "2027-01-10", bookedOn)
+		s.goTo("2026-12-11", "2027-01-11", bookedOn)
 		s.paidOn(inTime, 600, old)
 		s.paidOn(inTime, 610, old)
 		s.goTo("2027-02-03", "2027-03-10", "2027-03-20")
