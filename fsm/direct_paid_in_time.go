@@ -46,8 +46,11 @@ func (r *applier) restorePaidInTime(p *registry.PaymentRequest) (hasMore bool) {
 			meant = registry.Sum(meant, asked.GrossMinor, -asked.FeeMinor)
 		}
 	}
-	if t.usedMinor = registry.Most(t.usedMinor, meant); standing.IsCovered() {
-		t.usedMinor = registry.Sum(t.usedMinor, standing.PriceMinor)
+	t.usedMinor = registry.Most(t.usedMinor, meant)
+	for _, item := range standing.Items {
+		if standing.IsCovered() && !t.hasName(item.ROID) {
+			t.usedMinor = registry.Sum(t.usedMinor, item.GrossMinor)
+		}
 	}
 	t.addOtherNames()
 	if len(t.items) == 0 {
@@ -109,10 +112,16 @@ func (t *timelyRestore) add(asked *registry.PaymentItem) bool {
 	return true
 }
 
-// isOrdered reports whether the name's restore has its money already.
+func (t *timelyRestore) hasName(domain registry.ROID) bool {
+	return slices.ContainsFunc(t.items, func(i registry.PaymentItem) bool { return i.ROID == domain })
+}
+
+// isOrdered reports whether the name's restore has its money already, other than the new payment for the full price.
 func (t *timelyRestore) isOrdered(d *registry.Domain) bool {
-	return slices.ContainsFunc(t.items, func(i registry.PaymentItem) bool { return i.ROID == d.ROID }) ||
-		slices.ContainsFunc(RequestsOfName(&t.tx.ReadTx, d), hasOwnMoney)
+	hasFee := func(i registry.PaymentItem) bool { return i.ROID == d.ROID && i.FeeMinor > 0 }
+	return t.hasName(d.ROID) || slices.ContainsFunc(RequestsOfName(&t.tx.ReadTx, d), func(p *registry.PaymentRequest) bool {
+		return hasOwnMoney(p) && (p.Reference != t.paid.Reference || !slices.ContainsFunc(p.Items, hasFee))
+	})
 }
 
 // priceAt returns what the years of a restore cost at the deadline: the price on the paid request,
