@@ -61,6 +61,9 @@ func (b *books) newRequests(e *event) {
 		for _, item := range p.Items {
 			if d := e.is.domain(item.Name); !isKnown && d != nil && d.ROID == item.ROID {
 				b.newOffer(e, d, retailOffer{item, p.Customer, p.CreatedAt})
+				if e.verb == "tick" && slices.ContainsFunc(fsm.RequestsOfName(e.tx, d), func(o *registry.PaymentRequest) bool { return b.requests[o.Reference] }) {
+					b.requests[p.Reference] = true // time repeats an offer of staff for one name
+				}
 			}
 		}
 		return true
