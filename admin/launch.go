@@ -33,7 +33,8 @@ func (s *Service) AllocationTokens(req *clusterpb.AllocationTokensRequest, strea
 func tokenMessage(tx *store.ReadTx, t *registry.AllocationToken) *clusterpb.AllocationToken {
 	out := &clusterpb.AllocationToken{
 		TokenSha256: t.SHA256, Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar), Unlimited: t.Unlimited,
-		ValidFromMs: cluster.UnixMilli(t.ValidFrom), ValidUntilMs: cluster.UnixMilli(tx.WithPresentEnd(t).ValidUntil), Expired: tx.HasTokenExpired(t), DiscountPercent: t.DiscountPercent,
+		ValidFromMs: cluster.UnixMilli(t.ValidFrom), ValidUntilMs: cluster.UnixMilli(tx.WithPresentEnd(t).ValidUntil),
+		Expired: tx.HasTokenExpired(t), DiscountPercent: t.DiscountPercent,
 		UnlocksReserved: t.UnlocksReserved, SparesPremium: t.SparesPremium, CreatedAtMs: cluster.UnixMilli(t.CreatedAt), CreatedBy: t.CreatedBy, RevokedAtMs: cluster.UnixMilli(t.RevokedAt),
 		Uses: t.Uses, LastUsedAtMs: cluster.UnixMilli(t.LastUsedAt), LastUsedBy: string(t.LastUsedBy), LastUsedFor: string(t.LastUsedFor),
 	}
