@@ -15,14 +15,15 @@ import (
 const (
 	// warningTime is how long a holder has had a request, at least, before her name is deleted. A transfer arrives within it.
 	warningTime = 7 * day
-	// maxPastRequests bounds the newest requests of a customer among which closed ones for a name are looked for.
+	// maxPastRequests bounds the newest requests for a name among which closed ones are looked for.
 	maxPastRequests = 50
 	// maxRefusedSales is how often a paid renewal is refused before the name is given up. The cause may pass.
 	maxRefusedSales = 7
 )
 
 // keepBilledName is asked before time deletes a name or ends its redemption period. It keeps one that the
-// customer's money covers, or whose holder was not asked in time, and reports whether it did.
+// customer's money covers, or whose holder was not asked in time, and reports whether it did. It judges by her
+// unspent money and the lowest price that is open to her, and relies on nothing that was done when she paid.
 func (r *applier) keepBilledName(tld *registry.TLD, d *registry.Domain) bool {
 	if !r.has(registry.LevelDirectSales) {
 		return false
@@ -74,10 +75,10 @@ func (r *applier) moveDeadline(d *registry.Domain, to time.Time) {
 // eachItemOfTerm calls fn for what the holder was lately asked to pay for the name's next term, whatever became of it.
 func (r *applier) eachItemOfTerm(d *registry.Domain, fn func(*registry.PaymentRequest, *registry.PaymentItem)) {
 	holder, _ := r.tx.Contact(d.Registrant) // a billed name has one
-	for _, p := range r.tx.PaymentRequests(store.RequestsOf(holder.ROID), maxPastRequests) {
+	for _, p := range r.tx.PaymentRequests(store.PastRequestsFor(d.ROID), maxPastRequests) {
 		r.extraWork++
 		for _, item := range p.Items {
-			if item.ROID == d.ROID && item.ExpiresAt.Equal(d.ExpiresAt) {
+			if p.Customer == holder.ROID && item.ROID == d.ROID && item.ExpiresAt.Equal(d.ExpiresAt) {
 				fn(p, &item)
 			}
 		}
@@ -88,6 +89,9 @@ func (r *applier) eachItemOfTerm(d *registry.Domain, fn func(*registry.PaymentRe
 // of its open requests, or else one for this name alone, paid with any unspent money of the customer. The caller writes it.
 func (r *applier) paidRequest(d *registry.Domain, open []*registry.PaymentRequest) *registry.PaymentRequest {
 	cheapest, err := OwnRenewalItem(&r.tx.ReadTx, d, 0)
+	if len(open) > 0 { // staff may have offered what she cannot buy by herself
+		cheapest, err = RenewalItem(&r.tx.ReadTx, d, 0)
+	}
 	for _, p := range open {
 		r.extraWork += len(p.Items)
 		standing := StandingOf(&r.tx.ReadTx, p)
@@ -103,6 +107,7 @@ func (r *applier) paidRequest(d *registry.Domain, open []*registry.PaymentReques
 	if err != nil {
 		return nil
 	}
+	cheapest = r.withoutFeeIfTimely(d, cheapest)
 	refusals := 0
 	r.eachItemOfTerm(d, func(_ *registry.PaymentRequest, item *registry.PaymentItem) {
 		if item.Refusal != 0 && item.Operation == cheapest.Operation {
@@ -110,7 +115,7 @@ func (r *applier) paidRequest(d *registry.Domain, open []*registry.PaymentReques
 		}
 	})
 	p, _ := r.requestFor(d, []registry.PaymentItem{cheapest})
-	if refusals >= maxRefusedSales || !r.coverWithPartPayments(p, store.RequestsFor(d.ROID), store.OpenRequestsOf(p.Customer)) {
+	if refusals >= maxRefusedSales || !r.coverWithPartPayments(p, store.RequestsFor(d.ROID), store.PartPaidOf(p.Customer)) {
 		return nil
 	}
 	return p

@@ -42,9 +42,14 @@ func StandingOf(tx *store.ReadTx, p *registry.PaymentRequest) (s Standing) {
 	return s
 }
 
+// hasOwnMoney reports whether a request can pay for its open items without credit.
+func hasOwnMoney(p *registry.PaymentRequest) bool {
+	return !registry.IsLess(p.SpendableMinor(), p.SumMinor(registry.ItemOpen))
+}
+
 func creditFor(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
-	return slices.DeleteFunc(tx.PaymentRequests(store.CreditOf(p.Customer, p.Currency), maxCreditSources), func(source *registry.PaymentRequest) bool {
-		return source.Reference == p.Reference || IsOfFormerPerson(tx, source)
+	return tx.PaymentRequestsIf(store.CreditOf(p.Customer, p.Currency), maxCreditSources, func(source *registry.PaymentRequest) bool {
+		return source.Reference != p.Reference && !hasFormerMoney(tx, source)
 	})
 }
 
@@ -67,7 +72,7 @@ func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.Paym
 		return false
 	}
 	if item.Operation == registry.OperationRestore {
-		return d.Phase == registry.PhaseRedemption && item.Years == yearsOfRestore(tx, d)
+		return d.Phase == registry.PhaseRedemption
 	}
 	return d.Phase == registry.PhaseNone
 }
@@ -123,15 +128,15 @@ func (p payer) requireAccount(currency string) (registry.Account, error) {
 }
 
 // requireBookable refuses what staff cannot book for a request.
-func (p payer) requireBookable(kind, invoice string, amountMinor int64) error {
+func (p payer) requireBookable(tx *store.ReadTx, kind, invoice string, amountMinor int64) error {
 	switch {
 	case p.request == nil:
 	case kind == BookFee, kind == BookCredit && invoice == "":
 		return refuse(registry.CodeParameterPolicy, "kind", kind, "a payment request takes payments, repayments, their reversals, and credit notes for its invoices")
-	case kind == BookPayment && amountMinor < 0 && registry.IsMore(-amountMinor, p.request.BalanceMinor()):
+	case kind == BookPayment && amountMinor < 0 && registry.IsMore(-amountMinor, repayableMinor(tx, p.request)):
 		return refuse(registry.CodeParameterRange, "amount", registry.FormatAmount(amountMinor, p.request.Currency),
 			"only %s of this request has bought nothing and can be paid back; to give back more, credit its invoice first",
-			registry.FormatMoney(max(0, p.request.BalanceMinor()), p.request.Currency))
+			registry.FormatMoney(max(0, repayableMinor(tx, p.request)), p.request.Currency))
 	}
 	return nil
 }
@@ -142,10 +147,8 @@ func (r *applier) countPayment(row *store.LedgerRow) {
 		return
 	}
 	if p, found := r.tx.PaymentRequest(row.Request); found {
-		p.PaidMinor, p.HasNewPayment = registry.Sum(p.PaidMinor, paidIn(row)), p.HasNewPayment || paidIn(row) > 0
-		if paidIn(row) < 0 || row.Undoes != 0 { // money goes back, or a repayment has failed
-			p.RefundMinor = max(0, registry.Least(registry.Sum(p.RefundMinor, paidIn(row)), p.CreditedMinor, p.BalanceMinor()))
-		}
+		r.addPayment(p, row)
+		p.HasNewPayment = p.HasNewPayment || paidIn(row) > 0
 		r.checkSoon(p)
 	}
 }
@@ -190,27 +193,44 @@ func (r *applier) unspentFor(p *registry.PaymentRequest, lists ...store.RequestL
 	var sources []*registry.PaymentRequest
 	isSeen := map[string]bool{p.Reference: true}
 	for _, list := range lists {
-		for _, other := range r.tx.PaymentRequests(list, maxCreditSources) {
+		sources = append(sources, r.tx.PaymentRequestsIf(list, maxCreditSources, func(other *registry.PaymentRequest) bool {
 			if isSeen[other.Reference] || other.Customer != p.Customer || other.Currency != p.Currency || other.SpendableMinor() <= 0 {
-				continue
+				return false
 			}
 			isSeen[other.Reference] = true
-			if r.extraWork += len(other.Items); !StandingOf(&r.tx.ReadTx, other).IsCovered() {
-				sources = append(sources, other)
-			}
-		}
+			r.extraWork += len(other.Items)
+			return !StandingOf(&r.tx.ReadTx, other).IsCovered()
+		})...)
 	}
 	return append(sources, creditFor(&r.tx.ReadTx, p)...)
 }
 
-// settleDebts sets the credit of p against what its customer owes, before it can buy anything else.
+// settleDebts sets the credit notes and the credit of p against what its customer owes, before they are paid back
+// or buy anything else, and her credit notes against a debt of p. The caller writes p.
 func (r *applier) settleDebts(p *registry.PaymentRequest) {
-	if p.Has(registry.ItemOpen) || p.SpendableMinor() <= 0 || IsOfFormerPerson(&r.tx.ReadTx, p) {
+	tx := &r.tx.ReadTx
+	if p.BalanceMinor() < 0 {
+		for _, source := range ofSamePerson(tx, p, store.RefundsOf(p.Customer, p.Currency)) {
+			if cancelDebt(p, source) {
+				r.checkSoon(source)
+			}
+		}
+	}
+	if p.CreditedRefundMinor() > 0 {
+		for _, debt := range ofSamePerson(tx, p, store.DebtsOf(p.Customer, p.Currency)) {
+			if cancelDebt(debt, p) {
+				r.checkSoon(debt)
+			}
+		}
+	}
+	if p.Has(registry.ItemOpen) || p.SpendableMinor() <= 0 || hasFormerMoney(tx, p) {
 		return
 	}
-	for _, debt := range r.tx.PaymentRequests(store.RequestsOf(p.Customer), maxPastRequests) {
-		isOwed := debt.Reference != p.Reference && debt.Currency == p.Currency && debt.BalanceMinor() < 0
-		if isOwed && p.SpendableMinor() > 0 && !IsOfFormerPerson(&r.tx.ReadTx, debt) {
+	isHers := func(debt *registry.PaymentRequest) bool {
+		return debt.Reference != p.Reference && !IsOfFormerPerson(tx, debt)
+	}
+	for _, debt := range tx.PaymentRequestsIf(store.DebtsOf(p.Customer, p.Currency), maxCreditSources, isHers) {
+		if p.SpendableMinor() > 0 {
 			r.moveMoney(debt, -debt.BalanceMinor(), []*registry.PaymentRequest{p})
 			r.checkSoon(debt)
 		}
@@ -231,9 +251,10 @@ func DebtDueAt(tx *store.ReadTx, p *registry.PaymentRequest) time.Time {
 // offerCredit has the customer's open requests sold that the credit of p now covers. It reports whether there is any.
 func (r *applier) offerCredit(p *registry.PaymentRequest) (isUsed bool) {
 	for _, other := range r.tx.PaymentRequests(store.OpenRequestsOf(p.Customer), maxCreditSources) {
-		if r.extraWork += len(other.Items); other.Currency == p.Currency && StandingOf(&r.tx.ReadTx, other).IsCovered() {
+		r.extraWork += len(other.Items)
+		if standing := StandingOf(&r.tx.ReadTx, other); other.Currency == p.Currency && standing.IsCovered() {
 			r.checkSoon(other)
-			isUsed = true
+			isUsed = isUsed || slices.ContainsFunc(standing.Items, func(i registry.PaymentItem) bool { return !r.givesWay(other, &i) })
 		}
 	}
 	return isUsed

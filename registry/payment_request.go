@@ -48,7 +48,7 @@ type PaymentItem struct {
 	// ROID and ExpiresAt are those of the name when the request was made, so that no term is sold twice.
 	ROID      ROID
 	ExpiresAt time.Time
-	// Years is 0 for the restore of a name that has not expired.
+	// Years is 0 for the restore of a name that does not expire in its redemption period.
 	Years uint32
 	// GrossMinor is the price with tax. FeeMinor is the part of it that pays for a restore itself.
 	GrossMinor, FeeMinor int64
@@ -83,7 +83,7 @@ type PaymentRequest struct {
 	// PaidMinor is the sum of its payments, less repayments. MovedMinor is the credit that it took from
 	// the customer's other requests, less what it gave them. CreditedMinor is the sum of its credit notes.
 	PaidMinor, MovedMinor, CreditedMinor int64
-	// RefundMinor is the part of the balance that credit notes gave. It buys nothing, and waits to be paid back.
+	// RefundMinor is the part of the balance that buys nothing, and waits to be paid back, such as that of credit notes.
 	RefundMinor int64
 	// HasNewPayment is set until the customer has been told what became of a payment.
 	HasNewPayment bool
@@ -118,6 +118,9 @@ func (p *PaymentRequest) BalanceMinor() int64 {
 
 // SpendableMinor returns the balance without what waits to be paid back.
 func (p *PaymentRequest) SpendableMinor() int64 { return Sum(p.BalanceMinor(), -p.RefundMinor) }
+
+// CreditedRefundMinor returns the part of RefundMinor that credit notes gave.
+func (p *PaymentRequest) CreditedRefundMinor() int64 { return Least(p.RefundMinor, p.CreditedMinor) }
 
 // AddCreditNote counts the total of a credit note. It cancels a debt first, and the rest is to be paid back.
 func (p *PaymentRequest) AddCreditNote(minor int64) {

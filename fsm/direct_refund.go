@@ -1,0 +1,69 @@
+package fsm
+
+import (
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Some money on a request buys nothing, and waits to be paid back: that of credit notes, of a
+// registration that review has refused, and of a person who is no longer behind the contact.
+
+// hasFormerMoney is IsOfFormerPerson for the credit of a request. A payment that quotes it after the
+// contact has changed is the present person's, while its invoices stay the former's.
+func hasFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest) bool {
+	if !IsOfFormerPerson(tx, p) {
+		return false
+	}
+	paidAt := p.CreatedAt
+	for _, row := range tx.RequestPayments(p.Reference) {
+		if _, isReversed := tx.ReversalOf(row.Number); paidIn(row) > 0 && row.Undoes == 0 && !isReversed {
+			paidAt = row.At
+		}
+	}
+	// A request without payments and invoices is judged by when it was made.
+	return IsOfFormerPerson(tx, &registry.PaymentRequest{Reference: "none", Contact: p.Contact, Customer: p.Customer, CreatedAt: paidAt})
+}
+
+// addPayment counts on p a row that is about to be posted, and keeps apart what is to be paid back.
+func (r *applier) addPayment(p *registry.PaymentRequest, row *store.LedgerRow) {
+	tx, minor := &r.tx.ReadTx, paidIn(row)
+	switch {
+	case minor < 0:
+		p.RefundMinor = registry.Sum(p.RefundMinor, minor)
+	case row.Undoes != 0: // a repayment has failed
+		most := p.CreditedMinor
+		if application, found := tx.PortalRequest(p.Application); found && application.State != registry.RequestApproved && !p.Has(registry.ItemOpen) {
+			most = registry.Sum(p.BalanceMinor(), minor)
+		}
+		p.RefundMinor = registry.Most(p.RefundMinor, registry.Least(registry.Sum(p.RefundMinor, minor), most))
+	case hasFormerMoney(tx, p):
+		p.RefundMinor = p.BalanceMinor()
+	}
+	p.PaidMinor = registry.Sum(p.PaidMinor, minor)
+	p.RefundMinor = max(0, registry.Least(p.RefundMinor, p.BalanceMinor()))
+}
+
+// ofSamePerson returns the other requests on a list of p's customer that are the same person's as p.
+func ofSamePerson(tx *store.ReadTx, p *registry.PaymentRequest, list store.RequestList) []*registry.PaymentRequest {
+	return tx.PaymentRequestsIf(list, maxCreditSources, func(other *registry.PaymentRequest) bool {
+		return other.Reference != p.Reference && IsOfFormerPerson(tx, other) == IsOfFormerPerson(tx, p)
+	})
+}
+
+// cancelDebt sets the credit notes of one request against the debt of another, since money that the bank
+// took back may have bought something elsewhere. It reports whether it has changed them. The caller writes both.
+func cancelDebt(debt, credited *registry.PaymentRequest) bool {
+	minor := max(0, registry.Least(-debt.BalanceMinor(), credited.CreditedRefundMinor()))
+	credited.RefundMinor, credited.MovedMinor = registry.Sum(credited.RefundMinor, -minor), registry.Sum(credited.MovedMinor, -minor)
+	debt.MovedMinor = registry.Sum(debt.MovedMinor, minor)
+	return minor > 0
+}
+
+// repayableMinor returns the balance of p without what its next check will set against debts.
+func repayableMinor(tx *store.ReadTx, p *registry.PaymentRequest) int64 {
+	settled := *p
+	for _, debt := range ofSamePerson(tx, p, store.DebtsOf(p.Customer, p.Currency)) {
+		cancelDebt(debt, &settled)
+	}
+	return settled.BalanceMinor()
+}
