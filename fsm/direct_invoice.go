@@ -37,6 +37,7 @@ func (r *applier) continueDirectInvoices() bool {
 	if canIssue(&r.tx.ReadTx) {
 		for _, p := range r.tx.PaymentRequests(store.RequestsToInvoice, r.bound(tickSalesLimit)) {
 			r.invoiceRequest(p)
+			r.settleDebts(p) // a recovered invoice may bring credit notes
 			r.tx.PutPaymentRequest(p)
 		}
 	}

@@ -79,7 +79,7 @@ func (r *applier) requireNoSeparatePrices(tld *registry.TLD, currency string) (e
 				"the registry has more than %d allocation tokens, too many to search for prices in %s; try again when keep_token_days has removed ended ones",
 				maxTokensRead, tld.Policy.Currency)
 		}
-		isUsable := !t.IsSpent() && t.RevokedAt.IsZero() && (t.ValidUntil.IsZero() || t.ValidUntil.After(r.now))
+		isUsable := !t.IsSpent() && t.RevokedAt.IsZero() && !r.tx.HasTokenExpired(t)
 		if err == nil && isUsable && t.PriceMinor != 0 && (t.TLD == tld.Name || t.Name.Parent() == tld.Name) {
 			err = refuse(registry.CodeAssociationForbids, "currency", currency,
 				"allocation tokens for .%s have prices in %s; revoke them first; see: cadastre token list", tld.Name, tld.Policy.Currency)

@@ -134,8 +134,11 @@ func (e *export) directSales() {
 // paidOn returns the bank's day of the last payment before an invoice. It is "" for a credit note, and if all came from other requests.
 func (e *export) paidOn(i *store.Invoice) (day string) {
 	for _, row := range e.tx.RequestPayments(i.Direct.Request) {
-		if entered := e.tx.Calendar().Day(row.At); i.Corrects == "" && row.From == store.AccountBank && !entered.After(i.Day()) {
-			day = max(day, cmp.Or(row.BookedOn, entered).Format(time.DateOnly))
+		entered := e.tx.Calendar().Day(row.At)
+		booked := cmp.Or(row.BookedOn, entered)
+		isBefore := !entered.After(i.Day()) || i.IsRecovered && !booked.After(i.Day()) // a restore has it entered again
+		if i.Corrects == "" && row.From == store.AccountBank && isBefore {
+			day = max(day, booked.Format(time.DateOnly))
 		}
 	}
 	return day
