@@ -141,7 +141,8 @@ func IsOfFormerPerson(tx *store.ReadTx, p *registry.PaymentRequest) (isFormer bo
 	if len(invoices) > 0 && invoices[0].Direct.Buyer.Name == BuyerOf(tx, p).Name || len(invoices) == 0 && p.Has(registry.ItemOpen) {
 		return false
 	}
-	if rows := tx.RequestPayments(p.Reference); len(rows) > 0 {
+	// An invoice may have been paid with credit alone. A payment after it may be anybody's.
+	if rows := tx.RequestPayments(p.Reference); len(rows) > 0 && (len(invoices) == 0 || !rows[0].At.After(invoices[0].IssuedAt)) {
 		paidAt = rows[0].At
 	}
 	hasSameName := func(a, b registry.PostalInfo) bool { return a.Name == b.Name && a.Organization == b.Organization }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -24,6 +25,23 @@ func TestCustomerPaysWithTheReferenceOfAFormerPerson(t *testing.T) {
 		s.wantName("two", "free")
 		s.wantRequest(old, "done due 0.00 left 12.10, 10.00+2.10")
 	}
+}
+
+func TestLaterPaymentDoesNotOpenTheInvoiceOfAFormerPerson(t *testing.T) {
+	s := newShop(t, "one", "two")
+	s.pays(2420, s.asks("one"))
+	fromCredit := s.asks("two")
+	s.goTo("2026-01-11")
+	s.wantRequest(fromCredit, "done due 0.00 left 0.00, 10.00+2.10")
+	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
+	s.goTo("2026-01-12")
+	s.pays(100, fromCredit)
+	s.view(func(tx *store.ReadTx) error {
+		if p, _ := tx.PaymentRequest(fromCredit); !fsm.IsOfFormerPerson(tx, p) {
+			t.Error("the invoice counts as the new person's")
+		}
+		return nil
+	})
 }
 
 func TestMoneyOfARefusedApplicationBuysNothing(t *testing.T) {
