@@ -155,7 +155,10 @@ func updateDomain(c *call, in *updateDomainInput) (*Outcome, error) {
 		if in.ClientStatuses != nil {
 			want[orders.Statuses] = in.ClientStatuses
 		}
-		if err := in.replace(&want, d.Name, tld); err != nil || registrant == d.Registrant && want.Equal(orders.PartsOf(d)) {
+		if err := in.replace(&want, d.Name, tld); err != nil {
+			return err
+		}
+		if err := keepOwnDelegation(d, &want); err != nil || registrant == d.Registrant && want.Equal(orders.PartsOf(d)) {
 			return err
 		}
 		newHosts, _ = orders.MissingHosts(tx, tld, want[orders.Servers])
