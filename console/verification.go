@@ -230,6 +230,29 @@ func checkedFieldsField(label string, ticked []registry.CheckedField) field {
 	return f
 }
 
+// withoutFailedEmail leaves out an e-mail address whose check has failed, so that no form ends that
+// finding unless somebody ticks the field.
+func withoutFailedEmail(c *registry.Contact, fields []registry.CheckedField) []registry.CheckedField {
+	return slices.DeleteFunc(slices.Clone(fields), func(f registry.CheckedField) bool {
+		return f == registry.CheckedEmail && c.Checks.Of(f).State == registry.CheckFailed
+	})
+}
+
+// wrongEmailNotes says what a check or a withdrawal of these fields does to an address that staff found wrong.
+func (req *request) wrongEmailNotes(c *registry.Contact, fields []string) (notes []string, err error) {
+	err = req.view(func(tx *store.ReadTx) error {
+		switch {
+		case !fsm.HasWrongEmail(tx, c):
+		case slices.Contains(fields, string(registry.CheckedEmail)):
+			notes = []string{"Staff found this e-mail address wrong. That finding ends, and whoever reads its mail gets the contact's data again."}
+		default:
+			notes = []string{"The finding that the e-mail address is wrong stays."}
+		}
+		return nil
+	})
+	return notes, err
+}
+
 // checkFormFields are those of a report of a check, by staff or by a registrar.
 func checkFormFields(c *registry.Contact) []field {
 	open, _ := c.Checks.Open()
@@ -238,7 +261,7 @@ func checkFormFields(c *registry.Contact) []field {
 		methods = append(methods, option{method, checkMethodLabel(method)})
 	}
 	return []field{
-		checkedFieldsField("What was checked", open),
+		checkedFieldsField("What was checked", withoutFailedEmail(c, open)),
 		{Name: "result", Label: "Result", Kind: fieldSelect, Options: []option{{"verified", "Verified"}, {"failed", "Failed: the data are wrong"}}},
 		{Name: "method", Label: "How", Kind: fieldSelect, Options: methods},
 		{Name: "reference", Label: "Reference", Hint: "Where you keep the evidence, such as a file number. The registry does not store the evidence."},
@@ -290,13 +313,20 @@ func verifyContact(req *request, c *registry.Contact) *change {
 				return nil, err
 			}
 			report, rows, err := req.checkReport(c, look)
+			if err != nil {
+				return nil, err
+			}
+			notes, err := req.wrongEmailNotes(c, report.GetFields())
+			if err != nil {
+				return nil, err
+			}
 			arguments := []string{"contact", "verify", id, "--fields", strings.Join(report.GetFields(), ","), "--method", report.GetMethod()}
 			if report.GetReference() != "" {
 				arguments = append(arguments, "--reference", report.GetReference())
 			}
 			p := &plan{
 				Button: "Record the check", Done: "The check is recorded.", Rows: rows,
-				Notes:    []string{"Once all that was requested is verified, its names lose their deadline and their hold."},
+				Notes:    append(notes, "Once all that was requested is verified, its names lose their deadline and their hold."),
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactVerify{ContactVerify: &fsmpb.ContactVerify{Id: id, Check: report}}}},
 			}
 			if c.HasUnconfirmedEmail && slices.Contains(report.GetFields(), string(registry.CheckedEmail)) {
@@ -355,30 +385,48 @@ func requestVerification(req *request, c *registry.Contact) *change {
 }
 
 func withdrawVerification(req *request, c *registry.Contact) *change {
-	id := string(c.ID)
-	return &change{Head: head{Title: "Withdraw the request for verification of " + id}, Plan: func() (*plan, error) {
-		var due, open []registry.CheckedField
-		err := req.view(func(tx *store.ReadTx) error {
-			due, open = fsm.DueFields(tx, c), fsm.WithdrawableFields(tx, c)
-			return nil
-		})
-		if err != nil {
-			return nil, err
-		}
-		if len(open) == 0 {
-			return &plan{Notes: []string{"Nothing is requested."}}, nil
-		}
-		p := &plan{
-			Button: "Withdraw the request", Done: "The request is withdrawn.", Notes: []string{"Its names lose their deadline and their hold.", registrarIsNotified},
-			Lines:    []string{req.reasoned("contact", "request-verification", id, "--withdraw")},
-			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactVerificationRequest{ContactVerificationRequest: &fsmpb.ContactVerificationRequest{Id: id, Withdraw: true}}}},
-		}
-		if len(c.WrongValues) > 0 {
-			p.Notes = append(p.Notes, "The contact may again get the former values that staff found wrong.")
-		}
-		for _, f := range due {
+	var due, open []registry.CheckedField
+	err := req.view(func(tx *store.ReadTx) error {
+		due, open = fsm.DueFields(tx, c), fsm.WithdrawableFields(tx, c)
+		return nil
+	})
+	withdrawal := &change{Head: head{Title: "Withdraw the request for verification of " + string(c.ID)}}
+	if err != nil || len(open) == 0 {
+		withdrawal.Plan = func() (*plan, error) { return &plan{Notes: []string{"Nothing is requested."}}, err }
+		return withdrawal
+	}
+	choice := checkedFieldsField("What is withdrawn", withoutFailedEmail(c, open))
+	choice.Options = nil
+	for _, f := range open {
+		choice.Options = append(choice.Options, option{string(f), checkedFieldLabel(f)})
+	}
+	withdrawal.Fields, withdrawal.Plan = []field{choice}, func() (*plan, error) { return req.planWithdrawal(c, due) }
+	return withdrawal
+}
+
+func (req *request) planWithdrawal(c *registry.Contact, due []registry.CheckedField) (*plan, error) {
+	fields, err := req.tickedFields()
+	if err != nil {
+		return nil, err
+	}
+	request := &fsmpb.ContactVerificationRequest{Id: string(c.ID), Fields: asTexts(fields), Withdraw: true}
+	p := &plan{
+		Button: "Withdraw the request", Done: "The request is withdrawn.",
+		Lines:    []string{req.reasoned("contact", "request-verification", request.GetId(), "--withdraw", "--fields", strings.Join(request.GetFields(), ","))},
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactVerificationRequest{ContactVerificationRequest: request}}},
+	}
+	for _, f := range due {
+		if slices.Contains(fields, f) {
 			p.Rows = append(p.Rows, difference{Subject: checkedFieldLabel(f), Before: checkStateText(c.Checks.Of(f)), After: "Not verified"})
 		}
-		return p, nil
-	}}
+	}
+	p.Notes, err = req.wrongEmailNotes(c, request.GetFields())
+	if len(p.Rows) == len(due) {
+		p.Notes = append(p.Notes, "Its names lose their deadline and their hold.")
+	}
+	if slices.ContainsFunc(c.WrongValues, func(wrong registry.WrongValue) bool { return slices.Contains(fields, wrong.Field) }) {
+		p.Notes = append(p.Notes, "The contact may again get the former values that staff found wrong.")
+	}
+	p.Notes = append(p.Notes, registrarIsNotified)
+	return p, err
 }

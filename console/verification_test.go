@@ -92,3 +92,17 @@ func TestEveryLookIsRecorded(t *testing.T) {
 	}
 	wantMatch(t, s.run(t, "disclosure", "request", "list", "--all", "--csv"), `(?s)W-3,open,.*W-2,granted,`)
 }
+
+func TestFormsKeepAFindingAboutTheAddress(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1)
+	s.run(t, "contact", "verify", "holder-a", "--fields", "email", "--method", "reachability", "--failed", "--reason", "a stranger answers")
+	s.run(t, "contact", "request-verification", "holder-a", "--fields", "name", "--reason", "a sample")
+	const withdraw, stays, ends = "/contacts/holder-a/withdraw-verification", "e-mail address is wrong stays", "That finding ends"
+	staff := s.as(t, "support")
+	staff.get("/contacts/holder-a/verify").submit("Show what", "method", "document").has(stays)
+	staff.get("/contacts/holder-a/verify").submit("Show what", "fields", "email", "method", "document").has(ends)
+	staff.get(withdraw).submit("Show what").has(stays).lacks("lose their deadline").submit("Withdraw the request", "reason", "not needed").has("is withdrawn")
+	staff.get(withdraw).submit("Show what", "fields", "email").has(ends, "lose their deadline").submit("Withdraw the request", "reason", "it was right").has("is withdrawn")
+	staff.get(withdraw).has("Nothing is requested.")
+}

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"cmp"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -31,7 +33,7 @@ func (r *applier) admit(command *fsmpb.Command, from senders) error {
 		if err := r.requireRole(command, from); err != nil {
 			return err
 		}
-		if err := r.requireTLDStays(command); err != nil {
+		if err := cmp.Or(r.requireTLDStays(command), r.requireNamedEmail(command)); err != nil {
 			return err
 		}
 		return r.requireCitedCase(command)

@@ -75,6 +75,24 @@ func confirmsEmail(report *fsmpb.CheckReport) bool {
 	return !report.GetFailed() && slices.Contains(report.GetFields(), string(registry.CheckedEmail))
 }
 
+// requireNamedEmail refuses a check or a withdrawal that names no fields while the contact's address
+// is found wrong. It would be about all that is due, and so show the contact's data to that mailbox.
+func (r *applier) requireNamedEmail(command *fsmpb.Command) error {
+	var id string
+	if c := command.GetContactVerify(); c != nil && !c.GetCheck().GetFailed() && len(c.GetCheck().GetFields()) == 0 {
+		id = c.GetId()
+	} else if c := command.GetContactVerificationRequest(); c.GetWithdraw() && len(c.GetFields()) == 0 {
+		id = c.GetId()
+	} else {
+		return nil
+	}
+	if contact, found := r.tx.Contact(registry.ContactID(id)); found && HasWrongEmail(&r.tx.ReadTx, contact) {
+		return refuse(registry.CodeStatusProhibits, "fields", "",
+			"staff found the contact's e-mail address wrong, so say which fields you mean; with email among them, whoever reads that mailbox gets the contact's data again")
+	}
+	return nil
+}
+
 // opensNames reports whether a check by staff gives an address control of the contact's names.
 func opensNames(tx *store.ReadTx, c *fsmpb.ContactVerify) bool {
 	contact, found := tx.Contact(registry.ContactID(c.GetId()))

@@ -345,3 +345,31 @@ func TestStaffOverturnAFinding(t *testing.T) {
 	w.must(`operator! contact_verify {"id": "c-one", "check": {"fields": ["email"], "method": "reachability"}}`)
 	w.must(`reg-a domain_update {"name": "one.example", "registrant": "c-one"}`)
 }
+
+func TestFindingAboutAnAddressEndsOnlyIfItIsNamed(t *testing.T) {
+	const (
+		withdraw = `operator! contact_verification_request {"id": "c-one", "withdraw": true%s}`
+		verify   = `operator contact_verify {"id": "c-one", "check": {"method": "document"%s}}`
+		refusal  = "say which fields you mean"
+	)
+	for _, step := range []string{withdraw, verify} {
+		w := verifyingWorld(t, "")
+		wantWrong := func(want bool) {
+			t.Helper()
+			w.view(func(tx *store.ReadTx) {
+				if c, _ := tx.Contact("c-one"); fsm.HasWrongEmail(tx, c) != want {
+					t.Errorf("%s: the address counts as wrong: %v, want %v", step, !want, want)
+				}
+			})
+		}
+		w.must(failEmail)
+		w.must(`operator! contact_verification_request {"id": "c-one", "fields": ["name"]}`)
+		w.wantAnswer(fmt.Sprintf(step, ""), refusal)
+		w.wantAnswer(`operator contact_verify {"id": "c-one", "until_ms": 4102444800000, "evidence_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="}`, refusal)
+		w.must(fmt.Sprintf(step, `, "fields": ["name"]`))
+		wantWrong(true)
+		w.wantAnswer(fmt.Sprintf(step, ""), refusal)
+		w.must(fmt.Sprintf(step, `, "fields": ["email"]`))
+		wantWrong(false)
+	}
+}

@@ -168,7 +168,7 @@ func TestChangedValueEndsItsCheckOnly(t *testing.T) {
 	w.wantDeadline("one.example", "free") // a registrar's failure starts no deadline
 	w.must(`operator! contact_verify {"id": "c-one", "check": {"fields": ["email"], "method": "reachability", "failed": true}}`)
 	w.wantDeadline("one.example", "due 2000-01-15 2000-03-31")
-	w.must(`operator! contact_verification_request {"id": "c-one", "withdraw": true}`)
+	w.must(`operator! contact_verification_request {"id": "c-one", "fields": ["email"], "withdraw": true}`)
 	w.wantDeadline("one.example", "free")
 	w.wantAnswer(`operator! contact_verification_request {"id": "c-one", "withdraw": true}`, "no such request")
 }

@@ -78,6 +78,7 @@ ends the check of that value.
 
 A contact that came to the house registrar from another one can manage its names on the site for
 registrants only after a check with --fields email. Make sure that the address is that person's own.
+While staff's finding stands that the e-mail address is wrong, a successful check needs --fields.
 
 With --until and --evidence, a check of the name also has an end date and the hash of a file. Until
 that date, the registrant skips manual review in TLDs whose policy sets verified_passes.`,
@@ -120,7 +121,9 @@ func newContactRequestVerificationCommand(a *cli.App, flags *cli.ConnFlags) *cob
 		Long: `Asks the registrar to verify a contact. Every name that the contact holds gets the deadline of its
 TLD's [verification] policy: it goes on hold after hold_after_days, and is deleted after
 delete_after_days, unless the registrar or staff report a successful check. The registrar gets a
-message with your reason, and one with the dates for each name. Asking again does not move them.`,
+message with your reason, and one with the dates for each name. Asking again does not move them.
+
+While staff's finding stands that the e-mail address is wrong, --withdraw needs --fields.`,
 		Example: `  cadastre contact request-verification sh8013 --reason 'mail to the registrant bounces'
   cadastre contact request-verification sh8013 --withdraw --reason 'asked by mistake'`,
 		Args: cobra.ExactArgs(1),
