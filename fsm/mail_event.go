@@ -62,7 +62,10 @@ func (r *applier) tellHolderOf(d *registry.Domain, m *registry.PollMessage) {
 	case m.Kind == registry.PollExpired, m.Kind == registry.PollRedemption:
 		r.tellHolder(d, registry.NoticeExpired, registry.NoticeEvent{})
 	case m.Kind == registry.PollTransfer && m.Transfer.IsPending() && r.tx.Cause().SecretCase == "":
-		r.tellHolder(d, registry.NoticeTransferRequested, registry.NoticeEvent{Losing: d.Sponsor, Gaining: m.Transfer.Requester, Date: m.Transfer.ActAt})
+		tld, _ := r.tx.TLD(d.TLD) // a TLD with names cannot be removed
+		for _, moved := range append([]*registry.Domain{d}, r.variantsInTransfer(tld, d)...) {
+			r.tellHolder(moved, registry.NoticeTransferRequested, registry.NoticeEvent{Losing: d.Sponsor, Gaining: m.Transfer.Requester, Date: m.Transfer.ActAt})
+		}
 	}
 }
 

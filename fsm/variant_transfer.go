@@ -44,13 +44,42 @@ func (r *applier) forgetTransferVariants(old, next *registry.Domain) {
 // variantsInTransfer returns the names that the pending transfer of a domain takes along: its holder's
 // variants, now or at the time of the request.
 func (r *applier) variantsInTransfer(tld *registry.TLD, d *registry.Domain) []*registry.Domain {
-	variants := policy.HeldVariants(r.tx, d)
-	for _, noted := range r.tx.TransferVariants(d) {
-		if !containsDomain(variants, noted) && (policy.SharesHolder(r.tx, tld, d, noted) || r.isPartedByMove(d, noted)) {
+	return variantsTakenAlong(&r.tx.ReadTx, tld, d)
+}
+
+func variantsTakenAlong(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) []*registry.Domain {
+	variants := policy.HeldVariants(tx, d)
+	for _, noted := range tx.TransferVariants(d) {
+		if !containsDomain(variants, noted) && (policy.SharesHolder(tx, tld, d, noted) || isPartedByMove(tx, d, noted)) {
 			variants = append(variants, noted)
 		}
 	}
 	return variants
+}
+
+// PendingTransferOf returns the domain whose pending transfer would move d: d itself, or a variant
+// that takes it along.
+func PendingTransferOf(tx *store.ReadTx, d *registry.Domain) (asked *registry.Domain, found bool) {
+	if d.Transfer.IsPending() {
+		return d, true
+	}
+	return variantInTransfer(tx, d)
+}
+
+// variantInTransfer returns a variant whose pending transfer takes d along.
+func variantInTransfer(tx *store.ReadTx, d *registry.Domain) (*registry.Domain, bool) {
+	variants := policy.HeldVariants(tx, d)
+	if asked, isNoted := tx.TransferOfVariant(d); isNoted {
+		if tld, found := tx.TLD(d.TLD); found && containsDomain(variantsTakenAlong(tx, tld, asked), d) {
+			variants = append(variants, asked)
+		}
+	}
+	for _, variant := range variants {
+		if variant.Transfer.IsPending() {
+			return variant, true
+		}
+	}
+	return nil, false
 }
 
 func containsDomain(domains []*registry.Domain, d *registry.Domain) bool {
@@ -58,9 +87,9 @@ func containsDomain(domains []*registry.Domain, d *registry.Domain) bool {
 }
 
 // isPartedByMove reports whether the move of a registrar's objects has reached only one of two domains.
-func (r *applier) isPartedByMove(a, b *registry.Domain) bool {
+func isPartedByMove(tx *store.ReadTx, a, b *registry.Domain) bool {
 	follows := func(behind, ahead *registry.Domain) bool {
-		move, found := r.tx.RegistrarMove(behind.Sponsor)
+		move, found := tx.RegistrarMove(behind.Sponsor)
 		return found && move.Concerns(behind.TLD) && move.To == ahead.Sponsor && move.To != a.Transfer.Requester
 	}
 	return a.Transfer.IsPending() && (follows(a, b) || follows(b, a))
@@ -121,16 +150,8 @@ func (r *applier) takeAutoRenewals(tld *registry.TLD, d *registry.Domain, at tim
 
 // requireNoVariantInTransfer refuses to delete a name that a pending transfer would take along.
 func (r *applier) requireNoVariantInTransfer(d *registry.Domain) error {
-	variants := policy.HeldVariants(r.tx, d)
-	if asked, isNoted := r.tx.TransferOfVariant(d); isNoted {
-		if tld, found := r.tx.TLD(d.TLD); found && containsDomain(r.variantsInTransfer(tld, asked), d) {
-			variants = append(variants, asked)
-		}
-	}
-	for _, variant := range variants {
-		if variant.Transfer.IsPending() {
-			return refuse(registry.CodeStatusProhibits, "name", string(d.Name), "the name goes along with its variant %s, whose transfer is pending: reject that first", variant.Name)
-		}
+	if variant, found := variantInTransfer(&r.tx.ReadTx, d); found {
+		return refuse(registry.CodeStatusProhibits, "name", string(d.Name), "the name goes along with its variant %s, whose transfer is pending: reject that first", variant.Name)
 	}
 	return nil
 }

@@ -58,21 +58,32 @@ func makeCode(v *visit) (*page, error) {
 }
 
 func showTransfer(v *visit) (*page, error) {
-	t := v.domain.Transfer
-	if !t.IsPending() {
-		return v.namePage("transfer.title", section{Text: v.texts("transfer.none")}), nil
-	}
-	s := section{Form: &form{Button: v.text("transfer.reject")}}
+	s := section{Text: v.texts("transfer.none")}
 	err := v.view(func(tx *store.ReadTx) error {
-		s.Text = []string{v.text("transfer.open", "registrar", registrarFacts(tx, t.Requester)[0], "date", v.date(t.ActAt)), v.text("transfer.about")}
-		v.tellOfVariants(tx, &s, v.domain.Name)
+		if asked, isPending := fsm.PendingTransferOf(tx, v.domain); isPending {
+			t := asked.Transfer
+			s.Text = []string{v.text("transfer.open", "registrar", registrarFacts(tx, t.Requester)[0], "date", v.date(t.ActAt)), v.text("transfer.about")}
+			s.Form = &form{Button: v.text("transfer.reject")}
+			v.tellOfVariants(tx, &s, v.domain.Name)
+		}
 		return nil
 	})
 	return v.namePage("transfer.title", s), err
 }
 
+// rejectTransfer rejects the transfer of the name, or that of the variant which would take it along.
 func rejectTransfer(v *visit) (*page, error) {
-	err := v.order(orders.Transfer(registry.KindDomain, string(v.domain.Name), eppxml.TransferReject, 0, nil))
+	name := v.domain.Name
+	err := v.view(func(tx *store.ReadTx) error {
+		if asked, isPending := fsm.PendingTransferOf(tx, v.domain); isPending {
+			name = asked.Name
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	err = v.order(orders.Transfer(registry.KindDomain, string(name), eppxml.TransferReject, 0, nil))
 	if errors.Is(err, registry.CodeNotPendingTransfer) {
 		return nil, v.invalid("", "transfer.none")
 	}

@@ -188,13 +188,13 @@ func showName(v *visit) (*page, error) {
 		if d.Verification != nil && slices.Contains(roles, disclose.RoleRegistrant) {
 			about.Warning = v.text("name.verify")
 		}
-		p.Sections = []section{about, v.withRenewal(v.customerIn(tx), v.actions()), v.publicData(tx, roles)}
+		p.Sections = []section{about, v.withRenewal(v.customerIn(tx), v.actions(tx)), v.publicData(tx, roles)}
 		return nil
 	})
 	return p, err
 }
 
-func (v *visit) actions() section {
+func (v *visit) actions(tx *store.ReadTx) section {
 	s := section{Title: v.text("name.actions")}
 	if !v.rights.ChangesServers || v.domain.Phase != registry.PhaseNone {
 		if s.Text = v.texts("name.ask_registrar"); v.rights.AwaitsConfirmation && v.domain.Phase == registry.PhaseNone {
@@ -209,7 +209,8 @@ func (v *visit) actions() section {
 			}
 		}
 	}
-	add(v.rights.IsHolder && v.domain.Transfer.IsPending(), "transfer")
+	_, isLeaving := fsm.PendingTransferOf(tx, v.domain)
+	add(v.rights.IsHolder && isLeaving, "transfer")
 	add(true, "servers", "dnssec")
 	add(v.rights.ChangesContacts, "contacts")
 	add(v.rights.IsHolder, "code", "handover", "delete")

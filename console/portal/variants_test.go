@@ -24,3 +24,22 @@ func TestHandoverTakesTheVariantsAlong(t *testing.T) {
 	}
 	w.requireConsistent()
 }
+
+func TestHolderRejectsATransferAtAVariant(t *testing.T) {
+	w := newWorld(t)
+	w.setPolicy(func(p *registry.TLDPolicy) { p.IDNTables, p.IDNVariantsForRegistrar = []string{"de"}, true })
+	w.Must(`nic domain_create {"name": "strasse.example", "registrant": "holder"}`,
+		`nic domain_create {"name": "xn--strae-oqa.example", "registrant": "holder"}`,
+		`nic domain_update {"name": "xn--strae-oqa.example", "auth_info": `+someCode+`}`,
+		`reg-a domain_transfer_request {"name": "xn--strae-oqa.example", "auth_proof": `+someCode+`}`)
+	const variant = "/names/strasse.example"
+	holder := w.as("holder")
+	holder.get(variant).is(http.StatusOK, "Transfer to another registrar")
+	holder.get(variant+"/transfer").is(http.StatusOK, "reg-a has asked to take over this name", "straße.example")
+	holder.post(variant + "/transfer").leadsTo(variant + "?done=rejected")
+	if status := w.domain("xn--strae-oqa.example").Transfer.Status; status != registry.TransferClientRejected {
+		t.Errorf("the transfer is %s", status)
+	}
+	holder.get(variant+"/transfer").is(http.StatusOK, "No transfer of this name is under way.")
+	w.requireConsistent()
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"cadastre/fsm"
 	"cadastre/query/namestate"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -47,7 +48,10 @@ func ofTransfer(present func(*store.ReadTx, *registry.Domain, *Item) bool) func(
 		item := Item{Name: n.Subject, Registrar: registrarName(tx, n.Event.Gaining), Text: registrarName(tx, n.Event.Losing), Date: n.Event.Date, language: tld.Policy.MailLanguage}
 		if n.Kind == registry.NoticeTransferRequested {
 			d, found := tx.Domain(registry.DomainName(n.Subject))
-			item.Registrar, item.Text, item.IsOver = item.Text, item.Registrar, !found || !d.Transfer.IsPending() || d.Transfer.Requester != n.Event.Gaining
+			if found {
+				d, found = fsm.PendingTransferOf(tx, d)
+			}
+			item.Registrar, item.Text, item.IsOver = item.Text, item.Registrar, !found || d.Transfer.Requester != n.Event.Gaining
 		}
 		return item, true
 	}

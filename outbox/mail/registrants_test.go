@@ -57,6 +57,17 @@ func TestNoLaterChangeKeepsBackTheNewsOfATransfer(t *testing.T) {
 	}
 }
 
+func TestWarningOfATransferNamesTheVariants(t *testing.T) {
+	w := newWorld(t, allOccasions+`, "idn_variants_for_registrar": true`)
+	w.holder("one", "Jane", "jane@mail.test", "strasse.example", "xn--strae-oqa.example")
+	w.askForTransfer("xn--strae-oqa.example")
+	warning := w.mails(0, 1)[0]
+	has(t, warning, "Transfers of 2 of your domain names were requested", "strasse.example", "straße.example")
+	if strings.Count(warning.Body, "it will be decided by") != 2 {
+		t.Errorf("want both names as pending:\n%s", warning.Body)
+	}
+}
+
 func TestTransferByStaffIsMailedToTheFormerHolder(t *testing.T) {
 	w := newWorld(t, copying)
 	w.holder("one", "Jane", "jane@mail.test", "a.example")
