@@ -84,16 +84,40 @@ type transferStep struct {
 	ordered
 }
 
+// answerTransfer ends a transfer. Another registrar's object looks like none, except to the one that
+// cancels what it has asked for.
+func (c *call) answerTransfer(kind registry.ObjectKind, key string, in transferStep) (*Outcome, error) {
+	var latest *registry.Transfer
+	err := c.view(func(tx *store.ReadTx) error {
+		if kind == registry.KindContact {
+			if contact, found := tx.Contact(registry.ContactID(key)); found {
+				latest = contact.Transfer
+			}
+		} else if d, found := tx.Domain(registry.DomainName(key)); found {
+			latest = d.Transfer
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	body := orders.Transfer(kind, key, in.Step, 0, nil)
+	if in.Step == eppxml.TransferCancel && latest != nil && latest.Requester == c.ordersFor {
+		return c.order(in.ordered, body)
+	}
+	return c.orderForOwn(kind, key, in.ordered, body)
+}
+
 func answerDomainTransfer(c *call, in *struct {
 	domainPath
 	transferStep
 }) (*Outcome, error) {
-	return c.order(in.ordered, orders.Transfer(registry.KindDomain, string(in.Name), in.Step, 0, nil))
+	return c.answerTransfer(registry.KindDomain, string(in.Name), in.transferStep)
 }
 
 func answerContactTransfer(c *call, in *struct {
 	contactPath
 	transferStep
 }) (*Outcome, error) {
-	return c.order(in.ordered, orders.Transfer(registry.KindContact, string(in.ID), in.Step, 0, nil))
+	return c.answerTransfer(registry.KindContact, string(in.ID), in.transferStep)
 }
