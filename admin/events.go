@@ -126,7 +126,7 @@ func eventReader(ctx context.Context, req *clusterpb.EventsRequest) (func(*store
 		case last != nil:
 			q.After = last.Next
 		case req.SinceMs != nil:
-			q.After.Index = tx.EntryAfter(time.UnixMilli(req.GetSinceMs() - 1))
+			q.After = events.PlaceAt(tx, time.UnixMilli(req.GetSinceMs()))
 		default:
 			if q.After, err = events.PlaceOf(tx, req.GetAfter()); err != nil {
 				return nil, err

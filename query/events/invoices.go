@@ -2,6 +2,8 @@ package events
 
 import (
 	"math"
+	"slices"
+	"time"
 
 	"cadastre/registry"
 	"cadastre/store"
@@ -30,6 +32,20 @@ func entriesFrom(tx *store.ReadTx, from uint64, fn func(index uint64, changes []
 		return goesOn
 	})
 	visitBefore(math.MaxUint64)
+}
+
+// PlaceAt returns the place before the first event that is not older than since.
+func PlaceAt(tx *store.ReadTx, since time.Time) registry.EventPlace {
+	from := tx.EntryAfter(since.Add(-time.Millisecond)) // which passes the older changes, but not the invoices after them
+	isDue := func(i *store.Invoice) bool { return !i.IssuedAt.Before(since) }
+	entriesFrom(tx, from, func(index uint64, changes []store.Change, invoices []*store.Invoice) bool {
+		if len(changes) > 0 || slices.ContainsFunc(invoices, isDue) {
+			return false
+		}
+		from = index + 1
+		return true
+	})
+	return registry.EventPlace{Index: from}
 }
 
 // issuedOf returns the events of invoices and credit notes. One that staff entered again after a

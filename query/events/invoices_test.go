@@ -34,11 +34,23 @@ func TestInvoicesAreEventsInTheOrderOfTheLog(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
+	w.Pass(day)
 	w.Must(create("reg-a", "one.example"))
 	w.Must(`staff billing_book {"registrar": "reg-a", "kind": "credit", "invoice": "I-000070", "amount_minor": 100, "text": "error"}`)
 
 	want := []string{"invoice.issued I-000070", "invoice.issued I-000071", "domain.created one.example", "invoice.issued I-000072"}
 	w.expect("staff", w.seenBy(staff()), want...)
+	since := func(e events.Event, later time.Duration) []events.Event {
+		at, err := time.Parse(time.RFC3339, e.Timestamp)
+		if err != nil {
+			t.Fatal(err)
+		}
+		q := events.Query{Audience: staff(), Limit: 100, MaxRead: 100}
+		w.View(func(tx *store.ReadTx) { q.After = events.PlaceAt(tx, at.Add(later)) })
+		return w.read(q).Events
+	}
+	w.expect("staff since the first invoice", since(issued[0], 0), want...)
+	w.expect("staff since an hour later", since(issued[0], time.Hour), want[2:]...)
 	var paged []events.Event
 	for page := (&events.Page{Next: w.start, More: true}); page.More; paged = append(paged, page.Events...) {
 		page = w.read(events.Query{After: page.Next, Audience: staff(), Limit: 1, MaxRead: 1})
