@@ -73,6 +73,28 @@ func (tx *Tx) RemoveTLD(t *registry.TLD) {
 	tx.PutZoneGuard(t.Name, &ZoneGuard{})
 }
 
+// TLDBefore returns a TLD as it was before a place of the log, also one that was removed since.
+func (tx *ReadTx) TLDBefore(name registry.DomainName, index uint64, inEntry uint32) (tld *registry.TLD, found bool) {
+	lookAt := func(roid registry.ROID) {
+		tx.VersionsBack(roid, index, inEntry, func(v *Version) bool {
+			if !v.Deleted && v.Key == string(name) {
+				tld = v.TLD()
+			}
+			return false
+		})
+	}
+	if present, found := tx.TLD(name); found {
+		lookAt(present.ROID)
+	}
+	if tld == nil {
+		tx.scan(taskKey(taskRemovedTLD, ""), nil, func(roid, _ []byte) bool {
+			lookAt(registry.ROID(roid))
+			return tld == nil
+		})
+	}
+	return tld, tld != nil
+}
+
 // ForgetLists deletes up to limit rows of the lists of labels of a TLD that is gone, of its zone, of its names
 // that wait for publication, and some of what is left of a long journal. It reports whether there are more.
 func (tx *Tx) ForgetLists(tld registry.DomainName, limit int) (more bool) {

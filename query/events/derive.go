@@ -27,6 +27,22 @@ func isImport(c *store.Change) bool {
 	return fsm.Describe(fsm.CauseVerb(&c.Cause)).Has(fsm.IsImport)
 }
 
+// wasCopy reports whether the version is of a domain or host in a TLD that followed another registry
+// at the time of the change. When such a TLD is removed, its names live on there.
+func wasCopy(tx *store.ReadTx, c *store.Change, v *store.Version) bool {
+	var name registry.DomainName
+	switch c.Kind {
+	case registry.KindDomain:
+		name = v.Domain().TLD
+	case registry.KindHost:
+		name = v.Host().Superordinate.Parent()
+	default:
+		return false
+	}
+	tld, found := tx.TLDBefore(name, c.Index, c.InEntry)
+	return found && tld.IsFollowing()
+}
+
 func isByStaff(c *store.Change) bool {
 	return fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 }
@@ -60,7 +76,7 @@ func factOf(tx *store.ReadTx, c *store.Change) *fact {
 	if what == "erased" {
 		f.erased(tx, c.ROID, c)
 	}
-	if f.IsImport = isImport(c); f.IsImport && !c.Deleted {
+	if f.IsImport = isImport(c) || c.Deleted && wasCopy(tx, c, last); f.IsImport && !c.Deleted {
 		what = "imported"
 	}
 	if f.Type = c.Kind.String() + "." + what; what == "" {

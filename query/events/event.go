@@ -25,7 +25,8 @@ type Event struct {
 
 	// Place is the place after the event.
 	Place registry.EventPlace `json:"-"`
-	// IsImport is set if an import caused it. Such events are in the feed and are sent to nobody.
+	// IsImport is set if an import caused it, or the removal of a following TLD. Such events are in the
+	// feed and are sent to nobody.
 	IsImport bool `json:"-"`
 }
 

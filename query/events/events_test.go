@@ -201,6 +201,42 @@ func TestSecretCaseReachesNeitherRegistrarsNorWebhooks(t *testing.T) {
 	w.expect("staff of another TLD", w.seenBy(staff("other")))
 }
 
+func TestRemovalOfAFollowingTLDIsSentToNobody(t *testing.T) {
+	for _, isFollowing := range []bool{true, false} {
+		w := newWorld(t)
+		w.Must(putTLD(`"add_grace_days": 1`), `staff registrar_update {"id": "reg-a", "add_tlds": ["new"]}`)
+		source := ""
+		if isFollowing {
+			w.Must(`staff import_follow {"tld": "new"}`, `staff import_run {"tld": "new", "run": 1, "as_of_ms": 1000}`)
+			source = `, "source": {"tld": "new", "run": 1, "as_of_ms": 1000}`
+		}
+		w.Must(`staff object_import {"objects": [{"kind": 1, "key": "a.new", "roid": "D1-OLD", "sponsor": "reg-a", "expires_at_ms": 4102444800000}]`+source+`}`,
+			`staff object_import {"objects": [{"kind": 2, "key": "ns.a.new", "roid": "H1-OLD", "sponsor": "reg-a"}]`+source+`}`,
+			`staff person_set {"name": "ann", "roles": [1, 2, 3, 4, 5]}`, fmt.Sprintf(`staff approval_rules {"groups": [%d]}`, registry.ApproveTLD),
+			`staff freeze {"tld": "new", "on": true}`)
+		w.Pass(time.Minute)
+		var now time.Time
+		w.View(func(tx *store.ReadTx) { now = tx.Now() })
+		w.Must(fmt.Sprintf(`staff tld_remove {"tld": "new", "with_all_names_in_deposit": {"id": "1", "watermark_ms": %d, "domains": 1}}`, now.UnixMilli()))
+		approval := w.Command(`staff approval_decide {"number": 1, "approve": true}`)
+		approval.Actor.Id = "ann"
+		if _, err := w.Propose(t.Context(), approval); err != nil {
+			t.Fatal(err)
+		}
+		for range 5 {
+			w.Must(`system tick {}`)
+		}
+		w.Must(putTLD(`"add_grace_days": 1`)) // a later TLD of the name changes no event
+		got := w.seenBy(personOf("reg-a", registry.ManagerRole), "domain.deleted", "host.deleted")
+		w.expect("the registrar", got, "domain.deleted a.new", "host.deleted ns.a.new")
+		for _, e := range got {
+			if e.IsImport != isFollowing {
+				t.Errorf("following: %v; %s is kept from webhooks: %v", isFollowing, e.Type, e.IsImport)
+			}
+		}
+	}
+}
+
 func TestImportsAreMarked(t *testing.T) {
 	w := newWorld(t)
 	w.Must(`staff object_import {"objects": [{"kind": 1, "key": "moved.example", "roid": "D1-OLD", "sponsor": "reg-a", "expires_at_ms": 4102444800000}]}`)
