@@ -19,7 +19,7 @@ func TestWritingBackARedirectKeepsTheOwnDelegation(t *testing.T) {
 	s.run("case open U --type abuse --name meadow.example --reason test")
 	const redirect = "case act U redirect --ns ns1.sink.invalid,ns2.sink.invalid --reason test --yes"
 	s.run(redirect)
-	a.call("GET"+path, "").is(200, `{"statuses": ["clientHold"]}`)
+	a.call("GET"+path, "").is(200, `{"statuses": ["addPeriod", "clientHold"]}`)
 	a.call("PATCH"+path, `{`+sink+`, "dnssec": [], "contacts": [{"role": "billing", "id": "holder-a"}]}`).is(200)
 	a.call("PATCH"+path, `{"name_servers": [{"name": "ns1.sink.invalid"}, {"name": "ns.more.invalid"}]}`).is(409, `{"field": "name_servers"}`)
 	a.call("PATCH"+path, `{"dnssec": []}`).is(409, `{"field": "dnssec"}`)
