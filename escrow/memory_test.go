@@ -118,8 +118,8 @@ func TestDifferentialAfterAnErasure(t *testing.T) {
 	}
 }
 
-// TestDifferentialAfterAFreeze: a name expires during the freeze. Its renewal at the thaw counts for
-// midnights whose deposits were written without it.
+// TestDifferentialAfterAFreeze: a name expires during the freeze. Its renewal at the thaw does not
+// count for midnights whose deposits were written without it, so their totals still hold.
 func TestDifferentialAfterAFreeze(t *testing.T) {
 	w, depositAfter := newRememberedWorld(t)
 	salt, hash := secret()
@@ -138,7 +138,7 @@ func TestDifferentialAfterAFreeze(t *testing.T) {
 		t.Error("a deposit during the freeze read all objects")
 	}
 	freeze(false)
-	if first, second := depositAfter(1), depositAfter(1); first || !second {
+	if first, second := depositAfter(1), depositAfter(1); !first || !second {
 		t.Errorf("from the changes: %v on the day of the thaw, %v on the next", first, second)
 	}
 }

@@ -46,8 +46,8 @@ func narrow(known *memo, before, now *content) bool {
 		for range then.objects(k) { // only their totals are needed
 		}
 	}
-	// The totals of then must be as they were when the memo was made. Two things change the past: what
-	// was due and is done after a freeze, and an erasure, which takes a contact's right with its evidence.
+	// The totals of then must be as they were when the memo was made. Two things change the past: the state
+	// forgets a freeze that held up what was due, and an erasure takes a contact's right with its evidence.
 	hasChanged := then.past.LastLateEntry() > known.applied || then.past.HasReadErased() && known.totals.notHeld[rightsToSkipReview] > 0
 	rest, isPart := known.totals.without(&then.totals)
 	if then.err != nil || hasChanged || !isPart {

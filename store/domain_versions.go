@@ -9,7 +9,7 @@ import (
 )
 
 // Life yields the versions of a domain, the oldest first, each with the time from which on it held;
-// nil is its purge. What fell due holds from then on, even if it was done later.
+// nil is its purge. What fell due holds from then on, even if it was done a little later.
 type Life = iter.Seq2[time.Time, *registry.Domain]
 
 // EachDomainVersions calls fn, until it returns false, for every domain of the TLD that was there
@@ -40,11 +40,12 @@ func (p *Past) EachDomainVersions(tld registry.DomainName, fn func(Life) bool) {
 
 func (p *Past) domainVersions(roid registry.ROID) Life {
 	return func(yield func(time.Time, *registry.Domain) bool) {
-		var since, due time.Time
+		var since time.Time
+		var d *registry.Domain
 		p.tx.versionsFrom(roid, p.lastSettled(roid), func(v *Version) bool {
 			at := v.At
-			if !due.IsZero() && due.Before(at) {
-				at = due
+			if d != nil && p.isLate(d, at) {
+				at = d.FirstDueAt()
 			}
 			if at.After(since) { // an imported name may have been due before it came
 				since = at
@@ -52,8 +53,7 @@ func (p *Past) domainVersions(roid registry.ROID) Life {
 			if v.Deleted {
 				return yield(since, nil)
 			}
-			d := v.Domain()
-			due = d.FirstDueAt()
+			d = v.Domain()
 			return yield(since, d)
 		})
 	}

@@ -11,7 +11,7 @@ import (
 
 // Past reads the objects of the register as they were just before an instant, in the order and with
 // the content that a view of then would have had. What was due before and done a little later
-// counts as done.
+// counts as done, unless it had to wait for the end of a freeze or the like.
 type Past struct {
 	tx     *ReadTx
 	before time.Time
@@ -88,12 +88,28 @@ func (p *Past) version(roid registry.ROID) (v *Version, isPresent bool) {
 		}
 	}
 	if next != nil && v.Kind == registry.KindDomain && !v.Deleted {
-		if due := v.Domain().FirstDueAt(); !due.IsZero() && due.Before(p.before) {
+		if d := v.Domain(); p.isLate(d, next.At) && d.FirstDueAt().Before(p.before) {
 			p.lastLateEntry = max(p.lastLateEntry, next.Index)
 			return next.unlessDeleted(), isLast && !next.Deleted
 		}
 	}
 	return v.unlessDeleted(), next == nil && !v.Deleted
+}
+
+// isLate reports whether the version that follows the domain at the given time counts from when the
+// domain fell due. It does not if the TLD's time stood still in between: deposits and reports do not
+// wait for a parked name, so they have shown it as it was.
+func (p *Past) isLate(d *registry.Domain, nextAt time.Time) bool {
+	due := d.FirstDueAt()
+	if due.IsZero() || !due.Before(nextAt) {
+		return false
+	}
+	if tld, found := p.tx.TLD(d.TLD); found && (tld.IsFollowing() || !due.After(tld.FollowedUntil)) {
+		return false
+	}
+	return !slices.ContainsFunc(p.tx.Freezes(), func(f Freeze) bool {
+		return (f.TLD == "" || f.TLD == d.TLD) && f.From.Before(nextAt) && (f.Until.IsZero() || f.Until.After(due))
+	})
 }
 
 func (v *Version) unlessDeleted() *Version {
