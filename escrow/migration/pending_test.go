@@ -112,3 +112,17 @@ func TestATransferThatAddsNoYearIsReported(t *testing.T) {
 	source := domainTable(t, "name,sponsor,expires_at,transfer,transfer_requested_at,transfer_act_at,transfer_expires_at\na"+row+"2028-03-20\n")
 	w.take(source, migration.Options{}, "a.example\tits pending transfer adds no year")
 }
+
+func TestATransferTakesBackOnlyAYearThatWasAdded(t *testing.T) {
+	for _, renews := range []bool{true, false} {
+		w := newWorld(t, date("2027-03-01"))
+		w.setPolicy(func(p *registry.TLDPolicy) { p.AutoRenew = renews })
+		w.enable("acme", "beta")
+		const transfer = ",auto-renew,pending,beta,2027-02-28,2027-03-03,2029-02-20\n"
+		w.take(domainTable(t, "name,sponsor,expires_at,grace,transfer_status,transfer_requester,transfer_requested_at,transfer_act_at,transfer_expires_at\n"+
+			"added.example,acme,2028-02-20"+transfer+"later.example,acme,2027-02-20"+transfer), migration.Options{Accept: []string{"charged", "expired"}}, "no year has been added")
+		want(t, "2 2", w.domain("added.example").Transfer.PeriodYears, w.domain("later.example").Transfer.PeriodYears)
+		w.pass(date("2027-03-04"))
+		want(t, "2029-02-20 00:00:00 2029-02-20 00:00:00", w.domain("added.example").ExpiresAt, w.domain("later.example").ExpiresAt)
+	}
+}

@@ -161,10 +161,15 @@ func (m *importer) preparePeriods(r *record, tld *registry.TLD) {
 	input, phaseEndsAtMs := r.GetPeriods(), int64(0)
 	r.Periods = nil
 	for _, p := range input { // rows may repeat one
-		if p.GetStatus() == "" {
+		switch status := registry.RGPStatus(p.GetStatus()); {
+		case status == "":
 			phaseEndsAtMs = p.GetEndsAtMs()
-		} else {
-			r.period(registry.RGPStatus(p.GetStatus())).EndsAtMs = p.GetEndsAtMs()
+		case status == registry.RGPAutoRenewPeriod && r.GetExpiresAtMs() <= m.asOf.UnixMilli():
+			// Some registries add the year when the period is over. Here the period stands for a year
+			// that has been added, which a transfer takes back.
+			m.note(r, "without its %s, because no year has been added to its term: the policy here decides whether it is renewed", status)
+		default:
+			r.period(status).EndsAtMs = p.GetEndsAtMs()
 		}
 	}
 	if slices.Contains(r.GetStatuses(), string(registry.StatusPendingDelete)) && !slices.ContainsFunc(r.GetPeriods(), isPhase) {
@@ -196,9 +201,6 @@ func (m *importer) beginningOf(r *record, status registry.RGPStatus, tld *regist
 	case registry.RGPTransferPeriod:
 		return at(r.GetTransferredAtMs()), p.TransferGraceDays
 	case registry.RGPAutoRenewPeriod:
-		if expiry := at(r.GetExpiresAtMs()); !expiry.After(m.asOf) { // some registries add the year when the period is over
-			return expiry, p.AutoRenewGraceDays
-		}
 		return policy.WithdrawYears(at(r.GetExpiresAtMs()), 1), p.AutoRenewGraceDays
 	case registry.RGPRenewPeriod:
 		days = p.RenewGraceDays
