@@ -40,6 +40,17 @@ func (m *importer) importDeadline(d *registry.Domain, v *fsmpb.ImportedDeadline)
 	d.SetStatuses(own, d.CaseStatuses.With(registry.StatusServerHold))
 }
 
+// sameDeadline reports whether a deadline is as told, or was given later dates by the import.
+func (m *importer) sameDeadline(have, told *registry.VerificationDeadline) bool {
+	if have == nil || told == nil || !m.has(registry.LevelWholeCorrections) {
+		return (have == nil) == (told == nil)
+	}
+	isPutOff := m.mirror == nil && m.isOverdue(told.DueAt()) && have.DueAt().After(told.DueAt())
+	isResumed := told.DeletionWaits && !have.DeletionWaits && have.DeleteAt.After(told.DeleteAt) // what it waits for is not here
+	return slices.Equal(have.Fields, told.Fields) && have.RequestedAt.Equal(told.RequestedAt) && have.IsHeld == told.IsHeld &&
+		(isPutOff || isResumed || have.HoldAt.Equal(told.HoldAt) && have.DeleteAt.Equal(told.DeleteAt) && have.DeletionWaits == told.DeletionWaits)
+}
+
 // keepDeadline adds to what a file tells of a name the deadline that the name has here, as long as
 // the request behind it is open.
 func (m *importer) keepDeadline(have, told *registry.Domain) {

@@ -74,3 +74,21 @@ func TestANumberInTheWrongColumnIsNotRepeated(t *testing.T) {
 	}
 	want(t, "true false", strings.Contains(report, "want person or organisation"), strings.Contains(report, "756123"))
 }
+
+func TestAnImportTakesAMovedDeadline(t *testing.T) {
+	inBothModes(t, false, func(t *testing.T, w *world) {
+		old, domains := worldWithRequest(t)
+		old.take(domains, migration.Options{})
+		w.take(deposits(old.depositNow()), migration.Options{})
+		old.do("operator", "freeze", `"tld": "example", "on": true`)
+		old.pass(date("2027-03-06"))
+		old.do("operator", "freeze", `"tld": "example"`)
+		old.pass(date("2027-03-07"))
+		w.pass(old.now())
+		for _, corrected := range []string{"1", "0"} {
+			want(t, corrected, w.take(deposits(old.depositNow()), migration.Options{}).Domains.Corrected)
+		}
+		v := w.domain("a.example").Verification
+		want(t, "2027-03-20 00:00:00 2027-06-04 00:00:00", v.HoldAt, v.DeleteAt)
+	})
+}
