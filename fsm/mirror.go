@@ -114,7 +114,7 @@ func mirrored[T any](facts []fact[T], have, told *T, untold ImportFacts) (next *
 	return next, changed
 }
 
-// takeReserved reserves or releases a name. A label that staff had reserved before is left to them.
+// takeReserved reserves or releases a name. A label that staff have reserved is left to them.
 func (m *mirror) takeReserved(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	label, class := registry.DomainName(o.GetKey()).FirstLabel(), registry.ReservedClass(o.GetReservedClass())
 	_, isFollowed := m.followed(o)

@@ -37,6 +37,8 @@ type following struct {
 	isPattern       map[string]bool
 	// newNames has the hosts that differential deposits rename, by the name that they have here.
 	newNames map[string]string
+	// untracedHost is one that they may rename, in a TLD whose host attributes have no ROID to tell.
+	untracedHost string
 	// told counts the objects of the source that belong on some of the TLD's lists.
 	told map[followed.List]uint64
 }
@@ -140,6 +142,9 @@ func (m *importer) leaveHeldName(records []*record, name string) {
 		if m.rank(r) > 0 {
 			first = r
 		}
+	}
+	if name != "" && m.mayHideRenaming(first) {
+		m.follow.untracedHost = name
 	}
 	held := m.heldHostName(first.GetRoid())
 	if held != "" && name != "" && name != held {

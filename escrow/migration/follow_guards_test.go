@@ -153,3 +153,39 @@ func TestFollowGivesNoNameToTheNextHolderOfAContactID(t *testing.T) {
 	want(t, "C2-OLD 1 true 0", w.contact(a.Registrant).ROID, len(a.Contacts), b.Registrant == "", len(b.Contacts))
 	w.wantSound()
 }
+
+func TestFollowWithAttributesRefusesAHostThatMayBeRenamed(t *testing.T) {
+	host := func(label, roid, created string) string {
+		return fmt.Sprintf(`<host xmlns="urn:ietf:params:xml:ns:rdeHost-1.0"><name>%s.ns.test</name><roid>%s-OLD</roid><clID>acme</clID><crDate>%sZ</crDate></host>`,
+			label, roid, created)
+	}
+	w := newWorldWith(t, date("2026-01-09"), true)
+	w.do("operator", "import_follow", `"tld": "example"`)
+	names := domainElement("a", "<d:ns><e:hostObj>old.ns.test</e:hostObj></d:ns>") + domainElement("b", "")
+	files := []string{
+		depositOfDay(t, "FULL", 1, 0, host("old", "H1", "2020-01-01T00:00:00")+names),
+		depositOfDay(t, "DIFF", 2, 0, host("other", "H2", "2026-01-01T12:00:00")),
+		depositOfDay(t, "DIFF", 3, 0, host("new", "H1", "2020-01-01T00:00:00")),
+	}
+	for _, file := range []string{files[0], files[1], files[1]} {
+		w.take(deposits(file), migration.Options{})
+	}
+	w.wantImportError(deposits(files[2]), "new.ns.test may have been renamed")
+	w.take(deposits(files...), migration.Options{})
+	want(t, "[new.ns.test]", w.domain("a.example").NameServerNames())
+}
+
+func TestFollowLeavesALabelThatStaffLoadLater(t *testing.T) {
+	const labels = `"tld": "example", "labels": ["police", "bank*"]`
+	old, w := newWorld(t, date("2027-03-01")), newFollower(t, date("2027-03-01"))
+	old.do("operator", "reserved_load", labels)
+	w.take(deposits(old.depositNow()), migration.Options{})
+	w.do("operator", "reserved_load", labels+`, "class": %d`, registry.ClassBlocked)
+	w.take(deposits(old.depositNow()), migration.Options{})
+	old.do("operator", "reserved_remove", labels)
+	w.take(deposits(old.depositNow()), migration.Options{})
+	w.view(func(tx *store.ReadTx) {
+		want(t, "blocked blocked", tx.ReservedClass("example", "police"), tx.ReservedClass("example", "bank*"))
+	})
+	w.wantSound()
+}

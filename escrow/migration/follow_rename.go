@@ -10,10 +10,23 @@ import (
 // A differential deposit need not list the users of a host that it renames. So the host has to move,
 // and take them along, before another one inherits its name.
 
-// refuseSwaps stops the import if hosts take each other's names, so that none can move first.
-func (m *importer) refuseSwaps() error {
+// mayHideRenaming reports whether names here may have the host as an attribute under another name. They
+// cannot if it is newer than the last import, and this program's deposits list the users.
+func (m *importer) mayHideRenaming(host *record) bool {
+	tld := m.follow.tld
+	isRepeated := m.depositID == m.follow.continues
+	return tld.Policy.HostAttributes && !m.isOwnDeposit && !isRepeated && host.GetCreatedAtMs() <= tld.Following.AsOf.UnixMilli()
+}
+
+// refuseRenamings stops the import if the former name of a host cannot be known, or if hosts take each
+// other's names, so that none can move first.
+func (m *importer) refuseRenamings() error {
 	if m.follow == nil {
 		return nil
+	}
+	if name := m.follow.untracedHost; name != "" {
+		m.obstruct("the host %s may have been renamed, which changes alone do not tell a TLD with host_attributes: "+
+			"name the full deposit before them too, and all between them", name)
 	}
 	newNames, reachedFrom := m.follow.newNames, map[string]string{}
 	for _, start := range slices.Sorted(maps.Keys(newNames)) {

@@ -145,7 +145,7 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 		defer sorter.Remove()
 	}
 	for _, step := range []func() error{
-		func() error { return source.read(m) }, m.findFollowing, m.nameHosts, m.refuseSwaps, m.resolve, m.readZone, m.matchRegistrars, m.requireNoBlocker,
+		func() error { return source.read(m) }, m.findFollowing, m.nameHosts, m.refuseRenamings, m.resolve, m.readZone, m.matchRegistrars, m.requireNoBlocker,
 		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.sendAbsent, m.readHeldZone, m.compareZone, m.endRun,
 	} {
 		if err := step(); err != nil || m.failed() != nil {
