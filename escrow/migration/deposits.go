@@ -178,6 +178,11 @@ func (m *importer) order(all []*deposit) {
 			m.obstruct("%s has only changes: name the full deposit before it too, and all between them", d.file)
 		case d.kind == "DIFF" && d.prevID != chain[i-1].id:
 			m.obstruct("%s builds on the deposit %s, but the one before it here is %s: one is missing", d.file, d.prevID, chain[i-1].id)
+		case d.kind == "INCR":
+			if base := d.base(all); base != "" && base != chain[0].id {
+				m.lose(nil, "%s builds on the deposit %s, which is not among the files: if a full deposit came after %s, the changes up to that are missing; name %s too",
+					d.file, base, chain[0].id, base)
+			}
 		}
 		m.ranks[d.number], m.asOf, m.counted, m.depositID = i+1, d.watermark, d.counted, printable(d.id)
 		if m.resend = d.resend; d.hasPatterns {
@@ -197,6 +202,18 @@ func (m *importer) order(all []*deposit) {
 	if m.asOf.After(m.Now) {
 		m.note(nil, "the watermark %s lies after registry time, %s", m.asOf.Format(time.RFC3339), m.Now.Format(time.RFC3339))
 	}
+}
+
+// base follows prevId through the deposits, which are in order, and returns the id at which that ends:
+// that of a full deposit or a missing one, or "". An incremental deposit may name one of any kind.
+func (d *deposit) base(all []*deposit) string {
+	id := d.prevID
+	for _, earlier := range slices.Backward(all) {
+		if earlier.id == id && earlier.kind != "FULL" {
+			id = earlier.prevID
+		}
+	}
+	return id
 }
 
 // after weighs why a deposit comes after another of the same watermark: it builds on that, or makes

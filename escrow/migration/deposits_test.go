@@ -253,3 +253,12 @@ func FuzzFiles(f *testing.F) {
 		_, _, _ = w.try(&migration.Tables{Domains: file, Contacts: file, Hosts: file, Registrars: file}, migration.Options{})
 	})
 }
+
+func TestAnIncrementalDepositLeadsBackToTheFullOne(t *testing.T) {
+	body := domainElement("a", "") + domainElement("b", "")
+	full, second, third := depositOfDay(t, "FULL", 1, 0, body), depositOfDay(t, "INCR", 2, 0, ""), depositOfDay(t, "INCR", 3, 0, "")
+	w := newWorld(t, date("2026-01-09"))
+	w.take(deposits(full, second, third), migration.Options{})
+	w.take(deposits(full, third), migration.Options{}, "builds on the deposit 2")
+	w.take(deposits(full, third, depositOfDay(t, "INCR", 4, 0, "")), migration.Options{}, "builds on the deposit 2")
+}
