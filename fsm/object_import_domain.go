@@ -31,7 +31,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		m.lose(LossOtherData, "it was here before its TLD was removed, and comes back only into a following TLD: see cadastre import follow")
 		return ImportDeleted, nil
 	case first != nil && (!found || have.ROID != roid):
-		return m.deleted(), nil
+		return m.deletedDomain(roid), nil
 	case first != nil:
 		return m.domainAgainAtLevel5(first, have, d), nil
 	case !found && m.wasImportedAndDeleted(o):
@@ -47,6 +47,16 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		return ImportCreated, m.writer.putImportedDomain(tld, nil, d)
 	}
 	return ImportCreated, nil
+}
+
+// deletedDomain is the outcome for a name that has been here. If an import deleted it, its files
+// contradict these, and nobody here has decided which are right.
+func (m *importer) deletedDomain(roid registry.ROID) ImportOutcome {
+	if last := m.tx.LastVersionOf(roid); last == nil || !last.Deleted || !isImported(last) {
+		return m.deleted()
+	}
+	m.lose(LossOtherData, "an import deleted it while its TLD was following, and it is not imported again: if these files are right, have its registrar create it")
+	return ImportDeleted
 }
 
 // toldDomain returns the domain as the source has it, and its first version if it has been here.

@@ -103,3 +103,13 @@ func TestANameOfARemovedTLDThatStaysAwayIsALoss(t *testing.T) {
 	w.recreateTLD()
 	want(t, "map[other_data:1]", w.take(file, migration.Options{}, "before its TLD was removed").Losses)
 }
+
+func TestANameThatFollowingDeletedIsALoss(t *testing.T) {
+	w := newFollower(t, date("2027-03-01"))
+	const one = "name,sponsor,expires_at\na.example,acme,2030-01-01\n"
+	both := domainTable(t, one+"b.example,acme,2030-01-01\n")
+	w.take(both, migration.Options{})
+	w.take(domainTable(t, one), migration.Options{})
+	want(t, "<nil>", w.finish())
+	want(t, "map[other_data:1]", w.take(both, migration.Options{AfterFinish: true}, "b.example\tan import deleted it").Losses)
+}
