@@ -49,6 +49,7 @@ func (r *applier) domainImport(c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 		row := r.charge(o.tld, o.registrar.ID, store.LedgerCreate, o.domain, o.years, o.price)
 		o.domain.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, o.tld.Policy.AddGraceDays), ChargeRow: row}}
 	}
+	holdUndelegated(o.domain, c)
 	r.setDelegation(nil, o.domain)
 	r.adoptHosts(o.domain)
 	result := r.createdResult(o.domain.ROID)
@@ -149,6 +150,8 @@ func (r *applier) importAgain(domain *registry.Domain, c *fsmpb.DomainImport) (*
 		return nil, exists("the name is registered with another registrant")
 	case c.GetCorrects() && r.isFromZoneFile(domain.ROID):
 		return r.correctImport(lenientForm(tld), domain, c)
+	case c.GetUndelegated() && domain.IsDelegated():
+		return nil, exists("the name is registered with name servers, and the file has none")
 	case completes:
 		return r.completeImport(lenientForm(tld), domain, c)
 	case !sameSigners(domain.DS, c.GetDs()):

@@ -19,8 +19,8 @@ func (r *applier) isFromZoneFile(roid registry.ROID) (is bool) {
 }
 
 // correctImport gives a domain the delegation of a corrected zone file. Without name servers in the
-// command it keeps its own: those below other domains come with a later command. The result has
-// ImportCorrected if anything was replaced.
+// command it keeps its own, unless it is undelegated: those below other domains come with a later
+// command. The result has ImportCorrected if anything was replaced.
 func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 	isCorrected, err := r.correctImportedHosts(tld, domain.Name, c.GetHosts())
 	if err != nil {
@@ -28,7 +28,7 @@ func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 	}
 	next := *domain
 	switch {
-	case len(c.GetNameServers()) == 0:
+	case len(c.GetNameServers()) == 0 && !c.GetUndelegated():
 	case tld.Policy.HostAttributes:
 		next.HostAttributes = nil
 		err = r.addHostAttributes(tld, &next, importedAttributes(c))
@@ -36,7 +36,7 @@ func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 		next.NameServers = nil
 		err = r.addNameServers(tld, &next, c.GetNameServers())
 	}
-	hasOnlyHosts := len(c.GetNameServers())+len(c.GetDs()) == 0 && r.has(registry.LevelWholeCorrections)
+	hasOnlyHosts := len(c.GetNameServers())+len(c.GetDs()) == 0 && !c.GetUndelegated() && r.has(registry.LevelWholeCorrections)
 	if err == nil && !hasOnlyHosts && !sameSigners(domain.DS, c.GetDs()) {
 		next.DS, isCorrected = nil, true
 		err = r.addSecurity(tld, &next, c.GetDs(), nil)
@@ -51,12 +51,14 @@ func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 			return nil, err
 		}
 	}
-	if !sameNameServers(domain, &next) || !sameSecurity(domain, &next) {
+	holdUndelegated(&next, c)
+	isHoldChanged := !slices.Equal(domain.Statuses, next.Statuses)
+	if isHoldChanged || !sameNameServers(domain, &next) || !sameSecurity(domain, &next) {
 		r.updated(&next.Provenance)
 		r.setDelegation(domain, &next)
 	}
 	result := ok()
-	if isCorrected {
+	if isCorrected || isHoldChanged {
 		result.Imported = []byte{byte(ImportCorrected)}
 	}
 	return result, nil

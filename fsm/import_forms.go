@@ -95,6 +95,16 @@ func importedAttributes(c *fsmpb.DomainImport) []*fsmpb.HostAttribute {
 	return attributes
 }
 
+// holdUndelegated keeps a name out of the zone that has attributes only because others need their
+// addresses, and lets it in once a file delegates it. Only imports have touched the name.
+func holdUndelegated(d *registry.Domain, c *fsmpb.DomainImport) {
+	if c.GetUndelegated() && len(d.HostAttributes) > 0 {
+		d.Statuses = d.Statuses.With(registry.StatusClientHold)
+	} else if d.Statuses.Has(registry.StatusClientHold) && (c.GetUndelegated() || len(c.GetNameServers()) > 0) {
+		d.Statuses = d.Statuses.Without(registry.StatusClientHold)
+	}
+}
+
 // importAttributesAgain completes a domain whose name servers are attributes, or finds that it has
 // them already.
 func (r *applier) importAttributesAgain(tld *registry.TLD, domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {

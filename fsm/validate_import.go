@@ -19,6 +19,7 @@ func (k *checker) domainImport(c *fsmpb.DomainImport) {
 	k.domainCreate(&fsmpb.DomainCreate{
 		Name: c.GetName(), Roid: c.GetRoid(), PeriodYears: c.GetPeriodYears(), Registrant: c.GetRegistrant(), NameServers: c.GetNameServers(), Ds: c.GetDs(),
 	})
+	k.require(!c.GetUndelegated() || len(c.GetNameServers()) == 0, "ns", "", "a name that is not delegated has no name servers")
 	k.count("host", len(c.GetHosts()), maxImportedHosts)
 	for _, h := range c.GetHosts() {
 		k.name("host", h.GetName())

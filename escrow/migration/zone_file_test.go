@@ -61,3 +61,32 @@ func TestAZoneFileDoesNotBringBackADeletedName(t *testing.T) {
 	w.recreateTLD()
 	w.do("operator", "domain_import", name)
 }
+
+func TestAZoneFileLeavesANameUndelegated(t *testing.T) {
+	for _, hasAttributes := range []bool{false, true} {
+		w := newWorldWith(t, date("2027-03-01"), hasAttributes)
+		w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+		w.enable("acme")
+		const (
+			held      = `"registrar": "acme", "name": "a.example", "roid": "x", "corrects": true, "hosts": [{"name": "ns.a.example", "roid": "y", "addresses": ["wAACAQ=="]}], `
+			none      = held + `"undelegated": true`
+			delegated = held + `"name_servers": ["ns.a.example"]`
+		)
+		w.do("operator", "domain_import", none)
+		w.do("operator", "domain_import", `"registrar": "acme", "name": "b.example", "roid": "z", "name_servers": ["ns.a.example"]`)
+		for _, step := range []struct{ fields, want string }{
+			{none, "false 0"},
+			{delegated + `, "ds": [{"key_tag": 1, "algorithm": 13, "digest_type": 2, "digest": "` + strings.Repeat("A", 43) + `="}]`, "true 1"},
+			{none, "false 0"},
+			{delegated, "true 0"},
+		} {
+			w.do("operator", "domain_import", "%s", step.fields)
+			d := w.domain("a.example")
+			want(t, step.want, d.IsDelegated(), len(d.DS))
+			wantAll(t, w.zone(), "192.0.2.1")
+		}
+		w.do("acme", "domain_update", `"name": "a.example", "add_statuses": ["clientDeleteProhibited"]`)
+		w.wantRefusal("the file has none", "operator", "domain_import", none)
+		w.wantSound()
+	}
+}

@@ -24570,7 +24570,10 @@ type DomainImport struct {
 	Premium bool `protobuf:"varint,120,opt,name=premium,proto3" json:"premium,omitempty"`
 	// With complete: a domain that only imports have touched gets exactly these DS records and addresses, and these name
 	// servers if there are any.
-	Corrects      bool `protobuf:"varint,520,opt,name=corrects,proto3" json:"corrects,omitempty"`
+	Corrects bool `protobuf:"varint,520,opt,name=corrects,proto3" json:"corrects,omitempty"`
+	// The file does not delegate the name, so no name servers come later. Where hosts are attributes, it keeps its own
+	// under clientHold.
+	Undelegated   bool `protobuf:"varint,521,opt,name=undelegated,proto3" json:"undelegated,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -24685,6 +24688,13 @@ func (x *DomainImport) GetPremium() bool {
 func (x *DomainImport) GetCorrects() bool {
 	if x != nil {
 		return x.Corrects
+	}
+	return false
+}
+
+func (x *DomainImport) GetUndelegated() bool {
+	if x != nil {
+		return x.Undelegated
 	}
 	return false
 }
@@ -27117,7 +27127,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\vrenew_minor\x18\x01 \x01(\x03R\n" +
 	"renewMinor\x12#\n" +
 	"\rrestore_minor\x18\x02 \x01(\x03R\frestoreMinor\x12\x13\n" +
-	"\x05at_ms\x18\x03 \x01(\x03R\x04atMs\"\x8f\x03\n" +
+	"\x05at_ms\x18\x03 \x01(\x03R\x04atMs\"\xb2\x03\n" +
 	"\fDomainImport\x12\x1c\n" +
 	"\tregistrar\x18\x01 \x01(\tR\tregistrar\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -27133,7 +27143,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\bcomplete\x18\n" +
 	" \x01(\bR\bcomplete\x12\x18\n" +
 	"\apremium\x18x \x01(\bR\apremium\x12\x1b\n" +
-	"\bcorrects\x18\x88\x04 \x01(\bR\bcorrects\"T\n" +
+	"\bcorrects\x18\x88\x04 \x01(\bR\bcorrects\x12!\n" +
+	"\vundelegated\x18\x89\x04 \x01(\bR\vundelegated\"T\n" +
 	"\fImportedHost\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x12\x1c\n" +

@@ -250,6 +250,7 @@ func (g *dice) domainImport() proto.Message {
 		hosts, _ := g.servers(d.Name)
 		c.Name, c.Registrar, c.Registrant, c.Complete = string(d.Name), string(d.Sponsor), string(d.Registrant), !g.oneIn(4)
 		c.NameServers = slices.Compact(slices.Sorted(slices.Values(append(texts(d.NameServerNames()), hosts...))))
+		c.Undelegated = len(c.NameServers) == 0
 		return c
 	}
 	name := g.freeName(g.oneIn(8))

@@ -46,8 +46,8 @@ type importOptions struct {
 	registrar, registrant, tld, reason, state, report string
 	period                                            uint32
 	charged, premium, dryRun                          bool
-	// corrects says that the cluster can replace what an earlier file brought.
-	corrects bool
+	// level is the feature level of the cluster.
+	level uint32
 }
 
 // NewImportCommand returns the command "import".
@@ -158,7 +158,7 @@ func importZone(ctx context.Context, a *cli.App, client *cli.Client, path string
 		}
 	}
 	contents.MatchPolicy(&tld.Policy)
-	plan := planImport(contents, tld, tlds)
+	plan := planImport(contents, tld, tlds, o.level)
 	state, err := loadImportState(o.state, sum, o.registrar)
 	if err != nil {
 		return err
@@ -253,7 +253,7 @@ func importedTLD(ctx context.Context, client *cli.Client, tld registry.DomainNam
 	if err != nil {
 		return nil, nil, cli.UserError(err)
 	}
-	o.corrects = response.GetFeatureLevel() >= registry.LevelImportCorrection
+	o.level = response.GetFeatureLevel()
 	var tlds servedTLDs
 	for _, t := range response.GetTlds() {
 		tlds = append(tlds, registry.DomainName(t.GetName()))

@@ -20,6 +20,8 @@ type importJob struct {
 	complete   bool
 	bare       bool // without name servers, which come with a later job
 	partial    bool // some of its records were left out, so the rest replaces nothing
+	// undelegated is set if the file has no name servers for the name, and the cluster can be told so.
+	undelegated bool
 }
 
 // importPlan orders what is to be done, and says what of the file cannot be had.
@@ -52,7 +54,7 @@ type planner struct {
 
 // planImport orders what is to be done: hosts outside, then the domains with the hosts below them,
 // then, for those that use hosts below other domains, their name servers.
-func planImport(c *zone.Contents, tld *registry.TLD, tlds servedTLDs) *importPlan {
+func planImport(c *zone.Contents, tld *registry.TLD, tlds servedTLDs, level uint32) *importPlan {
 	anyForm := *tld // whether registrars give keys or DS records is nothing to an import
 	anyForm.Policy.KeyDataInterface = false
 	p := &planner{tld: &anyForm, tlds: tlds, hosts: map[registry.DomainName]bool{}}
@@ -63,12 +65,12 @@ func planImport(c *zone.Contents, tld *registry.TLD, tlds servedTLDs) *importPla
 	}
 	external := map[registry.DomainName]bool{}
 	var domains, completions []importJob
+	canUndelegate := level >= registry.LevelWholeCorrections
 	for _, d := range c.Undelegated {
-		p.notes = append(p.notes, zone.Skipped{Line: d.Line, Name: d.Name, Reason: "registered without name servers, as in the file, since others use its hosts"})
-		domains = append(domains, importJob{line: d.Line, wave: 1, delegation: d, bare: true})
+		p.reportUndelegated(d, canUndelegate)
 	}
-	for _, d := range c.Parked {
-		domains = append(domains, importJob{line: d.Line, wave: 1, delegation: d, bare: true})
+	for _, d := range slices.Concat(c.Undelegated, c.Parked) {
+		domains = append(domains, importJob{line: d.Line, wave: 1, delegation: d, bare: true, undelegated: canUndelegate})
 	}
 	for _, d := range c.Delegations {
 		if slices.Contains(tlds, d.Name) {
@@ -96,6 +98,20 @@ func planImport(c *zone.Contents, tld *registry.TLD, tlds servedTLDs) *importPla
 	}
 	p.jobs = slices.Concat(p.jobs, domains, completions)
 	return &p.importPlan
+}
+
+// reportUndelegated says what becomes of a name of which the file has only hosts.
+func (p *planner) reportUndelegated(d *zone.Delegation, canUndelegate bool) {
+	list, reason := &p.notes, "registered without name servers, as in the file, since others use its hosts"
+	switch hasAttributes := p.tld.Policy.HostAttributes && len(d.Hosts) > 0; {
+	case hasAttributes && canUndelegate:
+		reason = "registered with clientHold, since the file does not delegate it and others use its hosts, which can only be its name servers here"
+	case hasAttributes:
+		list, reason = &p.omitted, "delegated to its hosts, which others use, although the file does not delegate it: run cadastre cluster raise-level, and import again"
+	case !canUndelegate:
+		reason = "registered since others use its hosts; it has no name servers, as in the file, unless it had some here already"
+	}
+	*list = append(*list, zone.Skipped{Line: d.Line, Name: d.Name, Reason: reason})
 }
 
 // fitting returns the delegation without what the registry cannot publish.
@@ -153,7 +169,7 @@ func (j *importJob) command(o *importOptions) *fsmpb.Command {
 	}
 	d := j.delegation
 	c := &fsmpb.DomainImport{Registrar: o.registrar, Name: string(d.Name), PeriodYears: o.period, Registrant: o.registrant, Charged: o.charged, Premium: o.premium, Complete: j.complete}
-	c.Corrects = o.corrects && !j.partial
+	c.Corrects, c.Undelegated = o.level >= registry.LevelImportCorrection && !j.partial, j.undelegated
 	if !j.bare {
 		for _, ns := range d.Servers {
 			c.NameServers = append(c.NameServers, string(ns))

@@ -21,7 +21,7 @@ user.xx. 900 IN NS ns.lost.xx.
 	if err != nil {
 		t.Fatal(err)
 	}
-	plan := planImport(contents, &registry.TLD{Name: "xx"}, servedTLDs{"com.xx", "xx"})
+	plan := planImport(contents, &registry.TLD{Name: "xx"}, servedTLDs{"com.xx", "xx"}, registry.MaxFeatureLevel)
 	if len(plan.notes) != 1 || plan.notes[0].Name != "com.xx" {
 		t.Errorf("noted are %v, want com.xx", plan.notes)
 	}
@@ -41,9 +41,28 @@ func TestImportReplacesNothingWithAPartOfADelegation(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		jobs := planImport(contents, &registry.TLD{Name: "xx"}, servedTLDs{"xx"}).jobs
-		if got := jobs[len(jobs)-1].command(&importOptions{corrects: true}).GetDomainImport().GetCorrects(); got != want {
+		jobs := planImport(contents, &registry.TLD{Name: "xx"}, servedTLDs{"xx"}, registry.MaxFeatureLevel).jobs
+		if got := jobs[len(jobs)-1].command(&importOptions{level: registry.MaxFeatureLevel}).GetDomainImport().GetCorrects(); got != want {
 			t.Errorf("with %q the command corrects: %t, want %t", more, got, want)
+		}
+	}
+}
+
+func TestImportOfANameWithOnlyGlue(t *testing.T) {
+	contents, err := zone.ReadDelegations(strings.NewReader("$TTL 60\n@ SOA a h 1 2 3 4 5\nblog NS ns.held\nns.held A 192.0.2.1\n"), "xx")
+	if err != nil {
+		t.Fatal(err)
+	}
+	tld := &registry.TLD{Name: "xx", Policy: registry.TLDPolicy{HostAttributes: true}}
+	for level, isWhole := range map[uint32]bool{registry.LevelImportCorrection: false, registry.LevelWholeCorrections: true} {
+		plan := planImport(contents, tld, servedTLDs{"xx"}, level)
+		if (len(plan.omitted) == 0) != isWhole {
+			t.Errorf("at level %d, %v is missing", level, plan.omitted)
+		}
+		for _, job := range plan.jobs {
+			if got := job.command(&importOptions{level: level}).GetDomainImport().GetUndelegated(); got != (isWhole && job.name() == "held.xx") {
+				t.Errorf("at level %d, %s is undelegated: %t", level, job.name(), got)
+			}
 		}
 	}
 }
