@@ -96,7 +96,7 @@ func (m *importer) likeness(o *fsmpb.ImportedObject, roid registry.ROID) int {
 		if v.Deleted || v.Kind != registry.KindContact {
 			return true
 		}
-		if c := v.Contact(); hasToldEmail(c, o) {
+		if c := v.Contact(); hasToldEmail(c, o) && !m.isOtherPerson(c, o) {
 			best = alike
 		} else if string(c.Sponsor) == o.GetSponsor() || c.Email == registry.ErasedEmail {
 			best = perhapsAlike
@@ -109,9 +109,28 @@ func (m *importer) likeness(o *fsmpb.ImportedObject, roid registry.ROID) int {
 // hasToldEmail reports whether the contact has the e-mail address of the file. Strangers share a
 // stand-in, so with that the name must be the same too.
 func hasToldEmail(c *registry.Contact, o *fsmpb.ImportedObject) bool {
-	hasName := func(p *fsmpb.PostalInfo) bool { return len(c.Postal) > 0 && c.Postal[0].Name == p.GetName() }
 	isStandIn := o.GetStandInEmail() != "" && c.Email == o.GetStandInEmail()
-	return c.Email == o.GetContact().GetEmail() && (!isStandIn || slices.ContainsFunc(o.GetContact().GetPostal(), hasName))
+	return c.Email == o.GetContact().GetEmail() && (!isStandIn || hasToldName(c, o))
+}
+
+func hasToldName(c *registry.Contact, o *fsmpb.ImportedObject) bool {
+	return len(c.Postal) > 0 && slices.ContainsFunc(o.GetContact().GetPostal(), func(p *fsmpb.PostalInfo) bool { return c.Postal[0].Name == p.GetName() })
+}
+
+// isOtherPerson reports whether the contact of the file is another one even if id and e-mail address are
+// the same, as those of a reseller's customers are. That takes two differences among name, registrar and
+// date of creation. A corrected time zone is none, and the very same date outweighs both others.
+func (m *importer) isOtherPerson(c *registry.Contact, o *fsmpb.ImportedObject) bool {
+	if !m.has(registry.LevelImportedStrangers) {
+		return false
+	}
+	isDated := o.GetCreatedAtMs() != 0 && !c.CreatedAt.Equal(m.firstVersion(c.ROID).At) // otherwise it has that of its import
+	gap := c.CreatedAt.Sub(importedTime(o.GetCreatedAtMs())).Abs()
+	hasOtherName, hasOtherSponsor := !hasToldName(c, o) && !m.hasErasedVersion(c.ROID), string(c.Sponsor) != o.GetSponsor()
+	if isDated && gap > day {
+		return hasOtherName || hasOtherSponsor
+	}
+	return hasOtherName && hasOtherSponsor && (!isDated || gap != 0)
 }
 
 func (m *importer) firstVersion(roid registry.ROID) (first *store.Version) {
