@@ -62,7 +62,7 @@ func (m *importer) earlierContact(o *fsmpb.ImportedObject) (_ registry.ROID, isH
 		have, found := m.tx.Contact(id)
 		isHere := found && have.ROID == roid
 		isSame := func(c *registry.Contact) bool {
-			return hasToldEmail(c, o) || c.Email == registry.ErasedEmail &&
+			return hasToldEmail(c, o) && !m.isOtherPerson(c, o) || c.Email == registry.ErasedEmail &&
 				(!isHere || string(c.Sponsor) == o.GetSponsor() || c.CreatedAt.UnixMilli() == o.GetCreatedAtMs())
 		}
 		if isHere && isSame(have) || (isHere || m.existedAt(o, roid)) && wasImportedAs(m, roid, isSame, (*store.Version).Contact) {

@@ -82,3 +82,26 @@ func TestAStandInAddressDoesNotIdentifyAContact(t *testing.T) {
 	w.take(withMap(t, tables(t, "", "one,beta,,Al,Town,US\n", ""), standInMap), migration.Options{}, "its id is I")
 	want(t, "Jo", w.contact("one").Postal[0].Name)
 }
+
+func TestAResellersAddressDoesNotIdentifyAContact(t *testing.T) {
+	for _, c := range []struct{ first, second, created string }{
+		{"acme,2011-01-01,Ada", "beta,2019-05-05,Bob", "1"},
+		{"acme,2011-01-01,Ada", "acme,2019-05-05,Bob", "1"},
+		{"acme,2011-01-01,Ada", "beta,2019-05-05,Ada", "1"},
+		{"acme,,Ada", "beta,,Bob", "1"},
+		{"acme,2011-01-01,Ada", "acme,2019-05-05,Ada", "0"},
+		{"acme,2011-01-01,Ada", "beta,2011-01-01,Bob", "0"},
+		{"acme,2011-01-01,Ada", "acme,2011-01-01T02:00:00Z,Bob", "0"},
+		{"acme,,Ada", "acme,2011-01-01,Bob", "0"},
+	} {
+		t.Run(c.first+" "+c.second, func(t *testing.T) {
+			w := newWorld(t, date("2027-03-01"))
+			take := func(cells string) int {
+				file := writeFile(t, "c.csv", "id,sponsor,created_at,name,email,city,country_code\none,"+cells+",all@reseller.test,Town,US\n")
+				return w.take(&migration.Tables{Contacts: file}, migration.Options{Accept: []string{"contact_id"}}).Contacts.Created
+			}
+			take(c.first)
+			want(t, c.created+" 0", take(c.second), take(c.second))
+		})
+	}
+}
