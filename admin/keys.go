@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,7 +50,8 @@ func (s *Service) KeyGenerate(ctx context.Context, req *clusterpb.KeyGenerateReq
 		roles := zone.TLD.Policy.Signing.Layout.Roles()
 		role = roles[len(roles)-1]
 	}
-	k, err := s.makeKey(ctx, zone.TLD, role, uint8(req.GetAlgorithm()), &fsmpb.ZoneKeyAdd{}, req.GetReason())
+	algorithm := cmp.Or(uint8(req.GetAlgorithm()), policy.SigningAlgorithm(zone.TLD, zone.Keys))
+	k, err := s.makeKey(ctx, zone.TLD, role, algorithm, &fsmpb.ZoneKeyAdd{}, req.GetReason())
 	if err != nil {
 		return nil, err
 	}
@@ -64,9 +66,6 @@ func (s *Service) makeKey(ctx context.Context, tld *registry.TLD, role registry.
 	err := s.requireKeyHolder()
 	if err != nil {
 		return nil, err
-	}
-	if algorithm == 0 {
-		algorithm = policy.ZoneAlgorithm(tld)
 	}
 	if !policy.IsZoneAlgorithm(algorithm) {
 		return nil, cluster.Refuse(registry.CodeParameterRange, "algorithm", fmt.Sprint(algorithm), "zones are signed with algorithm 13 (ECDSA P-256), 15 (Ed25519) or 8 (RSA-2048)")

@@ -23,12 +23,24 @@ const (
 // IsZoneAlgorithm says whether zones can be signed with the algorithm.
 func IsZoneAlgorithm(algorithm uint8) bool { return slices.Contains([]uint8{8, 13, 15}, algorithm) }
 
-// ZoneAlgorithm is that of new keys of the TLD.
+// ZoneAlgorithm is that of the first keys of the TLD.
 func ZoneAlgorithm(tld *registry.TLD) uint8 {
 	if a := tld.Policy.Signing.Algorithm; a != 0 {
 		return a
 	}
 	return DefaultZoneAlgorithm
+}
+
+// SigningAlgorithm returns the algorithm with which the keys sign the zone, or are about to as its first.
+// That of the policy counts only without such keys: a rollover or an import leaves it behind.
+func SigningAlgorithm(tld *registry.TLD, keys []registry.ZoneKey) uint8 {
+	algorithm := ZoneAlgorithm(tld)
+	for i := range keys {
+		if k := &keys[i]; k.State == registry.KeyActive || k.State == registry.KeyStandby && k.Rolling && k.Replaces == "" {
+			algorithm = k.Algorithm
+		}
+	}
+	return algorithm
 }
 
 // DNSKEYTTLSeconds is the TTL of the DNSKEY set.
@@ -125,6 +137,20 @@ func IsNewAlgorithm(keys []registry.ZoneKey, algorithm uint8) bool {
 		}
 	}
 	return active
+}
+
+// EntryPointOf returns the key by which resolvers come to a successor: itself, or the KSK of its
+// new algorithm; nil if there is none.
+func EntryPointOf(keys []registry.ZoneKey, k *registry.ZoneKey) *registry.ZoneKey {
+	if k.Role.IsEntryPoint() {
+		return k
+	}
+	for i := range keys {
+		if o := &keys[i]; k.IsSuccessor() && o.IsSuccessor() && o.Role.IsEntryPoint() && o.Algorithm == k.Algorithm && IsNewAlgorithm(keys, o.Algorithm) {
+			return o
+		}
+	}
+	return nil
 }
 
 // MayMoveKey says whether a key may go from its state to another.

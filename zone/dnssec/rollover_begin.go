@@ -3,6 +3,7 @@ package dnssec
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -37,9 +38,6 @@ func BeginRollover(s *RolloverInput, role registry.KeyRole, algorithm uint8, eme
 		successor := p.find(func(o *registry.ZoneKey) bool { return o.IsSuccessor() && o.Role == k.Role })
 		switch {
 		case successor == nil:
-			next.Takes = p.find(func(o *registry.ZoneKey) bool {
-				return o.State == registry.KeyStandby && !o.Rolling && o.Role == k.Role && o.Algorithm == next.Algorithm && !p.isLost(o)
-			})
 		case !emergency || s.Level < registry.LevelEmergencyRollover:
 			return nil, refuse(registry.CodeStatusProhibits, "id", successor.ID,
 				fmt.Sprintf("key %d is on its way to replace key %d; wait for it, or give it up: %s", successor.Tag, k.Tag, RecoveryAdvice(s.TLD, s.Keys, successor)))
@@ -56,21 +54,56 @@ func BeginRollover(s *RolloverInput, role registry.KeyRole, algorithm uint8, eme
 		default:
 			next.GivesUp = successor
 		}
+		for _, standby := range p.standbys(k.Role) {
+			if next.Takes == nil && standby.Algorithm == next.Algorithm {
+				next.Takes = standby
+			}
+		}
+		if emergency {
+			if err := p.requireOneChoice(&next); err != nil {
+				return nil, err
+			}
+		}
 		out = append(out, next)
 	}
 	return out, nil
 }
 
-// gate returns the successor by which resolvers come to the given one: itself, or the KSK of its
-// new algorithm; nil if there is none.
-func (p *planner) gate(k *registry.ZoneKey) *registry.ZoneKey {
-	if k.Role.IsEntryPoint() {
-		return k
+// standbys returns the keys of a role that stand by and are not lost.
+func (p *planner) standbys(role registry.KeyRole) (keys []*registry.ZoneKey) {
+	for i := range p.Keys {
+		if k := &p.Keys[i]; k.State == registry.KeyStandby && !k.Rolling && k.Role == role && !p.isLost(k) {
+			keys = append(keys, k)
+		}
 	}
-	return p.find(func(o *registry.ZoneKey) bool {
-		return o.IsSuccessor() && o.Role.IsEntryPoint() && o.Algorithm == k.Algorithm && policy.IsNewAlgorithm(p.Keys, o.Algorithm)
-	})
+	return keys
 }
+
+// requireOneChoice refuses to pass over a standby key in replacing a lost key that the parent points to.
+// The successor takes over at once, and only the operator knows whose DS record the parent has.
+func (p *planner) requireOneChoice(next *Succession) error {
+	if !next.Old.Role.IsEntryPoint() || !p.isLost(&next.Old) || isDSSeen(next.Takes) {
+		return nil
+	}
+	for _, k := range p.standbys(next.Old.Role) {
+		switch {
+		case next.Takes == nil:
+			return refuse(registry.CodeStatusProhibits, "id", k.ID,
+				fmt.Sprintf("standby key %d has algorithm %d and cannot replace a lost key of algorithm %d: "+
+					"give it up (cadastre key retire %s %d) and make another (cadastre key generate %s --role %s)",
+					k.Tag, k.Algorithm, next.Algorithm, p.TLD.Name, k.Tag, p.TLD.Name, strings.ToLower(k.Role.String())))
+		case next.Takes.ID != k.ID:
+			return refuse(registry.CodeStatusProhibits, "id", k.ID,
+				fmt.Sprintf("key %d would replace the lost key at once, and standby key %d would stay unused: "+
+					"give up the one whose DS record the parent does not have (cadastre key retire %s TAG), then roll again",
+					next.Takes.Tag, k.Tag, p.TLD.Name))
+		}
+	}
+	return nil
+}
+
+// gate returns the successor by which resolvers come to the given one; nil if there is none.
+func (p *planner) gate(k *registry.ZoneKey) *registry.ZoneKey { return policy.EntryPointOf(p.Keys, k) }
 
 func isDSSeen(k *registry.ZoneKey) bool { return k != nil && !k.DSSeenAt.IsZero() }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // TestEmergencyBesideAKeyThatTheParentWasGiven: the old key signs, its successor waits for the
@@ -94,6 +95,42 @@ func TestEmergencyForTheZSKOfAKSKThatTheParentWasGiven(t *testing.T) {
 			t.Errorf("the parent points to the KSK: %+v, %v; want its ZSK to go on", next, err)
 		case !isSeen && (err == nil || !strings.Contains(err.Error(), "ds-seen example 5")):
 			t.Errorf("the parent may point to the KSK: %+v, %v; want a refusal that names it", next, err)
+		}
+	}
+}
+
+// TestEmergencyPassesOverNoStandbyKey: the parent may have the DS record of any of them.
+func TestEmergencyPassesOverNoStandbyKey(t *testing.T) {
+	standby := func(id string, algorithm uint8) registry.ZoneKey {
+		return registry.ZoneKey{ID: id, Role: registry.KeyCSK, Algorithm: algorithm, State: registry.KeyStandby}
+	}
+	coming := func(id string, seen time.Time) registry.ZoneKey {
+		return registry.ZoneKey{ID: id, Role: registry.KeyCSK, Algorithm: 15, State: registry.KeyReady, Rolling: true, Replaces: "lost", DSSeenAt: seen}
+	}
+	for name, c := range map[string]struct {
+		keys  []registry.ZoneKey
+		takes string // "": it is refused
+	}{
+		"one":                       {[]registry.ZoneKey{standby("a", 15)}, "a"},
+		"two":                       {[]registry.ZoneKey{standby("a", 15), standby("b", 15)}, ""},
+		"two, of which one is lost": {[]registry.ZoneKey{standby("lost too", 15), standby("b", 15)}, "b"},
+		"another algorithm":         {[]registry.ZoneKey{standby("a", 13)}, ""},
+		"a successor":               {[]registry.ZoneKey{standby("a", 15), coming("b", time.Time{})}, ""},
+		"a lost successor":          {[]registry.ZoneKey{standby("a", 15), coming("lost too", time.Time{})}, "a"},
+		"a successor at the parent": {[]registry.ZoneKey{standby("a", 15), coming("b", time.Unix(1, 0))}, "b"},
+	} {
+		s := &RolloverInput{
+			TLD: &registry.TLD{Name: "example"}, Level: registry.MaxFeatureLevel, Lost: func(id string) bool { return strings.HasPrefix(id, "lost") },
+			Keys: append(c.keys, registry.ZoneKey{ID: "lost", Role: registry.KeyCSK, Algorithm: 15, State: registry.KeyActive}),
+		}
+		if got := policy.SigningAlgorithm(s.TLD, s.Keys); got != 15 {
+			t.Errorf("%s: a new standby key gets algorithm %d", name, got)
+		}
+		switch next, err := BeginRollover(s, 0, 0, true); {
+		case c.takes == "" && (err == nil || !strings.Contains(err.Error(), "cadastre key retire example")):
+			t.Errorf("%s: got %v, want a refusal", name, err)
+		case c.takes != "" && (err != nil || next[0].Takes == nil || next[0].Takes.ID != c.takes):
+			t.Errorf("%s: got %+v, %v; want the key %s", name, next, err, c.takes)
 		}
 	}
 }

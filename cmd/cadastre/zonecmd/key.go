@@ -176,7 +176,7 @@ automatically.`,
 		},
 	}
 	cmd.Flags().StringVar(&role, "role", "", "ksk, zsk or csk (default: what signs the zone)")
-	cmd.Flags().Uint8Var(&algorithm, "algorithm", 0, "13, 15 or 8 (default: the policy's)")
+	cmd.Flags().Uint8Var(&algorithm, "algorithm", 0, "13, 15 or 8 (default: that of the zone's active keys)")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the log")
 	return cmd
 }
@@ -206,13 +206,17 @@ sign the whole zone alone, and validating resolvers fail until the parent has th
 				return err
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				before, err := client.KeyList(ctx, &clusterpb.KeyListRequest{Tld: args[0]})
+				if err != nil {
+					return cli.UserError(err)
+				}
 				response, err := client.KeyRoll(ctx, &clusterpb.KeyRollRequest{
 					Tld: args[0], Role: uint32(wanted), Algorithm: uint32(algorithm), Emergency: emergency, DryRun: dryRun, Reason: reason,
 				})
 				if err != nil {
 					return cli.UserError(err)
 				}
-				return a.PrintResult(rollDocument(response), rollText(response, dryRun))
+				return a.PrintResult(rollDocument(response), rollText(response, before.GetKeys(), dryRun))
 			})
 		},
 	}
@@ -233,12 +237,15 @@ func rollDocument(r *clusterpb.KeyRollResponse) any {
 	return map[string]any{"keys": documents, "timeline": timeline}
 }
 
-func rollText(r *clusterpb.KeyRollResponse, dryRun bool) string {
+func rollText(r *clusterpb.KeyRollResponse, before []*clusterpb.ZoneKey, dryRun bool) string {
 	var b strings.Builder
 	for _, k := range r.GetKeys() {
-		verb := "Made"
+		verb, would := "Made", "Would make"
+		if slices.ContainsFunc(before, func(known *clusterpb.ZoneKey) bool { return known.GetId() == k.GetId() }) {
+			verb, would = "Used the existing", "Would use the existing"
+		}
 		if dryRun {
-			verb = "Would make"
+			verb = would
 		}
 		fmt.Fprintf(&b, "%s %s %d (algorithm %d).\n", verb, registry.KeyRole(k.GetRole()), k.GetTag(), k.GetAlgorithm())
 	}
