@@ -18,6 +18,9 @@ type Key struct {
 	// IsAway says that the private half is out of reach: what it has signed is kept while it holds. IsSpare says that the
 	// zone does without that.
 	IsAway, IsSpare bool
+	// IsFormer reports whether the key is away and has been replaced: its signatures stay for the resolvers
+	// that do not know its successor yet.
+	IsFormer bool
 }
 
 // KeySet is what a zone is signed with at a moment.
@@ -55,6 +58,20 @@ func (s *KeySet) isAway(sig *dns.RRSIG) bool {
 // awayMark follows a key in a fingerprint that has not signed what changed lately, since it is out of reach.
 const awayMark = "?"
 
+// formerMark ends the fingerprint of a zone that keeps the signatures of a former key, so that a sweep
+// takes them out when the key goes.
+const formerMark = " with-former-signatures"
+
+// hasFormer reports whether the zone keeps the signatures of a former key.
+func (s *KeySet) hasFormer() bool {
+	for i := range s.Zone {
+		if s.Zone[i].IsFormer {
+			return true
+		}
+	}
+	return false
+}
+
 // LacksSignatures reports whether a fingerprint has a key that has not signed everything, because it
 // was out of reach.
 func LacksSignatures(signedAs string) bool { return strings.Contains(signedAs, awayMark) }
@@ -77,13 +94,18 @@ func Fingerprint(signing *registry.SigningPolicy, keys *KeySet) string {
 		parts[0] += "-opt-out"
 	}
 	for i := range keys.Zone {
-		parts = append(parts, keyName(keys.Zone[i].Record))
+		if key := &keys.Zone[i]; !key.IsFormer {
+			parts = append(parts, keyName(key.Record))
+		}
 	}
 	slices.Sort(parts[1:])
 	for i := range keys.Zone {
-		if key := &keys.Zone[i]; key.IsAway {
+		if key := &keys.Zone[i]; key.IsAway && !key.IsFormer {
 			parts[slices.Index(parts, keyName(key.Record))] += awayMark
 		}
+	}
+	if keys.hasFormer() {
+		return strings.Join(parts, " ") + formerMark
 	}
 	return strings.Join(parts, " ")
 }

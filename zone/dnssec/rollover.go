@@ -300,7 +300,8 @@ func (p *planner) replacesLost(k *registry.ZoneKey) bool {
 	return old != nil && old.Algorithm == k.Algorithm && p.isLost(old) && p.held(k)
 }
 
-// takeOverAlone has the key sign the zone from now on. The old one stays in the DNSKEY set for what it has signed.
+// takeOverAlone has the key sign the zone from now on: even the DNSKEY set cannot be published without a new signature of the SOA.
+// The old one stays in that set, and its signatures beside the new ones.
 func (p *planner) takeOverAlone(k *registry.ZoneKey) { p.takeOver(k, false) }
 
 // held says whether enough voters have the private half for the key to go on.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // Event is a line of a timeline.
@@ -21,6 +22,12 @@ const maxEvents = 200
 // Timeline returns the future events of the keys, assuming that publishing takes no time and the
 // parent points to a key as soon as it should. The input is not changed.
 func Timeline(s *RolloverInput) []Event {
+	events := simulate(s)
+	slices.SortStableFunc(events, func(a, b Event) int { return a.At.Compare(b.At) })
+	return events
+}
+
+func simulate(s *RolloverInput) []Event {
 	sim := *s
 	sim.Keys, sim.Held, sim.Confirmed = slices.Clone(s.Keys), nil, nil
 	var events []Event
@@ -29,6 +36,7 @@ func Timeline(s *RolloverInput) []Event {
 		plan := PlanKeys(&sim)
 		if len(plan.Moves) > 0 {
 			for _, m := range plan.Moves {
+				events = append(events, untilKnown(&sim, m)...)
 				apply(&sim, m)
 				if m.From != m.To {
 					events = append(events, Event{At: sim.Now, Text: fmt.Sprintf("key %d: %s -> %s", m.Tag, m.From, m.To)})
@@ -57,6 +65,19 @@ func Timeline(s *RolloverInput) []Event {
 		sim.Now = next
 	}
 	return events
+}
+
+// untilKnown returns the end of what it costs that a key signs the zone before it was in the DNSKEY set,
+// if the move has it do so.
+func untilKnown(s *RolloverInput, m Move) []Event {
+	if m.From != registry.KeyStandby || m.To != registry.KeyActive ||
+		!slices.ContainsFunc(s.Keys, func(k registry.ZoneKey) bool { return k.ID == m.ID && k.IsSuccessor() && k.Role.SignsZone() }) {
+		return nil
+	}
+	return []Event{{
+		At:   policy.CachedUntil(s.TLD, s.Now, time.Duration(policy.DNSKEYTTLSeconds(s.TLD))*time.Second, s.Guard.KeySetUntil),
+		Text: fmt.Sprintf("key %d: all resolvers know it (until then those with the old DNSKEY set reject changed records and negative answers)", m.Tag),
+	}}
 }
 
 // wanting returns a key that waits for the parent.

@@ -8,6 +8,7 @@ import (
 	"crypto/rsa"
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/miekg/dns"
@@ -43,6 +44,11 @@ func Assemble(tld *registry.TLD, keys []registry.ZoneKey, signer func(*registry.
 		if k.InDNSKEYSet() {
 			out.Published = append(out.Published, record)
 		}
+		if isRetiringInEmergency(keys, k) {
+			if _, err := signer(k); err != nil {
+				out.Zone = append(out.Zone, Key{Record: record, IsAway: true, IsSpare: true, IsFormer: true})
+			}
+		}
 		if !signsKeySet(k) && !signsZone(keys, k) {
 			continue
 		}
@@ -70,6 +76,13 @@ func Assemble(tld *registry.TLD, keys []registry.ZoneKey, signer func(*registry.
 		return nil, nil
 	}
 	return out, nil
+}
+
+// isRetiringInEmergency reports whether the key's successor may have begun to sign before resolvers knew it.
+func isRetiringInEmergency(keys []registry.ZoneKey, k *registry.ZoneKey) bool {
+	return k.State == registry.KeyRetiring && slices.ContainsFunc(keys, func(o registry.ZoneKey) bool {
+		return o.Replaces == k.ID && o.Emergency && (o.State == registry.KeyActive || o.State == registry.KeyRetiring)
+	})
 }
 
 // isTrusted says whether resolvers may know the zone's keys by this one: the parent points to it.
@@ -183,5 +196,5 @@ func (s Shown) Is(tld *registry.TLD, keys []registry.ZoneKey) bool {
 		}
 	}
 	want := Fingerprint(&tld.Policy.Signing, set)
-	return len(set.Zone) == 0 || want == s.SignedAs || want == strings.ReplaceAll(s.SignedAs, awayMark, "")
+	return len(set.Zone) == 0 || want == strings.ReplaceAll(strings.TrimSuffix(s.SignedAs, formerMark), awayMark, "")
 }
