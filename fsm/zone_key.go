@@ -305,13 +305,7 @@ func (r *applier) publishForeignKey(tld *registry.TLD, k *registry.ZoneKey) erro
 	if slices.ContainsFunc(slices.Concat(own, foreign), k.SameAs) { // the other side's DNSKEY set may hold ours by now
 		return nil
 	}
-	algorithm := policy.ZoneAlgorithm(tld)
-	for i := range own {
-		if own[i].State == registry.KeyActive || own[i].State == registry.KeyStandby && own[i].Rolling && own[i].Replaces == "" {
-			algorithm = own[i].Algorithm
-		}
-	}
-	if k.Algorithm != algorithm {
+	if algorithm := policy.SigningAlgorithm(tld, own); k.Algorithm != algorithm {
 		return refuse(registry.CodeParameterPolicy, "algorithm", fmt.Sprint(k.Algorithm),
 			"the zone is signed with algorithm %d here, and both signers must use the same (RFC 4035 section 2.2): see signing.algorithm and cadastre key roll --algorithm", algorithm)
 	}
@@ -369,19 +363,23 @@ func (r *applier) zoneKeyRetire(c *fsmpb.ZoneKeyRetire) (*fsmpb.Result, error) {
 // together.
 func (r *applier) giveUp(tld *registry.TLD, k *registry.ZoneKey) (*fsmpb.Result, error) {
 	keys := r.tx.ZoneKeys(tld.Name)
+	entry, what := k, "the key"
+	if ksk := policy.EntryPointOf(keys, k); ksk != nil && ksk.ID != k.ID && r.has(registry.LevelDSLeft) {
+		entry, what = ksk, fmt.Sprintf("key %d, which needs this key of its algorithm", ksk.Tag)
+	}
 	switch {
 	case k.State > registry.KeyActive:
 		return ok(), nil // it is on its way out, or gone
 	case k.State == registry.KeyActive:
 		return nil, refuse(registry.CodeStatusProhibits, "id", k.ID,
 			"the zone depends on the key; roll it: cadastre key roll %s, with --emergency if its private half is gone", tld.Name)
-	case r.parentPointsTo(k) && r.tx.ZoneGuard(tld.Name).DSGoneAt.IsZero():
-		old := keyWithID(keys, k.Replaces)
+	case r.parentPointsTo(entry) && r.tx.ZoneGuard(tld.Name).DSGoneAt.IsZero():
+		old := keyWithID(keys, entry.Replaces)
 		if old == nil {
 			break
 		}
 		return nil, refuse(registry.CodeStatusProhibits, "id", k.ID,
-			"the parent points to the key: have it point to key %d again, then run cadastre key ds-seen %s %d", old.Tag, tld.Name, old.Tag)
+			"the parent points to %s: have it point to key %d again, then run cadastre key ds-seen %s %d", what, old.Tag, tld.Name, old.Tag)
 	}
 	for _, o := range r.abandonedWith(keys, k) {
 		if err := r.requireDSExpired(tld, o); err != nil {

@@ -14,6 +14,9 @@ func RecoveryAdvice(tld *registry.TLD, keys []registry.ZoneKey, k *registry.Zone
 	if k.State == registry.KeyActive {
 		return fmt.Sprintf("cadastre key roll %s --emergency", tld.Name)
 	}
+	if entry := policy.EntryPointOf(keys, k); isDSSeen(entry) {
+		k = entry
+	}
 	if old := slices.IndexFunc(keys, func(o registry.ZoneKey) bool { return o.ID == k.Replaces }); old >= 0 && !k.DSSeenAt.IsZero() {
 		return fmt.Sprintf("have the parent point to key %d again (cadastre key ds %s), and confirm that (cadastre key ds-seen %s %d)", keys[old].Tag, tld.Name, tld.Name, keys[old].Tag)
 	}

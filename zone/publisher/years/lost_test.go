@@ -1,11 +1,13 @@
 package years_test
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // lose destroys the private part of a key on all voters. An operator sees to it within days.
@@ -25,16 +27,18 @@ func (z *zone) lose() {
 func (z *zone) replaceLost(id string) {
 	keys := z.keys()
 	at := slices.IndexFunc(keys, func(k registry.ZoneKey) bool { return k.ID == id })
-	switch {
-	case at < 0 || keys[at].State > registry.KeyActive:
+	if at < 0 || keys[at].State > registry.KeyActive {
+		return
+	}
+	switch entry := cmp.Or(policy.EntryPointOf(keys, &keys[at]), &keys[at]); {
 	case keys[at].State == registry.KeyActive:
 		z.roll(0, 0, true)
-	case z.parent.pointsTo(&keys[at]):
-		z.goBack(&keys[at])
+	case z.parent.pointsTo(entry):
+		z.goBack(entry)
 		z.w.in(hour, func() { z.replaceLost(id) })
 	default:
 		z.retire(&keys[at])
-		if !keys[at].DSLeftAt.IsZero() { // it is refused until the DS record has left caches
+		if !entry.DSLeftAt.IsZero() { // it is refused until the DS record has left caches
 			z.w.in(6*hour, func() { z.replaceLost(id) })
 		}
 	}
