@@ -6,6 +6,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -52,9 +53,10 @@ func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusReque
 
 func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterpb.ZoneStatus {
 	state, guard := tx.ZoneState(tld.Name), tx.ZoneGuard(tld.Name)
+	fsm.MoveWindow(&guard, tx.FeatureLevel(), tx.Now())
 	out := &clusterpb.ZoneStatus{
 		Tld: string(tld.Name), Serial: state.Serial, Publications: state.Publications, SignedAs: state.SignedAs,
-		Delegations: guard.Delegations, Counted: guard.IsCounted, Limit: guard.Limit, MaxRemoved: policy.MaxRemoved(tld, guard.Delegations),
+		Delegations: guard.Delegations, Counted: guard.IsCounted, Limit: guard.Limit, Removed: guard.Removed, MaxRemoved: policy.MaxRemoved(tld, guard.WindowBase),
 		HeldAtMs: milliseconds(guard.HeldAt), DsGoneAtMs: milliseconds(guard.DSGoneAt),
 		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), Waiting: tx.CountDirty(tld.Name), LeftOut: leftOut,
 	}
@@ -67,9 +69,6 @@ func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterp
 	out.HasWaiting = out.GetWaiting() > 0
 	if tld.Policy.Signing.Denial == registry.DenialNone {
 		out.KeyTroubles = dnssec.ProblemsOfUnsigned(tld, tx.ZoneKeys(tld.Name))
-	}
-	if tx.Now().Sub(guard.WindowAt) < policy.PublicationWindow {
-		out.Removed, out.MaxRemoved = guard.Removed, policy.MaxRemoved(tld, guard.WindowBase)
 	}
 	if tx.Now().Before(guard.ReleasedUntil) {
 		out.ReleasedUntilMs = milliseconds(guard.ReleasedUntil)

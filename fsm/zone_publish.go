@@ -74,6 +74,7 @@ func (r *applier) cleanDirty(tld *registry.TLD, c *fsmpb.ZonePublish) {
 	for _, owner := range c.GetCleaned() {
 		r.tx.Clean(tld.Name, registry.DomainName(owner), c.GetReadIndex())
 	}
+	r.forgetUnneededRemovals(tld)
 }
 
 // hostsStep is the number of hosts that one tick marks for publishing again. With five ticks a

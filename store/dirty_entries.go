@@ -1,6 +1,11 @@
 package store
 
-import "slices"
+import (
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+)
 
 // The names that await publication are kept on disk as one row for each entry that made some
 // dirty, without those that are clean or became dirty again since: a row for each name would be
@@ -52,6 +57,25 @@ func (tx *Tx) foldDirty() {
 		m.dirtyEntries[tx.at.Index] = come
 		tx.insert(tableDirtyEntry.key().uint(tx.at.Index), encodeDirtyEntry(come))
 	}
+}
+
+// CountStillDirty is CountDirty for rules, the same on all nodes whatever they have committed: it
+// counts the names that earlier commands made dirty and the present one has not cleaned.
+func (tx *Tx) CountStillDirty(tld registry.DomainName) uint64 {
+	m, prefix, count := tx.cache, string(tableDirty.key().str(string(tld))), tx.CountBacklog(tld)
+	for _, names := range m.dirtyEntries {
+		for _, name := range names {
+			if strings.HasPrefix(name, prefix[1:]) && tx.has(tableDirty.key().tail(name)) {
+				count++
+			}
+		}
+	}
+	for _, at := range m.changedDirty { // those that are new with this entry
+		if row := &m.rows[at]; !row.hashed && strings.HasPrefix(row.key, prefix) && tx.has(key(row.key)) {
+			count++
+		}
+	}
+	return count
 }
 
 func encodeDirtyEntry(names []string) []byte {

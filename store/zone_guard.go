@@ -21,6 +21,8 @@ type ZoneGuard struct {
 	// left since.
 	WindowAt            time.Time
 	WindowBase, Removed uint64
+	// Recent is what Removed is the sum of, oldest first, from registry.LevelDepartures on.
+	Recent []Removals
 	// HeldAt is since when the zone is not published; zero: it is. Limit is why.
 	HeldAt time.Time
 	Limit  string
@@ -37,6 +39,14 @@ type ZoneGuard struct {
 	LongestTTLSeconds    uint32
 	// Departures are the names that left on the last days, from registry.LevelDepartures on.
 	Departures []registry.Departures
+}
+
+// Removals counts the delegations that left a zone within a few minutes.
+type Removals struct {
+	// LastAt is when the last of them left.
+	LastAt time.Time
+	// Base is how many delegations there were before.
+	Base, Removed uint64
 }
 
 // ZoneGuard returns the zone's row, zero if there is none.
@@ -71,6 +81,13 @@ func zoneGuardFields(f *fields, g *ZoneGuard) {
 	number(f, 12, &g.LongestTTLSeconds)
 	f.time(13, &g.DSAbsentAt)
 	messages(f, 820, &g.Departures, departuresFields)
+	messages(f, 821, &g.Recent, removalsFields)
+}
+
+func removalsFields(f *fields, r *Removals) {
+	f.time(1, &r.LastAt)
+	number(f, 2, &r.Base)
+	number(f, 3, &r.Removed)
 }
 
 func departuresFields(f *fields, d *registry.Departures) {

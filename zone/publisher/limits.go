@@ -58,7 +58,7 @@ func (c *computation) limits(changes []dnssec.Change) error {
 			gone = change.Owner
 		}
 	}
-	limit := fsm.CountRemovals(&guard, c.tld, c.tx.Now(), added, removed)
+	limit := fsm.CountRemovals(&guard, c.tld, c.tx.FeatureLevel(), c.tx.Now(), added, removed)
 	if limit == "" {
 		return nil
 	}

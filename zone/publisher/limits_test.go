@@ -105,3 +105,55 @@ func TestOrdinaryDayPasses(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// newLimitedNode has a zone of twelve delegations, of which three may leave.
+func newLimitedNode(t *testing.T) *signingNode {
+	t.Helper()
+	n := newSigningNode(t, registry.SigningPolicy{})
+	n.at = time.Now()
+	n.raiseLevel(t)
+	n.policy.MaxRemovedDelegations, n.policy.MaxRemovedPercent = 3, 1
+	n.sign(t, n.policy.Signing)
+	for i := range 12 {
+		n.addDelegation(t, fmt.Sprintf("d%d", i))
+	}
+	n.settle(t)
+	return n
+}
+
+// TestLimitCountsTheLastHour: it does not matter when the counting began.
+func TestLimitCountsTheLastHour(t *testing.T) {
+	n := newLimitedNode(t)
+	for i, step := range []struct {
+		after  time.Duration
+		isHeld bool
+	}{{0, false}, {58 * time.Minute, false}, {time.Minute, false}, {2 * time.Minute, false}, {time.Minute, true}} {
+		n.at = n.at.Add(step.after)
+		n.remove(t, i, i+1)
+		n.settle(t)
+		if guard := n.guard(t); guard.HeldAt.IsZero() == step.isHeld {
+			t.Fatalf("after removal %d: %+v", i+1, guard)
+		}
+	}
+}
+
+// TestLiftedHoldExcusesNoOtherRemovals: a case's hold passes the limit for its own names only.
+func TestLiftedHoldExcusesNoOtherRemovals(t *testing.T) {
+	n := newLimitedNode(t)
+	hold := func(id string, names ...string) {
+		n.asOperator(t, &fsmpb.Command{Reason: "order", Body: &fsmpb.Command_CaseOpen{CaseOpen: &fsmpb.CaseOpen{Id: id, Type: "court", Names: names}}})
+		n.asOperator(t, &fsmpb.Command{Reason: "order", Body: &fsmpb.Command_CaseAct{CaseAct: &fsmpb.CaseAct{Id: id, Hold: true}}})
+	}
+	hold("C1", "d4.example", "d5.example", "d6.example", "d7.example")
+	hold("C2", "d8.example", "d9.example", "d10.example", "d11.example")
+	n.asOperator(t, &fsmpb.Command{Reason: "lifted", Body: &fsmpb.Command_CaseClose{CaseClose: &fsmpb.CaseClose{Id: "C1"}}})
+	n.settle(t)
+	if guard := n.guard(t); !guard.HeldAt.IsZero() || guard.Delegations != 8 {
+		t.Fatalf("after the holds: %+v", guard)
+	}
+	n.remove(t, 0, 4)
+	n.settle(t)
+	if guard := n.guard(t); guard.HeldAt.IsZero() {
+		t.Errorf("four names have left: %+v", guard)
+	}
+}
