@@ -113,7 +113,7 @@ func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledReq
 			if err != nil {
 				return err
 			}
-			settled = fsm.IsSettled(tx) && !tx.HasDirty() && isSigned
+			settled = fsm.IsSettled(tx) && !awaitsPublication(tx) && isSigned
 			out.AppliedIndex, _ = tx.Applied()
 			out.TimeMs = tx.Now().UnixMilli()
 			return nil
@@ -137,6 +137,16 @@ func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledReq
 			return nil, err
 		}
 	}
+}
+
+// awaitsPublication reports whether names wait that will be published without an operator: those of a held zone will not.
+func awaitsPublication(tx *store.ReadTx) bool {
+	for _, tld := range tx.TLDs() {
+		if len(tx.Dirty(tld.Name, 1)) > 0 && tx.ZoneGuard(tld.Name).HeldAt.IsZero() {
+			return true
+		}
+	}
+	return false
 }
 
 // wasOpened reports whether a registrar has a password, or has not always been disabled.
