@@ -287,6 +287,10 @@ func (r *applier) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Re
 	if err != nil {
 		return nil, err
 	}
+	result := ok()
+	if result.Variants, err = r.variantsGoingAlong(domain, variants, to, registrant != ""); err != nil {
+		return nil, err
+	}
 	change := r.changeBy(registry.ChangeTransfer, c.GetCase())
 	var transfer *registry.Transfer
 	for _, d := range append(variants, domain) {
@@ -295,9 +299,28 @@ func (r *applier) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Re
 			transfer = r.decideTransfer(tld, d, to, registrant, change)
 		}
 	}
-	result := ok()
 	result.Transfer = TransferToProto(transfer)
 	return result, nil
+}
+
+// variantsGoingAlong names the variants that staff transfer with a domain. It refuses to give a
+// locked one another registrant through a name that shows no lock.
+func (r *applier) variantsGoingAlong(named *registry.Domain, variants []*registry.Domain, to registry.RegistrarID, isNewHolder bool) (names []string, err error) {
+	if !r.has(registry.LevelVariantSets) {
+		return nil, nil
+	}
+	for _, variant := range variants {
+		if variant.Sponsor == to {
+			continue
+		}
+		if isNewHolder {
+			if err := requireLockNamed(named, variant); err != nil {
+				return nil, err
+			}
+		}
+		names = append(names, string(variant.Name))
+	}
+	return names, nil
 }
 
 // requireNewSponsor reports whether a registrar can be given names under the TLD. d is nil unless it is about one name.
