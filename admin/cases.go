@@ -59,7 +59,7 @@ func (s *Service) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest
 		for _, name := range names {
 			message := &clusterpb.CaseName{Name: string(name), SkipsRenewal: true}
 			if d, found := tx.Domain(name); found {
-				message.Sponsor, message.Delegated = string(d.Sponsor), d.IsDelegated()
+				message.Sponsor, message.Delegated = string(d.Sponsor), isInZone(tx, d)
 				message.SkipsRenewal = !fsm.IsRenewableByCase(d, tx.FeatureLevel(), tx.Now())
 				for _, status := range d.Shown().Statuses {
 					message.Statuses = append(message.Statuses, string(status))
@@ -71,4 +71,13 @@ func (s *Service) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest
 		return nil
 	})
 	return out, err
+}
+
+// isInZone reports whether a name is delegated, or about to be. A held zone keeps what it has.
+func isInZone(tx *store.ReadTx, d *registry.Domain) bool {
+	if tx.ZoneGuard(d.TLD).HeldAt.IsZero() {
+		return d.IsDelegated()
+	}
+	published, _ := tx.Published(d.TLD, d.Name)
+	return store.IsDelegation(published)
 }

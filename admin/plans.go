@@ -17,15 +17,22 @@ import (
 func (s *Service) PlanPreview(ctx context.Context, req *clusterpb.PlanPreviewRequest) (*clusterpb.PlanPreviewResponse, error) {
 	out := &clusterpb.PlanPreviewResponse{}
 	return out, s.overRegister(ctx, func(ctx context.Context, tx *store.ReadTx) error {
+		var keepDS []string
 		draft, err := fsm.PreviewPlan(tx, &fsm.PlanRequest{
 			Operator: cluster.CallerActor(ctx).GetId(), Action: req.GetAction(), Names: req.GetNames(), Interrupted: ctx.Err,
-			Each: func(tried *fsm.Tried) { out.Rows = append(out.Rows, plans.RowOf(tx, tried)) },
+			Each: func(tried *fsm.Tried) {
+				out.Rows = append(out.Rows, plans.RowOf(tx, tried))
+				if tried.Before != nil && plans.KeepsFormerDS(tried.Before, req.GetAction().GetDomainServerSet()) {
+					keepDS = append(keepDS, string(tried.Before.Name))
+				}
+			},
 		})
 		if err != nil {
 			return err
 		}
 		earlier, firstMs, err := fsm.EarlierChanges(tx, draft.Action.GetUndo(), ctx.Err)
-		out.Action, out.Groups, out.Warning = draft.Action, draft.Groups, plans.WarningText(draft.LeavingDNS, earlier, firstMs)
+		out.Action, out.Groups = draft.Action, draft.Groups
+		out.Warning = cmp.Or(plans.WarningText(draft.LeavingDNS, earlier, firstMs), plans.FormerDSWarning(keepDS))
 		return err
 	})
 }

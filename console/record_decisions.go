@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/admin/plans"
 	"cadastre/cluster/calls"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -203,6 +204,9 @@ func decideSet(req *request, r *record) *change {
 				return &plan{Notes: []string{"Nothing: the name has all this already."}}, nil
 			}
 			p := &plan{Button: "Change " + r.Key, Done: r.Key + " is changed.", Dangerous: true}
+			if plans.KeepsFormerDS(r.Domain, c) {
+				p.Notes = append(p.Notes, plans.FormerDSWarning([]string{r.Key}))
+			}
 			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerSet{DomainServerSet: c}}, c, append([]string{"set", r.Key}, flags...)...)
 		},
 	}

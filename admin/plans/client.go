@@ -7,6 +7,7 @@ package plans
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -46,7 +47,7 @@ func NewPreview(ctx context.Context, admin clusterpb.AdminClient, action *fsmpb.
 			return nil, err
 		}
 		p.Action, p.Groups = response.GetAction(), slices.Compact(slices.Sorted(slices.Values(append(p.Groups, response.GetGroups()...))))
-		p.Warning = response.GetWarning()
+		p.Warning = strings.TrimSpace(p.Warning + " " + response.GetWarning())
 		for _, row := range response.GetRows() {
 			p.Items, p.Rows = append(p.Items, row.GetItem()), append(p.Rows, row)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/plans"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -228,9 +229,13 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 	}
 	wanted.Reason = why.reason
 	return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+		warnOfFormerDS(ctx, a, client, wanted)
 		result, err := client.Commit(ctx, wanted)
 		if err != nil {
 			return err
+		}
+		if changesDelegation(wanted) {
+			a.WarnOfPausedZones(ctx, client, name)
 		}
 		if wanted.GetDomainUnlock() != nil && registry.Code(result.GetCode()) == registry.CodeOKPending {
 			text = "A second person of the registrar has to send the same command within 24 hours."
@@ -248,7 +253,11 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 		}
 		if variants := result.GetVariants(); len(variants) > 0 {
 			document["variants"] = variants
-			text += fmt.Sprintf(" Its variants got the registrant too: %s.", strings.Join(variants, ", "))
+			what := "got the registrant too"
+			if wanted.GetDomainServerTransfer() != nil {
+				what = "went along"
+			}
+			text += fmt.Sprintf(" Its variants %s: %s.", what, strings.Join(variants, ", "))
 		}
 		if wanted.GetDomainServerRenew() != nil {
 			document["charged"], document["currency"] = registry.FormatAmount(result.GetChargedMinor(), result.GetCurrency()), result.GetCurrency()
@@ -256,4 +265,23 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 		}
 		return a.PrintResult(document, text)
 	})
+}
+
+// changesDelegation reports whether a decision is meant to show in the DNS.
+func changesDelegation(c *fsmpb.Command) bool {
+	set := c.GetDomainServerSet()
+	return set.GetNameServers() != nil || set.GetDs() != nil || c.GetDomainServerDelete() != nil || c.GetDomainServerRestore() != nil
+}
+
+// warnOfFormerDS prints what a plan would warn of for new name servers. What is wrong with the change is
+// left for the command itself to report.
+func warnOfFormerDS(ctx context.Context, a *cli.App, client *cli.Client, c *fsmpb.Command) {
+	set := c.GetDomainServerSet()
+	if set.GetNameServers() == nil || set.GetDs() != nil {
+		return
+	}
+	action := &fsmpb.PlanAction{Body: &fsmpb.PlanAction_DomainServerSet{DomainServerSet: &fsmpb.DomainServerSet{NameServers: set.GetNameServers()}}}
+	if preview, err := plans.NewPreview(ctx, client, action, []string{set.GetName()}); err == nil && preview.Warning != "" {
+		a.Printf("%s\n", preview.Warning)
+	}
 }

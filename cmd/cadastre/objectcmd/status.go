@@ -3,6 +3,7 @@ package objectcmd
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -97,6 +98,9 @@ func newStatusCommand(a *cli.App, flags *cli.ConnFlags, object statusObject) *co
 				result, err := client.Commit(ctx, object.command(key, &change))
 				if err != nil {
 					return err
+				}
+				if object.kind == registry.KindDomain && slices.Contains(slices.Concat(change.add, change.remove), string(registry.StatusServerHold)) {
+					a.WarnOfPausedZones(ctx, client, key)
 				}
 				return a.PrintResult(map[string]any{object.kind.String(): key, "raft_index": result.GetIndex()}, fmt.Sprintf("Changed %s %s.", object.kind, key))
 			})

@@ -148,6 +148,7 @@ func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.C
 		send = client.TryCheck
 	}
 	var waiting cli.PendingProposals
+	defer a.WarnOfPausedZones(ctx, client, fit...)
 	for first := true; first || len(fit) > 0; first = false {
 		batch := min(len(fit), caseBatch)
 		open.Names = fit[:batch]
@@ -232,6 +233,14 @@ func namesOfCase(ctx context.Context, client *cli.Client, id string) (names []*c
 	}
 }
 
+func warnOfPausedZones(ctx context.Context, a *cli.App, client *cli.Client, inCase []*clusterpb.CaseName) {
+	names := make([]string, len(inCase))
+	for i, n := range inCase {
+		names[i] = n.GetName()
+	}
+	a.WarnOfPausedZones(ctx, client, names...)
+}
+
 func newCaseShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	return a.WithSortFlag(&cobra.Command{
 		Use:     "show ID",
@@ -245,6 +254,7 @@ func newCaseShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
+				warnOfPausedZones(ctx, a, client, names)
 				cli.SortNames(a, names, (*clusterpb.CaseName).GetName)
 				rows, documents := [][]string{{"NAME", "SPONSOR", "IN THE ZONE", "STATUSES"}}, []map[string]any{}
 				for _, n := range names {
@@ -304,6 +314,9 @@ renew     the names get a further year, which their registrars pay, once in a ca
 				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseAct{CaseAct: act}})
 				if err != nil {
 					return err
+				}
+				if act.GetHold() || act.GetRedirect() != nil {
+					warnOfPausedZones(ctx, a, client, names)
 				}
 				return a.PrintResult(map[string]any{"case": act.GetId(), "names": len(names), "skipped": skipped, "leave_zone": leave, "raft_index": result.GetIndex()},
 					caseActText(args[1], len(names), skipped, act.GetId()))
