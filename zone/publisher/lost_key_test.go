@@ -35,11 +35,13 @@ func TestSignaturesOfALostKeyStayWhileCachesKnowNoOther(t *testing.T) {
 		w.replace(t, 0, 0, true)
 		w.pass(t, 1)
 		next := w.key(t, isSigner)
+		changed := map[uint16]int{dns.TypeNS: 0, dns.TypeNSEC3: 0}
 		if next.Role.IsEntryPoint() {
 			w.parent = []string{next.ID}
+			changed[dns.TypeNSEC3]++ // that of the apex lists the CDS records now
 		}
-		for _, rrtype := range []uint16{dns.TypeNS, dns.TypeNSEC3} {
-			if was, is := w.signedBy(t, old, rrtype), w.signedBy(t, next, rrtype); is == 0 || was != is {
+		for rrtype, count := range changed {
+			if was, is := w.signedBy(t, old, rrtype), w.signedBy(t, next, rrtype); was == 0 || was+count != is {
 				t.Errorf("%s: %s has %d signatures by the lost key and %d by its successor", layout, dns.TypeToString[rrtype], was, is)
 			}
 		}

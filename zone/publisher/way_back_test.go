@@ -229,6 +229,9 @@ func mishaps() []mishap {
 		}},
 		{"the parent says no", func(t *testing.T, w *trial, _, _ func(*registry.ZoneKey) bool) {
 			w.refuses = true
+			if w.key(t, func(k registry.ZoneKey) bool { return known().is(&k) }) != nil {
+				return // it has said yes, also to the ZSK of a new algorithm
+			}
 			if k := w.key(t, func(k registry.ZoneKey) bool { return k.IsSuccessor() && k.DSSeenAt.IsZero() }); k != nil {
 				w.operate(t, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyRetire{ZoneKeyRetire: &fsmpb.ZoneKeyRetire{Tld: "example", Id: k.ID}}})
 			}
