@@ -41,7 +41,7 @@ func (x *document) element(o *xmlObject, e *xml.StartElement, parent string, dep
 	}
 	o.begin(e, parent)
 	for x.text = x.text[:0]; ; {
-		token, err := x.decoder.Token()
+		token, err := x.tokens.next()
 		if err != nil {
 			return err
 		}

@@ -14,8 +14,8 @@ import (
 func (x *document) patterns() error {
 	x.deposit.patterns, x.deposit.hasPatterns = nil, true
 	for depth := 1; depth > 0; {
-		x.in.Taken = 0 // each pattern counts as an object
-		token, err := x.decoder.Token()
+		x.tokens.beginObject() // each pattern counts as an object
+		token, err := x.tokens.next()
 		if err != nil {
 			return err
 		}

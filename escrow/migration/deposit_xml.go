@@ -30,8 +30,7 @@ const (
 type document struct {
 	*importer
 	deposit *deposit
-	in      *rdecsv.Bounded
-	decoder *xml.Decoder
+	tokens  *xmlTokens
 	at      *record
 	unknown map[string]bool
 	text    []byte
@@ -39,12 +38,10 @@ type document struct {
 
 func (m *importer) readXML(d *deposit, in io.Reader) error {
 	x := &document{importer: m, deposit: d, at: m.place(d.file, d.number), unknown: map[string]bool{}}
-	x.in = &rdecsv.Bounded{From: transform.NewReader(bufio.NewReaderSize(in, readBytes), unicode.BOMOverride(encoding.Nop.NewDecoder()))}
-	x.decoder = xml.NewDecoder(x.in)
-	x.decoder.CharsetReader = rdecsv.Decoded
+	x.tokens = readTokens(transform.NewReader(bufio.NewReaderSize(in, readBytes), unicode.BOMOverride(encoding.Nop.NewDecoder())))
+	defer x.tokens.close()
 	if err := x.children(x.root); !errors.Is(err, io.EOF) {
-		line, _ := x.decoder.InputPos()
-		return fmt.Errorf("line %d: %w", line, err)
+		return fmt.Errorf("line %d: %w", x.tokens.line, err)
 	}
 	return nil
 }
@@ -53,14 +50,14 @@ func (m *importer) readXML(d *deposit, in io.Reader) error {
 // open.
 func (x *document) children(fn func(*xml.StartElement) error) error {
 	for x.failed() == nil {
-		x.in.Taken = 0
-		token, err := x.decoder.Token()
+		x.tokens.beginObject()
+		token, err := x.tokens.next()
 		if err != nil {
 			return err
 		}
 		switch token := token.(type) {
 		case xml.StartElement:
-			x.at.line, _ = x.decoder.InputPos()
+			x.at.line = x.tokens.line
 			if err := fn(&token); err != nil {
 				return err
 			}
@@ -124,7 +121,7 @@ func (x *document) root(e *xml.StartElement) error {
 		switch e.Name.Local {
 		case "watermark":
 			var text string
-			err := x.decoder.DecodeElement(&text, e)
+			err := x.tokens.decode(&text, e)
 			d.watermark, _ = timetext.ParseLayout(strings.TrimSpace(text), time.DateOnly, time.UTC) // the caller misses it
 			return err
 		case "deletes":
@@ -132,7 +129,7 @@ func (x *document) root(e *xml.StartElement) error {
 		case "contents":
 			return x.children(func(e *xml.StartElement) error { return x.item(e, roleObject) })
 		default:
-			return x.decoder.Skip()
+			return x.tokens.skip(e)
 		}
 	})
 }
@@ -144,7 +141,7 @@ func (x *document) item(e *xml.StartElement, as role) error {
 	case schema == "rdeHeader":
 		return x.header(e)
 	case schema == "rdeIDN" || schema == "csvIDN" || schema == "rdePolicy": // the TLD's policy says that here
-		return x.decoder.Skip()
+		return x.tokens.skip(e)
 	case schema == "rdeEppParams":
 		return x.patterns()
 	case kind == 0:
@@ -155,7 +152,7 @@ func (x *document) item(e *xml.StartElement, as role) error {
 			if x.deposit.tables = append(x.deposit.tables, table); len(x.deposit.tables) > rdecsv.MaxFiles {
 				return fmt.Errorf("it defines more than %d tables", rdecsv.MaxFiles)
 			}
-			return x.decoder.DecodeElement(table, e)
+			return x.tokens.decode(table, e)
 		})
 	case as == roleDeletion:
 		return x.children(func(e *xml.StartElement) error { return x.object(e, x.at.sibling(kind, "", as)) })
@@ -170,7 +167,7 @@ func (x *document) passOver(e *xml.StartElement) error {
 		x.unknown[name] = true
 		x.loseNamed(lossElements, nil, "%s, from line %d on: the elements %s are not taken over", x.deposit.file, x.at.line, name)
 	}
-	return x.decoder.Skip()
+	return x.tokens.skip(e)
 }
 
 func (x *document) header(e *xml.StartElement) error {
@@ -183,7 +180,7 @@ func (x *document) header(e *xml.StartElement) error {
 			Objects   int    `xml:",chardata"`
 		} `xml:"count"`
 	}
-	if err := x.decoder.DecodeElement(&header, e); err != nil {
+	if err := x.tokens.decode(&header, e); err != nil {
 		return err
 	}
 	x.deposit.tld = canonicalName(strings.TrimPrefix(printable(header.TLD), "."))
