@@ -16,9 +16,9 @@ import (
 const removalsStep = 5 * time.Minute
 
 // MoveWindow has the guard forget the removals that no longer count: those from before the window, and
-// those that a release has let pass. Below registry.LevelDepartures one window begins when the other has ended.
+// those that a release has let pass. Below registry.LevelRemovalWindow one window begins when the other has ended.
 func MoveWindow(guard *store.ZoneGuard, level uint32, now time.Time) {
-	if level < registry.LevelDepartures {
+	if level < registry.LevelRemovalWindow {
 		if now.Sub(guard.WindowAt) >= policy.PublicationWindow {
 			guard.WindowAt, guard.WindowBase, guard.Removed = now, guard.Delegations, 0
 		}
@@ -56,7 +56,7 @@ func CountRemovals(guard *store.ZoneGuard, tld *registry.TLD, level uint32, now 
 	decided := min(removed, guard.Expected)
 	guard.Expected -= decided
 	guard.Removed += removed - decided
-	if removed > decided && level >= registry.LevelDepartures {
+	if removed > decided && level >= registry.LevelRemovalWindow {
 		noteRemovals(guard, now, removed-decided)
 	}
 	guard.Delegations += added - min(removed, guard.Delegations+added)
@@ -72,7 +72,7 @@ func CountRemovals(guard *store.ZoneGuard, tld *registry.TLD, level uint32, now 
 // forgetUnneededRemovals expects no more removals than names wait for publication. A hold removes nothing
 // if it is lifted before it is published, or if its name never was.
 func (r *applier) forgetUnneededRemovals(tld *registry.TLD) {
-	if !r.has(registry.LevelDepartures) {
+	if !r.has(registry.LevelRemovalWindow) {
 		return
 	}
 	guard := r.tx.ZoneGuard(tld.Name)

@@ -1,10 +1,15 @@
 package registry
 
 // LevelRestoreHolds has a restore hold all periods, and the closing of months without invoices.
+// The token of an auction's winner lasts as long as the name is held.
 const LevelRestoreHolds uint32 = 7
 
 // LevelDepartures is that from which on each zone counts the names that leave it, by cause.
 const LevelDepartures uint32 = 7
+
+// LevelRemovalWindow has a zone's limit count the removals of the last hour, and forget excused ones
+// that did not happen.
+const LevelRemovalWindow uint32 = 7
 
 // The rules of level 7 on the months of the books.
 const (
@@ -108,7 +113,7 @@ const (
 	// contacts of an earlier one.
 	LevelOwnRegistration uint32 = 7
 	// LevelOwnContactID keeps the contacts that have had one id apart: an erasure needs the ROID, and
-	// leaves the texts about the others.
+	// leaves the texts about the others. A look at a former one is recorded under its ROID.
 	LevelOwnContactID uint32 = 7
 	// LevelAllScripts has an erasure know where words end, and which letters share a capital, beyond ASCII.
 	LevelAllScripts uint32 = 7
@@ -116,7 +121,8 @@ const (
 	LevelReleasedNames uint32 = 7
 	// LevelNoFragments has an erasure remove all of an e-mail address or other value that it cuts into.
 	LevelNoFragments uint32 = 7
-	// LevelListedErasures puts every kind of erasure on the list that a restore repeats.
+	// LevelListedErasures puts every kind of erasure on the list that a restore repeats, and has
+	// imports keep to those of contacts that the backup lacked.
 	LevelListedErasures uint32 = 7
 	// LevelCaseOfReason has each version keep the case that its reason was given for.
 	LevelCaseOfReason uint32 = 7
@@ -129,6 +135,9 @@ const LevelAllTexts uint32 = 7
 
 // LevelKeptTexts erases the texts that an open case has kept from an erasure when that case closes.
 const LevelKeptTexts uint32 = 7
+
+// LevelRequestsInTime deletes each answered data request when its own period is over.
+const LevelRequestsInTime uint32 = 7
 
 // The rules of level 7 on bounds that parties would otherwise share.
 const (
@@ -154,7 +163,7 @@ const LevelToldEnds uint32 = 7
 const (
 	// LevelConfirmedEmail gives a contact that came to the house registrar from another one no rights on
 	// the site until its e-mail address is confirmed, and counts a change of that address at the house
-	// registrar as a change of registrant.
+	// registrar as a change of registrant. A finding about an address ends only by a command that names it.
 	LevelConfirmedEmail uint32 = 7
 	// LevelSecretsFollowHolder ends transfer codes, offers and waiting orders from the site when the
 	// holder of their name changes.
@@ -226,7 +235,8 @@ const LevelDayOfProposal uint32 = 7
 // LevelPricesKeepCurrency refuses to change a TLD's currency while it has prices outside its policy.
 const LevelPricesKeepCurrency uint32 = 7
 
-// LevelDSLeft refuses to retire a key while resolvers may have its DS record in their caches.
+// LevelDSLeft refuses to retire a key while resolvers may have its DS record in their caches, and
+// the ZSK of a new algorithm while the parent points to its KSK.
 const LevelDSLeft uint32 = 7
 
 // LevelParkingTTL remembers the TTL of parked names for key rollovers when it gets shorter.
@@ -248,11 +258,13 @@ const LevelFollowing uint32 = 7
 const (
 	// LevelImportColumns has a correction leave alone each value for which its table has no column.
 	LevelImportColumns uint32 = 7
-	// LevelImportedStrangers tells apart contacts that have the same id and ROID, and no date of creation.
+	// LevelImportedStrangers tells apart contacts that have the same id and ROID, and no date of creation,
+	// or that share only their id and e-mail address.
 	LevelImportedStrangers uint32 = 7
 	// LevelImportedOnce keeps a zone file from registering a name that was imported before and deleted since.
 	LevelImportedOnce uint32 = 7
-	// LevelWholeCorrections keeps name servers and DS records if only a part of those in a file can be taken.
+	// LevelWholeCorrections keeps name servers and DS records if only a part of those in a file can be taken,
+	// and takes the dates of a deadline for verification.
 	LevelWholeCorrections uint32 = 7
 	// LevelRecreatedTLDLoss makes it a loss that a name of a removed TLD is not imported again.
 	LevelRecreatedTLDLoss uint32 = 7

@@ -74,7 +74,7 @@ func dataRequestFields(f *fields, r *registry.DataRequest) {
 // dropOldDataRequests deletes the answered requests from the cursor on whose time in the log of
 // disclosures is over. It returns where to go on, and whether it is done.
 func (tx *Tx) dropOldDataRequests(period registry.RetentionPeriod, from string, budget *int) (cursor string, isDone bool) {
-	if tx.FeatureLevel() < registry.LevelKeptTexts {
+	if tx.FeatureLevel() < registry.LevelRequestsInTime {
 		return "", tx.dropFirstDataRequests(period, budget)
 	}
 	isTooNew := false

@@ -27,7 +27,7 @@ func (tx *ReadTx) fieldsBeforeLastChange(roid registry.ROID, kept *Version) (for
 	return former
 }
 
-// dropFirstDataRequests is dropOldDataRequests below LevelKeptTexts: it stops at the first request, in
+// dropFirstDataRequests is dropOldDataRequests below LevelRequestsInTime: it stops at the first request, in
 // the order of receipt, whose time is not over. It reports whether it is done.
 func (tx *Tx) dropFirstDataRequests(period registry.RetentionPeriod, budget *int) (isDone bool) {
 	var old []*registry.DataRequest

@@ -21,7 +21,7 @@ type ZoneGuard struct {
 	// left since.
 	WindowAt            time.Time
 	WindowBase, Removed uint64
-	// Recent is what Removed is the sum of, oldest first, from registry.LevelDepartures on.
+	// Recent is what Removed is the sum of, oldest first, from registry.LevelRemovalWindow on.
 	Recent []Removals
 	// HeldAt is since when the zone is not published; zero: it is. Limit is why.
 	HeldAt time.Time
