@@ -35,7 +35,8 @@ func (r *applier) continueDirectInvoices() bool {
 		r.tx.RemoveBuyer(i)
 	}
 	if canIssue(&r.tx.ReadTx) {
-		for _, p := range r.tx.PaymentRequests(store.RequestsToInvoice, r.bound(tickSalesLimit)) {
+		for _, listed := range r.tx.PaymentRequests(store.RequestsToInvoice, r.bound(tickSalesLimit)) {
+			p, _ := r.tx.PaymentRequest(listed.Reference) // the one before may have settled its debt
 			r.invoiceRequest(p)
 			r.settleDebts(p) // a recovered invoice may bring credit notes
 			r.tx.PutPaymentRequest(p)

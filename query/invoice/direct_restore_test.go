@@ -53,6 +53,23 @@ func TestRestoreFindsTheInvoiceOfALostRequest(t *testing.T) {
 	s.closeMonth()
 }
 
+func TestRecoveredCreditNoteCancelsTheDebtOfAWaitingSale(t *testing.T) {
+	lost := newShop(t, "one", "other")
+	lost.pays(1210, lost.asks("one"))
+	check(t, lost.staff("billing_book", `"registrar": "house", "kind": "credit", "invoice": "INV-000001", "text": "Waived"`))
+
+	s := newShop(t, "one", "other")
+	s.must("offline", "numbers_raise", `"floor": 1000`)
+	credited := s.asks("one")
+	s.pays(1210, credited)
+	s.goTo("2026-01-11")
+	returned := s.asks("other")
+	s.reverses(returned, s.paidOn("2026-01-11", 1210, returned))
+	s.resumes(lost)
+	s.wantRequest(credited, "done due 0.00 left 0.00, 10.00+2.10, -10.00+-2.10")
+	s.wantRequest(returned, "done due 0.00 left 0.00, 10.00+2.10")
+}
+
 func TestResumeDoesNotWarnOfARepeatedSale(t *testing.T) {
 	lost := newShop(t, "one", "other")
 	lost.pays(1210, lost.asks("one"))
