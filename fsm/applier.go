@@ -55,6 +55,8 @@ type applier struct {
 	isSharingRegistrant bool
 	// checkedName has passed the rules on labels in this command, so the gate need not ask them again.
 	checkedName registry.DomainName
+	// isBankReversal is set while a payment is booked by which the bank undoes another.
+	isBankReversal bool
 	// sale is set while the house registrar orders what a direct customer has paid for.
 	sale *paidSale
 	// hasRequestToCheck is set once the command has left a payment request for the next tick.

@@ -297,7 +297,9 @@ func (r *applier) bookBankPayment(p *store.BankPayment, id registry.RegistrarID)
 		reference = ""
 	}
 	p.State, p.Registrar, p.Request = store.BankBooked, from.ID, from.reference()
+	r.isBankReversal = p.Doubt == store.DoubtReversal
 	p.Row, err = r.bookPayment(from, p.Currency, p.AmountMinor, reference, "", p.Day)
+	r.isBankReversal = false
 	return err
 }
 

@@ -26,13 +26,15 @@ func hasFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest) bool {
 
 // addPayment counts on p a row that is about to be posted, and keeps apart what is to be paid back.
 func (r *applier) addPayment(p *registry.PaymentRequest, row *store.LedgerRow) {
-	tx, minor := &r.tx.ReadTx, paidIn(row)
+	tx, minor, isUndoing := &r.tx.ReadTx, paidIn(row), row.Undoes != 0 || r.isBankReversal
 	switch {
+	case minor < 0 && isUndoing: // it comes out of what can be spent first
 	case minor < 0:
 		p.RefundMinor = registry.Sum(p.RefundMinor, minor)
-	case row.Undoes != 0: // a repayment has failed
+	case isUndoing: // a repayment has failed
 		most := p.CreditedMinor
-		if application, found := tx.PortalRequest(p.Application); found && application.State != registry.RequestApproved && !p.Has(registry.ItemOpen) {
+		application, found := tx.PortalRequest(p.Application)
+		if found && application.State != registry.RequestApproved && !p.Has(registry.ItemOpen) || IsOfFormerPerson(tx, p) {
 			most = registry.Sum(p.BalanceMinor(), minor)
 		}
 		p.RefundMinor = registry.Most(p.RefundMinor, registry.Least(registry.Sum(p.RefundMinor, minor), most))

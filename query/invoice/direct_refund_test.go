@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -42,6 +43,31 @@ func TestLaterPaymentDoesNotOpenTheInvoiceOfAFormerPerson(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+func TestReturnedPaymentDoesNotFreeTheCreditOfAFormerPerson(t *testing.T) {
+	for _, isByBank := range []bool{true, false} {
+		s := newShop(t, "one")
+		request := s.asks("one")
+		s.pays(6210, request)
+		s.goTo("2026-01-11")
+		s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
+		s.goTo("2026-01-12")
+		row := s.paidOn("2026-01-12", 1210, request)
+		if isByBank {
+			c := s.command("operator", "billing_import", "")
+			c.GetBillingImport().Payments = []*fsmpb.BankPayment{{
+				Id: []byte("returned-0000001"), Day: "2026-01-12", Currency: "EUR", AmountMinor: -1210, IsReversal: true, CreditorReferences: []string{request},
+			}}
+			s.apply(c)
+			check(t, s.staff("billing_decide", `"number": 2, "amount_minor": -1210, "registrar": %q`, request))
+		} else {
+			s.reverses(request, row)
+		}
+		s.asks("one")
+		s.goTo("2026-01-13")
+		s.wantRequest(request, "done due 0.00 left 50.00, 10.00+2.10")
+	}
 }
 
 func TestMoneyOfARefusedApplicationBuysNothing(t *testing.T) {
