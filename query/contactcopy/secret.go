@@ -5,13 +5,19 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
 // isSecretInquiry is isSecret for a record of who asked for data or got them. Whatever it was that they
-// asked for, in the copy it tells that they were after this contact.
+// asked for, in the copy it tells that they were after this contact. A search may have been for
+// any contact that it matches, so every secret case hides it.
 func (g *gathering) isSecretInquiry(subject string, at time.Time) bool {
+	if history.IsSearch(subject) && slices.ContainsFunc(g.secret, func(file *store.CaseFile) bool { return isBeforeEnd(file, at) }) {
+		g.out.SecretRecords++
+		return true
+	}
 	return g.isSecret(subject, "", at) || g.isSecret(string(g.id), "", at)
 }
 
@@ -49,8 +55,11 @@ func (g *gathering) isOfCase(file *store.CaseFile, subject string, at time.Time)
 			return true
 		}
 	}
-	isBeforeEnd := file.ClosedAt.IsZero() || !at.After(file.ClosedAt)
-	return strings.EqualFold(file.ID, subject) || isBeforeEnd && g.tx.SecretCaseHadContact(file.ID, registry.ContactID(subject))
+	return strings.EqualFold(file.ID, subject) || isBeforeEnd(file, at) && g.tx.SecretCaseHadContact(file.ID, registry.ContactID(subject))
+}
+
+func isBeforeEnd(file *store.CaseFile, at time.Time) bool {
+	return file.ClosedAt.IsZero() || !at.After(file.ClosedAt)
 }
 
 // nameOf returns the domain name that a subject spells, or "" if it is none.

@@ -24,6 +24,9 @@ func HandleOfReverseSearch(key string) (handle string, isReverse bool) {
 	return strings.CutSuffix(key, reverseSearchEnding)
 }
 
+// IsSearch reports whether the key is one of KeyOfSearch.
+func IsSearch(key string) bool { return strings.HasSuffix(key, searchEnding) }
+
 // SearchMatches reports whether the key is that of a search for entities whose pattern matches the contact.
 func SearchMatches(key string, c *registry.Contact) bool {
 	search, isSearch := strings.CutSuffix(key, searchEnding)
