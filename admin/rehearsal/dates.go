@@ -86,7 +86,7 @@ func (r *run) listTokens(tx *store.ReadTx) {
 	}
 	ending := map[[2]string]int64{} // by date and TLD
 	tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
-		if t.RevokedAt.IsZero() && (t.Unlimited || t.Uses == 0) && r.isAhead(t.ValidUntil) {
+		if t = tx.WithPresentEnd(t); t.RevokedAt.IsZero() && (t.Unlimited || t.Uses == 0) && r.isAhead(t.ValidUntil) {
 			ending[[2]string{calendar.Date(t.ValidUntil), string(cmp.Or(t.TLD, t.Name.Parent()))}]++
 		}
 		return r.goesOn()
