@@ -50,7 +50,7 @@ func (g *gathering) isAbout(subject string, at time.Time) (is bool) {
 func (g *gathering) addRequests() {
 	for _, isAnswered := range []bool{true, false} {
 		g.tx.EachDataRequest(isAnswered, func(r *registry.DataRequest) bool {
-			if g.isAbout(r.Subject, r.ReceivedAt) && !g.isSecretInquiry(r.Subject, r.ReceivedAt) {
+			if g.isAbout(r.Subject, r.ReceivedAt) && !g.isSecret(r.Subject, "", r.ReceivedAt) {
 				g.out.Requests = append(g.out.Requests, Request{At: r.ReceivedAt, Requester: r.Requester, Subject: r.Subject, Purpose: r.Purpose, State: r.State(g.tx.Now())})
 			}
 			return true
@@ -106,7 +106,7 @@ func (g *gathering) addLook(d *registry.Disclosure) {
 		purpose := cmp.Or(d.QueryPurpose, d.Purpose)
 		// That staff looked at the contact tells of no case, but their reason may.
 		isRoutine := d.Via != registry.ViaRequest && d.GrantID == "" && (strings.EqualFold(d.Key, string(g.id)) || d.Key == string(g.roid))
-		if (!isRoutine || purpose != "") && g.isSecretInquiry(d.Key, d.At) {
+		if (!isRoutine || purpose != "") && g.isSecretLook(d) {
 			if purpose = ""; !isRoutine {
 				return
 			}

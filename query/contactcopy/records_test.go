@@ -85,8 +85,8 @@ func TestCopyOfASuspectHasNoInquiries(t *testing.T) {
 	createContact(r, "namesake", "Jane Quorvath")
 	r.Must(`reg-a domain_create {"name": "shop.example", "registrant": "jane"}`, `reg-a domain_create {"name": "home.example", "registrant": "jane"}`)
 	r.Must(`staff case_open {"id": "S-1", "type": "court", "names": ["shop.example"], "secret": true}`)
-	searchByPolice(r, history.KeyOfSearch("fn", "Jane Quorvath"), history.KeyOfReverseSearch(jane))
-	r.Must(`staff data_request_add {"id": "R-1", "requester": "police", "subject": "home.example", "purpose": "inquiry"}`, `staff data_request_answer {"id": "R-1", "granted": true}`)
+	searchByPolice(r, history.KeyOfSearch("fn", "Jane Quorvath"), history.KeyOfReverseSearch(jane), "home.example")
+	r.Must(`staff data_request_add {"id": "R-1", "requester": "police", "subject": "shop.example", "purpose": "inquiry"}`, `staff data_request_answer {"id": "R-1", "granted": true}`)
 	for _, id := range []string{"jane", "namesake"} {
 		content, err := json.Marshal(export(t, r, id, ""))
 		if text := string(content); err != nil || strings.Contains(text, "police") || strings.Contains(text, "inquiry") {

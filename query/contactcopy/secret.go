@@ -10,7 +10,7 @@ import (
 	"cadastre/store"
 )
 
-// isSecretInquiry is isSecret for a record of who asked for data or got them. Whatever it was that they
+// isSecretInquiry is isSecret for a record of who looked data up, or may do so. Whatever it was that they
 // asked for, in the copy it tells that they were after this contact. A search may have been for
 // any contact that it matches, so every secret case hides it.
 func (g *gathering) isSecretInquiry(subject string, at time.Time) bool {
@@ -19,6 +19,14 @@ func (g *gathering) isSecretInquiry(subject string, at time.Time) bool {
 		return true
 	}
 	return g.isSecret(subject, "", at) || g.isSecret(string(g.id), "", at)
+}
+
+// isSecretLook is isSecret for a look. The answer to a data request is as secret as the request.
+func (g *gathering) isSecretLook(d *registry.Disclosure) bool {
+	if d.Via == registry.ViaRequest {
+		return g.isSecret(d.Key, "", d.At)
+	}
+	return g.isSecretInquiry(d.Key, d.At)
 }
 
 // isSecretQuote is isSecret for a record that quotes the contact.
