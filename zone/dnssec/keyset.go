@@ -19,7 +19,8 @@ type Key struct {
 	// zone does without that.
 	IsAway, IsSpare bool
 	// IsFormer reports whether the key is away and has been replaced: its signatures stay for the resolvers
-	// that do not know its successor yet.
+	// that do not know its successor yet. They go when they are due for renewal, because BIND rejects a set
+	// whose first signature has expired.
 	IsFormer bool
 }
 
@@ -51,7 +52,7 @@ func (s *KeySet) PublishForeign(tld *registry.TLD, keys []registry.ZoneKey) {
 // isAway says whether the signature is by a key that cannot renew it.
 func (s *KeySet) isAway(sig *dns.RRSIG) bool {
 	return slices.ContainsFunc(slices.Concat(s.Apex, s.Zone), func(k Key) bool {
-		return k.IsAway && k.Record.Algorithm == sig.Algorithm && k.Record.KeyTag() == sig.KeyTag
+		return k.IsAway && !k.IsFormer && k.Record.Algorithm == sig.Algorithm && k.Record.KeyTag() == sig.KeyTag
 	})
 }
 

@@ -98,8 +98,10 @@ func (s *signer) renew(n *node) {
 			at := slices.IndexFunc(set.sigs, func(sig *dns.RRSIG) bool {
 				return sig.KeyTag == s.tag(&keys[i]) && sig.Algorithm == keys[i].Record.Algorithm && sigTime(sig.Expiration, s.now).Equal(first)
 			})
-			if at >= 0 && !keys[i].IsAway {
+			if at >= 0 && (!keys[i].IsAway || keys[i].IsFormer) {
 				set.sigs = slices.Delete(set.sigs, at, at+1)
+			}
+			if at >= 0 && !keys[i].IsAway {
 				s.jobs = append(s.jobs, job{owner: n.owner, set: set, key: &keys[i], tag: s.tag(&keys[i])})
 			}
 		}
@@ -126,7 +128,7 @@ func (s *signer) reusable(set *set, key *Key) *dns.RRSIG {
 			continue
 		}
 		refresh := s.refresh
-		if key.IsAway {
+		if key.IsAway && !key.IsFormer {
 			refresh = 0
 		}
 		if sigTime(sig.Expiration, s.now).Sub(s.now) > refresh && !sigTime(sig.Inception, s.now).After(s.now) {

@@ -44,7 +44,7 @@ func Assemble(tld *registry.TLD, keys []registry.ZoneKey, signer func(*registry.
 		if k.InDNSKEYSet() {
 			out.Published = append(out.Published, record)
 		}
-		if isRetiringInEmergency(keys, k) {
+		if k.Role.SignsZone() && isRetiringInEmergency(keys, k) {
 			if _, err := signer(k); err != nil {
 				out.Zone = append(out.Zone, Key{Record: record, IsAway: true, IsSpare: true, IsFormer: true})
 			}

@@ -55,6 +55,20 @@ func TestSignaturesOfALostKeyStayWhileCachesKnowNoOther(t *testing.T) {
 	}
 }
 
+// TestSignaturesOfALostKeyGoBeforeTheyExpire: the key is replaced when the first are near their end.
+func TestSignaturesOfALostKeyGoBeforeTheyExpire(t *testing.T) {
+	w := newTrial(t, registry.LayoutSplit)
+	old := w.key(t, func(k registry.ZoneKey) bool { return k.State == registry.KeyActive && k.Role.SignsZone() })
+	w.lose(t, func(k *registry.ZoneKey) bool { return k.ID == old.ID })
+	w.pass(t, 13*24) // signatures last for at least 14 days, and are due 7 days before their end
+	w.replace(t, 0, 0, true)
+	w.pass(t, 1)
+	if left := w.signedBy(t, old, dns.TypeANY); left > 0 {
+		t.Errorf("%d signatures by the lost key are left: %s", left, w.states(t))
+	}
+	w.validate(t)
+}
+
 // TestZSKOfANewAlgorithmStaysWhileTheParentPointsToItsKSK: RFC 4035 section 2.2 asks for its signatures.
 func TestZSKOfANewAlgorithmStaysWhileTheParentPointsToItsKSK(t *testing.T) {
 	w := newTrial(t, registry.LayoutSplit)
