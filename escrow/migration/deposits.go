@@ -180,7 +180,7 @@ func (m *importer) order(all []*deposit) {
 			m.obstruct("%s builds on the deposit %s, but the one before it here is %s: one is missing", d.file, d.prevID, chain[i-1].id)
 		case d.kind == "INCR":
 			if base := d.base(all); base != "" && base != chain[0].id {
-				m.lose(nil, "%s builds on the deposit %s, which is not among the files: if a full deposit came after %s, the changes up to that are missing; name %s too",
+				m.lose(nil, "%s builds on the deposit %s, which is not the last full one among the files: if a full deposit came after %s, the changes up to that are missing; name %s too",
 					d.file, base, chain[0].id, base)
 			}
 		}
