@@ -87,11 +87,13 @@ func TestCopyOfASuspectHasNoInquiries(t *testing.T) {
 	r.Must(`staff case_open {"id": "S-1", "type": "court", "names": ["shop.example"], "secret": true}`)
 	searchByPolice(r, history.KeyOfSearch("fn", "Jane Quorvath"), history.KeyOfReverseSearch(jane), "home.example")
 	r.Must(`staff data_request_add {"id": "R-1", "requester": "police", "subject": "shop.example", "purpose": "inquiry"}`, `staff data_request_answer {"id": "R-1", "granted": true}`)
-	for _, id := range []string{"jane", "namesake"} {
-		content, err := json.Marshal(export(t, r, id, ""))
-		if text := string(content); err != nil || strings.Contains(text, "police") || strings.Contains(text, "inquiry") {
-			t.Errorf("the copy of %s is %s, %v", id, text, err)
-		}
+	content, err := json.Marshal(export(t, r, "jane", ""))
+	if text := string(content); err != nil || strings.Contains(text, "police") || strings.Contains(text, "inquiry") {
+		t.Errorf("the copy is %s, %v", text, err)
+	}
+	content, err = json.Marshal(export(t, r, "namesake", ""))
+	if text := string(content); err != nil || strings.Contains(text, "fn=") {
+		t.Errorf("the copy of her namesake is %s, %v", text, err)
 	}
 }
 
