@@ -148,10 +148,10 @@ func (r *applier) importAgain(domain *registry.Domain, c *fsmpb.DomainImport) (*
 		return nil, exists("the name is registered and being deleted")
 	case r.isOtherRegistrant(domain, c.GetRegistrant()):
 		return nil, exists("the name is registered with another registrant")
+	case c.GetUndelegated() && domain.IsDelegated(): // the file may be only a part of the zone
+		return nil, exists("the name is registered with name servers, and the file has none; add them to the file, or remove them with cadastre domain set")
 	case c.GetCorrects() && r.isFromZoneFile(domain.ROID):
 		return r.correctImport(lenientForm(tld), domain, c)
-	case c.GetUndelegated() && domain.IsDelegated():
-		return nil, exists("the name is registered with name servers, and the file has none")
 	case completes:
 		return r.completeImport(lenientForm(tld), domain, c)
 	case !sameSigners(domain.DS, c.GetDs()):

@@ -77,7 +77,6 @@ func TestAZoneFileLeavesANameUndelegated(t *testing.T) {
 		for _, step := range []struct{ fields, want string }{
 			{none, "false 0"},
 			{delegated + `, "ds": [{"key_tag": 1, "algorithm": 13, "digest_type": 2, "digest": "` + strings.Repeat("A", 43) + `="}]`, "true 1"},
-			{none, "false 0"},
 			{delegated, "true 0"},
 		} {
 			w.do("operator", "domain_import", "%s", step.fields)
@@ -85,8 +84,8 @@ func TestAZoneFileLeavesANameUndelegated(t *testing.T) {
 			want(t, step.want, d.IsDelegated(), len(d.DS))
 			wantAll(t, w.zone(), "192.0.2.1")
 		}
-		w.do("acme", "domain_update", `"name": "a.example", "add_statuses": ["clientDeleteProhibited"]`)
 		w.wantRefusal("the file has none", "operator", "domain_import", none)
+		want(t, "true", w.domain("a.example").IsDelegated())
 		w.wantSound()
 	}
 }
