@@ -57,7 +57,7 @@ func TestReturnedPaymentDoesNotFreeTheCreditOfAFormerPerson(t *testing.T) {
 		if isByBank {
 			c := s.command("operator", "billing_import", "")
 			c.GetBillingImport().Payments = []*fsmpb.BankPayment{{
-				Id: []byte("returned-0000001"), Day: "2026-01-12", Currency: "EUR", AmountMinor: -1210, IsReversal: true, CreditorReferences: []string{request},
+				Id: []byte("returned-0000001"), Reference: "R-1", Day: "2026-01-12", Currency: "EUR", AmountMinor: -1210, IsReversal: true, CreditorReferences: []string{request},
 			}}
 			s.apply(c)
 			check(t, s.staff("billing_decide", `"number": 2, "amount_minor": -1210, "registrar": %q`, request))
