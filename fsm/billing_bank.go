@@ -124,6 +124,7 @@ func (im *bankImport) recognise(given *fsmpb.BankPayment) store.BankPayment {
 	}
 	byShortID, found := im.stored(&p)
 	if im.twins.isStrict {
+		p.IsReversal = given.GetIsReversal()
 		im.adjust(&p, given)
 	}
 	if len(given.GetFullId()) > 0 {
@@ -236,6 +237,8 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 		return id, store.DoubtCurrency
 	case p.ExactMinor != 0:
 		return id, store.DoubtFraction
+	case holdsFormerMoney(im.tx, named[0].request):
+		return id, store.DoubtFormerPerson
 	default:
 		return id, ""
 	}
@@ -292,12 +295,17 @@ func (r *applier) bookBankPayment(p *store.BankPayment, id registry.RegistrarID)
 		return refuse(registry.CodeParameterPolicy, "registrar", string(id),
 			"the payment quotes the request of a direct customer, which would not learn of it; assign it to %s instead", p.Request)
 	}
+	if p.Doubt != "" && !p.IsReversal { // an import has judged the others
+		if err := from.requireRoomForPayment(&r.tx.ReadTx, p.AmountMinor); err != nil {
+			return err
+		}
+	}
 	reference := p.Reference
 	if _, isTaken := r.tx.BookedReference(reference); isTaken { // a person has said that this is another payment
 		reference = ""
 	}
 	p.State, p.Registrar, p.Request = store.BankBooked, from.ID, from.reference()
-	r.isBankReversal = p.Doubt == store.DoubtReversal
+	r.isBankReversal = p.IsReversal
 	p.Row, err = r.bookPayment(from, p.Currency, p.AmountMinor, reference, "", p.Day)
 	r.isBankReversal = false
 	return err

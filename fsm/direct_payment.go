@@ -137,6 +137,8 @@ func (p payer) requireBookable(tx *store.ReadTx, kind, invoice string, amountMin
 		return refuse(registry.CodeParameterRange, "amount", registry.FormatAmount(amountMinor, p.request.Currency),
 			"only %s of this request has bought nothing and can be paid back; to give back more, credit its invoice first",
 			registry.FormatMoney(max(0, repayableMinor(tx, p.request)), p.request.Currency))
+	case kind == BookPayment:
+		return p.requireRoomForPayment(tx, amountMinor)
 	}
 	return nil
 }

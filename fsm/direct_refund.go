@@ -24,9 +24,29 @@ func hasFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest) bool {
 	return IsOfFormerPerson(tx, &registry.PaymentRequest{Reference: "none", Contact: p.Contact, Customer: p.Customer, CreatedAt: paidAt})
 }
 
+// holdsFormerMoney reports whether p still has money of a former person. No new payment may join it: a request
+// has one balance, so nothing would tell whose money the bank or staff give back later.
+func holdsFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest) bool {
+	return p != nil && p.BalanceMinor() > 0 && (hasFormerMoney(tx, p) || p.RefundMinor > 0 && IsOfFormerPerson(tx, p))
+}
+
+// requireRoomForPayment refuses a new payment by holdsFormerMoney.
+func (p payer) requireRoomForPayment(tx *store.ReadTx, amountMinor int64) error {
+	if amountMinor < 0 || !holdsFormerMoney(tx, p.request) {
+		return nil
+	}
+	return refuse(registry.CodeStatusProhibits, "reference", p.reference(),
+		"the request has %s from before the contact got another name and e-mail address; pay that back first, "+
+			"or book this payment on another request of the contact, which you can make with: cadastre billing request NAME",
+		registry.FormatMoney(p.request.BalanceMinor(), p.request.Currency))
+}
+
 // addPayment counts on p a row that is about to be posted, and keeps apart what is to be paid back.
 func (r *applier) addPayment(p *registry.PaymentRequest, row *store.LedgerRow) {
 	tx, minor, isUndoing := &r.tx.ReadTx, paidIn(row), row.Undoes != 0 || r.isBankReversal
+	if minor > 0 && hasFormerMoney(tx, p) { // after this row, hasFormerMoney may not know
+		p.RefundMinor = max(0, p.BalanceMinor())
+	}
 	switch {
 	case minor < 0 && isUndoing: // it comes out of what can be spent first
 	case minor < 0:
@@ -38,8 +58,6 @@ func (r *applier) addPayment(p *registry.PaymentRequest, row *store.LedgerRow) {
 			most = registry.Sum(p.BalanceMinor(), minor)
 		}
 		p.RefundMinor = registry.Most(p.RefundMinor, registry.Least(registry.Sum(p.RefundMinor, minor), most))
-	case hasFormerMoney(tx, p):
-		p.RefundMinor = p.BalanceMinor()
 	}
 	p.PaidMinor = registry.Sum(p.PaidMinor, minor)
 	p.RefundMinor = max(0, registry.Least(p.RefundMinor, p.BalanceMinor()))

@@ -39,6 +39,8 @@ const (
 	DoubtSeveral     BankDoubt = "several_references"
 	DoubtCurrency    BankDoubt = "currency"
 	DoubtFraction    BankDoubt = "fraction"
+	// DoubtFormerPerson is for a request that still has money of a person who is no longer behind the contact.
+	DoubtFormerPerson BankDoubt = "former_person"
 )
 
 // BankPayment is a payment on a bank statement. It is kept for ever, so that it is imported once.
@@ -60,6 +62,8 @@ type BankPayment struct {
 	OtherReferences []string
 	// BatchMinor is the sum of the batch that it is a part of, or 0.
 	BatchMinor int64
+	// IsReversal is set if the bank says that it undoes another payment. Doubt may say something else.
+	IsReversal bool
 	State      BankState
 	Doubt      BankDoubt
 	// Registrar is the one that it was booked to, or else the one whose reference it quotes.
@@ -98,6 +102,7 @@ func bankPaymentFields(f *fields, p *BankPayment) {
 	f.time(16, &p.WrittenDay)
 	f.time(17, &p.DismissedAt)
 	number(f, 18, &p.DismissedAfter)
+	f.flag(19, &p.IsReversal)
 	text(f, 1100, &p.Request)
 }
 

@@ -22,7 +22,7 @@ type BankPayment struct {
 	Currency  string `json:"currency"`
 	Reference string `json:"reference" doc:"The bank's reference."`
 	State     string `json:"state" enum:"booked,waiting,dismissed"`
-	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction" doc:"Why it was not booked."`
+	Doubt     string `json:"doubt,omitempty" enum:"duplicate,reversal,debit,batch,no_reference,several_references,currency,fraction,former_person" doc:"Why it was not booked."`
 	Registrar string `json:"registrar,omitempty" doc:"The registrar that it was booked to, or else the one whose reference it quotes."`
 	Request   string `json:"payment_request,omitempty" doc:"The payment request of a direct customer, in the same way."`
 	Row       uint64 `json:"row,omitempty" doc:"Its row in the ledger."`
@@ -63,7 +63,7 @@ func (p *BankPayment) Outcome() string {
 	why := map[store.BankDoubt]string{
 		store.DoubtDuplicate: "may be a duplicate", store.DoubtReversal: "a reversal", store.DoubtDebit: "a debit", store.DoubtBatch: "a batch without full details",
 		store.DoubtNoReference: "no known reference", store.DoubtSeveral: "references of several registrars", store.DoubtCurrency: "no account in " + p.Currency,
-		store.DoubtFraction: "the bank has " + p.Exact,
+		store.DoubtFraction: "the bank has " + p.Exact, store.DoubtFormerPerson: "the request has a former person's money",
 	}[store.BankDoubt(p.Doubt)]
 	if len(p.SimilarRows) > 0 {
 		why = "may be a duplicate of " + fsm.LedgerRowsText(p.SimilarRows)

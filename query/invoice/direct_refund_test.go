@@ -19,12 +19,13 @@ func TestCustomerPaysWithTheReferenceOfAFormerPerson(t *testing.T) {
 		s.must("house", "domain_create", `"name": "two.example", "roid": "D", "registrant": "jane", "fee": {"amount_minor": 9999}`)
 		s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
 		s.goTo("2026-12-11", "2027-01-11", bookedOn)
+		s.paidOn(bookedOn, -1210, old)
 		s.paidOn(inTime, 600, old)
 		s.paidOn(inTime, 610, old)
 		s.goTo("2027-02-03", "2027-03-10", "2027-03-20")
 		s.wantName("one", "2028")
 		s.wantName("two", "free")
-		s.wantRequest(old, "done due 0.00 left 12.10, 10.00+2.10")
+		s.wantRequest(old, "done due 0.00 left 0.00, 10.00+2.10")
 	}
 }
 
@@ -45,29 +46,60 @@ func TestLaterPaymentDoesNotOpenTheInvoiceOfAFormerPerson(t *testing.T) {
 	})
 }
 
-func TestReturnedPaymentDoesNotFreeTheCreditOfAFormerPerson(t *testing.T) {
-	for _, isByBank := range []bool{true, false} {
-		s := newShop(t, "one")
-		request := s.asks("one")
-		s.pays(6210, request)
-		s.goTo("2026-01-11")
-		s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
-		s.goTo("2026-01-12")
-		row := s.paidOn("2026-01-12", 1210, request)
-		if isByBank {
-			c := s.command("operator", "billing_import", "")
-			c.GetBillingImport().Payments = []*fsmpb.BankPayment{{
-				Id: []byte("returned-0000001"), Reference: "R-1", Day: "2026-01-12", Currency: "EUR", AmountMinor: -1210, IsReversal: true, CreditorReferences: []string{request},
-			}}
-			s.apply(c)
-			check(t, s.staff("billing_decide", `"number": 2, "amount_minor": -1210, "registrar": %q`, request))
-		} else {
-			s.reverses(request, row)
-		}
-		s.asks("one")
-		s.goTo("2026-01-13")
-		s.wantRequest(request, "done due 0.00 left 50.00, 10.00+2.10")
+// formerCredit returns a request on which Jane left 50.00 before her contact became Nina's.
+func formerCredit(t *testing.T) (shop, string) {
+	t.Helper()
+	s := newShop(t, "one")
+	request := s.asks("one")
+	s.pays(6210, request)
+	s.goTo("2026-01-11")
+	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
+	s.goTo("2026-01-12")
+	return s, request
+}
+
+// bankReverses imports a reversal, which gets the number, and assigns it to the request. A twin needs the row of the first.
+func (s shop) bankReverses(number int, minor int64, request string, differsFrom uint64) (row uint64) {
+	s.t.Helper()
+	c, id := s.command("operator", "billing_import", ""), fmt.Sprintf("returned-%07d", number)
+	c.GetBillingImport().Payments = []*fsmpb.BankPayment{{
+		Id: []byte(id), Reference: id, Day: "2026-01-12", Currency: "EUR", AmountMinor: minor, IsReversal: true, CreditorReferences: []string{request},
+	}}
+	s.apply(c)
+	check(s.t, s.staff("billing_decide", `"number": %d, "amount_minor": %d, "registrar": %q, "differs_from_row": %d`, number, minor, request, differsFrom))
+	s.view(func(tx *store.ReadTx) error {
+		p, _ := tx.BankPayment(uint64(number))
+		row = p.Row
+		return nil
+	})
+	return row
+}
+
+func TestNoPaymentJoinsTheCreditOfAFormerPerson(t *testing.T) {
+	s, old := formerCredit(t)
+	if result := s.statement(1210, old); result.GetPaymentsWaiting() != 1 {
+		t.Fatalf("the payment does not wait: %v", result)
 	}
+	const assign, refusal = `"number": 2, "amount_minor": 1210, "registrar": %q`, "50.00 EUR from before"
+	s.wantIn(fmt.Sprint(s.staff("billing_decide", assign, old)), refusal)
+	s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 500`, old)), refusal)
+	own := s.asks("one")
+	check(t, s.staff("billing_decide", assign, own))
+	s.wantName("one", "2029")
+	s.bankReverses(3, -1210, own, 0)
+	s.wantRequest(own, "unpaid due 12.10 left -12.10, 10.00+2.10")
+	s.wantRequest(old, "done due 0.00 left 50.00, 10.00+2.10")
+}
+
+func TestFailedRepaymentsDoNotFreeTheCreditOfAFormerPerson(t *testing.T) {
+	s, old := formerCredit(t)
+	s.paidOn("2026-01-12", -4000, old)
+	s.bankReverses(3, 2000, old, s.bankReverses(2, 2000, old, 0))
+	own := s.asks("one")
+	s.goTo("2026-01-13")
+	s.wantRequest(own, "unpaid due 12.10 left 0.00")
+	s.wantRequest(old, "done due 0.00 left 50.00, 10.00+2.10")
+	s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 500`, old)), "50.00 EUR from before")
 }
 
 func TestMoneyOfARefusedApplicationBuysNothing(t *testing.T) {
