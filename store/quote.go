@@ -38,6 +38,8 @@ type Quote struct {
 	Texts []string
 	// Case is the id of the case for which the record was made, if it says so.
 	Case string
+	// IsOfRequest marks the QuoteDisclosure of a data request or of its answer.
+	IsOfRequest bool
 	// isRelated reports whether the record is about the contact, or about something that named it.
 	isRelated func() bool
 	// cause is that of the change whose reason the record has, nil for other records.

@@ -97,6 +97,22 @@ func TestCopyOfASuspectHasNoInquiries(t *testing.T) {
 	}
 }
 
+func TestSecretCaseHidesOnlyTheMentionsThatWouldRevealIt(t *testing.T) {
+	r := logtest.New(t)
+	jane := createContact(r, "jane", "Jane Quorvath")
+	createContact(r, "namesake", "Jane Quorvath")
+	r.Must(`reg-a domain_create {"name": "shop.example", "registrant": "jane"}`)
+	r.Must(`staff case_open {"id": "S-1", "type": "court", "names": ["shop.example"], "secret": true}`)
+	r.Must(`staff data_request_add {"id": "R-1", "requester": "bank", "subject": "free.example", "purpose": "HARMLESS to Jane Quorvath"}`)
+	searchByPolice(r, history.KeyOfReverseSearch(jane))
+	for _, id := range []string{"jane", "namesake"} {
+		content, err := json.Marshal(export(t, r, id, ""))
+		if text := string(content); err != nil || strings.Contains(text, "reverse search") || !strings.Contains(text, "HARMLESS") {
+			t.Errorf("the copy of %s is %s, %v", id, text, err)
+		}
+	}
+}
+
 func TestDepositOfTheOnlyTLDHasUnusedContacts(t *testing.T) {
 	r := logtest.New(t)
 	createContact(r, "jane", "Jane Quorvath")

@@ -31,7 +31,7 @@ func (g *gathering) isSecretLook(d *registry.Disclosure) bool {
 
 // isSecretQuote is isSecret for a record that quotes the contact.
 func (g *gathering) isSecretQuote(q *store.Quote) bool {
-	if q.Kind == store.QuoteDisclosure || q.Kind == store.QuoteGrant {
+	if q.Kind == store.QuoteDisclosure && !q.IsOfRequest || q.Kind == store.QuoteGrant {
 		return g.isSecretInquiry(q.Subject, q.At)
 	}
 	return g.isSecret(q.Subject, q.Case, q.At)
@@ -40,6 +40,7 @@ func (g *gathering) isSecretQuote(q *store.Quote) bool {
 // isSecret reports whether a record could reveal a secret case, and counts it if so. The record has the
 // subject as staff typed it, and may cite a case.
 func (g *gathering) isSecret(subject, citedCase string, at time.Time) bool {
+	subject, _ = history.HandleOfReverseSearch(subject)
 	subjects := []string{subject}
 	for _, roid := range []string{subject, strings.ToUpper(subject)} {
 		if v := g.tx.LastVersionOf(registry.ROID(roid)); v != nil {
