@@ -56,6 +56,7 @@ func (c *content) countBeside() {
 		c.notHeld.count("keys of the zone", c.hasHappened(k.CreatedAt) && (k.State != registry.KeyRemoved || !c.hasHappened(k.StateAt)))
 	}
 	c.tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
+		t = c.tx.WithEndAsOf(t, c.watermark)
 		isOver := t.IsSpent() && c.hasHappened(t.LastUsedAt) || c.hasHappened(t.RevokedAt) || !t.ValidUntil.IsZero() && !t.ValidUntil.After(c.watermark)
 		c.notHeld.count("allocation tokens", c.hasHappened(t.CreatedAt) && !isOver && (t.TLD == c.tld.Name || t.Name != "" && t.Name.Parent() == c.tld.Name))
 		return c.canContinue()

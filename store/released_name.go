@@ -139,6 +139,11 @@ func policyDropFields(f *fields, p *registry.TLDPolicy) {
 // WithPresentEnd returns a token as it is judged now: that of an auction's winner which was to last for the
 // name's hold ends with that, also if a freeze or a restore has moved it. The result is not for writing, and nil for nil.
 func (tx *ReadTx) WithPresentEnd(t *registry.AllocationToken) *registry.AllocationToken {
+	return tx.WithEndAsOf(t, tx.Now())
+}
+
+// WithEndAsOf is WithPresentEnd for the freezes up to an instant.
+func (tx *ReadTx) WithEndAsOf(t *registry.AllocationToken, at time.Time) *registry.AllocationToken {
 	if t == nil || t.Name == "" || tx.FeatureLevel() < registry.LevelRestoreHolds {
 		return t
 	}
@@ -147,7 +152,7 @@ func (tx *ReadTx) WithPresentEnd(t *registry.AllocationToken) *registry.Allocati
 		return t
 	}
 	moved := *t
-	moved.ValidUntil, _ = tx.Postponed(t.Name.Parent(), held.AsOf, t.ValidUntil)
+	moved.ValidUntil = Postpone(t.ValidUntil, tx.FrozenTimes(t.Name.Parent(), held.AsOf, at))
 	return &moved
 }
 

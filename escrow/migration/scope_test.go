@@ -171,3 +171,25 @@ func TestWhatLiesBesideTheObjectsIsCountedAsOfMidnight(t *testing.T) {
 	s := newWorld(t, old.now()).take(deposits(old.deposit(escrow.Full, midnight)), migration.Options{})
 	wantAll(t, s.Text(""), "2 entries of the list of premium names", "1 notes of staff", "1 allocation tokens", "2 registrars' balances", "2 registrars' accounts in the ledger")
 }
+
+func TestAWinnersTokenIsCountedUntilItsMovedEnd(t *testing.T) {
+	w := twoRegistrars(t)
+	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired, p.AuctionDays = false, 7 })
+	w.do("acme", "domain_create", `"name": "gold.example", "roid": "g"`)
+	pass := func(days int) { w.pass(w.now().AddDate(0, 0, days)) }
+	pass(15)
+	w.do("acme", "domain_delete", `"name": "gold.example"`)
+	pass(13) // the purge came after twelve
+	w.do("operator", "allocation_token_create", `"name": "gold.example", "auction": true, "token_sha256": %q`, base64.StdEncoding.EncodeToString(make([]byte, 32)))
+	w.do("operator", "freeze", `"tld": "example", "on": true`)
+	pass(3)
+	w.do("operator", "freeze", `"tld": "example"`)
+	for _, step := range []struct {
+		days      int
+		isCounted bool
+	}{{4, true}, {4, false}} { // six days were left before the freeze
+		pass(step.days)
+		_, written := w.write(escrow.Request{Type: escrow.Full})
+		want(t, fmt.Sprint(step.isCounted), strings.Contains(fmt.Sprint(written.NotHeld), "allocation tokens"))
+	}
+}
