@@ -127,13 +127,13 @@ func (n *node) pack() ([]byte, error) {
 	return append(out, packed...), err
 }
 
-// firstExpiry returns when the first signature of the node ends, as seen from now, but for those by keys that are out of
-// reach; zero if it has none.
+// firstExpiry returns when the first signature of the node ends, as seen from now, but for those that are kept to their
+// end; zero if it has none.
 func (n *node) firstExpiry(now time.Time, keys *KeySet) time.Time {
 	var first time.Time
 	for _, s := range n.sets {
 		for _, sig := range s.sigs {
-			if keys != nil && len(keys.Away) > 0 && keys.isAway(sig) {
+			if keys != nil && len(keys.Away) > 0 && keys.keepsToEnd(sig) {
 				continue
 			}
 			if end := sigTime(sig.Expiration, now); first.IsZero() || end.Before(first) {

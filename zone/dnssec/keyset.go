@@ -15,12 +15,11 @@ import (
 type Key struct {
 	Record *dns.DNSKEY
 	Signer crypto.Signer
-	// IsAway says that the private half is out of reach: what it has signed is kept while it holds. IsSpare says that the
+	// IsAway says that the private half is out of reach: what it has signed is kept, see keepsToEnd. IsSpare says that the
 	// zone does without that.
 	IsAway, IsSpare bool
 	// IsFormer reports whether the key is away and has been replaced: its signatures stay for the resolvers
-	// that do not know its successor yet. They go when they are due for renewal, because BIND rejects a set
-	// whose first signature has expired.
+	// that do not know its successor yet.
 	IsFormer bool
 }
 
@@ -49,10 +48,11 @@ func (s *KeySet) PublishForeign(tld *registry.TLD, keys []registry.ZoneKey) {
 	}
 }
 
-// isAway says whether the signature is by a key that cannot renew it.
-func (s *KeySet) isAway(sig *dns.RRSIG) bool {
-	return slices.ContainsFunc(slices.Concat(s.Apex, s.Zone), func(k Key) bool {
-		return k.IsAway && !k.IsFormer && k.Record.Algorithm == sig.Algorithm && k.Record.KeyTag() == sig.KeyTag
+// keepsToEnd reports whether the signature is by a key that cannot renew it, and resolvers need it. Those of
+// spare keys go when they are due for renewal, because BIND rejects a set whose first signature has expired.
+func (s *KeySet) keepsToEnd(sig *dns.RRSIG) bool {
+	return isKeySetType(sig.TypeCovered) && slices.ContainsFunc(s.Apex, func(k Key) bool {
+		return k.IsAway && !k.IsSpare && k.Record.Algorithm == sig.Algorithm && k.Record.KeyTag() == sig.KeyTag
 	})
 }
 

@@ -98,7 +98,7 @@ func (s *signer) renew(n *node) {
 			at := slices.IndexFunc(set.sigs, func(sig *dns.RRSIG) bool {
 				return sig.KeyTag == s.tag(&keys[i]) && sig.Algorithm == keys[i].Record.Algorithm && sigTime(sig.Expiration, s.now).Equal(first)
 			})
-			if at >= 0 && (!keys[i].IsAway || keys[i].IsFormer) {
+			if at >= 0 && (!keys[i].IsAway || keys[i].IsSpare) {
 				set.sigs = slices.Delete(set.sigs, at, at+1)
 			}
 			if at >= 0 && !keys[i].IsAway {
@@ -128,7 +128,7 @@ func (s *signer) reusable(set *set, key *Key) *dns.RRSIG {
 			continue
 		}
 		refresh := s.refresh
-		if key.IsAway && !key.IsFormer {
+		if key.IsAway && !key.IsSpare {
 			refresh = 0
 		}
 		if sigTime(sig.Expiration, s.now).Sub(s.now) > refresh && !sigTime(sig.Inception, s.now).After(s.now) {

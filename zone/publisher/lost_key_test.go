@@ -69,6 +69,25 @@ func TestSignaturesOfALostKeyGoBeforeTheyExpire(t *testing.T) {
 	w.validate(t)
 }
 
+// TestSignaturesOfALostNewKeyGoBeforeTheyExpire: nobody retires the key, and the old one goes on signing.
+func TestSignaturesOfALostNewKeyGoBeforeTheyExpire(t *testing.T) {
+	w := newTrial(t, registry.LayoutCSK)
+	w.refuses = true
+	w.replace(t, 0, 15, false)
+	w.pass(t, 1)
+	lost := w.key(t, func(k registry.ZoneKey) bool { return k.Algorithm == 15 })
+	if w.signedBy(t, lost, dns.TypeNSEC3) == 0 {
+		t.Fatalf("the new key has not signed: %s", w.states(t))
+	}
+	w.lose(t, func(k *registry.ZoneKey) bool { return k.ID == lost.ID })
+	for range 13 { // signatures last for at least 14 days, and are due 7 days before their end
+		w.pass(t, 24)
+	}
+	if left := w.signedBy(t, lost, dns.TypeANY); left > 0 {
+		t.Errorf("%d signatures by the lost key are left: %s", left, w.states(t))
+	}
+}
+
 // TestZSKOfANewAlgorithmStaysWhileTheParentPointsToItsKSK: RFC 4035 section 2.2 asks for its signatures.
 func TestZSKOfANewAlgorithmStaysWhileTheParentPointsToItsKSK(t *testing.T) {
 	w := newTrial(t, registry.LayoutSplit)
