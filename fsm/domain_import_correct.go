@@ -31,13 +31,17 @@ func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 	case len(c.GetNameServers()) == 0 && !c.GetUndelegated():
 	case tld.Policy.HostAttributes:
 		next.HostAttributes = nil
+		if c.GetUndelegated() {
+			next.HostAttributes = r.glueLeftOut(domain, c)
+		}
 		err = r.addHostAttributes(tld, &next, importedAttributes(c))
 	default:
 		next.NameServers = nil
 		err = r.addNameServers(tld, &next, c.GetNameServers())
 	}
-	hasOnlyHosts := len(c.GetNameServers())+len(c.GetDs()) == 0 && !c.GetUndelegated() && r.has(registry.LevelWholeCorrections)
-	if err == nil && !hasOnlyHosts && !sameSigners(domain.DS, c.GetDs()) {
+	// The DS records change with the name servers, which the later command may fail to bring.
+	keepsDS := len(c.GetNameServers()) == 0 && !c.GetUndelegated() && (len(c.GetDs()) == 0 || domain.HasNameServers()) && r.has(registry.LevelWholeCorrections)
+	if err == nil && !keepsDS && !sameSigners(domain.DS, c.GetDs()) {
 		next.DS, isCorrected = nil, true
 		err = r.addSecurity(tld, &next, c.GetDs(), nil)
 	}
@@ -62,6 +66,19 @@ func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 		result.Imported = []byte{byte(ImportCorrected)}
 	}
 	return result, nil
+}
+
+// glueLeftOut returns the attributes of a domain whose addresses other names need and the command lacks,
+// since its file may be only a part of the zone.
+func (r *applier) glueLeftOut(domain *registry.Domain, c *fsmpb.DomainImport) []registry.HostAttribute {
+	return slices.DeleteFunc(slices.Clone(domain.HostAttributes), func(have registry.HostAttribute) bool {
+		isUsed := false
+		r.tx.EachAttributeUser(have.Name, func(user registry.DomainName) bool {
+			isUsed = user != domain.Name
+			return !isUsed
+		})
+		return !isUsed || len(have.Addresses) == 0 || slices.ContainsFunc(c.GetHosts(), func(h *fsmpb.ImportedHost) bool { return h.GetName() == string(have.Name) })
+	})
 }
 
 // hasSameServers is sameNameServers in any order.

@@ -89,3 +89,43 @@ func TestAZoneFileLeavesANameUndelegated(t *testing.T) {
 		w.wantSound()
 	}
 }
+
+func TestAPartOfAZoneFileLeavesTheGlueOfOthers(t *testing.T) {
+	w := newWorldWith(t, date("2027-03-01"), true)
+	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+	w.enable("acme")
+	const (
+		isp    = `"registrar": "acme", "name": "isp.example", "roid": "x", "corrects": true, "undelegated": true, "hosts": [%s]`
+		first  = `{"name": "ns1.isp.example", "roid": "a", "addresses": ["wAACAQ=="]}`
+		second = `{"name": "ns2.isp.example", "roid": "b", "addresses": ["wAACAg=="]}`
+		unused = `{"name": "ns3.isp.example", "roid": "c", "addresses": ["wAACAw=="]}`
+	)
+	w.do("operator", "domain_import", isp, first+","+second+","+unused)
+	w.do("operator", "domain_import", `"registrar": "acme", "name": "two.example", "roid": "z", "name_servers": ["ns2.isp.example"]`)
+	w.do("operator", "domain_import", isp, first)
+	wantAll(t, w.zone(), "192.0.2.2")
+	want(t, "false 2", w.domain("isp.example").IsDelegated(), len(w.domain("isp.example").HostAttributes))
+	w.wantSound()
+}
+
+// TestCorrectedDSRecordsComeWithTheirNameServers: servers below another name need a second command, which may be refused.
+func TestCorrectedDSRecordsComeWithTheirNameServers(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+	w.enable("acme")
+	shop := `"registrar": "acme", "name": "shop.example", "roid": "x", "corrects": true, ` +
+		`"ds": [{"key_tag": %d, "algorithm": 13, "digest_type": 2, "digest": "` + strings.Repeat("A", 43) + `="}]%s`
+	w.do("operator", "domain_import", `"registrar": "acme", "name": "isp.example", "roid": "y", "hosts": [`+
+		`{"name": "old.isp.example", "roid": "a", "addresses": ["wAACAQ=="]}, {"name": "new.isp.example", "roid": "b", "addresses": ["wAACAg=="]}]`)
+	for _, step := range []struct {
+		tag           int
+		servers, want string
+	}{
+		{1, `, "name_servers": ["old.isp.example"]`, "[old.isp.example] 1"},
+		{2, "", "[old.isp.example] 1"},
+		{2, `, "name_servers": ["new.isp.example"], "complete": true`, "[new.isp.example] 2"},
+	} {
+		w.do("operator", "domain_import", shop, step.tag, step.servers)
+		want(t, step.want, w.domain("shop.example").NameServers, w.domain("shop.example").DS[0].KeyTag)
+	}
+}

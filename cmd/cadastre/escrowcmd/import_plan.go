@@ -102,10 +102,10 @@ func planImport(c *zone.Contents, tld *registry.TLD, tlds servedTLDs, level uint
 
 // reportUndelegated says what becomes of a name of which the file has only hosts.
 func (p *planner) reportUndelegated(d *zone.Delegation, canUndelegate bool) {
-	list, reason := &p.notes, "registered without name servers, as in the file, since others use its hosts"
+	list, reason := &p.notes, "the file has only its hosts, which others use: unless it is refused, it is registered without name servers"
 	switch hasAttributes := p.tld.Policy.HostAttributes && len(d.Hosts) > 0; {
 	case hasAttributes && canUndelegate:
-		reason = "registered with clientHold, since the file does not delegate it and others use its hosts, which can only be its name servers here"
+		reason = "the file has only its hosts, which others use and which can only be its name servers here: unless it is refused, it is registered with clientHold"
 	case hasAttributes:
 		list, reason = &p.omitted, "delegated to its hosts, which others use, although the file does not delegate it: run cadastre cluster raise-level, and import again"
 	case !canUndelegate:
