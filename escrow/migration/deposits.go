@@ -179,7 +179,11 @@ func (m *importer) order(all []*deposit) {
 		case d.kind == "DIFF" && d.prevID != chain[i-1].id:
 			m.obstruct("%s builds on the deposit %s, but the one before it here is %s: one is missing", d.file, d.prevID, chain[i-1].id)
 		case d.kind == "INCR":
-			if base := d.base(all); base != "" && base != chain[0].id {
+			switch base := d.base(all); {
+			case base == "" || base == chain[0].id:
+			case slices.ContainsFunc(all, func(other *deposit) bool { return other.id == base && other.kind == "FULL" }):
+				m.lose(nil, "%s builds on the deposit %s, but the full deposit %s came later: leave out %s", d.file, base, chain[0].id, chain[0].file)
+			default:
 				m.lose(nil, "%s builds on the deposit %s, which is not the last full one among the files: if a full deposit came after %s, the changes up to that are missing; name %s too",
 					d.file, base, chain[0].id, base)
 			}

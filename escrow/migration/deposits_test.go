@@ -261,4 +261,6 @@ func TestAnIncrementalDepositLeadsBackToTheFullOne(t *testing.T) {
 	w.take(deposits(full, second, third), migration.Options{})
 	w.take(deposits(full, third), migration.Options{}, "builds on the deposit 2")
 	w.take(deposits(full, third, depositOfDay(t, "INCR", 4, 0, "")), migration.Options{}, "builds on the deposit 2")
+	w.take(deposits(full, second, depositOfDay(t, "FULL", 3, 0, body), writeFile(t, "late.xml", strings.Replace(
+		string(must(os.ReadFile(depositOfDay(t, "INCR", 4, 0, "")))), `prevId="3"`, `prevId="1"`, 1))), migration.Options{}, "the full deposit 3 came later: leave out")
 }
