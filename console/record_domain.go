@@ -58,7 +58,7 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 			inDNS.Text[0].Text, inDNS.Code = inDNS.Text[0].Text+" This command asks them:", commandLine("domain", "why", p.r.Key)
 		}
 	case "zone_held", "not_published":
-		p.Subtitle = phrase{{Text: "Registered. " + e.Sentence}}
+		p.Subtitle = phrase{{Text: "Registered. " + e.Sentence + " " + state + "."}}
 		inDNS.Text = phrase{{Text: "The zone still has: " + cmp.Or(strings.Join(facts.GetPublished(), "; "), "nothing")}}
 	case "parked":
 		p.Subtitle = phrase{{Text: "Registered and parked: it has no name servers, so it leads to the registry's own page."}}

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,6 +54,9 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	case len(f.GetOwnRecords()) > 0:
 		e.Resolves, e.Evidence = true, f.GetOwnRecords()
 		return e.Because("own_records", name+" is not a registered domain: the policy of the TLD gives it records.", "cadastre tld show "+f.GetTld())
+	case f.GetZoneHeldAtMs() != 0 && !slices.Equal(f.GetWanted(), f.GetPublished()): // also a name that is on hold or deleted
+		e.addDifference(f)
+		return e.Because("zone_held", "Publication of the zone "+f.GetTld()+" is paused, so the last change of "+domain+" is not in the DNS.", "cadastre zone status "+f.GetTld())
 	case !f.GetRegistered():
 		return e.unregistered(f, history)
 	}
@@ -85,16 +89,18 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	}
 	e.Evidence = append(e.Evidence, failingEvidence(f.GetFailing())...)
 	if !slices.Equal(f.GetWanted(), f.GetPublished()) {
-		e.Evidence = append(e.Evidence, fmt.Sprintf("the zone has at serial %d: %s", f.GetSerial(), strings.Join(f.GetPublished(), "; ")), "it should have: "+strings.Join(f.GetWanted(), "; "))
-		if f.GetZoneHeldAtMs() != 0 {
-			return e.Because("zone_held", "Publication of the zone "+f.GetTld()+" is paused, so the last change of "+domain+" is not in the DNS.", "cadastre zone status "+f.GetTld())
-		}
+		e.addDifference(f)
 		return e.Because("not_published", "The last change of "+domain+" is not published yet, which takes less than a second when all is well.", "cadastre zone status "+f.GetTld())
 	}
 	if f.GetParked() {
 		return e.parked(f, history)
 	}
 	return e
+}
+
+func (e *Explanation) addDifference(f *clusterpb.ExplainNameResponse) {
+	e.Evidence = append(e.Evidence, fmt.Sprintf("the zone has at serial %d: %s", f.GetSerial(), cmp.Or(strings.Join(f.GetPublished(), "; "), "nothing")),
+		"it should have: "+cmp.Or(strings.Join(f.GetWanted(), "; "), "nothing"))
 }
 
 // parked explains a name at or below a parked domain.

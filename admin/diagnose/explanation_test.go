@@ -30,5 +30,9 @@ func TestWhy(t *testing.T) {
 		if got := Explain("shop.example", f); got.Reason != want || want != "" && got.Sentence == "" {
 			t.Errorf("reason %q (%s), want %q", got.Reason, got.Sentence, want)
 		}
+		f.Wanted, f.Published, f.ZoneHeldAtMs = nil, []string{"NS ns.shop.example."}, 1
+		if got := Explain("shop.example", f); want != "not_here" && got.Reason != "zone_held" {
+			t.Errorf("%q, while a paused zone still has the name: reason %q (%s)", want, got.Reason, got.Sentence)
+		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cadastre/admin/plans"
+	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
@@ -281,7 +281,7 @@ func warnOfFormerDS(ctx context.Context, a *cli.App, client *cli.Client, c *fsmp
 		return
 	}
 	action := &fsmpb.PlanAction{Body: &fsmpb.PlanAction_DomainServerSet{DomainServerSet: &fsmpb.DomainServerSet{NameServers: set.GetNameServers()}}}
-	if preview, err := plans.NewPreview(ctx, client, action, []string{set.GetName()}); err == nil && preview.Warning != "" {
-		a.Printf("%s\n", preview.Warning)
+	if preview, err := client.PlanPreview(ctx, &clusterpb.PlanPreviewRequest{Action: action, Names: []string{set.GetName()}}); err == nil && preview.GetWarning() != "" {
+		a.Printf("%s\n", preview.GetWarning())
 	}
 }
