@@ -272,7 +272,7 @@ func (m *Model) allocate(a *Application, opened bool) registry.Code {
 		}
 	}
 	for role, id := range d.Orgs {
-		if o := m.Orgs[strings.ToLower(id)]; o == nil || o.Sponsor != d.Sponsor || o.role(role) < 0 || slices.Contains(o.Statuses, "terminated") {
+		if o, code := m.linkableOrg(d.Sponsor, id); code != registry.CodeOK || o.role(role) < 0 || o.Roles[o.role(role)].Closed { // the link is a new one
 			return registry.CodeAssociationForbids
 		}
 	}
