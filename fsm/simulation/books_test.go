@@ -80,8 +80,10 @@ type books struct {
 	toldOfFailing map[registry.ROID]time.Time
 	// openNotices is how many notices waited after the command before.
 	openNotices uint64
-	dropped     dropBooks
-	controls    controlBooks
+	// houseRestored has the house registrars whose names came from a backup, and when last.
+	houseRestored map[registry.RegistrarID]time.Time
+	dropped       dropBooks
+	controls      controlBooks
 
 	lastClosed      registry.Month
 	withoutInvoices []registry.Month
@@ -200,6 +202,7 @@ func (b *books) judge(e *event) {
 	b.followPersons(e)
 	b.followUses(e)
 	b.findings(e)
+	b.noteRestore(e)
 	for i := range e.touched {
 		t := &e.touched[i]
 		if b.importedPeriods(e, t); b.corrects(e, t) {

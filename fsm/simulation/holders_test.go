@@ -158,7 +158,8 @@ func (b *books) transferFailed(e *event, old, d *registry.Domain) {
 	twin := e.is.twin(d)
 	isTwinLocked := twin != nil && (twin.Statuses.Has(registry.StatusServerTransferProhibited) || twin.Statuses.Has(registry.StatusClientTransferProhibited))
 	byVariant := allowed(e.verb == "tick" && isTwinLocked, "staff/idn", "is cancelled when its time is over")
-	b.require(e, byParty || byStaff || byTime || byVariant, holders, "the transfer of %s to %s ended", d.Name, requester)
+	byRestore := allowed(e.verb == "tick" && !old.Transfer.RequestedAt.After(b.houseRestored[old.Sponsor]), "operators/restore", "their pending transfers are cancelled")
+	b.require(e, byParty || byStaff || byTime || byVariant || byRestore, holders, "the transfer of %s to %s ended", d.Name, requester)
 }
 
 // isRequested reports whether the name changes hands because the new registrar asked for it.

@@ -31,3 +31,13 @@ func (s *state) timeOfCodes() time.Time {
 	}
 	return s.now
 }
+
+// noteRestore writes down when the names of the house registrar came from a backup.
+func (b *books) noteRestore(e *event) {
+	if house, found := e.tx.HouseRegistrar(); found && e.does == "numbers_raise" {
+		if b.houseRestored == nil {
+			b.houseRestored = map[registry.RegistrarID]time.Time{}
+		}
+		b.houseRestored[house.ID] = e.is.now
+	}
+}

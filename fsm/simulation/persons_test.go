@@ -41,6 +41,8 @@ type knownPerson struct {
 	hadCases bool
 	// mayBeThinned is set if a retention period may have taken some of the person's values.
 	mayBeThinned bool
+	// isInDoubt is set if the name changed while the e-mail address, which links the two names, was erased.
+	isInDoubt bool
 }
 
 func (b *books) contact(roid registry.ROID) *knownContact {
@@ -76,6 +78,8 @@ func (b *books) followPersons(e *event) {
 			b.persons[p].numbers = append(b.persons[p].numbers, c.next.Identity.Key())
 		}
 		if p == personOf(c.old) {
+			isRenamed := !slices.EqualFunc(c.old.Postal, c.next.Postal, func(a, b registry.PostalInfo) bool { return a.Name == b.Name })
+			b.persons[p].isInDoubt = b.persons[p].isInDoubt || isRenamed && c.old.Email == registry.ErasedEmail
 			continue
 		}
 		known := b.contact(c.next.ROID)
@@ -124,6 +128,7 @@ func (b *books) enterErasure(e *event, c *fsmpb.ContactErase) {
 		stays := slices.ContainsFunc(e.is.contacts.rows, func(other *registry.Contact) bool { return personOf(other) == p })
 		if allowed(stays, "staff/erasure", "is still in use, it loses only its former values") ||
 			allowed(hasTwoNumbers, "staff/erasure", "Different identity numbers of the same type and country outweigh all of these") ||
+			allowed(known.isInDoubt, "staff/erasure", "When it is in doubt, the erasure leaves a version") ||
 			allowed(known.mayBeThinned, "staff/erasure", "Unlike an erasure, it searches no other texts.") {
 			continue
 		}

@@ -304,6 +304,9 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 			if d.Phase == registry.PhasePendingDelete && isPaused { // where it goes on, it ends at the TLD's time of day for purges
 				periods[0].EndsAt = policy.PurgeAt(tld, periods[0].EndsAt)
 			}
+			if allowed(!d.ExpiresAt.After(tx.Now()), "reference/import-findings", "The period is left out, because no year was added.") {
+				periods = slices.DeleteFunc(periods, func(p registry.RGPPeriod) bool { return p.Status == registry.RGPAutoRenewPeriod })
+			}
 			return []any{periods}
 		}),
 		of("prices", func(tx *store.ReadTx, d *registry.Domain) []any {
