@@ -22,7 +22,12 @@ func (r *applier) isFromZoneFile(roid registry.ROID) (is bool) {
 // command it keeps its own, unless it is undelegated: those below other domains come with a later
 // command. The result has ImportCorrected if anything was replaced.
 func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {
-	isCorrected, err := r.correctImportedHosts(tld, domain.Name, c.GetHosts())
+	// The DS records change with the name servers and their addresses, which the later command may fail to bring.
+	keepsDS := len(c.GetNameServers()) == 0 && !c.GetUndelegated() && (len(c.GetDs()) == 0 || domain.HasNameServers()) && r.has(registry.LevelWholeCorrections)
+	hosts := slices.DeleteFunc(slices.Clone(c.GetHosts()), func(h *fsmpb.ImportedHost) bool {
+		return keepsDS && !sameSigners(domain.DS, c.GetDs()) && slices.Contains(domain.NameServers, registry.DomainName(h.GetName()))
+	})
+	isCorrected, err := r.correctImportedHosts(tld, domain.Name, hosts)
 	if err != nil {
 		return nil, err
 	}
@@ -30,17 +35,15 @@ func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 	switch {
 	case len(c.GetNameServers()) == 0 && !c.GetUndelegated():
 	case tld.Policy.HostAttributes:
-		next.HostAttributes = nil
-		if c.GetUndelegated() {
-			next.HostAttributes = r.glueLeftOut(domain, c)
+		if next.HostAttributes = r.glueLeftOut(domain, c); len(next.HostAttributes) > 0 && !c.GetUndelegated() {
+			return nil, refuse(registry.CodeAssociationForbids, "name", c.GetName(),
+				"other names use its name server %s, which the file lacks; add that, or import the file again once they have other servers", next.HostAttributes[0].Name)
 		}
 		err = r.addHostAttributes(tld, &next, importedAttributes(c))
 	default:
 		next.NameServers = nil
 		err = r.addNameServers(tld, &next, c.GetNameServers())
 	}
-	// The DS records change with the name servers, which the later command may fail to bring.
-	keepsDS := len(c.GetNameServers()) == 0 && !c.GetUndelegated() && (len(c.GetDs()) == 0 || domain.HasNameServers()) && r.has(registry.LevelWholeCorrections)
 	if err == nil && !keepsDS && !sameSigners(domain.DS, c.GetDs()) {
 		next.DS, isCorrected = nil, true
 		err = r.addSecurity(tld, &next, c.GetDs(), nil)
@@ -71,6 +74,9 @@ func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 // glueLeftOut returns the attributes of a domain whose addresses other names need and the command lacks,
 // since its file may be only a part of the zone.
 func (r *applier) glueLeftOut(domain *registry.Domain, c *fsmpb.DomainImport) []registry.HostAttribute {
+	if !r.has(registry.LevelWholeCorrections) {
+		return nil
+	}
 	return slices.DeleteFunc(slices.Clone(domain.HostAttributes), func(have registry.HostAttribute) bool {
 		isUsed := false
 		r.tx.EachAttributeUser(have.Name, func(user registry.DomainName) bool {

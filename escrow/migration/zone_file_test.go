@@ -103,6 +103,8 @@ func TestAPartOfAZoneFileLeavesTheGlueOfOthers(t *testing.T) {
 	w.do("operator", "domain_import", isp, first+","+second+","+unused)
 	w.do("operator", "domain_import", `"registrar": "acme", "name": "two.example", "roid": "z", "name_servers": ["ns2.isp.example"]`)
 	w.do("operator", "domain_import", isp, first)
+	w.wantRefusal("other names use its name server ns2.isp.example", "operator", "domain_import",
+		`"registrar": "acme", "name": "isp.example", "roid": "x", "corrects": true, "name_servers": ["ns1.isp.example"], "hosts": [`+first+`]`)
 	wantAll(t, w.zone(), "192.0.2.2")
 	want(t, "false 2", w.domain("isp.example").IsDelegated(), len(w.domain("isp.example").HostAttributes))
 	w.wantSound()
@@ -128,4 +130,19 @@ func TestCorrectedDSRecordsComeWithTheirNameServers(t *testing.T) {
 		w.do("operator", "domain_import", shop, step.tag, step.servers)
 		want(t, step.want, w.domain("shop.example").NameServers, w.domain("shop.example").DS[0].KeyTag)
 	}
+}
+
+func TestCorrectedGlueComesWithItsDSRecords(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+	w.enable("acme")
+	shop := `"registrar": "acme", "name": "shop.example", "roid": "x", "corrects": true, "hosts": [{"name": "ns.shop.example", "roid": "y", "addresses": [%q]}], ` +
+		`"ds": [{"key_tag": %d, "algorithm": 13, "digest_type": 2, "digest": "` + strings.Repeat("A", 43) + `="}]%s`
+	const servers = `, "name_servers": ["ns.shop.example"]`
+	w.do("operator", "domain_import", shop, "wAACBQ==", 1, servers)
+	w.do("operator", "domain_import", shop, "wAACBg==", 2, "")
+	wantAll(t, w.zone(), "192.0.2.5")
+	w.do("operator", "domain_import", shop, "wAACBg==", 2, servers+`, "complete": true`)
+	wantAll(t, w.zone(), "192.0.2.6")
+	want(t, "2", w.domain("shop.example").DS[0].KeyTag)
 }
