@@ -201,7 +201,7 @@ func (r *applier) unspentFor(p *registry.PaymentRequest, lists ...store.RequestL
 			}
 			isSeen[other.Reference] = true
 			r.extraWork += len(other.Items)
-			return !StandingOf(&r.tx.ReadTx, other).IsCovered()
+			return !StandingOf(&r.tx.ReadTx, other).IsCovered() && !wasLastPaidByFormerPerson(&r.tx.ReadTx, other)
 		})...)
 	}
 	return append(sources, creditFor(&r.tx.ReadTx, p)...)

@@ -11,9 +11,11 @@ import (
 // hasFormerMoney is IsOfFormerPerson for the credit of a request. A payment that quotes it after the
 // contact has changed is the present person's, while its invoices stay the former's.
 func hasFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest) bool {
-	if !IsOfFormerPerson(tx, p) {
-		return false
-	}
+	return IsOfFormerPerson(tx, p) && wasLastPaidByFormerPerson(tx, p)
+}
+
+// wasLastPaidByFormerPerson also judges an open request, which is otherwise the present person's.
+func wasLastPaidByFormerPerson(tx *store.ReadTx, p *registry.PaymentRequest) bool {
 	paidAt := p.CreatedAt
 	for _, row := range tx.RequestPayments(p.Reference) {
 		if _, isReversed := tx.ReversalOf(row.Number); paidIn(row) > 0 && row.Undoes == 0 && !isReversed {

@@ -102,6 +102,19 @@ func TestFailedRepaymentsDoNotFreeTheCreditOfAFormerPerson(t *testing.T) {
 	s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 500`, old)), "50.00 EUR from before")
 }
 
+func TestPartPaymentOfAFormerPersonStaysOnItsRequest(t *testing.T) {
+	s := newShop(t, "one", "two")
+	both := s.must("operator", "billing_request", `"names": ["one.example", "two.example"]`).GetPaymentRequest()
+	s.pays(2000, both)
+	s.goTo("2026-01-11")
+	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
+	s.goTo("2026-01-12")
+	own := s.asks("one")
+	s.goTo("2026-01-13")
+	s.wantRequest(own, "unpaid due 12.10 left 0.00")
+	s.wantName("one", "2027")
+}
+
 func TestMoneyOfARefusedApplicationBuysNothing(t *testing.T) {
 	s := newShop(t)
 	s.changePolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedCreate} })
