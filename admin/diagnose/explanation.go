@@ -45,6 +45,19 @@ func (e *Explanation) Because(reason, message, command string) *Explanation {
 // Explain judges by what the registry knows. Reason is empty if the fault, if there is one, lies
 // further out.
 func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
+	e := explainState(name, f)
+	if f.GetZoneHeldAtMs() == 0 || len(f.GetOwnRecords()) > 0 || f.GetTld() == "" || slices.Equal(f.GetWanted(), f.GetPublished()) {
+		return e
+	}
+	if e.Reason != "not_published" { // the name is to leave the zone, and has not
+		e.Evidence = append(e.Evidence, e.Sentence)
+		e.addDifference(f)
+	}
+	return e.Because("zone_held", "Publication of the zone "+f.GetTld()+" is paused, so the last change of "+e.Domain+" is not in the DNS.", "cadastre zone status "+f.GetTld())
+}
+
+// explainState is Explain for a zone that is not paused.
+func explainState(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	e := &Explanation{Name: name, Domain: f.GetDomain(), Evidence: []string{}, State: f.GetState()}
 	domain, deletion := f.GetDomain(), f.GetDeletion()
 	history := "cadastre history " + domain
@@ -54,9 +67,6 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	case len(f.GetOwnRecords()) > 0:
 		e.Resolves, e.Evidence = true, f.GetOwnRecords()
 		return e.Because("own_records", name+" is not a registered domain: the policy of the TLD gives it records.", "cadastre tld show "+f.GetTld())
-	case f.GetZoneHeldAtMs() != 0 && !slices.Equal(f.GetWanted(), f.GetPublished()): // also a name that is on hold or deleted
-		e.addDifference(f)
-		return e.Because("zone_held", "Publication of the zone "+f.GetTld()+" is paused, so the last change of "+domain+" is not in the DNS.", "cadastre zone status "+f.GetTld())
 	case !f.GetRegistered():
 		return e.unregistered(f, history)
 	}

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"strings"
 	"testing"
 
 	"cadastre/cluster/clusterpb"
@@ -31,7 +32,8 @@ func TestWhy(t *testing.T) {
 			t.Errorf("reason %q (%s), want %q", got.Reason, got.Sentence, want)
 		}
 		f.Wanted, f.Published, f.ZoneHeldAtMs = nil, []string{"NS ns.shop.example."}, 1
-		if got := Explain("shop.example", f); want != "not_here" && got.Reason != "zone_held" {
+		got := Explain("shop.example", f)
+		if want != "not_here" && got.Reason != "zone_held" || f.GetRegistered() && !strings.Contains(strings.Join(got.Evidence, " "), "statuses:") {
 			t.Errorf("%q, while a paused zone still has the name: reason %q (%s)", want, got.Reason, got.Sentence)
 		}
 	}
