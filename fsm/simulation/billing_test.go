@@ -133,13 +133,15 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 		return true
 	})
 	invoiced, isIssued, next := map[accountOfMonth]int64{}, map[string]bool{}, tx.Books().LastInvoice
+	credited, creditedOfLost := map[string]int64{}, map[accountOfMonth]int64{}
 	tx.InvoicesBack("", func(i *store.Invoice) bool {
 		require(registry.InvoiceSequence(i.Number) == next, "%s stands where number %d should", i.Number, next)
 		booked := i.TaxMinor
 		if next--; i.Corrects != "" {
-			booked = registry.Sum(booked, i.NetMinor)
-		} else if !i.IsRecovered && i.Direct == nil {
-			k := accountOfMonth{i.Registrar, i.Currency, i.Month}
+			booked, credited[i.Corrects] = registry.Sum(booked, i.NetMinor), registry.Sum(credited[i.Corrects], -i.NetMinor)
+		} else if k := (accountOfMonth{i.Registrar, i.Currency, i.Month}); i.IsRecovered { // its credit notes are later, and so have been seen
+			creditedOfLost[k] = registry.Sum(creditedOfLost[k], credited[i.Number])
+		} else if i.Direct == nil {
 			which := fmt.Sprint(k, i.Undoes, i.Details.Tax.Category == registry.TaxOutside)
 			require(!isIssued[which], "%v has two invoices", k)
 			isIssued[which], invoiced[k] = true, registry.Sum(invoiced[k], i.NetMinor)
@@ -164,7 +166,9 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 			booked := registry.Sum(invoiced[at], bookedWithoutInvoice(tx, at), a.RecoveredMinor)
 			// An account that gets no documents gets none to correct a recovered invoice either.
 			getsNone := wasHouseBy(tx, k.id, closed.ClosedAt) || closed.Invoices == 0 && slices.Contains(w.books.withoutInvoices, closed.Month)
-			require(a.Invoice == a.Recovered && getsNone || booked == charged[at], "%v was charged %d and invoiced %d", at, charged[at], booked)
+			isLeft := allowed(registry.IsMore(booked, charged[at]) && !registry.IsMore(booked, registry.Sum(charged[at], creditedOfLost[at])),
+				"staff/invoices", "never takes back more than is left of it")
+			require(a.Invoice == a.Recovered && getsNone || isLeft || booked == charged[at], "%v was charged %d and invoiced %d", at, charged[at], booked)
 		}
 	}
 }

@@ -152,7 +152,10 @@ func (b *books) directSales(e *event) {
 		if d == nil {
 			continue
 		}
-		b.require(e, row.Kind != store.LedgerAutoRen || !e.isBilled(d), directSales, "%s was renewed although nobody paid", d.Name)
+		old := e.was.domain(d.Name)
+		cameAlong := allowed(old != nil && old.Sponsor != d.Sponsor && old.ExpiresAt.Equal(d.ExpiresAt),
+			"staff/idn", "is refunded to the losing registrar and charged to the gaining one")
+		b.require(e, row.Kind != store.LedgerAutoRen || !e.isBilled(d) || cameAlong, directSales, "%s was renewed although nobody paid", d.Name)
 		if p, found := e.tx.PaymentRequest(row.Request); found && e.verb == "tick" {
 			b.require(e, p.SpendableMinor() >= 0, directSales, "%s was sold, and %d are missing", d.Name, -p.SpendableMinor())
 			b.require(e, d.Registrant == p.Contact && d.Sponsor == p.Registrar, directSales, "%s has paid for %s of %s", p.Contact, d.Name, d.Registrant)

@@ -78,7 +78,7 @@ func (r *release) fee(table []registry.DropFee) int64 {
 // and of its free variants, unless it was won.
 func (b *books) dropFee(e *event, name registry.DomainName) (most int64) {
 	d, own := e.is.domain(name), b.dropped.released[name]
-	if d == nil || e.does == "launch_application_create" || own != nil && own.age < 0 {
+	if d == nil && e.does != "portal_request" || e.does == "launch_application_create" || own != nil && own.age < 0 {
 		return 0
 	}
 	for other, r := range b.dropped.released {

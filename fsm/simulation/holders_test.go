@@ -158,7 +158,8 @@ func (b *books) transferFailed(e *event, old, d *registry.Domain) {
 	twin := e.is.twin(d)
 	isTwinLocked := twin != nil && (twin.Statuses.Has(registry.StatusServerTransferProhibited) || twin.Statuses.Has(registry.StatusClientTransferProhibited))
 	byVariant := allowed(e.verb == "tick" && isTwinLocked, "staff/idn", "is cancelled when its time is over")
-	byRestore := allowed(e.verb == "tick" && !old.Transfer.RequestedAt.After(b.houseRestored[old.Sponsor]), "operators/restore", "their pending transfers are cancelled")
+	isCancelled := e.verb == "tick" && d.Transfer != nil && d.Transfer.Status == registry.TransferServerCancelled
+	byRestore := allowed(isCancelled && !old.Transfer.RequestedAt.After(b.houseRestored[old.Sponsor]), "operators/restore", "their pending transfers are cancelled")
 	b.require(e, byParty || byStaff || byTime || byVariant || byRestore, holders, "the transfer of %s to %s ended", d.Name, requester)
 }
 

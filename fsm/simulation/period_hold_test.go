@@ -34,7 +34,7 @@ func (s *state) timeOfCodes() time.Time {
 
 // noteRestore writes down when the names of the house registrar came from a backup.
 func (b *books) noteRestore(e *event) {
-	if house, found := e.tx.HouseRegistrar(); found && e.does == "numbers_raise" {
+	if house, found := e.tx.HouseRegistrar(); found && e.does == "numbers_raise" && e.isDone() && e.tx.FeatureLevel() >= registry.LevelRestoreEndsCodes {
 		if b.houseRestored == nil {
 			b.houseRestored = map[registry.RegistrarID]time.Time{}
 		}

@@ -54,6 +54,10 @@ func (b *books) runPeriods(e *event) {
 					allowed(d.ExpiryWaits, "reference/standards", "A domain does not expire until its pending transfer has ended.")
 				b.require(e, p.most > -mostOverdue || waits, periods, "the time to %v for %s does not end", kind, d.Name)
 				p.most -= passed
+				isBilled := kind == toRenew && e.was.isHouse(d.Sponsor) && e.was.policyOf(d.Name).DirectEnabled
+				if allowed(waits && isBilled, "staff/direct-billing", "Its holder has had a request for at least 7 days.") { // she is asked when the wait ends
+					p.most = max(p.most, 0)
+				}
 			}
 		}
 	}

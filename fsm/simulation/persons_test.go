@@ -43,6 +43,9 @@ type knownPerson struct {
 	mayBeThinned bool
 	// isInDoubt is set if the name changed while the e-mail address, which links the two names, was erased.
 	isInDoubt bool
+	// lastName is the marker in the latest name, and wasNameless is set if a contact had the person without any name.
+	lastName    string
+	wasNameless bool
 }
 
 func (b *books) contact(roid registry.ROID) *knownContact {
@@ -77,6 +80,8 @@ func (b *books) followPersons(e *event) {
 		if !c.next.Identity.IsZero() {
 			b.persons[p].numbers = append(b.persons[p].numbers, c.next.Identity.Key())
 		}
+		b.persons[p].lastName = marker.FindString(c.next.Postal[0].Name)
+		b.persons[p].wasNameless = b.persons[p].wasNameless || c.next.IsNameless()
 		if p == personOf(c.old) {
 			isRenamed := !slices.EqualFunc(c.old.Postal, c.next.Postal, func(a, b registry.PostalInfo) bool { return a.Name == b.Name })
 			b.persons[p].isInDoubt = b.persons[p].isInDoubt || isRenamed && c.old.Email == registry.ErasedEmail
@@ -128,7 +133,6 @@ func (b *books) enterErasure(e *event, c *fsmpb.ContactErase) {
 		stays := slices.ContainsFunc(e.is.contacts.rows, func(other *registry.Contact) bool { return personOf(other) == p })
 		if allowed(stays, "staff/erasure", "is still in use, it loses only its former values") ||
 			allowed(hasTwoNumbers, "staff/erasure", "Different identity numbers of the same type and country outweigh all of these") ||
-			allowed(known.isInDoubt, "staff/erasure", "When it is in doubt, the erasure leaves a version") ||
 			allowed(known.mayBeThinned, "staff/erasure", "Unlike an erasure, it searches no other texts.") {
 			continue
 		}
@@ -141,6 +145,7 @@ func (b *books) enterErasure(e *event, c *fsmpb.ContactErase) {
 // mention is a place where the store has a marker.
 type mention struct {
 	table  byte
+	marker string
 	around []byte
 }
 
@@ -148,6 +153,9 @@ type mentions map[person][]mention
 
 // archiveTable has the compressed blocks of the past.
 const archiveTable = 0x15
+
+// invoiceTable has the invoices and credit notes.
+const invoiceTable = 0xba
 
 // findMentions reads every row as bytes, so that it needs no list of the places that have text.
 func (w *world) findMentions() mentions {
@@ -163,7 +171,7 @@ func (w *world) findMentions() mentions {
 			}
 			for _, at := range marker.FindAllSubmatchIndex(row, -1) {
 				p, around := person(row[at[2]:at[3]]), row[max(0, at[0]-60):min(len(row), at[1]+40)]
-				found[p] = append(found[p], mention{key[0], around})
+				found[p] = append(found[p], mention{key[0], string(row[at[0]:at[1]]), around})
 			}
 			return true
 		})
@@ -200,6 +208,10 @@ func (w *world) checkErased(found mentions, s *state, when string) {
 		isKept := known.hadCases && len(s.cases.rows) > 0 // a case that closes may leave a name to another
 		if !allowed(isKept, "concepts/personal-data", "What is about an open case or one of its names") {
 			for _, m := range found[p] {
+				if allowed(known.isInDoubt && m.marker != known.lastName, "staff/erasure", "When it is in doubt, the erasure leaves a version") ||
+					allowed(m.table == invoiceTable, "staff/direct-billing", "An invoice keeps the buyer's name and address") {
+					continue
+				}
 				w.books.fail(erased+invariant(when), "",
 					fmt.Sprintf("table %#x", m.table)+" has %s, who was erased in entry %d: %q", p, known.erasedAt, m.around)
 			}
@@ -241,6 +253,10 @@ func (w *world) eraseAlone(c *fsmpb.Command) *fsmpb.Result {
 		meant = meant[len(meant)-1:]
 	}
 	for _, p := range slices.Sorted(maps.Keys(before)) {
+		known := w.books.persons[p]
+		if allowed(known != nil && known.wasNameless && slices.Contains(w.books.lastErased.persons, p), "staff/erasure", "A version whose name is erased goes with the next one.") {
+			continue
+		}
 		if len(after[p]) < len(before[p]) && !slices.ContainsFunc(meant, w.books.mayBe(p)) {
 			w.books.fail(bystanders, "contact_erase", "%s was not the person of %s, and %d of its %d values are gone",
 				p, w.books.lastErased.roid, len(before[p])-len(after[p]), len(before[p]))

@@ -146,6 +146,7 @@ func (w *world) compareRebuilt(old, tx *store.ReadTx, findings string) {
 		case cells[0] == "note", slices.Contains([]string{"redirect", "premium", "charged", "expired", "overdue_transfer"}, loss):
 		case strings.Contains(line, "its deadline for verification is left out"): // of a thin name, whose registrant no deposit has
 		case loss == "transfer" && isTransferOfLifted(old, registry.DomainName(strings.TrimPrefix(cells[2], "domain "))):
+		case loss == "orphan_host" && wasOrphan(old, registry.DomainName(strings.TrimPrefix(cells[2], "host "))):
 		case loss == "overdue_deletion":
 			isOverdue[cells[2]] = true
 		default:
@@ -153,10 +154,28 @@ func (w *world) compareRebuilt(old, tx *store.ReadTx, findings string) {
 		}
 	}
 	for _, q := range questions(old) {
-		if was, is := q.ask(old), q.ask(tx); was != is && !(q.kind == "periods" && isOverdue["domain "+q.key]) && !(q.kind == "transfer" && isRedated["domain "+q.key]) {
+		was, is := q.ask(old), q.ask(tx)
+		if allowed(q.kind == "host" && isLeftToItsTLD(old, tx, registry.DomainName(q.key)), "reference/import-findings", "A following TLD creates such a host without statuses") {
+			was, _, _ = strings.Cut(was, "} [")
+			is, _, _ = strings.Cut(is, "} [")
+		}
+		if was != is && !(q.kind == "periods" && isOverdue["domain "+q.key]) && !(q.kind == "transfer" && isRedated["domain "+q.key]) {
 			w.books.fail(rebuilt+invariant(" "+q.kind), "", "of %s the old registry says\n%s\nand the rebuilt one\n%s", q.key, was, is)
 		}
 	}
+}
+
+// isLeftToItsTLD reports whether a host is older than its TLD, whose deposit therefore lacks it, and that TLD follows.
+func isLeftToItsTLD(old, tx *store.ReadTx, name registry.DomainName) bool {
+	h, found := old.Host(name)
+	tld, isInside := tx.TLDOf(name)
+	return found && h.Superordinate == "" && isInside && tld.IsFollowing()
+}
+
+// wasOrphan reports whether the domain above a host was missing in the old registry too, as an import can leave it.
+func wasOrphan(tx *store.ReadTx, name registry.DomainName) bool {
+	h, found := tx.Host(name)
+	return found && h.Superordinate != "" && !tx.HasDomain(h.Superordinate)
 }
 
 // isTransferOfLifted reports whether the name's transfer is pending while its registry lock is
