@@ -98,7 +98,10 @@ func (m *importer) trimForeignHost(r *record) {
 		}
 		r.hadForeignGlue = len(r.GetHost().GetAddresses()) > 0
 	}
-	r.Host, r.Statuses = &fsmpb.HostCreate{}, nil
+	r.Host = &fsmpb.HostCreate{}
+	if !m.isOwnDeposit { // below a TLD with host attributes, no other deposit has the host
+		r.Statuses = nil
+	}
 }
 
 func (m *importer) reportForeignGlue(r *record, outcome fsm.ImportOutcome) {

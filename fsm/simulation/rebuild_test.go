@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -154,22 +155,10 @@ func (w *world) compareRebuilt(old, tx *store.ReadTx, findings string) {
 		}
 	}
 	for _, q := range questions(old) {
-		was, is := q.ask(old), q.ask(tx)
-		if allowed(q.kind == "host" && isLeftToItsTLD(old, tx, registry.DomainName(q.key)), "reference/import-findings", "A following TLD creates such a host without statuses") {
-			was, _, _ = strings.Cut(was, "} [")
-			is, _, _ = strings.Cut(is, "} [")
-		}
-		if was != is && !(q.kind == "periods" && isOverdue["domain "+q.key]) && !(q.kind == "transfer" && isRedated["domain "+q.key]) {
+		if was, is := q.ask(old), q.ask(tx); was != is && !(q.kind == "periods" && isOverdue["domain "+q.key]) && !(q.kind == "transfer" && isRedated["domain "+q.key]) {
 			w.books.fail(rebuilt+invariant(" "+q.kind), "", "of %s the old registry says\n%s\nand the rebuilt one\n%s", q.key, was, is)
 		}
 	}
-}
-
-// isLeftToItsTLD reports whether a host is older than its TLD, whose deposit therefore lacks it, and that TLD follows.
-func isLeftToItsTLD(old, tx *store.ReadTx, name registry.DomainName) bool {
-	h, found := old.Host(name)
-	tld, isInside := tx.TLDOf(name)
-	return found && h.Superordinate == "" && isInside && tld.IsFollowing()
 }
 
 // wasOrphan reports whether the domain above a host was missing in the old registry too, as an import can leave it.
@@ -325,6 +314,9 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 			}
 			if allowed(!d.ExpiresAt.After(tx.Now()), "reference/import-findings", "The period is left out, because no year was added.") {
 				periods = slices.DeleteFunc(periods, func(p registry.RGPPeriod) bool { return p.Status == registry.RGPAutoRenewPeriod })
+			}
+			if isPaused && d.Phase != registry.PhaseNone && !periods[0].EndsAt.After(tx.Now()) { // it was over when the pause began
+				periods[0].EndsAt = time.Time{}
 			}
 			return []any{periods}
 		}),
