@@ -264,7 +264,7 @@ const (
 	// LevelImportedOnce keeps a zone file from registering a name that was imported before and deleted since.
 	LevelImportedOnce uint32 = 7
 	// LevelWholeCorrections keeps name servers and DS records if only a part of those in a file can be taken,
-	// and takes the dates of a deadline for verification.
+	// keeps the glue that other names use, and takes the dates of a deadline for verification.
 	LevelWholeCorrections uint32 = 7
 	// LevelRecreatedTLDLoss makes it a loss that a name of a removed TLD is not imported again.
 	LevelRecreatedTLDLoss uint32 = 7
