@@ -74,7 +74,8 @@ func TestImportLosesNoName(t *testing.T) {
 	}
 	for _, want := range []string{
 		"half.example\twithout its name server ns1.half.example", "dark.example\twithout its name server ns1.dark.example", "weak.example\tnone of its DS records",
-		"two.example\twithout a DS record", "ours.example\twithout its name server a.nic.example", "held.example\tregistered without name servers",
+		"two.example\twithout a DS record", "ours.example\twithout its name server a.nic.example",
+		"held.example\tthe file has only its hosts, which others use: unless it is refused, it is registered without name servers",
 	} {
 		if !strings.Contains(report, want) {
 			t.Errorf("the report does not say %q:\n%s", want, report)
