@@ -8,6 +8,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // holders sees that names begin, change hands, change and end only as their holders and the rules
@@ -177,11 +178,25 @@ func (b *books) handedOver(e *event, old, d *registry.Domain) {
 	if !b.isRequested(e, old, d) {
 		isGiven := e.executed.GetDomainServerTransfer().GetTo() == string(d.Sponsor) || b.goesAlong(e, old, d)
 		b.require(e, isGiven || e.verb == "tick" && b.isMoved(old.Sponsor, d.Sponsor, d.TLD), holders, "%s went from %s to %s, which had not asked for it", d.Name, old.Sponsor, d.Sponsor)
-		b.require(e, !isGiven || e.is.mayHold(d.Sponsor, d.TLD), rights, "%s went to %s, which may not register there", d.Name, d.Sponsor)
+		isBack := allowed(e.givesBack(d), "staff/undo", "which works while their registrar is disabled")
+		b.require(e, !isGiven || isBack || e.is.mayHold(d.Sponsor, d.TLD), rights, "%s went to %s, which may not register there", d.Name, d.Sponsor)
 		return
 	}
 	b.require(e, e.is.mayHold(d.Sponsor, d.TLD), rights, "%s went to %s, which may not register there any more", d.Name, d.Sponsor)
 	b.require(e, !old.Statuses.Has(registry.StatusServerTransferProhibited), locks, "%s went to %s though the registry had forbidden that", d.Name, d.Sponsor)
+}
+
+// givesBack reports whether staff return a name, or the variant that it goes along with, to an accredited registrar that had it before.
+func (e *event) givesBack(d *registry.Domain) (hadIt bool) {
+	named := e.was.domain(registry.DomainName(e.executed.GetDomainServerTransfer().GetName()))
+	if named == nil || !slices.Contains(e.is.registrar(d.Sponsor).TLDs, d.TLD) {
+		return false
+	}
+	e.tx.History(named.ROID, func(v *store.Version) bool {
+		hadIt = v.Index < e.result.GetIndex() && v.Domain().Sponsor == d.Sponsor
+		return !hadIt
+	})
+	return hadIt
 }
 
 // left sees why a name is on its way out: it was deleted, or its term ended.
