@@ -96,6 +96,8 @@ type Gossip struct {
 	keysMu  sync.Mutex // orders changes of the keys and their file
 	meta    atomic.Pointer[[]byte]
 	list    atomic.Pointer[memberlist.Memberlist] // nil unless Run is running
+	// address is copied once, because memberlist hands out its own record of a node and writes to it later.
+	address atomic.Pointer[string]
 	heard   heardHints
 
 	addresses knownAddresses
@@ -226,6 +228,7 @@ func (g *Gossip) Run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("gossip: begin on %s: %w", g.cfg.Bind, err)
 	}
+	g.address.Store(new(list.LocalNode().Address()))
 	g.list.Store(list)
 	g.loop(ctx, list)
 	g.list.Store(nil)

@@ -55,6 +55,13 @@ func TestGossipSpreadsHints(t *testing.T) {
 	if got != want {
 		t.Errorf("hint %+v, want %+v", got, want)
 	}
+	var asking sync.WaitGroup // nothing orders this and the new hint, so the race detector sees what they share
+	asking.Go(func() {
+		if got := g1.Address(); got != a {
+			t.Errorf("n1 gossips at %q, want %q", got, a)
+		}
+	})
+	defer asking.Wait()
 	applied.Store(99)
 	clustertest.Eventually(t, "the applied index follows", func() bool { h, _ := hintOf(g2, "n1"); return h.AppliedIndex == 99 })
 	clustertest.Eventually(t, "n1 knows n2", func() bool { _, ok := hintOf(g1, "n2"); return ok })

@@ -136,14 +136,10 @@ func (g *Gossip) askAddresses(nodes []string) []string {
 
 // Address returns where the others reach this node's gossip, "" while Run is not running.
 func (g *Gossip) Address() string {
-	if g == nil {
+	if g == nil || g.list.Load() == nil {
 		return ""
 	}
-	list := g.list.Load()
-	if list == nil {
-		return ""
-	}
-	return list.LocalNode().Address()
+	return *g.address.Load()
 }
 
 // missing returns the members that gossip does not hear of.
