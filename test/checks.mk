@@ -141,6 +141,8 @@ check-all: ## Run all checks that .ci/run leaves out, as root on Debian. PARTS="
 race-test = $(COMPILE) build -race -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre && rm -rf bin/races && mkdir bin/races || exit; \
   $(call go-test,-race $(1),GORACE="log_path='$(CURDIR)/bin/races/report' atexit_sleep_ms=0"); status=$$?; ! grep -rh '' bin/races && exit $$status
 race race-stories: TEST_PROGRAM := bin/race/cadastre
+# The tests of fsm alone then take half an hour of a processor, which they share with others.
+race race-stories: TEST_TIMEOUT := 180m
 
 .PHONY: race
 race: ## Run the tests of `make test`, and the nodes that they start, under the race detector.
