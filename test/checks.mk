@@ -141,7 +141,7 @@ check-all: ## Run all checks that .ci/run leaves out, as root on Debian. PARTS="
 race-test = $(COMPILE) build -race -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre && rm -rf bin/races && mkdir bin/races || exit; \
   $(call go-test,-race $(1),GORACE="log_path='$(CURDIR)/bin/races/report' atexit_sleep_ms=0"); status=$$?; ! grep -rh '' bin/races && exit $$status
 race race-stories: TEST_PROGRAM := bin/race/cadastre
-# The tests of fsm alone then take half an hour of a processor, which they share with others.
+# Under the race detector, the tests of fsm can take more than an hour on two busy cores.
 race race-stories: TEST_TIMEOUT := 180m
 
 .PHONY: race
