@@ -19,6 +19,8 @@ const (
 	// warmConnections is how many connections a follower keeps to each other voter: as a new leader
 	// it needs one for heartbeats and one for entries.
 	warmConnections = 2
+	// electionTimeouts is after how many heartbeat timeouts of silence every voter has had its turn.
+	electionTimeouts = 5
 )
 
 // durations holds the latest few measurements.
@@ -96,6 +98,10 @@ func (n *Node) pingVoters(r *raft.Raft, t *peerTransport) {
 		voters := votersOf(r)
 		if r.State() == raft.Leader || !slices.ContainsFunc(voters, n.isSelf) {
 			clear(open)
+			continue
+		}
+		// Pings occupy the open connections. A request for a vote would have to make a new one, and lose its turn.
+		if silence, timeout := time.Since(r.LastContact()), n.cfg.Timeouts.Heartbeat; silence > timeout/2 && silence < electionTimeouts*timeout {
 			continue
 		}
 		for _, s := range slices.DeleteFunc(voters, n.isSelf) {
