@@ -101,6 +101,22 @@ func TestStoryDistantElectionsDoNotSplit(t *testing.T) {
 	}
 }
 
+func TestPreVoteGetsPastBrokenConnections(t *testing.T) {
+	t.Parallel() // it waits most of the time
+	c := newCluster(t, func(cfg *Config) { cfg.Timeouts = Timeouts{} })
+	c.voters(3)
+	leader := c.leader()
+	followers := slices.DeleteFunc([]*testNode{c.nodes["n1"], c.nodes["n2"], c.nodes["n3"]}, func(n *testNode) bool { return n == leader })
+	from, to := followers[0], followers[1]
+	transport, id, address := from.node.transport.Load(), raft.ServerID(to.id), raft.ServerAddress(to.address)
+	transport.ping(id, address)
+	to.cutConnections()
+	request := raft.RequestPreVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from.id)}}
+	if err := transport.sendPreVote(id, address, &request, &raft.RequestPreVoteResponse{}); err != nil {
+		t.Errorf("the request for a pre-vote failed: %v", err)
+	}
+}
+
 // Of two voters whose requests for pre-votes are both granted, exactly one gives way.
 func TestOneOfTwoRivalsGivesWay(t *testing.T) {
 	const oneWay = 100 * time.Millisecond

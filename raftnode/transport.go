@@ -18,6 +18,8 @@ const (
 	maxMessageBytes = 4 << 20
 	// pooledConnections per peer: heartbeats, replication and a vote at a time.
 	pooledConnections = 3
+	// preVoteRetryTime is for how long a request for a pre-vote that fails is sent again at once.
+	preVoteRetryTime = time.Second
 	// fetchPatience is how long a peer that fetches what it was referred to is asked again
 	// every fetchPoll, within one attempt of raft's.
 	fetchPatience = 5 * time.Second
@@ -171,11 +173,23 @@ func (t *peerTransport) RequestVote(id raft.ServerID, target raft.ServerAddress,
 func (t *peerTransport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	var err error
 	ask := func() bool {
-		err = t.NetworkTransport.RequestPreVote(id, dialTarget(id, target), args, resp)
+		err = t.sendPreVote(id, target, args, resp)
 		return err == nil && resp.Granted
 	}
 	if !t.askInTurn(args, ask) {
 		*resp = raft.RequestPreVoteResponse{Term: args.Term}
+	}
+	return err
+}
+
+// sendPreVote tries again at once, since each open connection may have broken after the last ping.
+// raft would wait a whole election for each.
+func (t *peerTransport) sendPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) (err error) {
+	began := time.Now()
+	for range pooledConnections + 1 {
+		if err = t.NetworkTransport.RequestPreVote(id, dialTarget(id, target), args, resp); err == nil || time.Since(began) > preVoteRetryTime {
+			break
+		}
 	}
 	return err
 }
