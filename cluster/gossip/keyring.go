@@ -46,7 +46,8 @@ func (g *Gossip) ChangeKey(change clusterpb.GossipKeyChange, key []byte) error {
 			return &registry.Error{Code: registry.CodeConflict, Field: "key", Reason: "the key is not the one that this node uses"}
 		}
 		var errs []error
-		for _, other := range keys[1:] {
+		// From the end: removing any other key moves the later ones in a slice that memberlist reads without a lock.
+		for _, other := range slices.Backward(keys[1:]) {
 			errs = append(errs, ring.RemoveKey(other))
 		}
 		return errors.Join(append(errs, g.keepKeys(keys[:1]))...)
