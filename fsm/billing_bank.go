@@ -237,7 +237,7 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 		return id, store.DoubtCurrency
 	case p.ExactMinor != 0:
 		return id, store.DoubtFraction
-	case holdsFormerMoney(im.tx, named[0].request):
+	case joinsFormerMoney(im.tx, named[0].request, p.AmountMinor):
 		return id, store.DoubtFormerPerson
 	default:
 		return id, ""

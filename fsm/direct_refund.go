@@ -26,15 +26,21 @@ func wasLastPaidByFormerPerson(tx *store.ReadTx, p *registry.PaymentRequest) boo
 	return IsOfFormerPerson(tx, &registry.PaymentRequest{Reference: "none", Contact: p.Contact, Customer: p.Customer, CreatedAt: paidAt})
 }
 
-// holdsFormerMoney reports whether p still has money of a former person. No new payment may join it: a request
-// has one balance, so nothing would tell whose money the bank or staff give back later.
-func holdsFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest) bool {
-	return p != nil && p.BalanceMinor() > 0 && (hasFormerMoney(tx, p) || p.RefundMinor > 0 && IsOfFormerPerson(tx, p))
+// joinsFormerMoney reports whether a new payment would lie on p beside money of a former person. It must not: a request
+// has one balance, so nothing would tell whose money is spent or given back later. The rest of an open request's price buys it at once.
+func joinsFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest, amountMinor int64) bool {
+	switch {
+	case p == nil || p.BalanceMinor() <= 0:
+		return false
+	case IsOfFormerPerson(tx, p):
+		return p.RefundMinor > 0 || wasLastPaidByFormerPerson(tx, p)
+	}
+	return p.Has(registry.ItemOpen) && wasLastPaidByFormerPerson(tx, p) && registry.IsLess(amountMinor, StandingOf(tx, p).DueMinor)
 }
 
-// requireRoomForPayment refuses a new payment by holdsFormerMoney.
+// requireRoomForPayment refuses a new payment by joinsFormerMoney.
 func (p payer) requireRoomForPayment(tx *store.ReadTx, amountMinor int64) error {
-	if amountMinor < 0 || !holdsFormerMoney(tx, p.request) {
+	if amountMinor < 0 || !joinsFormerMoney(tx, p.request, amountMinor) {
 		return nil
 	}
 	return refuse(registry.CodeStatusProhibits, "reference", p.reference(),

@@ -109,10 +109,16 @@ func TestPartPaymentOfAFormerPersonStaysOnItsRequest(t *testing.T) {
 	s.goTo("2026-01-11")
 	s.must("house", "contact_update", `"id": "jane", "email": "new@mail.test", "postal": [{"type": "loc", "name": "Nina Next"}]`)
 	s.goTo("2026-01-12")
+	if result := s.statement(100, both); result.GetPaymentsWaiting() != 1 {
+		t.Fatalf("a payment of less than the rest does not wait: %v", result)
+	}
+	s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": 419`, both)), "20.00 EUR from before")
 	own := s.asks("one")
 	s.goTo("2026-01-13")
 	s.wantRequest(own, "unpaid due 12.10 left 0.00")
 	s.wantName("one", "2027")
+	s.pays(420, both)
+	s.wantName("two", "2028")
 }
 
 func TestMoneyOfARefusedApplicationBuysNothing(t *testing.T) {
