@@ -37,7 +37,7 @@ func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 	case tld.Policy.HostAttributes:
 		if next.HostAttributes = r.glueLeftOut(domain, c); len(next.HostAttributes) > 0 && !c.GetUndelegated() {
 			return nil, refuse(registry.CodeAssociationForbids, "name", c.GetName(),
-				"other names use its name server %s, which the file lacks; add that, or import the file again once they have other servers", next.HostAttributes[0].Name)
+				"other names use its name server %s; keep the NS record and the address of that in the file until they have other servers", next.HostAttributes[0].Name)
 		}
 		err = r.addHostAttributes(tld, &next, importedAttributes(c))
 	default:
@@ -71,19 +71,22 @@ func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *f
 	return result, nil
 }
 
-// glueLeftOut returns the attributes of a domain whose addresses other names need and the command lacks,
-// since its file may be only a part of the zone.
+// glueLeftOut returns the attributes of a domain whose addresses other names need and the command would take
+// away. Its file may be only a part of the zone.
 func (r *applier) glueLeftOut(domain *registry.Domain, c *fsmpb.DomainImport) []registry.HostAttribute {
 	if !r.has(registry.LevelWholeCorrections) {
 		return nil
 	}
+	given := importedAttributes(c)
 	return slices.DeleteFunc(slices.Clone(domain.HostAttributes), func(have registry.HostAttribute) bool {
 		isUsed := false
 		r.tx.EachAttributeUser(have.Name, func(user registry.DomainName) bool {
 			isUsed = user != domain.Name
 			return !isUsed
 		})
-		return !isUsed || len(have.Addresses) == 0 || slices.ContainsFunc(c.GetHosts(), func(h *fsmpb.ImportedHost) bool { return h.GetName() == string(have.Name) })
+		return !isUsed || len(have.Addresses) == 0 || slices.ContainsFunc(given, func(g *fsmpb.HostAttribute) bool {
+			return g.GetName() == string(have.Name) && len(g.GetAddresses()) > 0
+		})
 	})
 }
 

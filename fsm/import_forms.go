@@ -128,7 +128,7 @@ func (r *applier) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 	if missing == 0 && (!c.GetComplete() || len(input) == len(domain.HostAttributes)) {
 		return ok(), nil
 	}
-	if !c.GetComplete() || others > 0 {
+	if !c.GetComplete() || others > 0 || len(r.glueLeftOut(domain, c)) > 0 {
 		return nil, refuse(registry.CodeObjectExists, "name", c.GetName(), "the name is registered with other name servers")
 	}
 	changed := *domain
