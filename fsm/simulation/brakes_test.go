@@ -104,6 +104,10 @@ func (b *books) changeLimit(e *event, t *touch) {
 	if limit == 0 {
 		return
 	}
+	e.limited++
+	if allowed(e.by != "" && e.bound != 0 && e.limited > e.bound+1, "reference/limits", "The further names do not count towards a change limit.") {
+		return
+	}
 	recent := slices.DeleteFunc(b.changes[by], func(c counted) bool { return c.name == t.old.Name || e.is.now.Sub(c.at) >= time.Hour })
 	b.changes[by] = append(recent, counted{t.old.Name, e.is.now})
 	// What earlier changes took beyond the limit has been blamed on those.

@@ -97,8 +97,12 @@ func (b *books) lapsed(e *event, d *registry.Domain) {
 	isFor := func(i registry.PaymentItem) bool {
 		return i.ROID == d.ROID && i.ExpiresAt.Equal(d.ExpiresAt) && i.Operation == registry.OperationRenew && i.State == registry.ItemOpen
 	}
-	var unspent int64
+	isRefused := func(i registry.PaymentItem) bool { return i.ROID == d.ROID && i.ExpiresAt.Equal(d.ExpiresAt) && i.Refusal != 0 }
+	var unspent, refusals int64
 	e.tx.EachPaymentRequest(store.RequestsOf(holder.ROID), func(p *registry.PaymentRequest) bool {
+		if slices.ContainsFunc(p.Items, isRefused) {
+			refusals++
+		}
 		isPaid := p.Has(registry.ItemOpen) && !registry.IsLess(p.SpendableMinor(), p.SumMinor(registry.ItemOpen))
 		b.require(e, !isPaid || p.Registrar != d.Sponsor || !slices.ContainsFunc(p.Items, isFor), directSales, "%s is paid for and was deleted", d.Name)
 		if !isPaid && p.Currency == e.is.policyOf(d.Name).Currency && !fsm.IsOfFormerPerson(e.tx, p) {
@@ -113,7 +117,8 @@ func (b *books) lapsed(e *event, d *registry.Domain) {
 		return o.customer == holder.ROID && o.ExpiresAt.Equal(d.ExpiresAt) && !o.at.AddDate(0, 0, 7).After(e.is.now)
 	})
 	b.require(e, isWarned, directSales, "%s was deleted, and its holder was not asked a week before", d.Name)
-	isBarred := d.Statuses.Has(registry.StatusClientRenewProhibited, registry.StatusServerRenewProhibited)
+	isBarred := d.Statuses.Has(registry.StatusClientRenewProhibited, registry.StatusServerRenewProhibited) ||
+		allowed(refusals >= 7, "staff/direct-billing", "it is renewed, unless the rules refuse that")
 	price := b.retailDue(e, d, "renew", e.is.policyOf(d.Name).MinPeriodYears, e.is.now)
 	b.require(e, isBarred || registry.IsLess(unspent, registry.Most(1, price)), directSales, "%s costs %d and was deleted, although its holder has %d", d.Name, price, unspent)
 }

@@ -40,6 +40,10 @@ type event struct {
 	rows     []store.LedgerRow
 	messages []*registry.PollMessage
 	touched  []touch
+	// limited is how many of the names have counted towards a change limit so far.
+	limited int
+	// bound is the lowered bound on the work of one command, 0 if the usual ones hold.
+	bound int
 }
 
 // object names a domain, a case or the like.

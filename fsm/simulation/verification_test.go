@@ -63,8 +63,11 @@ func (b *books) deadlines(e *event, t *touch) {
 	}
 	d, is := t.next, t.next.Verification
 	b.whileStaffDecide(e, t)
+	// One update of a contact may answer a deadline, and change a value about which the TLD then asks.
+	isAskedAgain := was != nil && is != nil && e.does == "contact_update" && is.RequestedAt.Equal(e.is.now) &&
+		(is.RequestedAt.After(was.RequestedAt) || was.IsHeld && !is.IsHeld || is.HoldAt.Before(was.HoldAt))
 	switch {
-	case was != nil && is == nil:
+	case was != nil && is == nil, isAskedAgain:
 		answered := func(id registry.ContactID) bool {
 			return slices.ContainsFunc([]*registry.Contact{e.was.contact(id), e.is.contact(id)}, func(c *registry.Contact) bool {
 				return c != nil && !slices.ContainsFunc(was.Fields, func(field registry.CheckedField) bool {
@@ -74,6 +77,9 @@ func (b *books) deadlines(e *event, t *touch) {
 			})
 		}
 		b.require(e, answered(d.Registrant) || answered(t.old.Registrant), deadlines, "%s lost its deadline without a check", d.Name)
+		if isAskedAgain {
+			b.whyDeadline(e, t)
+		}
 	case was != nil:
 		b.require(e, !was.IsHeld || is.IsHeld, deadlines, "%s lost its hold and kept its deadline", d.Name)
 		needsNewerCheck := allowed(d.Registrant != t.old.Registrant && is.RequestedAt.Equal(e.is.now), "staff/verification",

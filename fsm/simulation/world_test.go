@@ -201,7 +201,7 @@ func succeeded(result *fsmpb.Result) bool { return registry.Code(result.GetCode(
 
 // send has the command applied and holds what came of it against the invariants.
 func (w *world) send(c *fsmpb.Command) *fsmpb.Result {
-	e := &event{command: c, verb: fsm.Verb(c), was: w.is, is: w.is}
+	e := &event{command: c, verb: fsm.Verb(c), was: w.is, is: w.is, bound: w.machine.MaxBound}
 	if number := proposalOf(c); number != 0 {
 		w.view(func(tx *store.ReadTx) { e.proposal = orNil(tx.Proposal(number)) })
 	}
