@@ -112,9 +112,10 @@ func (tx *ReadTx) NextMonth(b *Books) registry.Month {
 // FirstLedgerMonth returns the month in which the ledger begins; the present one if it is empty.
 func (tx *ReadTx) FirstLedgerMonth() registry.Month {
 	at := tx.Now()
-	if first, found := tx.LedgerRow(1); found {
+	tx.LedgerAfter(0, func(first *LedgerRow) bool { // after a restore, its number need not be 1
 		at = first.At
-	}
+		return false
+	})
 	return tx.Calendar().MonthOf(at)
 }
 

@@ -217,6 +217,16 @@ func TestFirstMonthMustBeLikely(t *testing.T) {
 	w.closeAt("2026-09-01T00:00:00Z", "2026-02") // only the first needs it
 }
 
+func TestLedgerMayBeginAfterARestore(t *testing.T) {
+	w := newWorld(t)
+	w.must("offline", "numbers_raise", `"floor": 1000`)
+	w.must("operator", "billing_resume", "")
+	w.must("operator", "registrar_create", `"id": "acme", "roid": "RA", "name": "Acme", "currency": "EUR", "tlds": ["example"]`)
+	w.fee(10000)
+	w.passTo("2026-05-01T00:00:00Z")
+	w.wantRefusal("the ledger begins in 2026-01", "billing_close", `"month": "2025-12"`)
+}
+
 func TestBalancesWithoutInvoicesKeepTheRegistrarsDetails(t *testing.T) {
 	w := oneAccount(t)
 	w.changeSettings(func(s *invoice.BillingSettings) { s.NoInvoices = true })
