@@ -97,7 +97,9 @@ func (b *books) lapsed(e *event, d *registry.Domain) {
 	isFor := func(i registry.PaymentItem) bool {
 		return i.ROID == d.ROID && i.ExpiresAt.Equal(d.ExpiresAt) && i.Operation == registry.OperationRenew && i.State == registry.ItemOpen
 	}
-	isRefused := func(i registry.PaymentItem) bool { return i.ROID == d.ROID && i.ExpiresAt.Equal(d.ExpiresAt) && i.Refusal != 0 }
+	isRefused := func(i registry.PaymentItem) bool {
+		return i.ROID == d.ROID && i.ExpiresAt.Equal(d.ExpiresAt) && i.Refusal != 0
+	}
 	var unspent, refusals int64
 	e.tx.EachPaymentRequest(store.RequestsOf(holder.ROID), func(p *registry.PaymentRequest) bool {
 		if slices.ContainsFunc(p.Items, isRefused) {
