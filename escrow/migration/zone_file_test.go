@@ -103,10 +103,10 @@ func TestAPartOfAZoneFileLeavesTheGlueOfOthers(t *testing.T) {
 	w.do("operator", "domain_import", isp, first+","+second+","+unused)
 	w.do("operator", "domain_import", `"registrar": "acme", "name": "two.example", "roid": "z", "name_servers": ["ns2.isp.example"]`)
 	w.do("operator", "domain_import", isp, first)
-	const delegated = `"registrar": "acme", "name": "isp.example", "roid": "x", "complete": true, "name_servers": ["ns1.isp.example"], "hosts": [`
+	const delegated = `"registrar": "acme", "name": "isp.example", "roid": "x", "complete": true, "name_servers": ["ns1.isp.example"], "hosts": [%s], "corrects": %t`
 	for _, hosts := range []string{first, first + "," + second} { // an address without an NS record makes no attribute
-		w.wantRefusal("other names use its name server ns2.isp.example", "operator", "domain_import", delegated+hosts+`], "corrects": true`)
-		w.wantRefusal("registered with other name servers", "operator", "domain_import", delegated+hosts+`]`)
+		w.wantRefusal("other names use its name server ns2.isp.example", "operator", "domain_import", delegated, hosts, true)
+		w.wantRefusal("registered with other name servers", "operator", "domain_import", delegated, hosts, false)
 	}
 	wantAll(t, w.zone(), "192.0.2.2")
 	want(t, "false 2", w.domain("isp.example").IsDelegated(), len(w.domain("isp.example").HostAttributes))
