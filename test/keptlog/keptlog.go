@@ -20,8 +20,8 @@ const FileName = "log.jsonl.gz"
 // Pattern matches the logs in the directory of a release.
 const Pattern = "*.jsonl.gz"
 
-// fullFileBytes is the size at which Pack begins the next file, so that each stays below 1 MB.
-const fullFileBytes = 700 << 10
+// fullFileBytes is how far Pack fills a file. With what the compressor still holds, it stays below 1 MB.
+const fullFileBytes = 850 << 10
 
 // maxLineBytes is above any entry: the leader packs at most 256 KiB into one, in base64 a third
 // more.
@@ -60,20 +60,26 @@ func (h *History) Append(dir string) error {
 	if len(h.Entries) < 2 { // a state that only raised its level
 		return nil
 	}
-	var packed bytes.Buffer
-	zip, err := gzip.NewWriterLevel(&packed, gzip.BestCompression)
+	packed, err := h.compressed()
 	if err != nil {
-		return err
-	}
-	if err := errors.Join(h.write(zip), zip.Close()); err != nil {
 		return err
 	}
 	file, err := os.OpenFile(filepath.Join(dir, FileName), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err
 	}
-	_, err = file.Write(packed.Bytes())
+	_, err = file.Write(packed)
 	return errors.Join(err, file.Close())
+}
+
+func (h *History) compressed() ([]byte, error) {
+	var packed bytes.Buffer
+	zip, err := gzip.NewWriterLevel(&packed, gzip.BestCompression)
+	if err != nil {
+		return nil, err
+	}
+	err = errors.Join(h.write(zip), zip.Close())
+	return packed.Bytes(), err
 }
 
 func (h *History) write(w io.Writer) error {
@@ -94,7 +100,14 @@ func Pack(prefix string, histories []*History) error {
 		if err != nil {
 			return err
 		}
-		for ; len(histories) > 0 && packed.Len() < fullFileBytes; histories = histories[1:] {
+		for isFirst := true; len(histories) > 0; histories, isFirst = histories[1:], false {
+			alone, err := histories[0].compressed()
+			if err != nil {
+				return err
+			}
+			if !isFirst && packed.Len()+len(alone) > fullFileBytes {
+				break
+			}
 			if err := histories[0].write(zip); err != nil {
 				return err
 			}
