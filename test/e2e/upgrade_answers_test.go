@@ -51,7 +51,7 @@ func (r round) has(question string) bool {
 // keptAnswer is what the program of a release has answered.
 type keptAnswer struct {
 	Question string `json:"question"`
-	// Answers has that from the stopped folder, and those from the other forms where they differ.
+	// Answers has that from the first form of the data, and those from the others where they differ.
 	Answers map[string]json.RawMessage `json:"answers"`
 }
 
@@ -61,9 +61,13 @@ type keptAnswers struct {
 	form string
 }
 
-func readQuestions(t *testing.T) []string {
+func readQuestions(t *testing.T, m *upgradeManifest) []string {
 	t.Helper()
-	questions, err := os.ReadFile(questionsFile)
+	file := questionsFile
+	if m.IsInterrupted {
+		file = interruptedQuestions
+	}
+	questions, err := os.ReadFile(file)
 	noError(t, err)
 	return scriptLines(string(questions))
 }
@@ -72,7 +76,7 @@ func readQuestions(t *testing.T) []string {
 func keepAnswers(t *testing.T, binary, release string, m *upgradeManifest) {
 	t.Helper()
 	var all []keptAnswer
-	for _, question := range readQuestions(t) {
+	for _, question := range readQuestions(t, m) {
 		all = append(all, keptAnswer{question, map[string]json.RawMessage{}})
 	}
 	for _, form := range m.forms() {
@@ -84,13 +88,14 @@ func keepAnswers(t *testing.T, binary, release string, m *upgradeManifest) {
 				}
 				answer, err := json.Marshal(withoutMarked(t, kept.Question, n.ask(kept.Question, m)))
 				noError(t, err)
-				if string(answer) != string(kept.Answers[keptStopped]) {
+				if string(answer) != string(kept.Answers[m.forms()[0]]) {
 					kept.Answers[form] = answer
 				}
 			}
 		}
 		keep(beforeStart)
 		stop := n.start()
+		n.awaitWork()
 		keep(beforeRaise)
 		stop()
 	}
@@ -107,13 +112,13 @@ func keepAnswers(t *testing.T, binary, release string, m *upgradeManifest) {
 func readAnswers(t *testing.T, release, form string, m *upgradeManifest) keptAnswers {
 	t.Helper()
 	answers := keptAnswers{form: form}
-	if !m.HasFeatures {
+	if !m.HasFeatures && !m.IsInterrupted {
 		return answers
 	}
 	lines, err := os.ReadFile(filepath.Join(release, answersFile))
 	noError(t, err)
 	present := map[string]string{}
-	for _, question := range readQuestions(t) {
+	for _, question := range readQuestions(t, m) {
 		command, _, _ := strings.Cut(question, " => ")
 		present[command] = question
 	}
@@ -131,13 +136,16 @@ func readAnswers(t *testing.T, release, form string, m *upgradeManifest) keptAns
 // compare asks the node the same questions.
 func (k keptAnswers) compare(t *testing.T, n *keptNode, m *upgradeManifest, r round) {
 	t.Helper()
+	if r != beforeStart {
+		n.awaitWork()
+	}
 	for _, kept := range k.all {
 		if !r.has(kept.Question) {
 			continue
 		}
 		text, differs := kept.Answers[k.form]
 		if !differs {
-			text = kept.Answers[keptStopped]
+			text = kept.Answers[m.forms()[0]]
 		}
 		want, err := decodeDocuments(string(text))
 		noError(t, err)
@@ -149,7 +157,7 @@ func (k keptAnswers) compare(t *testing.T, n *keptNode, m *upgradeManifest, r ro
 			acceptLaterSerial(want[0].([]any), got.([]any))
 		}
 		if n.backup != "" {
-			got = withoutEndedCodes(kept.Question, want[0].([]any), got.([]any))
+			acceptLaterUpdates(kept.Question, want[0].([]any), got.([]any))
 		}
 		if lost := firstLoss("", withoutMarked(t, kept.Question, want[0]), withoutMarked(t, kept.Question, got)); lost != "" {
 			t.Errorf("%s, %s: %s", kept.Question, r, lost)
@@ -175,35 +183,48 @@ func acceptLaterSerial(kept, got []any) {
 	}
 }
 
-// withoutEndedCodes takes out of an answer what shows that this program has ended the transfer codes of the
-// direct customer's name and contact, which it does in one of the ticks after a restore.
-func withoutEndedCodes(question string, kept, got []any) []any {
-	isCustomers := func(name any) bool { return name == "direct.site" || name == "direct-1" }
-	withoutLater := func(items []any, released int, isEnd func(map[string]any) bool) []any {
-		released = min(released, len(items))
-		return append(items[:released], slices.DeleteFunc(items[released:], func(item any) bool { return isEnd(item.(map[string]any)) })...)
+// isCustomers reports whether a name or a contact's id is that of a direct customer in featuresScript. From
+// feature level 7 on, one of the ticks after a restore ends their transfer codes.
+func isCustomers(name any) bool {
+	text, _ := name.(string)
+	return text == "direct.site" || strings.HasSuffix(text, ".direct") || strings.HasPrefix(text, "direct-")
+}
+
+// acceptLaterUpdates gives the customers' objects in a restored list the kept time of their last change if
+// theirs is a later one, since a restore by a release below level 7 ended no codes.
+func acceptLaterUpdates(question string, kept, got []any) {
+	if command, _, _ := strings.Cut(question, " => "); command != "domain list --json" && command != "contact list --json" {
+		return
 	}
-	switch command, _, _ := strings.Cut(question, " => "); command {
-	case "domain list --json", "contact list --json":
-		before, after := kept[0].([]any), got[0].([]any)
-		for i := range min(len(before), len(after)) {
-			was, is := before[i].(map[string]any), after[i].(map[string]any)
-			if isCustomers(was["name"]) && is["updated_at"].(string) > was["updated_at"].(string) {
-				is["updated_at"] = was["updated_at"]
-			}
+	before, after := kept[0].([]any), got[0].([]any)
+	for i := range min(len(before), len(after)) {
+		was, is := before[i].(map[string]any), after[i].(map[string]any)
+		if earlier, _ := was["updated_at"].(string); isCustomers(was["name"]) && earlier != "" && fmt.Sprint(is["updated_at"]) > earlier {
+			is["updated_at"] = earlier
 		}
+	}
+}
+
+// withoutEndedCodes takes the end of the customers' codes out of the audit log and the events after a
+// restore, because the place of that tick in the log is not the same each time.
+func withoutEndedCodes(question string, documents []any) []any {
+	switch command, _, _ := strings.Cut(question, " => "); command {
 	case "audit --limit 10000 --json":
-		before, after := kept[0].(map[string]any), got[0].(map[string]any)
-		after["changes"] = withoutLater(after["changes"].([]any), len(before["changes"].([]any)), func(change map[string]any) bool {
-			return change["verb"] == "tick" && isCustomers(change["name"])
+		audit, isRestored := documents[0].(map[string]any), false
+		audit["changes"] = slices.DeleteFunc(audit["changes"].([]any), func(item any) bool {
+			change := item.(map[string]any)
+			isRestored = isRestored || change["actor_kind"] == "offline"
+			return isRestored && change["verb"] == "tick" && isCustomers(change["name"])
 		})
 	case "events --json":
-		return withoutLater(got, len(kept), func(event map[string]any) bool {
+		return slices.DeleteFunc(documents, func(item any) bool {
+			event := item.(map[string]any)
 			data := event["data"].(map[string]any)
-			return data["by"] == "registry" && (event["type"] == "domain.updated" && isCustomers(data["name"]) || event["type"] == "contact.updated" && isCustomers(data["id"]))
+			return strings.HasPrefix(event["id"].(string), "restored-") && data["by"] == "registry" &&
+				(event["type"] == "domain.updated" && isCustomers(data["name"]) || event["type"] == "contact.updated" && isCustomers(data["id"]))
 		})
 	}
-	return got
+	return documents
 }
 
 // firstLoss describes the first place at which an answer lacks what the kept one has. New members are
@@ -281,7 +302,7 @@ func (n *keptNode) ask(question string, m *upgradeManifest) any {
 			n.t.Errorf("%s: exit status %d: %s", question, r.Code, r.Stderr)
 		}
 	}
-	if erased := regexp.MustCompile(`(?i)erasable|erasetown|latecomer|latetown|former@`).FindString(text); erased != "" {
+	if erased := regexp.MustCompile(`(?i)erasable|erasetown|latecomer|latetown|former@|quentin`).FindString(text); erased != "" {
 		n.t.Errorf("%s: %q was erased:\n%s", question, erased, text)
 	}
 	if n.backup != "" { // each restore begins a series of cursors and of long numbers of its own
@@ -299,6 +320,9 @@ func (n *keptNode) ask(question string, m *upgradeManifest) any {
 	}
 	if len(documents) == 0 {
 		n.t.Errorf("%s: no answer", question)
+	}
+	if n.backup != "" {
+		return withoutEndedCodes(question, documents)
 	}
 	return documents
 }
@@ -351,11 +375,35 @@ func (n *keptNode) rows(kind string) string {
 		case "logins":
 			tx.EachLogins(func(l *registry.Logins) { add(l) })
 			tx.EachRefusedLogin(0, func(l *registry.RefusedLogin) bool { return add(l) })
+		default:
+			addRowsOfLevel7(tx, kind, add)
 		}
 		return nil
 	})
 	noError(n.t, errors.Join(err, st.Close()))
 	return text.String()
+}
+
+// addRowsOfLevel7 has the kinds of rows that are asked for since the release of that level.
+func addRowsOfLevel7(tx *store.ReadTx, kind string, add func(row any) bool) {
+	switch kind {
+	case "payment-requests":
+		for _, list := range []store.RequestList{store.OpenRequests, store.RequestsWithMoney} {
+			tx.EachPaymentRequest(list, func(p *registry.PaymentRequest) bool { return add(p) })
+		}
+	case "followed":
+		for _, of := range []registry.ObjectKind{registry.KindHost, registry.KindContact} {
+			tx.EachFollowed("follows", of, "", func(name string, f store.Followed) bool { return add([]any{name, f}) })
+		}
+	case "plans":
+		tx.PlansBack(0, func(p *store.Plan) bool { return add(p) })
+	case "holds":
+		hold, _ := tx.PeriodHold()
+		add([]any{hold, tx.Freezes(), tx.Books().IsHeld, tx.Outbox().IsHeld()})
+	case "pauses":
+		guard := tx.ZoneGuard("paused")
+		add([]any{guard.HeldAt, guard.Delegations, guard.Removed, guard.Recent})
+	}
 }
 
 // get calls the API with a token, or else with the certificate of op.
@@ -435,18 +483,19 @@ func whyEmpty() map[string]string {
 		"Dirty":         "it is in memory only",
 		"DirtyEntry":    "its rows go when their names are published",
 		"EscrowLease":   "its row goes when the deposits have been sent",
+		"InvoiceBySale": "it has only the invoices of direct sales that a restore has lost",
 		"MovedHosts":    "only feature level 4 writes it",
 		"RegistrarMove": "its row goes when the move has ended",
 		"Uptime":        "nodes record no uptime under a manual clock",
 	}
 }
 
-// emptyTables returns those that have a row in neither kept folder of a release, and wants a reason for
+// emptyTables returns those that have a row in no kept folder of a release, and wants a reason for
 // each.
 func emptyTables(t *testing.T, release string) map[string]string {
 	t.Helper()
 	hasRows := map[byte]bool{}
-	for _, form := range []string{keptStopped, keptKilled} {
+	for _, form := range []string{keptStopped, keptKilled, filepath.Join(keptInterrupted, keptKilled)} {
 		st, err := store.Open(filepath.Join(unpack(t, release, form), "data", "store"))
 		noError(t, err)
 		err = st.View(func(tx *store.ReadTx) error {

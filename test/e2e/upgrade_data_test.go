@@ -59,6 +59,10 @@ type upgradeManifest struct {
 	HasStaff bool `json:"has_staff,omitempty"`
 	// HasFeatures reports whether it has what featuresScript makes, and whether answers are kept.
 	HasFeatures bool `json:"has_features,omitempty"`
+	// HasInterrupted reports whether the release has the directory keptInterrupted, and IsInterrupted
+	// marks the manifest in that.
+	HasInterrupted bool `json:"has_interrupted,omitempty"`
+	IsInterrupted  bool `json:"is_interrupted,omitempty"`
 	// APIToken is one that the script has made.
 	APIToken string `json:"api_token,omitempty"`
 	// EmptyTables has the tables of the store without a row, each with the reason.
@@ -95,7 +99,7 @@ func TestMakeUpgradeData(t *testing.T) {
 	}
 	s := useEveryFeature(t, binary)
 	c, folder := s.c, t.TempDir()
-	m := upgradeManifest{Held: map[string]heldAnswer{}, HasStaff: true, HasFeatures: true, APIToken: s.values["api_token"]}
+	m := upgradeManifest{Held: map[string]heldAnswer{}, HasStaff: true, HasFeatures: true, HasInterrupted: true, APIToken: s.values["api_token"]}
 	m.Program = strings.TrimSpace(devtest.Run(t, binary, "--version").Stdout)
 	var features featuresAnswer
 	decodeJSON(t, c.MustCLI("cluster", "features", "--json"), &features)
@@ -125,6 +129,7 @@ func TestMakeUpgradeData(t *testing.T) {
 	}
 	m.Held[keptStopped] = packFolder(t, binary, config, filepath.Join(out, keptStopped+archiveSuffix))
 	m.ClusterID = m.Held[keptStopped].ClusterID
+	keepInterrupted(t, binary, filepath.Join(out, keptInterrupted), m.Level)
 	m.EmptyTables = emptyTables(t, out)
 	writeKeptJSON(t, filepath.Join(out, "manifest.json"), m)
 	keepAnswers(t, binary, out, &m)
@@ -350,11 +355,21 @@ func TestStoryUpgradeData(t *testing.T) {
 		if m.HasFeatures {
 			t.Run(filepath.Base(release)+"/"+keptZone, func(t *testing.T) { openSavedZone(t, release) })
 		}
+		if m.HasInterrupted {
+			dir, other := filepath.Join(release, keptInterrupted), upgradeManifest{}
+			readKeptJSON(t, filepath.Join(dir, "manifest.json"), &other)
+			for _, kept := range other.forms() {
+				t.Run(filepath.Base(release)+"/"+keptInterrupted+"-"+kept, func(t *testing.T) { openInterrupted(t, dir, kept, &other) })
+			}
+		}
 	}
 }
 
 // forms returns the folders and backups that are kept of the release.
 func (m *upgradeManifest) forms() []string {
+	if m.IsInterrupted {
+		return []string{keptKilled, keptBackup}
+	}
 	if m.HasFeatures {
 		return []string{keptStopped, keptKilled, keptBackup, keptIncremental}
 	}
@@ -568,6 +583,20 @@ func (n *keptNode) start() (stop func()) {
 			n.t.Errorf("the server: %v\n%s", err, n.log())
 		}
 	}
+}
+
+// awaitWork waits until the ticks have done what a restore, a plan or a raise of the level has left them.
+func (n *keptNode) awaitWork() {
+	n.t.Helper()
+	await.NoError(n.t, time.Minute, "no work is left", func() error {
+		var work struct {
+			WorkingOn []any `json:"working_on"`
+		}
+		if decodeJSON(n.t, n.get("/v1/work", ""), &work); len(work.WorkingOn) > 0 {
+			return fmt.Errorf("the node is working on %v", work.WorkingOn)
+		}
+		return nil
+	})
 }
 
 // log returns what the node has logged since its latest start.

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,6 +21,7 @@ import (
 
 	"cadastre/escrow/sealed"
 	"cadastre/internal/devcluster"
+	"cadastre/query/invoice"
 	"cadastre/registry/policy"
 	"cadastre/test/await"
 	"cadastre/test/bench/load"
@@ -65,9 +67,12 @@ func useEveryFeature(t *testing.T, binary string) *session {
 			noError(t, err)
 			s.site.nowMs.Store(now.UnixMilli())
 		},
-		"taste":         s.taste,
-		"visit-site":    s.visitSite,
-		"visit-console": s.visitConsole,
+		"taste":          s.taste,
+		"visit-site":     s.visitSite,
+		"apply-directly": s.applyDirectly,
+		"give-to-heir":   func() { s.giveContact("direct-heir", "Hanna Heir", "hanna@mail.test") },
+		"give-to-buyer":  func() { s.giveContact("direct-buyer", "Bea Buyer", "bea@mail.test") },
+		"visit-console":  s.visitConsole,
 	}
 	s.play(readScript(t, featuresScript))
 	return s.session
@@ -157,11 +162,10 @@ func (s *featureSession) takeLink(path string) (link string) {
 	return link
 }
 
-// visitSite has the public apply for names and report abuse, and a registrant verify her address, log
-// out of one session and ask for erasure in another.
-func (s *featureSession) visitSite() {
-	site, browser := s.c.Node("n1").Portal, s.newBrowser()
-	post := func(address, form string) {
+// newVisitor returns a function that posts a form in a browser of its own, and wants it accepted.
+func (s *featureSession) newVisitor() func(address, form string) {
+	browser := s.newBrowser()
+	return func(address, form string) {
 		s.t.Helper()
 		values, err := url.ParseQuery(form)
 		noError(s.t, err)
@@ -169,6 +173,35 @@ func (s *featureSession) visitSite() {
 			s.t.Errorf("%s with %s: status %d", address, form, status)
 		}
 	}
+}
+
+// applyDirectly has two people apply for names that are billed. $request becomes the second one's reference.
+func (s *featureSession) applyDirectly() {
+	site, post := s.c.Node("n1").Portal, s.newVisitor()
+	for _, label := range []string{"unpaid", "paid"} {
+		post(site+"apply", "name="+label+".direct&years=1&kind=person&person=Applicant&street=Seeweg+3&city=Bern&country=CH&terms=2027-01&email="+label+"@mail.test")
+		post(s.takeLink("/confirm"), "")
+	}
+	var open []invoice.PaymentRequest
+	decodeJSON(s.t, s.c.MustCLI("billing", "requests", "--show", "open", "--json"), &open)
+	at := slices.IndexFunc(open, func(r invoice.PaymentRequest) bool { return r.Items[0].Name == "paid.direct" })
+	if at < 0 {
+		s.t.Fatalf("the applicant has no request among %+v", open)
+	}
+	s.values["request"] = open[at].Reference
+}
+
+// giveContact makes a contact another person's. The command line cannot change a name, so it uses the API.
+func (s *featureSession) giveContact(id, name, address string) {
+	body := fmt.Sprintf(`{"email": %q, "postal": [{"name": %q, "city": "Bern", "country": "CH"}]}`, address, name)
+	_, err := newFeedClient(s.t, s.info, s.info.Operator).call(s.c.Node("n1"), http.MethodPatch, "/v1/contacts/"+id, body, nil)
+	noError(s.t, err)
+}
+
+// visitSite has the public apply for names and report abuse, and a registrant verify her address, log
+// out of one session and ask for erasure in another.
+func (s *featureSession) visitSite() {
+	site, post := s.c.Node("n1").Portal, s.newVisitor()
 	for _, label := range []string{"granted", "refused", "undecided"} {
 		post(site+"apply", "name="+label+".site&years=1&kind=person&person=Applicant&street=Seeweg+3&city=Bern&country=CH&email="+label+"@mail.test")
 		post(s.takeLink("/confirm"), "")
