@@ -91,7 +91,7 @@ upgrade-data: ## Keep data of release RELEASE, which the present sources must be
 
 .PHONY: keep-released
 keep-released: build ## At a release: add what the program offers (verbs, keys, metrics, output, API, templates) to the lists of what stays.
-	CADASTRE_KEEP_RELEASED=$(CURDIR)/$(BIN) $(GO) test ./test/e2e ./node ./outbox/mail ./console/portal -run '^Test(Story)?Released' -count 1
+	CADASTRE_KEEP_RELEASED=$(CURDIR)/$(BIN) $(GO) test ./test/e2e ./node ./outbox/mail ./query/texts -run '^Test(Story)?Released' -count 1
 
 # How many delegations `make bench NAME=sign` signs.
 SIGN_DELEGATIONS ?= 1000000
