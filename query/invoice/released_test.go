@@ -78,9 +78,10 @@ func replayBooks(t *testing.T, release string) (before, after []string) {
 				w.machine.Apply([]fsm.Entry{{Index: e.Index, Term: 1, Data: e.Data}})
 				w.index = e.Index
 			}
-			before = append(before, w.digests(h.Name, printer)...)
+			exports := w.releasedExports()
+			before = append(before, w.digests(h.Name, exports, printer)...)
 			w.raiseLevel()
-			after = append(after, w.digests(h.Name, printer)...)
+			after = append(after, w.digests(h.Name, exports, printer)...)
 		}))
 	}
 	return before, after
@@ -103,14 +104,26 @@ func (w *world) raiseLevel() {
 	w.apply(raise)
 }
 
+// releasedExports returns the kinds of export that the release of the state's feature level had.
+func (w *world) releasedExports() []string {
+	exports := []string{"lines", "balances", "revenue", "rows"}
+	w.view(func(tx *store.ReadTx) error {
+		if tx.FeatureLevel() >= registry.LevelDirectSales {
+			exports = append(exports, "tax", "direct")
+		}
+		return nil
+	})
+	return exports
+}
+
 // digests has a line for each document, and one for each kind of export over all closed months.
-func (w *world) digests(history string, printer *pdf.Printer) (lines []string) {
+func (w *world) digests(history string, exports []string, printer *pdf.Printer) (lines []string) {
 	add := func(name string, content []byte) {
 		digest := sha256.Sum256(content)
 		lines = append(lines, fmt.Sprintf("%x %s %s", digest[:8], history, name))
 	}
 	w.view(func(tx *store.ReadTx) error {
-		for _, what := range []string{"lines", "balances", "revenue", "rows"} {
+		for _, what := range exports {
 			var out bytes.Buffer
 			for _, closed := range tx.ClosedMonths() {
 				check(w.t, invoice.Export(w.t.Context(), tx, what, closed.Month, "", &out))
@@ -132,7 +145,7 @@ func (w *world) digests(history string, printer *pdf.Printer) (lines []string) {
 			if i.IsRecovered {
 				return true
 			}
-			d, err := invoice.Read(tx, "", i.Number)
+			d, err := invoice.DocumentOf(tx, i)
 			check(w.t, err)
 			add(i.Number+".xml", d.UBL())
 			if !bytes.ContainsFunc(d.UBL(), func(r rune) bool { return r > 0x7f }) { // other letters may come from the machine's fonts
