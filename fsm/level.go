@@ -31,6 +31,11 @@ var level5 []byte
 //go:embed levels/level6.binpb
 var level6 []byte
 
+// level7 is the same for feature level 7, of the fourth release.
+//
+//go:embed levels/level7.binpb
+var level7 []byte
+
 // Levels tells which feature level a command needs. What is in none of the frozen
 // languages needs the level of this program.
 type Levels struct {
@@ -38,7 +43,7 @@ type Levels struct {
 }
 
 // NewLevels reads the languages of the levels before the present one.
-func NewLevels() (*Levels, error) { return readLevels(level4, level5, level6) }
+func NewLevels() (*Levels, error) { return readLevels(level4, level5, level6, level7) }
 
 func readLevels(languages ...[]byte) (*Levels, error) {
 	levels := &Levels{}
