@@ -165,10 +165,12 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 				"%+v: the ledger opens at %d, moves %d, with payments of %d and charges of %d", a, opening, moved[at], paid[at], charged[at])
 			booked := registry.Sum(invoiced[at], bookedWithoutInvoice(tx, at), a.RecoveredMinor)
 			// An account that gets no documents gets none to correct a recovered invoice either.
-			getsNone := wasHouseBy(tx, k.id, closed.ClosedAt) || closed.Invoices == 0 && slices.Contains(w.books.withoutInvoices, closed.Month)
+			getsNone := func() bool {
+				return closed.Invoices == 0 && slices.Contains(w.books.withoutInvoices, closed.Month) || wasHouseBy(tx, k.id, closed.ClosedAt)
+			}
 			isLeft := allowed(registry.IsMore(booked, charged[at]) && !registry.IsMore(booked, registry.Sum(charged[at], creditedOfLost[at])),
 				"staff/invoices", "never takes back more than is left of it")
-			require(a.Invoice == a.Recovered && getsNone || isLeft || booked == charged[at], "%v was charged %d and invoiced %d", at, charged[at], booked)
+			require(booked == charged[at] || isLeft || a.Invoice == a.Recovered && getsNone(), "%v was charged %d and invoiced %d", at, charged[at], booked)
 		}
 	}
 }

@@ -241,7 +241,7 @@ func (w *world) checkRestoreBeforeSale() {
 	defer restored.close()
 	restored.machine.MaxBound, restored.index, restored.isUnwatched, restored.books = w.machine.MaxBound, w.index, true, newBooks()
 	at := slices.IndexFunc(w.log, func(e fsm.Entry) bool { return e.Index == last.index })
-	restored.machine.Apply(w.log[:at])
+	restored.replay(w.log[:at])
 	var lost fsmpb.Envelope
 	must(0, proto.Unmarshal(w.log[at].Data, &lost))
 	restored.now = time.UnixMilli(lost.GetLeaderTimeMs())
@@ -263,13 +263,17 @@ func (w *world) checkRestoreBeforeSale() {
 func TestDirectCustomers(t *testing.T) {
 	r := newRun(flagOf[uint64]("seed"), registry.MaxFeatureLevel)
 	r.sales = map[store.LedgerKind]int{}
-	for number := flagOf[uint64]("world"); r.ended.total() < flagOf[int]("commands")/2 || number == flagOf[uint64]("world"); number++ {
-		played, breaches := r.world(number, stepsOfWorld, nil)
+	isEnough := func() bool {
+		return r.ended.total() >= max(1, flagOf[int]("commands")/2) || testing.Short() && r.sales[store.LedgerCreate]+r.sales[store.LedgerReserve] > 0
+	}
+	for number := flagOf[uint64]("world"); !isEnough(); number++ {
+		played, breaches := r.world(number, sized(stepsOfWorld, 2*checkEvery), nil)
 		for _, b := range breaches {
 			t.Errorf("world %d: %v\n%s", number, b, played.shrink(b).tell(b))
 		}
 	}
-	if t.Log(r.sales); r.sales[store.LedgerCreate]+r.sales[store.LedgerReserve] == 0 || r.sales[store.LedgerRenew] == 0 || r.sales[store.LedgerRestore] == 0 {
+	lacksLaterSale := r.sales[store.LedgerRenew] == 0 || r.sales[store.LedgerRestore] == 0
+	if t.Log(r.sales); r.sales[store.LedgerCreate]+r.sales[store.LedgerReserve] == 0 || lacksLaterSale && !testing.Short() {
 		t.Error("no registration, no renewal or no restore was paid for")
 	}
 }

@@ -87,21 +87,22 @@ func (w *world) observe(tx *store.ReadTx, e *event) {
 		e.asPlannedCommand(w.startedBy)
 	}
 	e.findDeed()
-	tx.ChangesBack(w.index+1, func(c *store.Change) bool {
-		if c.Index == w.index && c.Kind != 0 {
-			e.objects = append(e.objects, object{c.Kind, c.Key})
-			switch c.Kind {
-			case registry.KindApplication:
-				next.read(tx, c.Kind, string(c.ROID))
-			case registry.KindHost:
-				next.read(tx, c.Kind, c.Key)
-				followRename(tx, &next, c.ROID)
-			default:
-				next.read(tx, c.Kind, c.Key)
-			}
+	var changes []store.Change
+	tx.ChangesFrom(w.index, func(_ uint64, ofEntry []store.Change) bool { changes = ofEntry; return false })
+	for _, c := range slices.Backward(changes) {
+		switch c.Kind {
+		case 0:
+			continue
+		case registry.KindApplication:
+			next.read(tx, c.Kind, string(c.ROID))
+		case registry.KindHost:
+			next.read(tx, c.Kind, c.Key)
+			followRename(tx, &next, c.ROID)
+		default:
+			next.read(tx, c.Kind, c.Key)
 		}
-		return c.Index == w.index
-	})
+		e.objects = append(e.objects, object{c.Kind, c.Key})
+	}
 	if e.verb == "tick" { // a host that moved in an earlier one loses its old name without a new version
 		for _, h := range next.hosts.rows {
 			if h.FormerName != "" && next.host(h.FormerName) != nil {

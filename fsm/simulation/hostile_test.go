@@ -2,7 +2,6 @@ package simulation_test
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"testing"
 
@@ -216,15 +215,16 @@ func hostileClerkGenerators() []generator {
 func TestHostileParties(t *testing.T) {
 	r := newRun(flagOf[uint64]("seed"), registry.MaxFeatureLevel)
 	r.isHostile = true
-	for number := uint64(0); number < hostileWorlds && !t.Failed(); number++ {
+	for number := uint64(0); number < sized[uint64](hostileWorlds, 1) && !t.Failed(); number++ {
 		played, breaches := r.world(number, hostileSteps, nil)
 		if len(breaches) > 0 {
 			t.Errorf("world %d: %v\n%s", number, breaches, played.shrink(breaches[0]).tell(breaches[0]))
 		}
 	}
-	for _, verb := range []string{
+	verbs := []string{
 		"portal_confirm", "domain_transfer_approve", "domain_transfer_reject", "contact_transfer_approve", "contact_verify", "approval_decide",
-	} {
+	}
+	for _, verb := range sized(verbs, verbs[:2]) {
 		if o := r.ended[verb]; !t.Failed() && (o == nil || o.done == 0) {
 			t.Errorf("%s never succeeded", verb)
 		}
@@ -240,11 +240,11 @@ func TestHostilePartiesWinAtLevel6(t *testing.T) {
 		`^control by .* code of .* has outlived its holder`, `^control by .* code of .* has outlived its maker`,
 		`^warnings by contact_update: .* no longer goes to`,
 	}
+	missing = sized(missing, missing[:1])
 	for number := uint64(0); number < hostileWorlds && len(missing) > 0; number++ {
+		r.isEnough = showsSome(missing, len(missing))
 		_, breaches := r.world(number, hostileSteps, nil)
-		missing = slices.DeleteFunc(missing, func(pattern string) bool {
-			return slices.ContainsFunc(breaches, func(b breach) bool { return regexp.MustCompile(pattern).MatchString(b.String()) })
-		})
+		missing = slices.DeleteFunc(missing, func(pattern string) bool { return shows(breaches, pattern) })
 	}
 	if len(missing) > 0 {
 		t.Errorf("not found: %q", missing)

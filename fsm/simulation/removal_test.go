@@ -29,8 +29,8 @@ func TestRemovalWithNames(t *testing.T) {
 		s.tickUntilIdle(t, func() {})
 		w.runCheck()
 	}
-	for number := range uint64(flagOf[int]("commands") / 4000) {
-		_, breaches := r.world(number, stepsOfWorld/2, nil)
+	for number := range uint64(sized(flagOf[int]("commands")/4000, 1)) {
+		_, breaches := r.world(number, sized(stepsOfWorld/2, checkEvery), nil)
 		for _, b := range breaches {
 			t.Errorf("world %d: %v", number, b)
 		}

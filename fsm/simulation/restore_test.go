@@ -26,11 +26,7 @@ func (w *world) checkRestore() {
 	restored := newWorld()
 	defer restored.close()
 	restored.machine.MaxBound, restored.now, restored.index, restored.isUnwatched = w.machine.MaxBound, w.now, w.index, true
-	for _, entry := range w.log {
-		if entry.Index < erasedAt[len(erasedAt)/2] {
-			restored.machine.Apply([]fsm.Entry{entry})
-		}
-	}
+	restored.replay(w.log[:slices.IndexFunc(w.log, func(e fsm.Entry) bool { return e.Index >= erasedAt[len(erasedAt)/2] })])
 	var listed, have []registry.Erasure
 	w.view(func(tx *store.ReadTx) { listed = tx.Erasures() })
 	restored.view(func(tx *store.ReadTx) { have, restored.now = tx.Erasures(), tx.LeaderNow() })

@@ -7,6 +7,7 @@ import (
 	"os"
 	"reflect"
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -25,6 +26,8 @@ const (
 	stepsOfWorld = 1000
 	// checkEvery is after how many steps the zones are published and the whole state is checked.
 	checkEvery = 200
+	// gcPercent has garbage collected less often: a world keeps little, and makes much of it.
+	gcPercent = 800
 )
 
 func TestMain(m *testing.M) {
@@ -36,10 +39,19 @@ func TestMain(m *testing.M) {
 	flag.String("breaches", "", "go on after a breach, and shrink the first of each kind that matches this pattern")
 	flag.Int("shrink", 100_000, "how many steps may be played again to shrink a failure")
 	flag.Parse()
+	debug.SetGCPercent(gcPercent)
 	os.Exit(m.Run())
 }
 
 func flagOf[T any](name string) T { return flag.Lookup(name).Value.(flag.Getter).Get().(T) }
+
+// sized returns the size that a test has, without and with -short.
+func sized[T any](full, short T) T {
+	if testing.Short() {
+		return short
+	}
+	return full
+}
 
 // outcomes counts how often commands ended how, by verb.
 type outcomes map[string]*outcome
@@ -75,6 +87,8 @@ type run struct {
 	thorough bool
 	// goesOn has a world go on after a breach.
 	goesOn bool
+	// isEnough, if set, ends a world at once when it has shown these breaches.
+	isEnough func([]breach) bool
 	// isHostile gives the worlds the parties of hostile_test.go.
 	isHostile bool
 	ended     outcomes
@@ -121,6 +135,9 @@ func (r *run) world(number uint64, steps int, kept *keptlog.History) (script, []
 				w.checkObjects()
 				w.checkZones()
 			}
+			if r.isEnough != nil && r.isEnough(w.books.breaches) {
+				return
+			}
 		}
 		r.ending(w)
 	})
@@ -130,7 +147,7 @@ func (r *run) world(number uint64, steps int, kept *keptlog.History) (script, []
 
 // TestSimulation sends random commands and checks the invariants. See the comment of the package.
 func TestSimulation(t *testing.T) {
-	r, commands := newRun(flagOf[uint64]("seed"), uint32(flagOf[uint]("level"))), flagOf[int]("commands")
+	r, commands := newRun(flagOf[uint64]("seed"), uint32(flagOf[uint]("level"))), sized(flagOf[int]("commands"), 1)
 	r.thorough, r.goesOn = flagOf[bool]("thorough"), flagOf[string]("breaches") != "" || keptlog.Dir() != ""
 	wanted, seen := regexp.MustCompile(flagOf[string]("breaches")), map[[2]string]int{}
 	for number := flagOf[uint64]("world"); r.ended.total() < commands && (r.goesOn || !t.Failed()); number++ {
@@ -140,7 +157,8 @@ func TestSimulation(t *testing.T) {
 			must(0, kept.Append(dir))
 			continue
 		}
-		played, breaches := r.world(number, stepsOfWorld, nil)
+		played, breaches := r.world(number, sized(stepsOfWorld, 2*checkEvery), nil)
+		t.Logf("%8d commands after world %d", r.ended.total(), number)
 		for _, b := range breaches {
 			if seen[b.kind()]++; seen[b.kind()] > 1 {
 				continue
@@ -186,7 +204,7 @@ func (r *run) checkSuccesses(t *testing.T, commands int) {
 func TestEveryCommandStrictly(t *testing.T) {
 	r := newRun(2, registry.MaxFeatureLevel)
 	r.thorough = true
-	played, breaches := r.world(0, 2*checkEvery, nil)
+	played, breaches := r.world(0, sized(2*checkEvery, checkEvery/2), nil)
 	for _, b := range breaches {
 		t.Error("\n" + played.shrink(b).tell(b))
 	}

@@ -8,6 +8,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/events"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/tmchtest"
@@ -132,13 +133,10 @@ func (g *dice) lordnStep() (step proto.Message) {
 }
 
 // checkReports counts the registrations with a proof in the history.
-func (w *world) checkReports(tx *store.ReadTx) {
-	if tx.FeatureLevel() < registry.LevelEvents || !tx.IsAuditComplete() {
-		return
-	}
+func (w *world) checkReports(tx *store.ReadTx, all []events.Event) {
 	var registered, lines uint64
 	isSeen := map[registry.ROID]bool{}
-	for _, e := range follow(tx, &registry.Person{}, 100) {
+	for _, e := range all {
 		if roid := registry.ROID(e.Data.ROID); strings.HasPrefix(e.Type, "domain.") && !isSeen[roid] {
 			isSeen[roid] = true
 			tx.History(roid, func(v *store.Version) bool {

@@ -261,7 +261,7 @@ func (w *world) storeDraft(by string, draft *fsm.Draft) (start *fsmpb.Command, e
 }
 
 func TestRandomAttacksAreUndone(t *testing.T) {
-	for number := range uint64(12 * flagOf[int]("commands") / usualCommands) {
+	for number := range uint64(sized(12*flagOf[int]("commands")/usualCommands, 1)) {
 		seed := flagOf[uint64]("seed") + number
 		a := newAttack(t, seed)
 		since := a.robbed.now
@@ -382,10 +382,10 @@ func requireFormerServers(t *testing.T, tx *store.ReadTx, p *store.Plan) {
 
 func TestUndoKeepsRandomWorldsSound(t *testing.T) {
 	var changed uint64
-	for number := range uint64(4 * flagOf[int]("commands") / usualCommands) {
+	for number := range uint64(sized(4*flagOf[int]("commands")/usualCommands, 1)) {
 		w := newWorld()
 		g := newDice(w, registry.MaxFeatureLevel, must(fsm.NewLevels()), flagOf[uint64]("seed"), number)
-		for g.number = 0; g.number < stepsOfWorld/2; g.number++ {
+		for g.number = 0; g.number < sized(stepsOfWorld/2, checkEvery); g.number++ {
 			s := &step{number: g.number, at: g.nextTime()}
 			w.prepare(s)
 			s.command = g.nextCommand()
@@ -404,7 +404,7 @@ func TestStoryUndoAfterUpgrades(t *testing.T) {
 	for _, release := range must(filepath.Glob("../../testdata/upgrade/*/manifest.json")) {
 		var changed uint64
 		for _, file := range must(filepath.Glob(filepath.Join(filepath.Dir(release), keptlog.Pattern))) {
-			left := 2
+			left := sized(2, 1)
 			must(0, keptlog.Each(file, func(h *keptlog.History) {
 				if left == 0 || len(h.Entries) > 3000 || !slices.ContainsFunc(h.Entries, removesServers) {
 					return
@@ -415,7 +415,7 @@ func TestStoryUndoAfterUpgrades(t *testing.T) {
 				for _, e := range h.Entries {
 					w.log, w.index = append(w.log, fsm.Entry{Index: e.Index, Term: 1, Data: e.Data}), e.Index
 				}
-				w.machine.Apply(w.log)
+				w.replay(w.log)
 				raise := &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}
 				w.view(func(tx *store.ReadTx) {
 					w.now, w.isUnwatched = tx.LeaderNow(), true

@@ -59,11 +59,8 @@ func follow(tx *store.ReadTx, p *registry.Person, limit int) (all []events.Event
 }
 
 // checkFeed rebuilds from the events alone which registrar has which name.
-func (w *world) checkFeed(tx *store.ReadTx) {
-	if tx.FeatureLevel() < registry.LevelEvents || !tx.IsAuditComplete() {
-		return
-	}
-	all, known := follow(tx, &registry.Person{}, 7), events.Types()
+func (w *world) checkFeed(tx *store.ReadTx, all []events.Event) {
+	known := events.Types()
 	followed, present, ids := map[string]string{}, map[string]string{}, map[string]bool{}
 	for _, e := range all {
 		if ids[e.ID] || !slices.Contains(known, e.Type) {

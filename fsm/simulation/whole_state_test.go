@@ -38,8 +38,11 @@ func (w *world) checkEverything() {
 	w.view(func(tx *store.ReadTx) {
 		w.checkHistory(tx)
 		w.checkErasures(tx)
-		w.checkFeed(tx)
-		w.checkReports(tx)
+		if tx.FeatureLevel() >= registry.LevelEvents && tx.IsAuditComplete() {
+			all := follow(tx, &registry.Person{}, 7)
+			w.checkFeed(tx, all)
+			w.checkReports(tx, all)
+		}
 		w.checkClosedMonths(tx)
 		w.checkTaxes(tx)
 		w.checkBankPayments(tx)

@@ -89,6 +89,15 @@ func newWorld() *world {
 
 func beginning() time.Time { return time.Date(2024, 2, 1, 12, 0, 0, 0, time.UTC) }
 
+// replay applies entries of another world's log, in batches as a follower does. In one long batch,
+// each scan would look through all that was written before it.
+func (w *world) replay(log []fsm.Entry) {
+	const entriesOfBatch = 32
+	for batch := range slices.Chunk(log, entriesOfBatch) {
+		w.machine.Apply(batch)
+	}
+}
+
 func (w *world) close() { must(0, w.store.Close()) }
 
 func (w *world) view(fn func(tx *store.ReadTx)) {
