@@ -168,8 +168,7 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 			getsNone := func() bool {
 				return closed.Invoices == 0 && slices.Contains(w.books.withoutInvoices, closed.Month) || wasHouseBy(tx, k.id, closed.ClosedAt)
 			}
-			isLeft := allowed(registry.IsMore(booked, charged[at]) && !registry.IsMore(booked, registry.Sum(charged[at], creditedOfLost[at])),
-				"staff/invoices", "never takes back more than is left of it")
+			isLeft := allowed("credited charge of a lost invoice", registry.IsMore(booked, charged[at]) && !registry.IsMore(booked, registry.Sum(charged[at], creditedOfLost[at])))
 			require(booked == charged[at] || isLeft || a.Invoice == a.Recovered && getsNone(), "%v was charged %d and invoiced %d", at, charged[at], booked)
 		}
 	}

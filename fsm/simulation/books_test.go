@@ -287,8 +287,7 @@ func (b *books) enter(e *event) {
 			b.names[t.old.ROID].isPurgeOrdered = true // in its add grace period, or never granted; only its hosts keep it for a tick
 		}
 		isLockedNow := t.old != nil && t.next != nil && !e.was.isLocked(t.old) && e.is.isLocked(t.next)
-		if allowed(isLockedNow && t.old.Phase == registry.PhasePendingDelete && !t.old.PhaseEndsAt.After(e.is.now), "staff/cases",
-			"A lock does not stop a purge whose time has already come.") {
+		if allowed("lock after the time of a purge", isLockedNow && t.old.Phase == registry.PhasePendingDelete && !t.old.PhaseEndsAt.After(e.is.now)) {
 			b.names[t.old.ROID].isPurgeOrdered = true
 		}
 		if t.effects.has(returns) {

@@ -14,9 +14,9 @@ func (b *books) locks(e *event, t *touch) {
 	if t.old == nil || e.by == "" && !e.isImport() {
 		return
 	}
-	forbidden := t.effects &^ when(allowed(true, "staff/cases", "The registrar can renew the name, but cannot change"), term)
+	forbidden := t.effects &^ when(allowed("renewal of a locked name", true), term)
 	if !e.was.isLocked(t.old) {
-		isMoved := allowed(t.effects.has(sponsor), "registrars/epp-transfers", "Contacts stay or are copied, as the TLD's policy says.")
+		isMoved := allowed("contacts follow a transfer", t.effects.has(sponsor))
 		forbidden &= when(t.old.Statuses.Has(registry.StatusServerUpdateProhibited) && e.by != "" && !isMoved, ownChanges)
 	}
 	b.require(e, forbidden == 0, locks, "%s is locked and was changed: %v", t.old.Name, forbidden)
@@ -28,7 +28,7 @@ func (b *books) freezes(e *event, t *touch) {
 	if !e.was.isTimeStopped(d.TLD) {
 		return
 	}
-	if e.saleOf(d.Name) != nil && allowed(!e.was.isFrozen(d.TLD), "staff/direct-billing", "Names are renewed at once") {
+	if e.saleOf(d.Name) != nil && allowed("sale while periods are held", !e.was.isFrozen(d.TLD)) {
 		return
 	}
 	if e.by != "" && e.was.isFrozen(d.TLD) { // the hold after a restore stops only time
@@ -37,8 +37,8 @@ func (b *books) freezes(e *event, t *touch) {
 	}
 	isMoving := t.old != nil && t.old.Pending != nil && t.next == nil &&
 		slices.ContainsFunc(b.moves, func(m move) bool { return m.from == d.Sponsor && (m.tld == "" || m.tld == d.TLD) })
-	if e.verb == "tick" && !allowed(isMoving, "staff/approvals", "when the name is deleted, expires, moves to another registrar") &&
-		!allowed(b.names[d.ROID].isPurgeOrdered, "operators/restore", "purges that staff order | They go on.") {
+	if e.verb == "tick" && !allowed("move ends a waiting registration", isMoving) &&
+		!allowed("ordered purge in a freeze", b.names[d.ROID].isPurgeOrdered) {
 		b.require(e, !t.effects.has(ends|term) && t.old.Phase == t.next.Phase, freezes, "%s is frozen and something fell due: %v", d.Name, t.effects)
 	}
 }
@@ -46,8 +46,7 @@ func (b *books) freezes(e *event, t *touch) {
 // passesReview reports whether the registrant of the domain was checked, where that is enough.
 func (s *state) passesReview(d *registry.Domain) bool {
 	c := s.contact(d.Registrant)
-	return allowed(s.policyOf(d.Name).Approval.VerifiedPasses && c != nil && c.Verified.Until.After(s.now),
-		"staff/approvals", "To let a registrant skip review, verify it with an end date")
+	return allowed("verified registrant skips review", s.policyOf(d.Name).Approval.VerifiedPasses && c != nil && c.Verified.Until.After(s.now))
 }
 
 // review sees that what a TLD's policy names happens only with the consent of enough of its staff.
@@ -60,7 +59,7 @@ func (b *books) review(e *event, t *touch) {
 	if t.effects.has(sponsor) && b.isRequested(e, t.old, d) {
 		r := b.names[d.ROID].request
 		isFree := !rules.Needs(registry.NeedTransfer) || r.wasVerified || e.was.passesReview(t.old) ||
-			allowed(r.isImported, "migration/data", "statuses, grace periods, pending transfers")
+			allowed("imported transfer skips review", r.isImported)
 		b.require(e, isFree || r.hasConsent, review, "%s went to %s without consent", d.Name, d.Sponsor)
 	}
 	if e.approver != "" && e.by != "" && t.old != nil && t.old.Pending != nil && d.Pending == nil && e.decided.State == registry.ProposalApproved {
@@ -93,7 +92,7 @@ func (b *books) changeLimit(e *event, t *touch) {
 		return
 	case t.effects.has(sponsor):
 		if !b.isRequested(e, t.old, t.next) ||
-			allowed(b.names[t.old.ROID].request.hasConsent, "reference/permissions", "What staff have approved does not count.") {
+			allowed("approved transfer is not counted", b.names[t.old.ROID].request.hasConsent) {
 			return
 		}
 		by = t.old.Sponsor
@@ -105,7 +104,7 @@ func (b *books) changeLimit(e *event, t *touch) {
 		return
 	}
 	e.limited++
-	if allowed(e.by != "" && e.bound != 0 && e.limited > e.bound+1, "reference/limits", "The further names do not count towards a change limit.") {
+	if allowed("further names are not counted", e.by != "" && e.bound != 0 && e.limited > e.bound+1) {
 		return
 	}
 	recent := slices.DeleteFunc(b.changes[by], func(c counted) bool { return c.name == t.old.Name || e.is.now.Sub(c.at) >= time.Hour })

@@ -41,7 +41,7 @@ func (b *books) findings(e *event) {
 	for _, known := range b.contacts {
 		mayErase := mayEraseAny || e.does == "contact_erase" && e.isDone() && (len(known.persons) == 0 ||
 			slices.ContainsFunc(known.persons, func(p person) bool { return slices.ContainsFunc(b.lastErased.persons, b.mayBe(p)) }))
-		if allowed(mayErase, "staff/verification", "so erasing former values ends the finding too") {
+		if allowed("erasure ends a finding", mayErase) {
 			known.endFindings(func(finding) bool { return true })
 		}
 	}
@@ -107,9 +107,8 @@ func (b *books) whyDeadline(e *event, t *touch) {
 	// A contact that the registry has put in the place of another brings no request of its own.
 	isAsked := hasOpenRequest(former) || (isChosen || d.Registrant == t.old.Registrant) && hasOpenRequest(e.is.contact(d.Registrant))
 	isChanged := former != nil && b.contact(former.ROID).isChanged
-	b.require(e, e.isImport() || allowed(isAsked, "staff/verification", "Every name of which the contact is the registrant gets a deadline") ||
-		allowed(p.VerifyOnCreate && (isChosen || isChanged), "staff/verification",
-			"ask about every contact that registers or takes over a name, and about changes"),
+	b.require(e, e.isImport() || allowed("deadline after a request", isAsked) ||
+		allowed("deadline by policy", p.VerifyOnCreate && (isChosen || isChanged)),
 		deadlines, "%s got a deadline, and nobody has asked about its registrant", d.Name)
 	earliest := d.Verification.RequestedAt.Add(time.Duration(p.VerifyHoldAfterDays.Days()) * day)
 	b.require(e, e.isImport() || !d.Verification.HoldAt.Before(earliest), deadlines, "%s is to be held sooner than its policy says", d.Name)
@@ -132,7 +131,7 @@ func (b *books) whileStaffDecide(e *event, t *touch) {
 		!old.Pending.EndsAt.After(e.is.now) || !old.ExpiresAt.After(e.is.now) {
 		return
 	}
-	if first := old.Verification.PutOffFor; allowed(first != 0 && first != old.Pending.Proposal, "staff/verification", "Only the first counts") {
+	if first := old.Verification.PutOffFor; allowed("deadline waits only once", first != 0 && first != old.Pending.Proposal) {
 		return
 	}
 	b.require(e, !t.effects.has(ends) || !isDeletedUnverified(e, old), deadlines, "%s was deleted while its request waits for staff", old.Name)

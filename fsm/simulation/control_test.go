@@ -107,8 +107,7 @@ func (b *books) mayGain(e *event, d *registry.Domain, at access, rank int) bool 
 	case e.verb == "portal_confirm":
 		return true // followOffers judges it
 	case old.Sponsor != d.Sponsor && e.executed.GetDomainServerTransfer().GetRegistrant() == "":
-		return allowed(keepsHouseContact(e, old, d, at.mailbox), "operators/portal",
-			"A contact that has stayed with the house registrar keeps its rights when its name comes back.")
+		return allowed("house contact keeps its rights", keepsHouseContact(e, old, d, at.mailbox))
 	case e.verb == "tick": // a copy takes the place of a contact that has left
 		return b.controls.most[at] >= rank
 	case actor.GetContact() != "":
@@ -184,8 +183,7 @@ func (b *books) followCodes(e *event) {
 	}
 	_, waitsForContact := e.tx.FirstTask(store.TaskSecretsOfContact)
 	_, waitsForPerson := e.tx.FirstTask(store.TaskCodesOfPerson)
-	mayWait := allowed(waitsForContact || waitsForPerson, "operators/portal",
-		"The codes of a person who leaves, and those of a contact with more than 200 names, end within seconds.")
+	mayWait := allowed("codes end in steps", waitsForContact || waitsForPerson)
 	for _, d := range e.is.domains.rows {
 		known := b.controls.codes[d.ROID]
 		if known == nil {

@@ -148,15 +148,13 @@ func (b *books) wentDark(e *event, old, d *registry.Domain) {
 		tld := e.is.tldOf(server)
 		return tld != nil && tld.Policy.SacrificialDomain == "" && !slices.Contains(d.NameServers, server)
 	})
-	isExplained := allowed(d.Phase != old.Phase, "concepts/life-of-a-name", "A deleted name leaves the DNS") ||
-		allowed(e.verb == "servers_follow" && old != d, "concepts/life-of-a-name", "name servers also follow its own zone") ||
-		allowed(old.Redirect != nil, "staff/cases", "The names point to the name servers that you give.") ||
-		allowed(d.Verification.Holds() && !old.Verification.Holds(), "staff/verification", "the registrant's names go on hold") ||
-		allowed(e.does == "tld_put" || hasNoGlue && len(old.NameServers) > 0, "reference/standards",
-			"A host that existed before its TLD or the domain above it was registered here goes to the registrar of that domain") ||
-		allowed(len(old.HostAttributes) > 0, "reference/standards", "Attributes have addresses only in or below their domain.") ||
-		allowed(e.verb == "tick" && isReleased, "reference/standards",
-			"When a domain is purged, the hosts under it leave all delegations and are deleted")
+	isExplained := allowed("deleted name is dark", d.Phase != old.Phase) ||
+		allowed("name follows its zone", e.verb == "servers_follow" && old != d) ||
+		allowed("redirected name", old.Redirect != nil) ||
+		allowed("unverified name", d.Verification.Holds() && !old.Verification.Holds()) ||
+		allowed("host without glue", e.does == "tld_put" || hasNoGlue && len(old.NameServers) > 0) ||
+		allowed("attribute without glue", len(old.HostAttributes) > 0) ||
+		allowed("hosts go with their domain", e.verb == "tick" && isReleased)
 	b.require(e, isExplained, darkness, "%s of %s went dark with the name servers %v, before %v",
 		d.Name, d.Sponsor, d.NameServers, old.NameServers)
 }

@@ -120,7 +120,7 @@ func (b *books) lapsed(e *event, d *registry.Domain) {
 	})
 	b.require(e, isWarned, directSales, "%s was deleted, and its holder was not asked a week before", d.Name)
 	isBarred := d.Statuses.Has(registry.StatusClientRenewProhibited, registry.StatusServerRenewProhibited) ||
-		allowed(refusals >= 7, "staff/direct-billing", "it is renewed, unless the rules refuse that")
+		allowed("refused renewal from credit", refusals >= 7)
 	price := b.retailDue(e, d, "renew", e.is.policyOf(d.Name).MinPeriodYears, e.is.now)
 	b.require(e, isBarred || registry.IsLess(unspent, registry.Most(1, price)), directSales, "%s costs %d and was deleted, although its holder has %d", d.Name, price, unspent)
 }

@@ -153,8 +153,7 @@ func (b *books) directSales(e *event) {
 			continue
 		}
 		old := e.was.domain(d.Name)
-		cameAlong := allowed(old != nil && old.Sponsor != d.Sponsor && old.ExpiresAt.Equal(d.ExpiresAt),
-			"staff/idn", "is refunded to the losing registrar and charged to the gaining one")
+		cameAlong := allowed("renewal moves with a variant", old != nil && old.Sponsor != d.Sponsor && old.ExpiresAt.Equal(d.ExpiresAt))
 		b.require(e, row.Kind != store.LedgerAutoRen || !e.isBilled(d) || cameAlong, directSales, "%s was renewed although nobody paid", d.Name)
 		if p, found := e.tx.PaymentRequest(row.Request); found && e.verb == "tick" {
 			b.require(e, p.SpendableMinor() >= 0, directSales, "%s was sold, and %d are missing", d.Name, -p.SpendableMinor())
@@ -297,7 +296,6 @@ func (g *dice) favourCustomers(sales map[store.LedgerKind]int) {
 // isPaidAndHeldUp reports whether the name is paid for while its registrar cannot order anything.
 func (e *event) isPaidAndHeldUp(d *registry.Domain) bool {
 	sponsor := e.was.registrar(d.Sponsor)
-	return allowed(sponsor.House && sponsor.State != registry.RegistrarActive &&
-		slices.ContainsFunc(fsm.RequestsOfName(e.tx, d), func(p *registry.PaymentRequest) bool { return fsm.StandingOf(e.tx, p).IsCovered() }),
-		"staff/direct-billing", "It is tried every ten minutes, and the name is not deleted meanwhile.")
+	return allowed("paid name waits for its registrar", sponsor.House && sponsor.State != registry.RegistrarActive &&
+		slices.ContainsFunc(fsm.RequestsOfName(e.tx, d), func(p *registry.PaymentRequest) bool { return fsm.StandingOf(e.tx, p).IsCovered() }))
 }

@@ -20,8 +20,10 @@
 //   - With -thorough, in TestEveryCommandStrictly, and to find the command at which a failure
 //     begins: `cadastre check` after every command.
 //
-// An exception to an invariant is a call of allowed, with the sentence of the manual that allows it.
-// A test fails when that sentence has left its page.
+// The exceptions to the invariants are listed in exceptions_test.go, each with its reason and the
+// sentence of the manual that allows it. A check names one in a call of allowed. A test fails for
+// an exception that no check uses, or whose sentence has left its page. When a new seed fails, ask
+// what a user would expect, and correct the product or the invariant before you add to that list.
 //
 // A failure is shrunk to a short script, and says how to run its world again:
 //

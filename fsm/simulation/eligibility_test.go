@@ -145,11 +145,13 @@ func (b *books) eligibility(e *event) {
 		}
 		isSameSponsor := old != nil && old.Sponsor == d.Sponsor
 		isNewHolder := old == nil || isSameSponsor && !strings.EqualFold(string(old.Registrant), string(d.Registrant)) && e.verb != "tick" && !strings.HasPrefix(e.does, "contact_")
-		isExempt := allowed(e.tx.FeatureLevel() >= registry.LevelOlderNamesTransfer, "staff/eligibility", "A request for a transfer | Nothing")
+		isExempt := allowed("transfer of an ineligible name", e.tx.FeatureLevel() >= registry.LevelOlderNamesTransfer)
 		mustMeetAll := isNewHolder || isAskedFor(d) && !isAskedFor(old) && !isExempt
 		for _, rule := range e.is.unmet(d) {
-			isTolerated := old != nil && (!mustMeetAll || rule == "DNSSEC" || rule == "tech" && e.does == "domain_server_set") && slices.Contains(e.was.unmet(old), rule) ||
-				rule == "DNSSEC" && e.verb == "ds_rollback" // followed sees that the name gets back what it had
+			wasUnmet := old != nil && slices.Contains(e.was.unmet(old), rule)
+			isTolerated := allowed("older name stays ineligible", wasUnmet && (!mustMeetAll || rule == "DNSSEC")) ||
+				allowed("decision without a required role", wasUnmet && rule == "tech" && e.does == "domain_server_set") ||
+				allowed("rollback", rule == "DNSSEC" && e.verb == "ds_rollback") // followed sees that the name gets back what it had
 			b.require(e, isTolerated, eligible, "%s does not meet the rule on its %s", d.Name, rule)
 		}
 		limit := e.is.policyOf(d.Name).MaxDomainsPerRegistrant
@@ -157,8 +159,7 @@ func (b *books) eligibility(e *event) {
 			continue
 		}
 		before := e.was.contact(d.Registrant)
-		if allowed(!isNewHolder && before != nil && before.Identity.IsZero() && e.tx.FeatureLevel() >= registry.LevelFirstNumber, "staff/eligibility",
-			"The limit does not stop a transfer, nor a contact's first identity number") {
+		if allowed("limit of names", !isNewHolder && before != nil && before.Identity.IsZero() && e.tx.FeatureLevel() >= registry.LevelFirstNumber) {
 			continue
 		}
 		names := e.is.namesBeside(d)

@@ -71,9 +71,8 @@ func (e *event) retires(c *registry.Contact) bool {
 	period := e.tx.Retention().UnusedContacts
 	isOld := period.IsOver(c.CreatedAt, e.is.now) && period.IsOver(c.UpdatedAt, e.is.now) && !c.Statuses.Has(registry.StatusClientDeleteProhibited)
 	isErased := e.does == "contact_erase" && !e.executed.GetContactErase().GetFormer()
-	return allowed(e.does == "erasure_repeat", "operators/backup", "A restore erases that data again") ||
-		allowed(isErased, "staff/erasure", "The contact is deleted at once") ||
-		allowed(e.verb == "tick" && isOld, "concepts/personal-data", "or it has been unused for the period --unused-contacts")
+	return allowed("erased contact is deleted", isErased || e.does == "erasure_repeat") ||
+		allowed("unused contact is deleted", e.verb == "tick" && isOld)
 }
 
 func contactKeysOf(d *registry.Domain) (keys []string) {

@@ -124,8 +124,8 @@ type withUsualTTLs struct{ *store.ReadTx }
 
 func (s withUsualTTLs) Domain(name registry.DomainName) (*registry.Domain, bool) {
 	d, found := s.ReadTx.Domain(name)
-	if !found {
-		return nil, false
+	if !allowed("short TTL after a change", found && !d.AutomaticDSAt.IsZero()) {
+		return d, found
 	}
 	usual := *d
 	usual.AutomaticDSAt = time.Time{}

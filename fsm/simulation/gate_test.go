@@ -43,8 +43,8 @@ func (b *books) lockedZones(e *event) {
 		p := e.was.policyOf(t.old.Name)
 		b.require(e, !p.Approval.Needs(registry.NeedDelegation) || e.was.passesReview(t.old), review, "%s followed its zone without consent", t.old.Name)
 		if !t.old.Statuses.Has(registry.StatusServerUpdateProhibited) ||
-			allowed(p.Automation.OverrideLocks, "staff/ds-automation", "With override_locks = true, a locked name can remove its DS records") ||
-			allowed(e.verb == "ds_rollback", "staff/ds-automation", "A lock does not stop that") {
+			allowed("zone overrides a lock", p.Automation.OverrideLocks) ||
+			allowed("rollback", e.verb == "ds_rollback") {
 			continue
 		}
 		b.require(e, e.verb != "servers_follow", locks, "%s is locked, and its name servers followed its zone", t.old.Name)

@@ -87,10 +87,8 @@ func (b *books) begun(e *event, d *registry.Domain) {
 	b.names[d.ROID] = r
 	b.require(e, e.was.domain(d.Name) == nil, holders, "%s was registered anew while somebody had it", d.Name)
 	b.require(e, !e.was.isInCase(d.Name, func(*openCase) bool { return true }) || e.isImport(), holders, "%s was registered, which a case reserves", d.Name)
-	isOpened = allowed(isOpened && d.Name != e.is.policyOf(d.Name).SacrificialDomain, "staff/launches",
-		"Nobody can register a reserved name without an allocation token.")
-	isTakenOver := allowed(e.does == "object_import", "reference/import-findings",
-		"A new registration would be refused, for example for a reserved name or a SHA-1 digest. | The name is imported and noted.")
+	isOpened = allowed("token opens a reserved name", isOpened && d.Name != e.is.policyOf(d.Name).SacrificialDomain)
+	isTakenOver := allowed("import of a kept name", e.does == "object_import")
 	b.require(e, !e.is.isKept(d.Name) || isOpened || isTakenOver, holders, "%s was registered, which the registry keeps", d.Name)
 	b.require(e, e.is.mayHold(d.Sponsor, d.TLD) || e.isImport(), rights, "%s was registered for %s, which may not register there", d.Name, d.Sponsor)
 }
@@ -158,9 +156,9 @@ func (b *books) transferFailed(e *event, old, d *registry.Domain) {
 	byTime := e.verb == "tick" && (!e.is.mayHold(requester, d.TLD) || old.Pending != nil || e.is.isLocked(d) || len(b.moves) > 0) || isDeletedUnverified(e, old)
 	twin := e.is.twin(d)
 	isTwinLocked := twin != nil && (twin.Statuses.Has(registry.StatusServerTransferProhibited) || twin.Statuses.Has(registry.StatusClientTransferProhibited))
-	byVariant := allowed(e.verb == "tick" && isTwinLocked, "staff/idn", "is cancelled when its time is over")
+	byVariant := allowed("locked variant cancels a transfer", e.verb == "tick" && isTwinLocked)
 	isCancelled := e.verb == "tick" && d.Transfer != nil && d.Transfer.Status == registry.TransferServerCancelled
-	byRestore := allowed(isCancelled && !old.Transfer.RequestedAt.After(b.houseRestored[old.Sponsor]), "operators/restore", "their pending transfers are cancelled")
+	byRestore := allowed("restore cancels a transfer", isCancelled && !old.Transfer.RequestedAt.After(b.houseRestored[old.Sponsor]))
 	b.require(e, byParty || byStaff || byTime || byVariant || byRestore, holders, "the transfer of %s to %s ended", d.Name, requester)
 }
 
@@ -178,7 +176,7 @@ func (b *books) handedOver(e *event, old, d *registry.Domain) {
 	if !b.isRequested(e, old, d) {
 		isGiven := e.executed.GetDomainServerTransfer().GetTo() == string(d.Sponsor) || b.goesAlong(e, old, d)
 		b.require(e, isGiven || e.verb == "tick" && b.isMoved(old.Sponsor, d.Sponsor, d.TLD), holders, "%s went from %s to %s, which had not asked for it", d.Name, old.Sponsor, d.Sponsor)
-		isBack := allowed(e.givesBack(d), "staff/undo", "which works while their registrar is disabled")
+		isBack := allowed("name goes back to a disabled registrar", e.givesBack(d))
 		b.require(e, !isGiven || isBack || e.is.mayHold(d.Sponsor, d.TLD), rights, "%s went to %s, which may not register there", d.Name, d.Sponsor)
 		return
 	}
@@ -225,8 +223,7 @@ func (b *books) owners(e *event) {
 		switch old, next := c.old, c.next; {
 		case old == nil:
 		case next == nil:
-			isLeftCopy := allowed(old.IsCopy && !e.tx.ContactIsLinked(old.ID), "concepts/personal-data",
-				"An unchanged copy that was made at a transfer goes with its last domain.")
+			isLeftCopy := allowed("unused copy is deleted", old.IsCopy && !e.tx.ContactIsLinked(old.ID))
 			b.require(e, e.does == "contact_delete" && e.by == old.Sponsor || isLeftCopy || e.retires(old), holders, "the contact %s is gone", old.ID)
 		case e.does == "erasure_repeat":
 			b.require(e, string(old.ROID) == e.executed.GetErasureRepeat().GetErasure().GetRoid(), erasures, "the contact %s was erased in place of another", old.ID)

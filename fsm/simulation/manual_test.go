@@ -12,51 +12,67 @@ import (
 	"testing"
 )
 
-// allowed returns applies. It marks an exception to an invariant, or a reason for a refusal, with
-// the sentence of the manual that allows it. The page is a path below docs, without ".md".
-func allowed(applies bool, _, _ string) bool { return applies }
+// allowed returns applies. It marks the place where a check makes the exception of that name, which
+// is a literal.
+func allowed(_ string, applies bool) bool { return applies }
 
-// TestExceptionsAreInTheManual finds each call of allowed, and looks for its sentence on its page.
-func TestExceptionsAreInTheManual(t *testing.T) {
-	files, count := token.NewFileSet(), 0
-	for _, path := range must(filepath.Glob("*_test.go")) {
-		ast.Inspect(must(parser.ParseFile(files, path, nil, 0)), func(n ast.Node) bool {
-			call, isCall := n.(*ast.CallExpr)
-			if !isCall {
-				return true
-			}
-			if name, isName := call.Fun.(*ast.Ident); !isName || name.Name != "allowed" {
-				return true
-			}
-			count++
-			page, sentence := literalOf(call.Args[1]), literalOf(call.Args[2])
-			text, err := os.ReadFile(filepath.Join("..", "..", "docs", page+".md"))
-			switch at := files.Position(call.Pos()); {
-			case err != nil || sentence == "":
-				t.Errorf("%v: give a page of the manual and a sentence of it, both as literals: %v", at, err)
-			case !strings.Contains(plainText(string(text)), sentence):
-				t.Errorf("%v: docs/%s.md does not say %q: quote the new sentence if it still allows this, or else remove the exception",
-					at, page, sentence)
-			}
-			return true
-		})
+// TestExceptionsAreListedAndUsed compares the calls of allowed with the table.
+func TestExceptionsAreListedAndUsed(t *testing.T) {
+	isUsed := map[string]bool{}
+	for _, e := range exceptions {
+		if _, isTwice := isUsed[e.name]; isTwice || !strings.HasSuffix(e.reason, ".") {
+			t.Errorf("the exception %q needs a name of its own, and a sentence as its reason", e.name)
+		}
+		isUsed[e.name] = false
 	}
-	if count == 0 {
-		t.Error("no exception was found")
+	files := token.NewFileSet()
+	for _, path := range must(filepath.Glob("*_test.go")) {
+		for n := range ast.Preorder(must(parser.ParseFile(files, path, nil, parser.SkipObjectResolution))) {
+			name, isCall := exceptionOf(n)
+			if _, isListed := isUsed[name]; isCall && isListed {
+				isUsed[name] = true
+			} else if isCall {
+				t.Errorf("%v: give the name of one of the exceptions as a literal, not %q", files.Position(n.Pos()), name)
+			}
+		}
+	}
+	for _, e := range exceptions {
+		if !isUsed[e.name] {
+			t.Errorf("no check uses the exception %q: remove it", e.name)
+		}
 	}
 }
 
-// literalOf returns the value of string literals that may be joined with +, and otherwise "".
-func literalOf(e ast.Expr) string {
-	switch e := e.(type) {
-	case *ast.BasicLit:
-		return must(strconv.Unquote(e.Value))
-	case *ast.BinaryExpr:
-		if left, right := literalOf(e.X), literalOf(e.Y); left != "" && right != "" {
-			return left + right
+// exceptionOf returns the name in a call of allowed, "" if that is no literal.
+func exceptionOf(n ast.Node) (name string, isCall bool) {
+	call, isCall := n.(*ast.CallExpr)
+	if !isCall {
+		return "", false
+	}
+	if function, isName := call.Fun.(*ast.Ident); !isName || function.Name != "allowed" {
+		return "", false
+	}
+	if literal, is := call.Args[0].(*ast.BasicLit); is {
+		name = must(strconv.Unquote(literal.Value))
+	}
+	return name, true
+}
+
+// TestExceptionsAreInTheManual looks for the sentence of each exception on its page.
+func TestExceptionsAreInTheManual(t *testing.T) {
+	for _, e := range exceptions {
+		if e.page == "" && e.sentence == "" {
+			t.Logf("not in the manual: %s: %s", e.name, e.reason)
+			continue
+		}
+		switch text, err := os.ReadFile(filepath.Join("..", "..", "docs", e.page+".md")); {
+		case err != nil || e.sentence == "":
+			t.Errorf("%s: give a page of the manual and a sentence of it: %v", e.name, err)
+		case !strings.Contains(plainText(string(text)), e.sentence):
+			t.Errorf("%s: docs/%s.md does not say %q: quote the new sentence if it still allows this, or else remove the exception",
+				e.name, e.page, e.sentence)
 		}
 	}
-	return ""
 }
 
 // markup matches emphasis, backquotes, and the brackets and targets of links.

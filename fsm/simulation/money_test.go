@@ -102,7 +102,8 @@ func (b *books) money(e *event) {
 		r.restoreFee, r.restoreRenewal = registry.Sum(fee.GetAmountMinor(), -taken), b.due(e.is, d, "renew", e.by, 1, e.is.now)
 	}
 	if taken > 0 && e.verb != "domain_restore_report" { // what that costs was asked for before
-		b.require(e, e.is.registrar(e.by).House || !registry.IsLess(e.result.GetAccount().GetBalanceMinor(), -e.is.registrar(e.by).CreditLimit), prices, "%s spent what it does not have", e.by)
+		b.require(e, allowed("house registrar has no limit", e.is.registrar(e.by).House) ||
+			!registry.IsLess(e.result.GetAccount().GetBalanceMinor(), -e.is.registrar(e.by).CreditLimit), prices, "%s spent what it does not have", e.by)
 	}
 }
 

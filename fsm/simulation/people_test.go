@@ -73,9 +73,8 @@ func keepsNames(p *registry.Person) bool {
 }
 
 func (b *books) rightsOfRegistrar(e *event, from sender) {
-	if allowed(e.verb == "approval_decide" && e.does == "domain_transfer_approve", "concepts/life-of-a-name",
-		"If it does not answer, the transfer goes ahead.") {
-		return // a transfer needs no consent of the losing registrar, so it needs none of its rights
+	if allowed("transfer without the loser's rights", e.verb == "approval_decide" && e.does == "domain_transfer_approve") {
+		return
 	}
 	state := e.was.registrar(e.by).State
 	isForSuspended := slices.Contains([]string{"poll_ack", "auth_info_failure", "login_end", "passkey_add", "api_token_revoke", "person_remove", "webhook_remove", "webhook_test"}, e.does)
@@ -156,8 +155,7 @@ func subjectOf(c *fsmpb.Command, verb string) object {
 		return measuresOf(release.GetId())
 	}
 	u := c.GetRegistrarUpdate()
-	if allowed(u.GetDepositMinor() != 0 && proto.Equal(u, &fsmpb.RegistrarUpdate{Id: u.GetId(), DepositMinor: u.DepositMinor}),
-		"staff/approvals", "A payment is not voided by changes of the account.") {
+	if allowed("payment outlives changes", u.GetDepositMinor() != 0 && proto.Equal(u, &fsmpb.RegistrarUpdate{Id: u.GetId(), DepositMinor: u.DepositMinor})) {
 		return object{key: "a payment"}
 	}
 	first, _, _ := strings.Cut(verb, "_")
@@ -184,8 +182,7 @@ func (b *books) secondPerson(e *event) {
 	}
 	isUrgent := e.isUrgent()
 	for _, group := range append(b.groupsOfEffects(e), groupOfCommand(e)) {
-		mayBeUrgent := allowed(group == registry.ApproveHold || group == registry.ApproveKeys || group == registry.ApproveNodes,
-			"staff/approvals", "With --urgent, a hold, a revocation, or work on keys and nodes takes effect at once.")
+		mayBeUrgent := allowed("urgent command", group == registry.ApproveHold || group == registry.ApproveKeys || group == registry.ApproveNodes)
 		b.require(e, !e.was.rules.Asks(group) || isUrgent && mayBeUrgent, twoPeople, "%s alone did what the rule %v is for", e.staff, group)
 	}
 }
@@ -203,12 +200,10 @@ func (b *books) groupsOfEffects(e *event) (groups []registry.ApprovalGroup) {
 		}
 	}
 	for _, t := range e.touched {
-		if t.old == nil || allowed(e.isImport() && e.is.now.Sub(b.names[t.old.ROID].importedAt) <= day, "reference/import-findings",
-			"Under the approval rule names, it changes a name only within a day of importing it.") {
+		if t.old == nil || allowed("correction of a fresh import", e.isImport() && e.is.now.Sub(b.names[t.old.ROID].importedAt) <= day) {
 			continue
 		}
-		isRedirected := t.effects.has(redirect) && !allowed(t.next.Redirect == nil || e.does == "case_close" || e.does == "case_release",
-			"staff/approvals", "Taking it back waits only under unlock.")
+		isRedirected := t.effects.has(redirect) && !allowed("end of a redirect", t.next.Redirect == nil || e.does == "case_close" || e.does == "case_release")
 		add(t.effects.has(delegation|glue|registrant|sponsor|term|ends|returns) || isRedirected, registry.ApproveNames)
 		if t.next == nil {
 			continue

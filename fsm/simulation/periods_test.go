@@ -50,12 +50,12 @@ func (b *books) runPeriods(e *event) {
 				p.left -= passed
 			}
 			if !isPaused && !e.isPaidAndHeldUp(d) { // time stops wherever something falls due, so that it is late only if it was before
-				waits := allowed(d.Pending != nil, "staff/approvals", "A transfer that is under way when the policy begins to require review waits") ||
-					allowed(d.ExpiryWaits, "reference/standards", "A domain does not expire until its pending transfer has ended.")
+				waits := allowed("period waits for staff", d.Pending != nil) ||
+					allowed("expiry waits for a transfer", d.ExpiryWaits)
 				b.require(e, p.most > -mostOverdue || waits, periods, "the time to %v for %s does not end", kind, d.Name)
 				p.most -= passed
 				isBilled := kind == toRenew && e.was.isHouse(d.Sponsor) && e.was.policyOf(d.Name).DirectEnabled
-				if allowed(waits && isBilled, "staff/direct-billing", "Its holder has had a request for at least 7 days.") { // she is asked when the wait ends
+				if allowed("customer is asked after a wait", waits && isBilled) {
 					p.most = max(p.most, 0)
 				}
 			}
@@ -84,9 +84,7 @@ func (b *books) periods(e *event, t *touch) {
 	if t.effects.has(sponsor) && t.effects.has(term) { // the new registrar of a name that is still expired gets its own time
 		r.periods[toRenew].runs = false
 	}
-	// It does not matter how long its expiry had waited for a transfer that the lock ends.
-	if allowed(t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && e.is.isCaseLocked(d.Name), "staff/cases",
-		"it can be renewed for seven days after the lock ends") {
+	if allowed("lock after a waiting expiry", t.old != nil && t.old.ExpiryWaits && !d.ExpiryWaits && e.is.isCaseLocked(d.Name)) {
 		r.periods[toRenew].most = max(0, r.periods[toRenew].most)
 	}
 	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends) && !isDeletedUnverified(e, t.old), func() (time.Time, uint32) {

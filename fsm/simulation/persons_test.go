@@ -131,9 +131,9 @@ func (b *books) enterErasure(e *event, c *fsmpb.ContactErase) {
 		isReached := len(known.contacts) == 1 && (isLast || c.GetFormer()) || isLast && known.entered == 1 && !c.GetFormer()
 		hasTwoNumbers := slices.ContainsFunc(known.numbers, func(number string) bool { return number != known.numbers[0] })
 		stays := slices.ContainsFunc(e.is.contacts.rows, func(other *registry.Contact) bool { return personOf(other) == p })
-		if allowed(stays, "staff/erasure", "is still in use, it loses only its former values") ||
-			allowed(hasTwoNumbers, "staff/erasure", "Different identity numbers of the same type and country outweigh all of these") ||
-			allowed(known.mayBeThinned, "staff/erasure", "Unlike an erasure, it searches no other texts.") {
+		if allowed("person is still a contact", stays) ||
+			allowed("two identity numbers", hasTwoNumbers) ||
+			allowed("retention leaves texts", known.mayBeThinned) {
 			continue
 		}
 		if isReached && known.erasedAt == 0 {
@@ -206,10 +206,10 @@ func (w *world) checkErased(found mentions, s *state, when string) {
 			continue
 		}
 		isKept := known.hadCases && len(s.cases.rows) > 0 // a case that closes may leave a name to another
-		if !allowed(isKept, "concepts/personal-data", "What is about an open case or one of its names") {
+		if !allowed("open case keeps data", isKept) {
 			for _, m := range found[p] {
-				if allowed(known.isInDoubt && m.marker != known.lastName, "staff/erasure", "When it is in doubt, the erasure leaves a version") ||
-					allowed(m.table == invoiceTable, "staff/direct-billing", "An invoice keeps the buyer's name and address") {
+				if allowed("version in doubt", known.isInDoubt && m.marker != known.lastName) ||
+					allowed("invoice keeps its buyer", m.table == invoiceTable) {
 					continue
 				}
 				w.books.fail(erased+invariant(when), "",
@@ -249,12 +249,12 @@ func (w *world) eraseAlone(c *fsmpb.Command) *fsmpb.Result {
 	w.settle()
 	after := w.findMentions()
 	meant := w.books.lastErased.persons
-	if len(meant) > 0 && !allowed(w.books.wasOfFormer, "staff/erasure", "It does not ask whose they were") {
+	if len(meant) > 0 && !allowed("former values of anybody", w.books.wasOfFormer) {
 		meant = meant[len(meant)-1:]
 	}
 	for _, p := range slices.Sorted(maps.Keys(before)) {
 		known := w.books.persons[p]
-		if allowed(known != nil && known.wasNameless && slices.Contains(w.books.lastErased.persons, p), "staff/erasure", "A version whose name is erased goes with the next one.") {
+		if allowed("version without a name", known != nil && known.wasNameless && slices.Contains(w.books.lastErased.persons, p)) {
 			continue
 		}
 		if len(after[p]) < len(before[p]) && !slices.ContainsFunc(meant, w.books.mayBe(p)) {

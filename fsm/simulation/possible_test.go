@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -161,8 +160,7 @@ func unless(isReached bool, goal string) *fsmpb.Result {
 
 func (w *world) tryRenewal(d *registry.Domain) *fsmpb.Result {
 	years := w.is.policyOf(d.Name).MinPeriodYears
-	if allowed(d.ExpiresAt.AddDate(int(years), 0, 1).After(w.is.now.AddDate(10, 0, 0)),
-		"concepts/life-of-a-name", "A name is registered for one to ten years.") {
+	if allowed("longest term", d.ExpiresAt.AddDate(int(years), 0, 1).After(w.is.now.AddDate(10, 0, 0))) {
 		return nil
 	}
 	renew := &fsmpb.DomainRenew{Name: string(d.Name), CurrentExpiryDate: d.ExpiresAt.Format(time.DateOnly), PeriodYears: years}
@@ -183,10 +181,6 @@ func (w *world) tryTransfer(d *registry.Domain) *fsmpb.Result {
 	request := &fsmpb.DomainTransferRequest{Name: name, AuthProof: &fsmpb.AuthProof{Salt: secret.GetSalt(), Hash: secret.GetHash()}}
 	request.Fee = &fsmpb.Fee{AmountMinor: plenty}
 	if refused := w.insist(actorOf(to), request, "domain_transfer_request"); refused != nil {
-		hasVariant := w.is.domain("strasse."+d.TLD) != nil && w.is.domain("xn--strae-oqa."+d.TLD) != nil && strings.Contains(name, "stra")
-		if allowed(hasVariant, "reference/standards", "then none of them can be transferred alone") {
-			return nil
-		}
 		return refused
 	}
 	if refused := w.insist(actorOf(d.Sponsor), &fsmpb.DomainTransferApprove{Name: name}, "domain_transfer_approve"); refused != nil {

@@ -142,13 +142,14 @@ func (w *world) compareRebuilt(old, tx *store.ReadTx, findings string) {
 	for line := range strings.Lines(findings) {
 		cells := strings.Split(strings.TrimSpace(line), "\t")
 		switch loss := strings.Trim(cells[3][strings.LastIndex(cells[3], " ")+1:], "[]"); {
-		case strings.Contains(line, "its transfer is dated at the import"):
+		case allowed("overdue transfer gets a new date", strings.Contains(line, "its transfer is dated at the import")):
 			isRedated[cells[2]] = true
-		case cells[0] == "note", slices.Contains([]string{"redirect", "premium", "charged", "expired", "overdue_transfer"}, loss):
-		case strings.Contains(line, "its deadline for verification is left out"): // of a thin name, whose registrant no deposit has
-		case loss == "transfer" && isTransferOfLifted(old, registry.DomainName(strings.TrimPrefix(cells[2], "domain "))):
-		case loss == "orphan_host" && wasOrphan(old, registry.DomainName(strings.TrimPrefix(cells[2], "host "))):
-		case loss == "overdue_deletion":
+		case cells[0] == "note", allowed("redirect becomes a delegation", loss == "redirect"), allowed("premium list decides", loss == "premium"):
+		case allowed("overdue name", slices.Contains([]string{"charged", "expired", "overdue_transfer"}, loss)):
+		case allowed("thin name loses its deadline", strings.Contains(line, "its deadline for verification is left out")):
+		case allowed("lifted lock holds again", loss == "transfer" && isTransferOfLifted(old, registry.DomainName(strings.TrimPrefix(cells[2], "domain ")))):
+		case allowed("orphan stays an orphan", loss == "orphan_host" && wasOrphan(old, registry.DomainName(strings.TrimPrefix(cells[2], "host ")))):
+		case allowed("overdue name", loss == "overdue_deletion"):
 			isOverdue[cells[2]] = true
 		default:
 			w.books.fail(rebuilt+invariant(" "+loss), "", "the import says: %s", line)
@@ -195,20 +196,21 @@ func questions(old *store.ReadTx) (all []question) {
 			continue
 		}
 		above, found := old.Domain(name.AncestorWithLabels(tld.Name.Labels() + 1))
-		if found && above.Redirect != nil && name != above.Name && tld.Policy.HostAttributes {
-			continue // the glue is part of the name's own delegation, which is the loss "redirect"
+		if allowed("redirect becomes a delegation", found && above.Redirect != nil && name != above.Name && tld.Policy.HostAttributes) {
+			continue // the glue is part of the name's own delegation
 		}
 		all = append(all, question{"DNS", string(name), func(tx *store.ReadTx) string {
 			return fmt.Sprint(zone.Content(withPermanentRedirects{withUsualTTLs{tx}}, tld, name, 1))
 		}})
-		if name.Parent() != tld.Name || isAppliedFor(old, tld, name) || isVariantInCase(old, tld, name) {
+		if name.Parent() != tld.Name || allowed("deposit only counts", isAppliedFor(old, tld, name)) ||
+			allowed("variant of a name in a case", isVariantInCase(old, tld, name)) {
 			continue
 		}
 		all = append(all, question{"check", string(name), func(tx *store.ReadTx) string {
 			tld, _ := tx.TLD(tld.Name)
 			_, err := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, OnlyAsks: true})
-			isFree := err == nil || policy.ReasonOf(err) == policy.UnavailableAuction // deposits only count auctions
-			return fmt.Sprint("available: ", isFree && len(tx.CasesOf(name)) == 0)    // a secret case hides behind an auction, and is a reservation in a deposit
+			isFree := err == nil || allowed("deposit only counts", policy.ReasonOf(err) == policy.UnavailableAuction)
+			return fmt.Sprint("available: ", isFree && len(tx.CasesOf(name)) == 0) // a secret case hides behind an auction, and is a reservation in a deposit
 		}})
 	}
 	return all
@@ -278,7 +280,7 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 	tld, _ := old.TLD(d.TLD)
 	sponsor, _ := old.Registrar(d.Sponsor)
 	isThin, isPaused := policy.IsThin(tld, sponsor), !d.PausedAt.IsZero()
-	isLifted := !d.UnlockedUntil.IsZero() // the lock holds again in the rebuilt registry, and the deposit counts that
+	isLifted := allowed("lifted lock holds again", !d.UnlockedUntil.IsZero())
 	isCancelled := isTransferOfLifted(old, d.Name)
 	of := func(kind string, answer func(*store.ReadTx, *registry.Domain) []any) question {
 		return question{kind, string(d.Name), func(tx *store.ReadTx) string {
@@ -289,14 +291,14 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 			return fmt.Sprintf("%+v", answer(tx, d.Shown()))
 		}}
 	}
-	hasTable := slices.Contains(tld.Policy.IDNTables, d.IDN.Table) // else an import gives it the one that the TLD has by now
+	hasOtherTable := allowed("IDN table has gone", !slices.Contains(tld.Policy.IDNTables, d.IDN.Table))
 	all := []question{
 		of("info", func(_ *store.ReadTx, d *registry.Domain) []any {
 			statuses := slices.DeleteFunc(slices.Clone(d.Statuses.Shown()), func(s registry.Status) bool {
 				return isLifted && registry.CaseLocks().Has(s) || isCancelled && s == registry.StatusPendingTransfer
 			})
 			table := d.IDN.Table
-			if !hasTable {
+			if hasOtherTable {
 				table = ""
 			}
 			return []any{d.Provenance, d.ExpiresAt, statuses, d.NameServerNames(), zone.DelegationSigners(d), d.TTLs, table}
@@ -309,13 +311,13 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 		}),
 		of("periods", func(tx *store.ReadTx, d *registry.Domain) []any {
 			periods := d.RGPPeriods(tx.Now())
-			if d.Phase == registry.PhasePendingDelete && isPaused { // where it goes on, it ends at the TLD's time of day for purges
+			if allowed("end of a paused period", d.Phase == registry.PhasePendingDelete && isPaused) {
 				periods[0].EndsAt = policy.PurgeAt(tld, periods[0].EndsAt)
 			}
-			if allowed(!d.ExpiresAt.After(tx.Now()), "reference/import-findings", "The period is left out, because no year was added.") {
+			if allowed("grace period of an expired name", !d.ExpiresAt.After(tx.Now())) {
 				periods = slices.DeleteFunc(periods, func(p registry.RGPPeriod) bool { return p.Status == registry.RGPAutoRenewPeriod })
 			}
-			if isPaused && d.Phase != registry.PhaseNone && !periods[0].EndsAt.After(tx.Now()) { // it was over when the pause began
+			if allowed("end of a paused period", isPaused && d.Phase != registry.PhaseNone && !periods[0].EndsAt.After(tx.Now())) {
 				periods[0].EndsAt = time.Time{}
 			}
 			return []any{periods}

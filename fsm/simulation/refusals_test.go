@@ -129,6 +129,5 @@ func (r *refusal) hasNoRequest() bool {
 // getsFurtherName is false for the commands that the limit of names must not stop.
 func (r *refusal) getsFurtherName() bool {
 	c := r.contact(registry.ContactID(r.command.GetContactUpdate().GetId()))
-	return !allowed(r.command.GetDomainTransferRequest() != nil || c != nil && c.Identity.IsZero(), "staff/eligibility",
-		"The limit does not stop a transfer, nor a contact's first identity number")
+	return !allowed("limit of names", r.command.GetDomainTransferRequest() != nil || c != nil && c.Identity.IsZero())
 }

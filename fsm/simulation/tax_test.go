@@ -25,7 +25,7 @@ func (w *world) checkTaxes(tx *store.ReadTx) {
 		named, isUndoing := tx.Invoice(i.Named())
 		for _, s := range i.TaxedSums() {
 			k := accountOfMonth{i.Registrar, i.Currency, s.SoldIn}
-			isExcused[k] = isExcused[k] || i.IsRecovered || len(i.Sums) == 0 // whose tax follows other rules
+			isExcused[k] = isExcused[k] || allowed("tax of a recovered invoice", i.IsRecovered || len(i.Sums) == 0)
 			sums := sold[k]
 			sums.Add(s)
 			sold[k] = sums

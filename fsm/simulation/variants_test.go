@@ -93,7 +93,7 @@ func (s *state) twin(d *registry.Domain) *registry.Domain {
 // goesAlong reports whether a name changes its registrar because its variant was asked for.
 func (b *books) goesAlong(e *event, old, d *registry.Domain) bool {
 	was, is := e.was.twin(old), e.is.twin(d)
-	return allowed(was != nil && is != nil && b.isRequested(e, was, is), "staff/idn", "The variants go along at no cost and keep their terms")
+	return allowed("variant goes along", was != nil && is != nil && b.isRequested(e, was, is))
 }
 
 // variants sees that only an import or a new table gives variants different holders.
@@ -106,8 +106,7 @@ func (b *books) variants(e *event) {
 		if d == nil || e.is.domain(otherSpelling(d.Name)) == nil || !e.is.joinsSpellings(d.Name) || c.old != nil && e.was.twin(c.old) == nil {
 			continue
 		}
-		// Moves of registrars and copies of contacts reach the names in steps.
 		isInSteps := c.old != nil && (e.verb == "tick" && !b.isRequested(e, c.old, d) || strings.HasPrefix(e.does, "contact_"))
-		b.require(e, e.is.twin(d) != nil || isInSteps, holders, "%s and its variant have different holders", d.Name)
+		b.require(e, e.is.twin(d) != nil || allowed("variants change in steps", isInSteps), holders, "%s and its variant have different holders", d.Name)
 	}
 }

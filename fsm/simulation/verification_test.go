@@ -49,8 +49,7 @@ func changeVerification(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 // isDeletedUnverified reports whether the deadline of a name has ended it.
 func isDeletedUnverified(e *event, old *registry.Domain) bool {
 	v := old.Verification
-	return allowed(e.verb == "tick" && v.Holds() && !v.DeleteAt.IsZero() && !v.DeleteAt.After(e.is.now) && !v.DeletionWaits,
-		"staff/verification", "the registrant's names go on hold and may be deleted")
+	return allowed("unverified name", e.verb == "tick" && v.Holds() && !v.DeleteAt.IsZero() && !v.DeleteAt.After(e.is.now) && !v.DeletionWaits)
 }
 
 func (b *books) deadlines(e *event, t *touch) {
@@ -82,16 +81,14 @@ func (b *books) deadlines(e *event, t *touch) {
 		}
 	case was != nil:
 		b.require(e, !was.IsHeld || is.IsHeld, deadlines, "%s lost its hold and kept its deadline", d.Name)
-		needsNewerCheck := allowed(d.Registrant != t.old.Registrant && is.RequestedAt.Equal(e.is.now), "staff/verification",
-			"takes a request back, but not for names that the contact gets later")
+		needsNewerCheck := allowed("later name needs a newer check", d.Registrant != t.old.Registrant && is.RequestedAt.Equal(e.is.now))
 		b.require(e, !is.HoldAt.Before(was.HoldAt) && (is.RequestedAt.Equal(was.RequestedAt) || needsNewerCheck), deadlines, "the deadline of %s was moved", d.Name)
 	case is != nil:
 		b.whyDeadline(e, t)
 		isTold := e.by != "" || slices.ContainsFunc(e.messages, func(m *registry.PollMessage) bool {
 			return m.ROID == d.ROID && m.Change != nil && m.Change.Deadline != nil
 		})
-		isSecret := allowed(e.staff != "" && e.is.isInCase(d.Name, func(c *openCase) bool { return b.secret[c.ID] }),
-			"staff/cases", "The registrar then gets no change message")
+		isSecret := allowed("deadline in a secret case", e.staff != "" && e.is.isInCase(d.Name, func(c *openCase) bool { return b.secret[c.ID] }))
 		b.require(e, isTold || isSecret, deadlines, "the registrar of %s is not told of its deadline", d.Name)
 	}
 	if is != nil {

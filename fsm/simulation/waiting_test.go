@@ -75,13 +75,13 @@ func (b *books) aloneInDNS(e *event, t *touch) {
 	orderer := e.executed.GetActor().GetStaff()
 	isUrgent := e.isUrgent()
 	if orderer == "" && e.staff == "" || e.does == "approval_decide" ||
-		allowed(orderer != "" && t.effects.has(sponsor|returns), "staff/approvals", "Register, renew, restore or transfer a name") {
+		allowed("order that restores or transfers", orderer != "" && t.effects.has(sponsor|returns)) {
 		return
 	}
 	resolves := func(s *state, d *registry.Domain) bool {
 		return d != nil && (d.IsDelegated() || d.IsParkable() && len(s.policyOf(d.Name).Parking.Addresses) > 0)
 	}
-	if e.was.rules.Asks(registry.ApproveHold) && !allowed(isUrgent, "staff/approvals", "With --urgent, a hold, a revocation, or work on keys and nodes") {
+	if e.was.rules.Asks(registry.ApproveHold) && !allowed("urgent command", isUrgent) {
 		b.require(e, !resolves(e.was, t.old) || resolves(e.was, t.next), twoPeople, "%s%s alone took %s out of the DNS", orderer, e.staff, t.old.Name)
 	}
 	if e.was.rules.Asks(registry.ApproveUnlock) && t.next != nil {

@@ -27,7 +27,7 @@ func (b *books) warnings(e *event) {
 			return false
 		}
 		isOver := found && !n.IsOpen() && slices.Contains([]string{"mail_step", "mail_decide", "tick"}, e.verb)
-		mayBeErased := b.controls.mayBeErased && e.by == ""
+		mayBeErased := allowed("erasure drops a warning", b.controls.mayBeErased && e.by == "")
 		b.require(e, isOver || mayBeErased, warnings, "the notice %s about %s no longer goes to %s", w.notice.Kind, w.notice.Subject, w.mailbox)
 		return true
 	})
@@ -38,7 +38,7 @@ func (b *books) warnings(e *event) {
 		if t.effects.has(askedFor) {
 			b.requireWarning(e, t.old, registry.NoticeTransferRequested)
 		}
-		if t.effects.has(sponsor) && !allowed(isMovedSecretly(e, t.old), "operators/mail", "unless a secret case has moved it") {
+		if t.effects.has(sponsor) && !allowed("secret move without a warning", isMovedSecretly(e, t.old)) {
 			b.requireWarning(e, t.old, registry.NoticeTransferred)
 		}
 	}

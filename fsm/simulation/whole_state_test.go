@@ -123,10 +123,10 @@ func (w *world) checkDeposit(tx *store.ReadTx, tld *registry.TLD) {
 	}
 	report := must(escrow.Verify(&deposit, escrow.NewFileName(request, tx.Now()), ""))
 	for _, finding := range report.Findings {
-		// A name in its grace after expiry, or whose expiry has to wait, is deposited as it is.
-		if finding.Code == "DOMAIN_HAS_INVALID_EXDATE" && slices.ContainsFunc(w.is.domains.rows, func(d *registry.Domain) bool {
+		isExpired := func(d *registry.Domain) bool {
 			return !d.ExpiresAt.After(tx.Now()) && strings.Contains(finding.Text, " "+string(d.Name)+" expired")
-		}) {
+		}
+		if allowed("expired name in a deposit", finding.Code == "DOMAIN_HAS_INVALID_EXDATE" && slices.ContainsFunc(w.is.domains.rows, isExpired)) {
 			continue
 		}
 		w.books.fail(deposits+invariant(" "+finding.Code), "", "the deposit of %s: %s", tld.Name, finding.Text)
