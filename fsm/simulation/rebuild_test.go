@@ -109,7 +109,14 @@ func (s *successor) takeDeposit(old *store.ReadTx, tld *registry.TLD, dir string
 }
 
 // checkRebuilt rebuilds the registry from its deposits, and compares what both answer.
+// An import applies a contact's checks to its names at once, so the old registry first gets the
+// ticks that it needs for the same.
 func (w *world) checkRebuilt(byFollowing bool) {
+	isBehind := false
+	if w.view(func(tx *store.ReadTx) { _, isBehind = tx.FirstTask(store.TaskVerification) }); isBehind {
+		w.books.isEnding = true
+		w.settle()
+	}
 	s, dir := &successor{world: newWorld()}, must(os.MkdirTemp("", "deposits"))
 	defer s.close()
 	defer func() { must(0, os.RemoveAll(dir)) }()
