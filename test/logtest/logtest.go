@@ -17,6 +17,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/keptlog"
 )
 
 // Registry has the TLDs example and other, and the registrars reg-a, reg-b and reg-c.
@@ -29,6 +30,7 @@ type Registry struct {
 	mu      sync.Mutex
 	index   uint64
 	ahead   time.Duration
+	kept    keptlog.History
 }
 
 // New returns a registry whose clock is that of the machine, until Pass moves it.
@@ -38,7 +40,14 @@ func New(t testing.TB) *Registry {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = st.Close() })
-	r := &Registry{Store: st, t: t, machine: fsm.New(st)}
+	r := &Registry{Store: st, t: t, machine: fsm.New(st), kept: keptlog.History{Name: t.Name()}}
+	if dir := keptlog.Dir(); dir != "" {
+		t.Cleanup(func() {
+			if err := r.kept.Append(dir); err != nil {
+				t.Error(err)
+			}
+		})
+	}
 	r.Must(fmt.Sprintf(`system cluster_init {"cluster_id": "test-cluster", "clock_mode": 1, "first_node": {"id": "n1"}, "feature_level": %d}`, registry.MaxFeatureLevel))
 	for _, tld := range []string{"example", "other"} {
 		r.Must(fmt.Sprintf(`staff tld_put {"name": %q, "roid": "T%s", "policy": {"no_sacrificial_domain": true, "roid_suffix": "EX", "currency": "EUR",
@@ -91,6 +100,11 @@ func (r *Registry) apply(commands ...*fsmpb.Command) ([]*fsmpb.Result, error) {
 	}
 	r.index++
 	results, _ := r.machine.Apply([]fsm.Entry{{Index: r.index, Term: 1, Data: data}})
+	if keptlog.Dir() != "" {
+		r.View(func(tx *store.ReadTx) {
+			r.kept.Entries = append(r.kept.Entries, keptlog.Entry{Index: r.index, Data: data, Hash: tx.StateHash()[:keptlog.HashBytes]})
+		})
+	}
 	return results[0], nil
 }
 
