@@ -136,7 +136,7 @@ func readAnswers(t *testing.T, release, form string, m *upgradeManifest) keptAns
 // compare asks the node the same questions.
 func (k keptAnswers) compare(t *testing.T, n *keptNode, m *upgradeManifest, r round) {
 	t.Helper()
-	if r != beforeStart {
+	if r != beforeStart && len(k.all) > 0 {
 		n.awaitWork()
 	}
 	for _, kept := range k.all {

@@ -380,7 +380,11 @@ func (m *upgradeManifest) forms() []string {
 func openKept(t *testing.T, binary, release, kept string, m *upgradeManifest) *keptNode {
 	t.Helper()
 	if kept == keptStopped || kept == keptKilled {
-		return newKeptNode(t, binary, unpack(t, release, kept), m.ClusterID, "n1")
+		n := newKeptNode(t, binary, unpack(t, release, kept), m.ClusterID, "n1")
+		if m.IsInterrupted {
+			n.useSealKey(filepath.Join(release, keptSealKey))
+		}
+		return n
 	}
 	n := newKeptNode(t, binary, t.TempDir(), m.ClusterID, "n2")     // n1 would have to keep its addresses
 	files, _ := filepath.Glob(filepath.Join(release, keptErasures)) // the pattern is valid

@@ -25,6 +25,8 @@ const (
 	keptInterrupted      = "interrupted"
 	interruptedScript    = "interrupted.txtar"
 	interruptedQuestions = "testdata/interrupted-questions.txt"
+	// keptSealKey opens the keys in its folder, so that its zones can be signed further. It guards nothing else.
+	keptSealKey = "seal.key"
 	// plannedNames make a plan of twenty steps, which leaves time to kill the node between two of them.
 	plannedNames = 4000
 )
@@ -40,6 +42,8 @@ func keepInterrupted(t *testing.T, binary, out string, level uint32) {
 	s.play(readScript(t, interruptedScript))
 	c.MustCLI("backup", "--out", filepath.Join(out, keptBackup))
 	s.killDuringPlan()
+	seal, err := os.ReadFile(filepath.Join(filepath.Dir(c.Node("n1").Config), "tls", keptSealKey))
+	noError(t, errors.Join(err, os.WriteFile(filepath.Join(out, keptSealKey), seal, 0o600)))
 
 	m := upgradeManifest{Level: level, IsInterrupted: true}
 	m.Program = strings.TrimSpace(devtest.Run(t, binary, "--version").Stdout)
@@ -48,6 +52,15 @@ func keepInterrupted(t *testing.T, binary, out string, level uint32) {
 	requirePlanUnderWay(t, unpack(t, out, keptKilled))
 	writeKeptJSON(t, filepath.Join(out, "manifest.json"), m)
 	keepAnswers(t, binary, out, &m)
+}
+
+// useSealKey gives a node that does not run yet a copy of the file as its seal key.
+func (n *keptNode) useSealKey(path string) {
+	n.t.Helper()
+	seal, err := os.ReadFile(path)
+	noError(n.t, errors.Join(err, os.WriteFile(filepath.Join(n.dir, keptSealKey), seal, 0o600))) // git does not keep this mode
+	config, err := os.ReadFile(n.config)
+	noError(n.t, errors.Join(err, os.WriteFile(n.config, fmt.Appendf(config, "keys = {seal_file = %q}\n", keptSealKey), 0o600)))
 }
 
 // restoreInPlace replaces the only node's data by a backup of them. The node keeps its keys.
