@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cadastre/epp/eppxml"
+	"cadastre/internal/argon2id"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -112,7 +113,7 @@ type applicant struct {
 // applicant looks up whom the client claims to be. A client that the record does not admit cannot guess at a password: its
 // failures count against its certificate at its address alone.
 func (s *session) applicant(ctx context.Context, c *call, id string) (*applicant, error) {
-	a := &applicant{hash: s.server.decoyHash} // of a password that nobody knows
+	a := &applicant{hash: argon2id.Decoy()}
 	err := c.view(ctx, func(tx *store.ReadTx) error {
 		registrar, _ := tx.Registrar(registry.RegistrarID(id))
 		if registrar != nil && registrar.PasswordHash != "" {

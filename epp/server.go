@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/argon2id"
 	"cadastre/internal/panics"
 	"cadastre/internal/pause"
 	"cadastre/internal/prefixlimit"
@@ -81,8 +80,6 @@ type Server struct {
 	throttle  *throttle
 	rates     ratequeue.Queues[rateKey]
 	passwords *passwordChecks
-	// decoyHash is checked for registrars that do not exist, so that they take as long.
-	decoyHash string
 
 	listener net.Listener // set by Listen, before Run
 
@@ -122,10 +119,6 @@ func NewWithoutPort(cfg Config) (*Server, error) {
 	if cfg.Limits, err = cfg.Limits.withDefaults(); err != nil {
 		return nil, err
 	}
-	salt, err := newSalt()
-	if err != nil {
-		return nil, err
-	}
 	passwords, err := newPasswordChecks(cfg.Limits.PasswordChecks)
 	if err != nil {
 		return nil, err
@@ -137,7 +130,6 @@ func NewWithoutPort(cfg Config) (*Server, error) {
 		slots:     newSlots(cfg.Limits),
 		throttle:  newThrottle(),
 		passwords: passwords,
-		decoyHash: argon2id.Hash(string(salt), salt),
 		panics:    panics.New(cfg.Logger),
 	}, nil
 }

@@ -40,7 +40,14 @@ var ErrFormat = errors.New("not an argon2id hash in PHC string format")
 
 // Hash returns the PHC string of the password under the salt, which must be random.
 func Hash(password string, salt []byte) string {
-	key := argon2.IDKey([]byte(password), salt, passes, memoryKiB, lanes, hashBytes)
+	return format(salt, argon2.IDKey([]byte(password), salt, passes, memoryKiB, lanes, hashBytes))
+}
+
+// Decoy returns a PHC string that no known password matches. Verify takes as long for it as for
+// one of Hash, so that the time of a refusal does not tell whether an account exists.
+func Decoy() string { return format(make([]byte, SaltBytes), make([]byte, hashBytes)) }
+
+func format(salt, key []byte) string {
 	return fmt.Sprintf("$argon2id$v=%d$m=%d,t=%d,p=%d$%s$%s", argon2.Version, memoryKiB, passes, lanes,
 		base64.RawStdEncoding.EncodeToString(salt), base64.RawStdEncoding.EncodeToString(key))
 }

@@ -22,6 +22,16 @@ func TestHashAndVerify(t *testing.T) {
 	}
 }
 
+func TestDecoyCostsAsMuchAndMatchesNothing(t *testing.T) {
+	decoy, usual := Decoy(), Hash("", make([]byte, SaltBytes))
+	if cost := usual[:strings.LastIndex(usual, "$")]; !strings.HasPrefix(decoy, cost) || len(decoy) != len(usual) {
+		t.Errorf("Decoy = %q, want the parameters and the length of %q", decoy, usual)
+	}
+	if matches, err := Verify(decoy, ""); matches || err != nil {
+		t.Errorf("Verify = %v, %v, want false without an error", matches, err)
+	}
+}
+
 func TestVerifyRefusesOtherForms(t *testing.T) {
 	for _, phc := range []string{
 		"", "secret", "$argon2i$v=19$m=19456,t=2,p=1$MDEyMzQ1Njc4OWFiY2RlZg$AAAAAAAAAAAAAAAAAAAAAA",
