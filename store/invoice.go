@@ -174,6 +174,9 @@ func (tx *ReadTx) ReturnableMinor(invoice *Invoice) int64 {
 		return max(0, left)
 	}
 	left, _ := tx.UncreditedSums(invoice).Total()
+	if left <= 0 {
+		return 0 // without reading the reversals since its month
+	}
 	month := invoice.Month
 	if invoice.Undoes != "" {
 		month = tx.SoldIn(invoice)
