@@ -24,6 +24,8 @@ const (
 	lastLines = 12
 	// namedTests is how many of the tests with one reason for a skip are named.
 	namedTests = 3
+	// slowestShown is how many of the slowest tests, and of the slowest packages, the summary names.
+	slowestShown = 8
 )
 
 // event is a line of `go test -json`; see `go doc test2json`.
@@ -39,6 +41,14 @@ type result struct {
 	passed map[string]bool // subtests that passed or were skipped
 	// explained has the tests and subtests that gave a reason for a skip.
 	explained map[string]bool
+	// subtestSeconds is the sum over the subtests. The time of a test leaves out those that run in parallel.
+	subtestSeconds float64
+}
+
+// timing is how long a test or a package took.
+type timing struct {
+	name    string
+	seconds float64
 }
 
 // failedOutput returns the lines of all but the subtests that passed.
@@ -61,6 +71,7 @@ type report struct {
 	// hasTests has the packages in which a test ran, and hasFailure those in which one failed.
 	hasTests, hasFailure map[string]bool
 	passed, skipped      int
+	tests, packages      []timing
 }
 
 func newReport(out io.Writer) *report {
@@ -96,7 +107,7 @@ func (r *report) add(e event) {
 		return
 	}
 	pkg := strings.TrimPrefix(e.Package, "cadastre/")
-	top, _, isSubtest := strings.Cut(e.Test, "/")
+	top, subtest, isSubtest := strings.Cut(e.Test, "/")
 	name := strings.TrimSpace(pkg + " " + top)
 	res := r.running[name]
 	if res == nil {
@@ -112,6 +123,9 @@ func (r *report) add(e event) {
 	case e.Action != "pass" && e.Action != "fail" && e.Action != "skip":
 	case isSubtest:
 		res.passed[e.Test] = e.Action != "fail"
+		if !strings.Contains(subtest, "/") {
+			res.subtestSeconds += e.Elapsed
+		}
 	case e.Test != "":
 		r.endTest(pkg, res, e)
 	default:
@@ -138,6 +152,8 @@ func (r *report) noteSkip(reason, name string) {
 func (r *report) endTest(pkg string, res *result, e event) {
 	delete(r.running, res.name)
 	r.hasTests[pkg] = true
+	seconds := max(e.Elapsed, res.subtestSeconds)
+	r.tests = append(r.tests, timing{res.name, seconds})
 	switch e.Action {
 	case "fail":
 		r.hasFailure[pkg] = true
@@ -152,14 +168,17 @@ func (r *report) endTest(pkg string, res *result, e event) {
 		for _, line := range res.lines {
 			r.printf("%s", line.Output)
 		}
-	} else if e.Elapsed >= slowSeconds {
-		r.printf("     %6.1f s  %s\n", e.Elapsed, res.name)
+	} else if seconds >= slowSeconds {
+		r.printf("     %6.1f s  %s\n", seconds, res.name)
 	}
 }
 
 func (r *report) endPackage(pkg string, res *result, e event) {
 	delete(r.running, res.name)
 	r.failUnfinished(pkg + " ")
+	if r.hasTests[pkg] {
+		r.packages = append(r.packages, timing{pkg, e.Elapsed})
+	}
 	switch {
 	case e.Action == "fail" && r.hasFailure[pkg]:
 		r.printf("%s", strings.Join(res.failedOutput(), ""))
@@ -187,8 +206,23 @@ func (r *report) fail(res *result) {
 	r.printf("FAIL %s\n%s", res.name, strings.Join(res.failedOutput(), ""))
 }
 
-// summarise prints the skips, the failures and the totals, and reports whether the run passed.
+// printSlowest lists the slowest of the timings, unless there is nothing to choose from.
+func (r *report) printSlowest(heading string, all []timing) {
+	if len(all) < 2 {
+		return
+	}
+	slices.SortStableFunc(all, func(a, b timing) int { return cmp.Compare(b.seconds, a.seconds) })
+	r.printf("\n%s:\n", heading)
+	for _, one := range all[:min(len(all), slowestShown)] {
+		r.printf("     %6.1f s  %s\n", one.seconds, one.name)
+	}
+}
+
+// summarise prints what was slowest, the skips, the failures and the totals, and reports whether
+// the run passed.
 func (r *report) summarise() bool {
+	r.printSlowest("Slowest packages", r.packages)
+	r.printSlowest("Slowest tests", r.tests)
 	refused := 0
 	for _, reason := range slices.Sorted(maps.Keys(r.skips)) {
 		heading, names := "Skipped", slices.Sorted(slices.Values(r.skips[reason]))

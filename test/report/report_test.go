@@ -86,3 +86,36 @@ func TestReport(t *testing.T) {
 		})
 	}
 }
+
+func TestSummaryNamesTheSlowest(t *testing.T) {
+	const events = `{"Action":"pass","Package":"cadastre/a","Test":"TestQuick","Elapsed":1}
+{"Action":"pass","Package":"cadastre/a","Test":"TestParallel/one/inner","Elapsed":2}
+{"Action":"pass","Package":"cadastre/a","Test":"TestParallel/one","Elapsed":2}
+{"Action":"pass","Package":"cadastre/a","Test":"TestParallel/two","Elapsed":3}
+{"Action":"pass","Package":"cadastre/a","Test":"TestParallel","Elapsed":0}
+{"Action":"pass","Package":"cadastre/a","Elapsed":4}
+{"Action":"pass","Package":"cadastre/b","Test":"TestSlow","Elapsed":7}
+{"Action":"pass","Package":"cadastre/b","Elapsed":7.5}
+{"Action":"skip","Package":"cadastre/without","Elapsed":9}
+`
+	const want = `
+Slowest packages:
+        7.5 s  b
+        4.0 s  a
+
+Slowest tests:
+        7.0 s  b TestSlow
+        5.0 s  a TestParallel
+        1.0 s  a TestQuick
+
+3 passed, 0 failed, 0 skipped
+`
+	var out strings.Builder
+	r := newReport(&out)
+	if err := r.read(strings.NewReader(events)); err != nil {
+		t.Fatal(err)
+	}
+	if !r.summarise() || !strings.HasSuffix(out.String(), want) {
+		t.Errorf("the report is:\n%s\nwant it to end with:\n%s", &out, want)
+	}
+}
