@@ -227,7 +227,7 @@ func dialAs(t *testing.T, c *servingCluster, kind identity.Kind, name string) *g
 	return conn
 }
 
-func TestNoListHasToFitOneMessage(t *testing.T) {
+func TestStoryNoListHasToFitOneMessage(t *testing.T) {
 	c := startServing(t, "n1", "n1")
 	defer clustertest.Background(t, "surveys", func(ctx context.Context) error { return c.nodes["n1"].service.RunSurveys(ctx, false) })()
 	clustertest.Update(t, c.nodes["n1"].store, func(tx *store.Tx) {

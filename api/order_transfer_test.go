@@ -2,7 +2,7 @@ package api_test
 
 import "testing"
 
-func TestStepsOfATransferHideAnotherRegistrarsObject(t *testing.T) {
+func TestStoryStepsOfATransferHideAnotherRegistrarsObject(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	a, b := s.as("manager-a"), s.as("manager-b")

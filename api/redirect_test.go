@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWritingBackARedirectKeepsTheOwnDelegation(t *testing.T) {
+func TestStoryWritingBackARedirectKeepsTheOwnDelegation(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	a := s.as("manager-a")

@@ -23,7 +23,7 @@ func operatorClient(t *testing.T, c *fakeCluster, id string) clusterpb.AdminClie
 	return clusterpb.NewAdminClient(conn)
 }
 
-func TestRaiseLevelAsksEveryMember(t *testing.T) {
+func TestStoryRaiseLevelAsksEveryMember(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	c := startFakeCluster(t, "n1", "n1", "n2", "n3")
 	client := operatorClient(t, c, "n1")

@@ -146,7 +146,7 @@ func (c *realCluster) execute(t *testing.T, id string, command *fsmpb.Command) e
 	return fsm.ResultError(resp.Result)
 }
 
-func TestRealCluster(t *testing.T) {
+func TestStoryRealCluster(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	c := startRealCluster(t)
 	t.Run("join refusals", func(t *testing.T) { testJoinRefusals(t, c) })

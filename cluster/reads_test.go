@@ -58,7 +58,7 @@ func TestKnownFresh(t *testing.T) {
 
 // A node that is cut off from the leader answers sessions that it has applied and stale reads,
 // but nothing that it cannot vouch for.
-func TestReadsOfARealReplicaWithoutVoters(t *testing.T) {
+func TestStoryReadsOfARealReplicaWithoutVoters(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	c := startRealCluster(t)
 	c.join(t, "n4", "n1", registry.RoleReplica)

@@ -329,7 +329,7 @@ func (b *seedBed) holdAndSpoil(t *testing.T, id string) string {
 
 // A node that was away for longer than the others keep their logs fetches the state, and
 // goes on from the log.
-func TestRealNodeBehindTheLogFetchesTheState(t *testing.T) {
+func TestStoryRealNodeBehindTheLogFetchesTheState(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	b := newSeedBed(t)
 	b.children["n3"].kill(t)

@@ -10,7 +10,7 @@ import (
 )
 
 func TestChoresAreWhatCanStillBeDecided(t *testing.T) {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

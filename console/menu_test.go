@@ -8,7 +8,7 @@ import (
 	"cadastre/console"
 )
 
-func TestMenuFoldsWhatIsNotUsed(t *testing.T) {
+func TestStoryMenuFoldsWhatIsNotUsed(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	staff := s.as(t, "auditor")

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestListsAndTheRegistrarsPart(t *testing.T) {
+func TestStoryListsAndTheRegistrarsPart(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	s.applyForShop(t)

@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-func TestFilteredNamesAreChangedAndThatIsUndone(t *testing.T) {
+func TestStoryFilteredNamesAreChangedAndThatIsUndone(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.delegate(t, "many-1.example", "many-2.example")
 	c := s.as(t, "support")

@@ -15,9 +15,9 @@ func TestPreviewKnowsOfACasesHold(t *testing.T) {
 	s.run(t, "case", "close", "AB-twice", "--reason", "done")
 }
 
-// TestAccountSeesWhatIsComing: a name that another registrar takes before it expires is no coming
+// TestStoryAccountSeesWhatIsComing: a name that another registrar takes before it expires is no coming
 // renewal, and removing the last network is warned of.
-func TestAccountSeesWhatIsComing(t *testing.T) {
+func TestStoryAccountSeesWhatIsComing(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	const code = "Xk3!p9Qz-Lm27vB#r8Tw"

@@ -214,7 +214,8 @@ func TestOrganisationsAreLockedLikeNames(t *testing.T) {
 	s.as(t, "manager-b").get("/orgs.csv").lacks("Shop-1")
 }
 
-func TestFormerContactOfAnIDIsOpenedByItself(t *testing.T) {
+func TestStoryFormerContactOfAnIDIsOpenedByItself(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	create := func(name string) {
 		s.epp(t, "registrar-a", "create", "contact", "reused", "--name", name, "--city", "Ghent", "--cc", "BE", "--email", "a@mail.invalid")

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestSearchFindsNumbers(t *testing.T) {
+func TestStorySearchFindsNumbers(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	own, auditor := s.as(t, "tech-a"), s.as(t, "auditor")

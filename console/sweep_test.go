@@ -146,7 +146,7 @@ func unlinked(t *testing.T, s *site) []string {
 	}
 }
 
-func TestEveryPage(t *testing.T) { checkEveryPage(t, false) }
+func TestStoryEveryPage(t *testing.T) { checkEveryPage(t, false) }
 
 // TestStoryEveryPageInFull adds more people, every page in the browser, and guesses in every field.
 func TestStoryEveryPageInFull(t *testing.T) { checkEveryPage(t, true) }

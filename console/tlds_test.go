@@ -36,7 +36,7 @@ func firstKey(p *page) string {
 	return regexp.MustCompile(`name="key" value="(.*?)"`).FindStringSubmatch(p.Body)[1]
 }
 
-func TestPagesOfOperations(t *testing.T) {
+func TestStoryPagesOfOperations(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	for _, part := range []struct {
@@ -51,9 +51,9 @@ func TestPagesOfOperations(t *testing.T) {
 	}
 }
 
-// TestLoneNodeIsTheHeadline runs at today's date. At the fixed one of other sites, the signatures will
+// TestStoryLoneNodeIsTheHeadline runs at today's date. At the fixed one of other sites, the signatures will
 // one day have expired by the machine's clock, which is then the headline.
-func TestLoneNodeIsTheHeadline(t *testing.T) {
+func TestStoryLoneNodeIsTheHeadline(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1, "--clock", time.Now().UTC().Format(time.RFC3339))
 	s.as(t, "auditor").get("/cluster").is(200).has("This node is alone", "Still working on")

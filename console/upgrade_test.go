@@ -32,8 +32,8 @@ whois = {listen = ""}
 metrics = {listen = ""}
 `
 
-// TestDataOfTheFirstRelease uses the console before the feature level is raised, and after.
-func TestDataOfTheFirstRelease(t *testing.T) {
+// TestStoryDataOfTheFirstRelease uses the console before the feature level is raised, and after.
+func TestStoryDataOfTheFirstRelease(t *testing.T) {
 	t.Parallel()
 	needPrograms(t, "xz")
 	var kept struct {

@@ -93,7 +93,7 @@ func TestEveryLookIsRecorded(t *testing.T) {
 	wantMatch(t, s.run(t, "disclosure", "request", "list", "--all", "--csv"), `(?s)W-3,open,.*W-2,granted,`)
 }
 
-func TestFormsKeepAFindingAboutTheAddress(t *testing.T) {
+func TestStoryFormsKeepAFindingAboutTheAddress(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, 1)
 	s.run(t, "contact", "verify", "holder-a", "--fields", "email", "--method", "reachability", "--failed", "--reason", "a stranger answers")

@@ -45,6 +45,9 @@ const (
 	passwordC  = "carol-secret"
 )
 
+// featureLevels are read once for all tests.
+var featureLevels = sync.OnceValues(fsm.NewLevels)
+
 func newLocalRegistry(t testing.TB) *localRegistry {
 	t.Helper()
 	return newLocalRegistryAt(t, registry.MaxFeatureLevel)
@@ -53,7 +56,7 @@ func newLocalRegistry(t testing.TB) *localRegistry {
 // newLocalRegistryAt is newLocalRegistry at a feature level, which refuses newer commands as a cluster does.
 func newLocalRegistryAt(t testing.TB, level uint32) *localRegistry {
 	t.Helper()
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +65,7 @@ func newLocalRegistryAt(t testing.TB, level uint32) *localRegistry {
 			t.Error(err)
 		}
 	})
-	levels, err := fsm.NewLevels()
+	levels, err := featureLevels()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -177,9 +177,9 @@ func carrierOf(t *testing.T, element extensionElement) eppxml.Element {
 	return eppxml.Element{}
 }
 
-// TestEveryDeclarationOfTheSchemas makes elements from the declarations of all that commands may
+// TestStoryEveryDeclarationOfTheSchemas makes elements from the declarations of all that commands may
 // hold, valid ones and ones with a single thing changed, and compares the server with xmllint.
-func TestEveryDeclarationOfTheSchemas(t *testing.T) {
+func TestStoryEveryDeclarationOfTheSchemas(t *testing.T) {
 	schemas := readSchemas(t)
 	signature, err := eppxml.ParseElement([]byte(`<Signature xmlns="http://www.w3.org/2000/09/xmldsig#"><SignedInfo><CanonicalizationMethod Algorithm="a"/>` +
 		`<SignatureMethod Algorithm="b"/><Reference><DigestMethod Algorithm="c"/><DigestValue>AQ==</DigestValue></Reference></SignedInfo><SignatureValue>AQ==</SignatureValue></Signature>`))

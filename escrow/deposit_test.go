@@ -16,6 +16,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/test/size"
 )
 
 // vectors are schemas and example deposits beside the repository.
@@ -67,7 +68,7 @@ func lines(t *testing.T, deposit string) map[string]string {
 // TestHistoryGivesWhatWas writes each evening what is there, and all of it once more from the
 // history in the end, as a node does that was down meanwhile.
 func TestHistoryGivesWhatWas(t *testing.T) {
-	for seed, tlds := range [][]string{{"example"}, {"example", "test"}} {
+	for seed, tlds := range size.Sample(2, [][]string{{"example"}, {"example", "test"}}) {
 		t.Run(strings.Join(tlds, " and "), func(t *testing.T) {
 			w := newWorld(t, uint64(seed), tlds...)
 			type evening struct {

@@ -10,6 +10,7 @@ import (
 	"cadastre/escrow"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/test/size"
 )
 
 // sameFromMemory requires that a differential deposit is the same with and without a memory, and
@@ -30,7 +31,7 @@ func (w *world) sameFromMemory(request escrow.Request, memory *escrow.Memory) bo
 // TestDifferentialFromChanges has one node write every day's deposit, and another every third. Both
 // do so some hours late, and on quiet days only grace periods end.
 func TestDifferentialFromChanges(t *testing.T) {
-	for seed, tlds := range [][]string{{"example"}, {"example", "test"}} {
+	for seed, tlds := range size.Sample(2, [][]string{{"example"}, {"example", "test"}}) {
 		t.Run(fmt.Sprint(tlds), func(t *testing.T) {
 			w := newWorld(t, uint64(seed), tlds...)
 			w.day(80)

@@ -38,7 +38,7 @@ var begin = time.Date(2026, 2, 27, 9, 0, 0, 123e6, time.UTC)
 
 func newWorld(t *testing.T, seed uint64, tlds ...string) *world {
 	t.Helper()
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,12 +9,13 @@ import (
 
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 )
 
 // TestCasesLeaveNothing opens and closes cases at random among random commands. Once all are
 // closed, every object is as in a registry that got the same accepted commands and no cases.
 func TestCasesLeaveNothing(t *testing.T) {
-	for seed := range uint64(6) {
+	for seed := range size.Of[uint64](2, 6) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { workWithCases(t, rand.New(rand.NewPCG(seed, 23)), 300) })
 	}
 }

@@ -96,7 +96,7 @@ func TestOpenQuestionsAreFound(t *testing.T) {
 
 // TestRowsFitTheirCommands calls the functions of each row, which panic if they are for another command.
 func TestRowsFitTheirCommands(t *testing.T) {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,13 +9,14 @@ import (
 
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 )
 
 // TestContactsFollowTheirNames transfers names and contacts between three registrars at random,
 // under a policy that has contacts copied. After each change every contact of a name belongs to the
 // name's registrar, and no copy is left that no name uses and nobody changed.
 func TestContactsFollowTheirNames(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range size.Of[uint64](1, 4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { followAtRandom(t, rand.New(rand.NewPCG(seed, 21)), 250) })
 	}
 }

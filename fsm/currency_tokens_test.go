@@ -12,7 +12,7 @@ import (
 	"cadastre/store"
 )
 
-func TestChangeOfCurrencyReadsBoundedTokens(t *testing.T) {
+func TestStoryChangeOfCurrencyReadsBoundedTokens(t *testing.T) {
 	s := newScenario(t, "")
 	var p registry.TLDPolicy
 	s.view(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })

@@ -2,7 +2,6 @@ package fsm_test
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/keptlog"
+	"cadastre/test/size"
 )
 
 // keepLog has the log of the world written when its test ends.
@@ -50,9 +50,12 @@ func TestKeptLogs(t *testing.T) {
 			if err != nil || len(files) == 0 {
 				t.Fatalf("no logs are kept: %v", err)
 			}
-			r := &replayer{seen: map[string]*outcomes{}}
-			for _, file := range files {
+			r, histories := &replayer{seen: map[string]*outcomes{}}, 0
+			for _, file := range size.Of(files[:1], files) {
 				err := keptlog.Each(file, func(h *keptlog.History) {
+					if histories++; histories%size.Of(20, 1) != 0 {
+						return
+					}
 					if _, difference := r.replay(t, h); difference != "" {
 						t.Errorf("%s: %s", h.Name, difference)
 					}
@@ -61,7 +64,11 @@ func TestKeptLogs(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			checkOutcomes(t, r.seen, r.level)
+			if !testing.Short() {
+				checkOutcomes(t, r.seen, r.level)
+			} else if len(r.seen) == 0 {
+				t.Error("nothing was replayed")
+			}
 		})
 	}
 }
@@ -98,13 +105,12 @@ type replayer struct {
 // replay applies the history to an empty state. It returns how many entries gave the kept hash, and
 // describes the first that did not.
 func (r *replayer) replay(t *testing.T, h *keptlog.History) (equal int, difference string) {
-	dir := t.TempDir()
-	st, err := store.Open(dir)
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() {
-		if err := errors.Join(st.Close(), os.RemoveAll(dir)); err != nil {
+		if err := st.Close(); err != nil {
 			t.Error(err)
 		}
 	}()

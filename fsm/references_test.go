@@ -111,7 +111,7 @@ func TestEveryNameInACommandIsClassified(t *testing.T) {
 }
 
 func commandsThatCanWait(t *testing.T) (messages []protoreflect.MessageDescriptor) {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -104,7 +104,7 @@ type world struct {
 func newWorld(t *testing.T) *world { return newWorldAt(t, registry.MaxFeatureLevel) }
 
 func newWorldAt(t *testing.T, level uint32) *world {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 )
 
 // scene is a registry in which much lies ahead: registrations of different lengths, deletions,
@@ -87,7 +88,7 @@ func (w *world) outcome() []string {
 // TestJumpComesToTheSameAsSteps: a clock that jumps ahead by years brings about the same, in the
 // same order and each thing once, as one that goes by the days.
 func TestJumpComesToTheSameAsSteps(t *testing.T) {
-	for _, policy := range []string{"tld.json", "tld_expire.json", "tld_release.json", "tld_sacrificial.json"} {
+	for _, policy := range size.Sample(3, []string{"tld.json", "tld_expire.json", "tld_release.json", "tld_sacrificial.json"}) {
 		t.Run(policy, func(t *testing.T) {
 			end := time.Date(2004, 3, 1, 0, 0, 0, 0, time.UTC)
 			jump, steps := scene(t, policy), scene(t, policy)

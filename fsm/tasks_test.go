@@ -66,9 +66,9 @@ func (w *world) dirty() int {
 	return n
 }
 
-// TestNewTTLReachesTheWholeZone: when the default TTL changes, all that is published is
+// TestStoryNewTTLReachesTheWholeZone: when the default TTL changes, all that is published is
 // computed anew, some of it with each tick, and no faster than it is published.
-func TestNewTTLReachesTheWholeZone(t *testing.T) {
+func TestStoryNewTTLReachesTheWholeZone(t *testing.T) {
 	w := registryWith(t, "tld.json")
 	const domains = 4500
 	for i := range domains {

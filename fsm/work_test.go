@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 )
 
 const (
@@ -25,7 +26,10 @@ const (
 )
 
 // manyObjects stands for any number: far above all bounds of one command. -objects raises it.
-func manyObjects() int { return flag.Lookup("objects").Value.(flag.Getter).Get().(int) }
+// manyObjects is above the thousand users up to which a host is renamed.
+func manyObjects() int {
+	return size.Of(1100, flag.Lookup("objects").Value.(flag.Getter).Get().(int))
+}
 
 // crowdedRegistry has that many objects of each kind around the same few names.
 func crowdedRegistry(t *testing.T, around int) *world {

@@ -55,7 +55,7 @@ func mustOK(t *testing.T, err error) {
 func openSigner(t *testing.T, seal, keysFrom string, token *keystore.Token, log []loggedCommand) *signer {
 	s := &signer{t: t, dir: filepath.Join(t.TempDir(), "keys"), seal: seal, token: token, now: time.Now().AddDate(0, -3, 0)}
 	var err error
-	s.store, err = store.Open(t.TempDir())
+	s.store, err = store.Open(store.InMemory)
 	mustOK(t, err)
 	t.Cleanup(func() { _ = s.store.Close() })
 	s.rehearsal = raftnode.NewRehearsal(s.store)

@@ -16,7 +16,7 @@ import (
 )
 
 // TestReleasedMetrics: every metric of a release is there with its labels, also those that a node
-// has only in some condition. TestReleasedOutput looks at those that a running node exports.
+// has only in some condition. TestStoryReleasedOutput looks at those that a running node exports.
 func TestReleasedMetrics(t *testing.T) {
 	lines := describedMetrics(reflect.ValueOf(newNodeCollector(&node{})))
 	histograms := append(raftnode.NewHistograms().All(), epp.NewCommandSeconds("check"), cluster.NewCallSeconds("Admin", "Status"))

@@ -99,9 +99,9 @@ func TestKeyboard(t *testing.T) {
 	}
 }
 
-// TestLongNamesWrap is success criteria 1.4.4 and 1.4.10 of WCAG 2.2: on a screen 360 pixels wide, and with text of twice the size,
+// TestStoryLongNamesWrap is success criteria 1.4.4 and 1.4.10 of WCAG 2.2: on a screen 360 pixels wide, and with text of twice the size,
 // nothing stands beside the page. A browser says how wide it is.
-func TestLongNamesWrap(t *testing.T) {
+func TestStoryLongNamesWrap(t *testing.T) {
 	browser, err := exec.LookPath("chromium")
 	if err != nil {
 		t.Skip("SKIPPED: chromium is not installed (apt-get install chromium)")

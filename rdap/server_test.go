@@ -261,8 +261,8 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// TestPageInBrowser has Chromium show the page, and keeps the picture where CADASTRE_SCREENSHOT says.
-func TestPageInBrowser(t *testing.T) {
+// TestStoryPageInBrowser has Chromium show the page, and keeps the picture where CADASTRE_SCREENSHOT says.
+func TestStoryPageInBrowser(t *testing.T) {
 	path, err := exec.LookPath("chromium")
 	if err != nil {
 		t.Skip("SKIPPED: chromium is not installed (apt-get install chromium)")

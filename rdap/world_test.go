@@ -42,7 +42,7 @@ var (
 // newStore returns a state with objects of every kind, in many states, of a thick and a thin TLD.
 func newStore(t testing.TB) *store.Store {
 	t.Helper()
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/test/size"
 )
 
 var archiveSeeds = flag.Uint64("archive-seeds", 2, "random histories that TestArchiveReadsAsRowsDo tries")
@@ -266,7 +267,7 @@ func runArchiveModel(t *testing.T, seed uint64, together int) (hash []byte) {
 // TestArchiveReadsAsRowsDo compares reads with a map while rows are added, changed, deleted and moved
 // into blocks. Nodes that put the entries into other transactions come to the same state.
 func TestArchiveReadsAsRowsDo(t *testing.T) {
-	for seed := range *archiveSeeds {
+	for seed := range size.Of(1, *archiveSeeds) {
 		if !bytes.Equal(runArchiveModel(t, seed, 1), runArchiveModel(t, seed, 7)) {
 			t.Errorf("seed %d: the state depends on how entries are put together", seed)
 		}

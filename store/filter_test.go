@@ -12,9 +12,9 @@ import (
 	"cadastre/test/await"
 )
 
-// TestFilter writes and deletes domains while the filter is filled, replaces the state
+// TestStoryFilter writes and deletes domains while the filter is filled, replaces the state
 // meanwhile, and looks for what is there and what is not.
-func TestFilter(t *testing.T) {
+func TestStoryFilter(t *testing.T) {
 	st := open(t, t.TempDir())
 	name := func(i int) registry.DomainName { return registry.DomainName(fmt.Sprintf("d%05d.example", i)) }
 	put := func(index uint64, from, to int) {

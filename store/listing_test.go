@@ -16,7 +16,7 @@ import (
 // A flipped bit in the list of the state's files would bring back an older list, and names that
 // were registered would be free. No octet of it may differ; what a crash left behind its end does
 // no harm.
-func TestFlippedBitOfTheListOfFilesIsDetected(t *testing.T) {
+func TestStoryFlippedBitOfTheListOfFilesIsDetected(t *testing.T) {
 	const rows = 80 // of a megabyte, so that tables are written and listed while it runs
 	base := t.TempDir()
 	st := open(t, base)

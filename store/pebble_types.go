@@ -9,7 +9,7 @@ import (
 // No field or method of an exported type may lead to Pebble's DB, Snapshot, Batch or Iterator. The
 // compiler would compile Pebble's generic types again in every package that uses the store, for a
 // second each. So fields hold the interfaces below, and functions give the types back.
-// TestPebbleIsCompiledOnce checks this.
+// TestStoryPebbleIsCompiledOnce checks this.
 
 // source is what a ReadTx reads from: a snapshot, or the database while entries are applied.
 type source interface {

@@ -8,9 +8,9 @@ import (
 	"cadastre/store"
 )
 
-// TestMoreHostsThanMemoryKeeps names more hosts than are remembered between transactions, and
+// TestStoryMoreHostsThanMemoryKeeps names more hosts than are remembered between transactions, and
 // has what else is remembered stay true.
-func TestMoreHostsThanMemoryKeeps(t *testing.T) {
+func TestStoryMoreHostsThanMemoryKeeps(t *testing.T) {
 	const hosts = 20_000 // above maxHotRows
 	st := open(t, t.TempDir())
 	name := func(i int) registry.DomainName { return registry.DomainName(fmt.Sprintf("ns%d.test", i)) }

@@ -6,21 +6,26 @@ OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Package|Installed|Zonema
 
 # The time limit for the tests of one package, on a busy machine.
 TEST_TIMEOUT := 60m
-# How many packages are tested at once: half as many again as there are processors, since clusters wait most of the time.
-TEST_PACKAGES := $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2)))
+# How many packages are tested at once: more than there are processors, since clusters wait most of the time.
+PROCESSORS := $(shell getconf _NPROCESSORS_ONLN)
+TEST_PACKAGES := $(shell echo $$(($(PROCESSORS) * 2)))
+# Linking a hundred test programs is a third of `make test`. On Linux, Go's linker can do that without the C compiler, which is faster.
+TEST_LINK_FLAGS := $(if $(filter Linux,$(shell uname -s)),-ldflags='-w -linkmode=internal')
 # The program that tests run. Its version names no commit, as in the manual's examples.
 TEST_PROGRAM := bin/test/cadastre
 
 # go-test runs the tests that $(1) selects, with the variables $(2). `make lint` runs go vet.
 # With STRICT=1 a skip is a failure and no result comes from the cache. VERBOSE=1 shows what passing tests log.
-go-test = set -o pipefail; CADASTRE_TEST_BINARY="$(CURDIR)/$(TEST_PROGRAM)" $(2) $(COMPILE) test -exec 'env -u GOGC' -vet=off -json -p $(TEST_PACKAGES) \
+go-test = set -o pipefail; CADASTRE_TEST_BINARY="$(CURDIR)/$(TEST_PROGRAM)" $(2) $(COMPILE) test $(TEST_LINK_FLAGS) -exec 'env -u GOGC' -vet=off -json -p $(TEST_PACKAGES) \
   -timeout $(TEST_TIMEOUT) $(if $(STRICT),-count 1) $(1) | $(REPORT)
 REPORT = $(GO) run ./test/report $(if $(STRICT),-strict $(if $(IS_COMPLETE),,-incomplete)) $(if $(VERBOSE),-v)
 # Not empty if this checkout has the reference files beside it, and the history with the earlier releases.
 IS_COMPLETE = $(and $(wildcard ../shared),$(filter false,$(shell git rev-parse --is-shallow-repository 2>/dev/null)))
 
-# packages-with lists the packages that have a function whose name begins with $(1).
-packages-with = $(sort $(patsubst %/,%,$(dir $(shell grep -rl --include='*_test.go' --exclude-dir=bin --exclude-dir=testdata '^func $(1)' .))))
+# packages-matching lists the packages whose tests have a line that matches $(1), and packages-with those that have a function whose
+# name begins with it.
+packages-matching = $(sort $(patsubst %/,%,$(dir $(shell grep -rlE --include='*_test.go' --exclude-dir=bin --exclude-dir=testdata '$(1)' .))))
+packages-with = $(call packages-matching,^func $(1))
 
 .PHONY: test-program
 test-program:
@@ -30,14 +35,21 @@ test-program:
 
 .PHONY: check
 check: ## What .ci/run runs, without installing programs, and with skips allowed.
-	$(MAKE) --no-print-directory --keep-going test test-stories lint python-types tidy-check
+	$(MAKE) --no-print-directory --keep-going test test-full test-stories lint python-types tidy-check
 
 # The packages that wait longest are named first, so that none of them is left to run alone.
-ALL_PACKAGES := ./test/e2e ./raftnode ./zone/keystore ./zone/publisher ./fsm ./...
+SHORT_TESTS = -short -parallel 6 -run '.' -skip '$(OTHER_TESTS)' ./raftnode ./test/e2e ./cluster/... ./dnsedge ./node ./fsm ./...
 
 .PHONY: test
-test: test-program ## Run the tests, except the stories, and say which were skipped and why.
-	@$(call go-test,-run '.' -skip '$(OTHER_TESTS)' $(ALL_PACKAGES))
+test: test-program ## Run the tests at small sizes, except the stories, and say which were skipped and why.
+	@$(call go-test,$(SHORT_TESTS))
+
+# The packages whose tests do less under -short. The library rapid does so by itself.
+SIZED_PACKAGES = $(call packages-matching,"cadastre/test/size"|"pgregory.net/rapid"|testing\.Short)
+
+.PHONY: test-full
+test-full: test-program ## Run at their full sizes the tests of the packages that `make test` shortens.
+	@$(call go-test,-run '.' -skip '$(OTHER_TESTS)' ./fsm/simulation ./fsm $(SIZED_PACKAGES))
 
 # Which stories: a pattern for what follows TestStory in their names. Like PARTS, it is not taken from the environment.
 STORY := .
@@ -125,28 +137,38 @@ PARTS := race race-stories test-escrow test-migration test-night package-test te
   zone-years work test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The sizes with which check-all runs the parts that would take hours. For other sizes, run a part as a target.
 SHORT_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
-  API_EXAMPLES=10 SOAK_TIME=45s STORY='APIOnThreeNodes|IncrementalBackup|NodeRebuild|OpenID|MailAfterARestore|RealChildren'
+  API_EXAMPLES=10 SOAK_TIME=45s \
+  STORY='APIOnThreeNodes|IncrementalBackup|NodeRebuild|OpenID|MailAfterARestore|RealChildren|RealCluster|RealNode|RealReplica|Operate|DevJoin|BadInputIs|Hangup|PagesOfOperations'
+
+# These parts keep a processor busy. They run beside the others, which wait for nodes, networks and disks much of the time.
+COMPUTING_PARTS := race race-stories simulation model fuzz-short fuzz-responder zone-years work
+CHECK_LOGS := bin/check-all
 
 .PHONY: check-all
-check-all: ## Run all checks that .ci/run leaves out, as root on Debian. PARTS="race dns-diff" chooses some.
+check-all: build test-program ## Run all checks that .ci/run leaves out, as root on Debian. PARTS="race dns-diff" chooses some.
 	$(if $(strip $(PARTS)),,$(error PARTS names no part))
 	@.ci/install all
-	@status=0; summary=; for part in $(PARTS); do \
-	  echo "== $$part"; began=$$SECONDS; result=ok; \
-	  $(MAKE) --no-print-directory $$part STRICT=1 $(SHORT_SIZES) || { result=FAIL; status=1; }; \
-	  summary+=$$(printf '\n%-4s %5d s  %s' $$result $$((SECONDS - began)) $$part); \
-	done; echo "$$summary"; exit $$status
+	@rm -rf $(CHECK_LOGS) && mkdir -p $(CHECK_LOGS)
+	@run() { for part; do \
+	  began=$$SECONDS; result=ok; \
+	  $(MAKE) --no-print-directory $$part STRICT=1 $(SHORT_SIZES) >$(CHECK_LOGS)/$$part.log 2>&1 || { result=FAIL; cat $(CHECK_LOGS)/$$part.log; }; \
+	  printf '%-4s %5d s  %s\n' $$result $$((SECONDS - began)) $$part | tee -a $(CHECK_LOGS)/summary; \
+	done; }; \
+	run $(filter $(COMPUTING_PARTS),$(PARTS)) & run $(filter-out $(COMPUTING_PARTS),$(PARTS)); wait; \
+	echo; cat $(CHECK_LOGS)/summary; echo "$$SECONDS s in all; the output of each part is in $(CHECK_LOGS)"; \
+	[ "$$(grep -c '^ok' $(CHECK_LOGS)/summary)" = $(words $(PARTS)) ]
 
 # race-test is go-test with the race detector, also in the program that the tests run. A test may kill a node, so all reports go to files.
 race-test = $(COMPILE) build -race -buildvcs=false -o $(TEST_PROGRAM) ./cmd/cadastre && rm -rf bin/races && mkdir bin/races || exit; \
   $(call go-test,-race $(1),GORACE="log_path='$(CURDIR)/bin/races/report' atexit_sleep_ms=0"); status=$$?; ! grep -rh '' bin/races && exit $$status
 race race-stories: TEST_PROGRAM := bin/race/cadastre
-# Under the race detector, the tests of fsm can take more than an hour on two busy cores.
-race race-stories: TEST_TIMEOUT := 180m
+race race-stories: TEST_LINK_FLAGS :=
+# All stories take hours under the race detector.
+race-stories: TEST_TIMEOUT := 180m
 
 .PHONY: race
 race: ## Run the tests of `make test`, and the nodes that they start, under the race detector.
-	@$(call race-test,-run '.' -skip '$(OTHER_TESTS)' $(ALL_PACKAGES))
+	@$(call race-test,$(SHORT_TESTS))
 
 .PHONY: race-stories
 race-stories: ## The same for the stories, which takes hours. STORY=Backup chooses some.

@@ -25,7 +25,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // newStore returns a state with one object of every kind.
 func newStore(t testing.TB) *store.Store {
 	t.Helper()
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

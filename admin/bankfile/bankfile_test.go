@@ -8,6 +8,7 @@ import (
 
 	"cadastre/admin/bankfile"
 	"cadastre/registry"
+	"cadastre/test/size"
 )
 
 // statement has, from 100.00 to 395.50: a payment, a batch of two, a batch that lacks details, a
@@ -69,7 +70,7 @@ func TestCamt(t *testing.T) {
 		if got := describe(f); !slices.Equal(got, want) || !strings.Contains(strings.Join(f.Notes, " "), "not booked yet are left out: 1.") {
 			t.Errorf("version %s: %q, %q", version, got, f.Notes)
 		}
-		for length := range len(whole) {
+		for length := 0; length < len(whole); length += size.Of(13, 1) {
 			if _, err := bankfile.Read([]byte(whole[:length]), bankfile.Options{}); err == nil {
 				t.Errorf("version %s is accepted when it is cut after %d bytes", version, length)
 			}

@@ -13,6 +13,7 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 )
 
 // The bank books on every third day up to the one before today.
@@ -132,7 +133,7 @@ func (w *books) bookCarelessly(r *rand.Rand, e bankEntry) {
 // TestEachTransferIsBookedOnce imports the same transfers in several forms and in any order, books some
 // by hand before or after that, and assigns whatever the registry lets a careless person assign.
 func TestEachTransferIsBookedOnce(t *testing.T) {
-	for seed := range uint64(80) {
+	for seed := range size.Of[uint64](9, 80) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			currency, least := "EUR", int64(100_00)

@@ -192,7 +192,7 @@ func damage(rng *rand.Rand, frame []byte, times int) [][]byte {
 	return out
 }
 
-func TestSchemaComparison(t *testing.T) {
+func TestStorySchemaComparison(t *testing.T) {
 	validate := validator(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	emptyContactChange := regexp.MustCompile(`<((\w+:)?update) xmlns(:\w+)?="urn:ietf:params:xml:ns:contact-1.0".*<(\w+:)?(add|rem)\s*(/>|></)`)

@@ -109,7 +109,7 @@ func TestEscrowOfAHundredTLDs(t *testing.T) {
 	w.arrived(append(want, "example_2026-01-02_full_S1_R0")...)
 }
 
-func TestPartsInAFolder(t *testing.T) {
+func TestStoryPartsInAFolder(t *testing.T) {
 	w := newWorld(t)
 	w.recipient.To, w.recipient.HostKey, w.recipient.PartMB = "file://"+w.dir, "", 1
 	check(w.policy("example", w.recipient))

@@ -34,7 +34,7 @@ type world struct {
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{agent: newAgent(t), store: must(store.Open(t.TempDir())), now: time.Date(2026, 1, 1, 9, 0, 0, 0, time.UTC)}
+	w := &world{agent: newAgent(t), store: must(store.Open(store.InMemory)), now: time.Date(2026, 1, 1, 9, 0, 0, 0, time.UTC)}
 	t.Cleanup(func() { _ = w.store.Close() })
 	w.machine, w.n1, w.n2 = fsm.New(w.store), w.courier("n1"), w.courier("n2")
 	check(w.do(&fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}}))

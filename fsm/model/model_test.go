@@ -56,7 +56,7 @@ type pair struct {
 }
 
 func newPair(t *testing.T, seed uint64, of variety) *pair {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -54,7 +54,7 @@ func newMailer(relay *smtptest.Server, node string, log *bytes.Buffer) *Mailer {
 
 func newWorld(t *testing.T, policy string, options ...smtptest.Option) *world {
 	t.Parallel()
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

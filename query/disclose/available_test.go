@@ -13,7 +13,7 @@ import (
 
 // TestAvailabilityIsThatOfACheck: what is said to be available can be registered by whoever asks a registrar.
 func TestAvailabilityIsThatOfACheck(t *testing.T) {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 
 // TestWalksGoOnWhereTheyStopped: also within an entry, and across the objects of one name.
 func TestWalksGoOnWhereTheyStopped(t *testing.T) {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 )
 
 // randomBooks is a year in which taxes change on random days, and everything that is sold is undone
@@ -234,7 +235,7 @@ func (b *randomBooks) credit(id registry.RegistrarID) {
 }
 
 func TestTaxOfSalesAndUndoingsAddsUpToNothing(t *testing.T) {
-	for seed := range uint64(2) {
+	for _, seed := range size.Of([]uint64{1}, []uint64{0, 1}) {
 		b := newRandomBooks(t, seed)
 		b.view(func(tx *store.ReadTx) error {
 			tx.EachBalance(func(account store.Account, currency string, minor int64) {

@@ -24,7 +24,7 @@ func view(t *testing.T, fn func(tx *store.ReadTx)) {
 
 func viewOf(t *testing.T, fill func(*store.Tx), fn func(tx *store.ReadTx)) {
 	t.Helper()
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ func second(n int) time.Time { return time.Date(2027, 3, 1, 12, 0, n, 0, time.UT
 // newTestMeter returns a meter of a state on the system's clock, and a function that applies an entry
 // at some second.
 func newTestMeter(t *testing.T, serves func(registry.Service) bool) (*Meter, func(at int, change func(*store.Tx))) {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 	"cadastre/store"
 )
 
-var seeds = flag.Uint64("seeds", 1, "random registries that TestYears reports on")
+var seeds = flag.Uint64("seeds", 1, "random registries that TestStoryYears reports on")
 
 type cell struct{ month, tld, registrar, column string }
 
@@ -118,9 +118,9 @@ func (r *rebuild) charge(row store.LedgerRow, later []store.LedgerRow, v *store.
 	}
 }
 
-// TestYears compares every cell of every month over two years, of which the second has the
+// TestStoryYears compares every cell of every month over two years, of which the second has the
 // automatic renewals.
-func TestYears(t *testing.T) {
+func TestStoryYears(t *testing.T) {
 	seen := map[string]int{}
 	for seed := range *seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

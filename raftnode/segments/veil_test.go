@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
+
+	"cadastre/test/size"
 )
 
 // An acknowledged batch at the end of the log is never cut off for a flipped bit, whatever it
@@ -21,7 +23,7 @@ func TestEveryFlippedBitOfTheLastBatchIsDamage(t *testing.T) {
 		"ends with a few zeros": append(bytes.Repeat([]byte("data"), 100), 0, 0, 0, 0),
 	} {
 		// Each shift has the batch end at another place in its sector.
-		for shift := 0; shift < sectorBytes; shift += 1 + len(data)/20 {
+		for shift := 0; shift < sectorBytes; shift += size.Of(7, 1) * (1 + len(data)/20) {
 			before := &raft.Log{Index: 1, Term: 1, Data: bytes.Repeat([]byte{7}, 400+shift)}
 			whole := appendRecord(appendSegmentHead(nil, 1), before, 0, segmentHead)
 			begin := len(whole)

@@ -86,9 +86,9 @@ func onlyEncodes(path string, node ast.Node) bool {
 		slices.Contains([]string{"api/registrars.go", "console/registrar_transfers.go"}, path) && strings.HasPrefix(name, "fmt.S")
 }
 
-// TestAmountsAreNoPlainNumbers finds operators, conversions and printing that would be wrong for an
+// TestStoryAmountsAreNoPlainNumbers finds operators, conversions and printing that would be wrong for an
 // amount with a third decimal. The file in testdata shows that each kind of mistake is found.
-func TestAmountsAreNoPlainNumbers(t *testing.T) {
+func TestStoryAmountsAreNoPlainNumbers(t *testing.T) {
 	const mistakes = "test/archtest/testdata/amounts.go"
 	p := loadProgram(t)
 	p.add(t, module+"/mistakes", []string{mistakes})

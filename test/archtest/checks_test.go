@@ -3,6 +3,7 @@ package archtest_test
 import (
 	"go/ast"
 	"go/build"
+	"go/types"
 	"maps"
 	"os/exec"
 	"path/filepath"
@@ -109,6 +110,7 @@ func TestEveryTargetIsRun(t *testing.T) {
 type selection struct {
 	packages  []string
 	run, skip *regexp.Regexp
+	isShort   bool
 }
 
 func (s selection) has(pkg, test string) bool {
@@ -138,7 +140,7 @@ func (m makefile) selectionsOf(t *testing.T, targets []string, variables ...stri
 			}
 			return regexp.MustCompile("^$") // a command counts only for the tests that it asks for
 		}
-		s := selection{run: pattern("-run"), skip: pattern("-skip")}
+		s := selection{run: pattern("-run"), skip: pattern("-skip"), isShort: strings.Contains(command, " -short ")}
 		for _, pkg := range regexp.MustCompile(` \./(\S+)`).FindAllStringSubmatch(command, -1) {
 			s.packages = append(s.packages, pkg[1])
 		}
@@ -147,8 +149,25 @@ func (m makefile) selectionsOf(t *testing.T, targets []string, variables ...stri
 	return all
 }
 
+// packagesWithSizes returns the packages whose tests do less under -short.
+func packagesWithSizes(t *testing.T) map[string]bool {
+	found := map[string]bool{}
+	for _, s := range sources(t) {
+		if slices.Contains(s.imports, module+"/test/size") || slices.Contains(s.imports, "pgregory.net/rapid") {
+			found[s.pkg] = true
+		}
+		for node := range ast.Preorder(s.file) {
+			if selector, isSelector := node.(*ast.SelectorExpr); isSelector && types.ExprString(selector) == "testing.Short" {
+				found[s.pkg] = true
+			}
+		}
+	}
+	return found
+}
+
 // TestEveryTestIsRun finds each test in a command of .ci/run or of `make check-all`. Those fail if a
-// test that they select skips itself. Tests that measure or write data need a target of any kind.
+// test that they select skips itself. A run with -short does not count in a package that has sizes.
+// Tests that measure or write data need a target of any kind.
 func TestEveryTestIsRun(t *testing.T) {
 	m := readMakefile(t)
 	checked := m.selectionsOf(t, m.checked(t))
@@ -158,7 +177,7 @@ func TestEveryTestIsRun(t *testing.T) {
 	fuzzed := strings.Fields(strings.ReplaceAll(regexp.MustCompile(`for pkg in ([^;]*)`).FindStringSubmatch(runMake(t, "--dry-run", "fuzz-short"))[1], "./", ""))
 	linux := build.Default
 	linux.GOOS, linux.GOARCH, linux.CgoEnabled = "linux", runtime.GOARCH, true
-	count := 0
+	count, hasSizes := 0, packagesWithSizes(t)
 	for _, s := range sources(t) {
 		if !s.test {
 			continue
@@ -176,8 +195,8 @@ func TestEveryTestIsRun(t *testing.T) {
 			if strings.HasPrefix(name, "TestBench") || strings.HasPrefix(name, "TestMake") {
 				selections = others
 			}
-			if !slices.ContainsFunc(selections, func(one selection) bool { return one.has(s.pkg, name) }) {
-				t.Errorf("%s: no target runs %s; see OTHER_TESTS in test/checks.mk", s.path, name)
+			if !slices.ContainsFunc(selections, func(one selection) bool { return one.has(s.pkg, name) && !(one.isShort && hasSizes[s.pkg]) }) {
+				t.Errorf("%s: no target runs %s at its full size; see OTHER_TESTS in test/checks.mk", s.path, name)
 			}
 			if strings.HasPrefix(name, "Fuzz") && !slices.Contains(fuzzed, s.pkg) {
 				t.Errorf("%s: `make fuzz-short` leaves out %s", s.path, name)

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestPebbleIsCompiledOnce looks into the compiled packages that use the store; see store/pebble_types.go.
-func TestPebbleIsCompiledOnce(t *testing.T) {
+// TestStoryPebbleIsCompiledOnce looks into the compiled packages that use the store; see store/pebble_types.go.
+func TestStoryPebbleIsCompiledOnce(t *testing.T) {
 	args := []string{"list", "-export", "-f", "{{.ImportPath}} {{.Export}}"}
 	for _, s := range sources(t) {
 		if !s.test && slices.Contains(s.imports, module+"/store") && !within(s.pkg, "test") {

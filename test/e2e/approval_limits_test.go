@@ -9,9 +9,9 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestLimitsOfStaff covers what nodes decide outside the state machine: calls that take a second
+// TestStoryLimitsOfStaff covers what nodes decide outside the state machine: calls that take a second
 // person, and what staff of one TLD can read.
-func TestLimitsOfStaff(t *testing.T) {
+func TestStoryLimitsOfStaff(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--tld", "example", "--tld", "test")
 	first, second, limited := []string{"--dev", c.Dir}, operatorOf(t, c, "second", t.TempDir(), "n1"), operatorOf(t, c, "lea", t.TempDir(), "n1")

@@ -73,8 +73,8 @@ func operateApprovals(t *testing.T, c *devtest.Cluster) {
 	as(second, "approval show 6", cli.ExitOK, "void (what it was about has changed")
 }
 
-// TestStaffVerbs goes through verbs of staff that need a cluster with nothing else in it.
-func TestStaffVerbs(t *testing.T) {
+// TestStoryStaffVerbs goes through verbs of staff that need a cluster with nothing else in it.
+func TestStoryStaffVerbs(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", "2027-03-16T00:00:00Z")
 	do := func(command string, code int, wanted string) {

@@ -117,7 +117,7 @@ func TestStoryAuthorityRotation(t *testing.T) {
 	}
 }
 
-func TestRevokedOperator(t *testing.T) {
+func TestStoryRevokedOperator(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))
 	dir := t.TempDir()

@@ -13,7 +13,7 @@ import (
 	"cadastre/test/devtest"
 )
 
-func TestCheckOfANodeAndItsBackup(t *testing.T) {
+func TestStoryCheckOfANodeAndItsBackup(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	if out := c.MustCLI("check"); !strings.HasPrefix(out, "Checked node n1 at index ") || !strings.HasSuffix(out, ": no problems.\n") {

@@ -53,9 +53,9 @@ func requireLines(t *testing.T, what, out string, lines ...string) {
 	}
 }
 
-// TestForeignClients drives a cluster with the software that registrars, resolvers and the
+// TestStoryForeignClients drives a cluster with the software that registrars, resolvers and the
 // public have: what Net::EPP does on one node, dig, kdig and whois see on every node.
-func TestForeignClients(t *testing.T) {
+func TestStoryForeignClients(t *testing.T) {
 	t.Parallel()
 	binary := program(t)
 	c := devtest.Start(t, binary)

@@ -12,8 +12,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestDeletedNameOfAReseller: every door says when a deleted name becomes free and who sold it.
-func TestDeletedNameOfAReseller(t *testing.T) {
+// TestStoryDeletedNameOfAReseller: every door says when a deleted name becomes free and who sold it.
+func TestStoryDeletedNameOfAReseller(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", "2027-03-01T12:00:00Z")
 	c.MustCLI("epp", "create", "org", "resale", "--role", "reseller", "--name", "Resale Ltd")

@@ -18,9 +18,9 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestDeployedMetricsExist proves that every metric that the alerting rules and the dashboard
+// TestStoryDeployedMetricsExist proves that every metric that the alerting rules and the dashboard
 // ask for is exported by the nodes of a running cluster.
-func TestDeployedMetricsExist(t *testing.T) {
+func TestStoryDeployedMetricsExist(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))
 	if _, err := devcmd.QueryDNS(t.Context(), c.Node("n1").DNS, "example", dns.TypeSOA); err != nil {

@@ -96,6 +96,9 @@ func TestDevKillStartAndResume(t *testing.T) {
 	c.MustCLI("epp", "create", "domain", "demo-1.example", "--ns", "ns1.host.invalid")
 	for _, n := range info.Nodes {
 		waitReferral(t, c, n.ID, "demo-1.example")
+		if answer, err := devcmd.QueryWHOIS(t.Context(), n.WHOIS, "demo-1.example"); err != nil || !strings.Contains(strings.ToLower(answer), "name server: ns1.host.invalid") {
+			t.Errorf("WHOIS of %s: %v\n%s", n.ID, err, answer)
+		}
 	}
 
 	// A killed node stays down and is reported; the others go on.
@@ -154,7 +157,7 @@ func TestDevKillStartAndResume(t *testing.T) {
 	}
 }
 
-func TestDevStartsANodeWithoutEPPAndDNS(t *testing.T) {
+func TestStoryDevStartsANodeWithoutEPPAndDNS(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	n, config := c.Node("n1"), filepath.Join(c.Dir, "n1", "node.toml")
@@ -173,7 +176,7 @@ func TestDevStartsANodeWithoutEPPAndDNS(t *testing.T) {
 	c.MustCLI("registrar", "list")
 }
 
-func TestDevManualClock(t *testing.T) {
+func TestStoryDevManualClock(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--replicas", "1", "--clock", "2000-06-01T00:00:00Z", "--tld", "example", "--tld", "test")
 	if roles := c.Info().Nodes; roles[0].Role != "voter" || roles[1].Role != "replica" {
@@ -205,7 +208,7 @@ func TestDevManualClock(t *testing.T) {
 	depositsOfTwoNodes(t, c)
 }
 
-func TestDevJoinAndRemove(t *testing.T) {
+func TestStoryDevJoinAndRemove(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	first := c.Node("n1")

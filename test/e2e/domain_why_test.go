@@ -8,9 +8,9 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestWhyANameIsGone follows names from their deletion to their purge. The TLD has 30 days of
+// TestStoryWhyANameIsGone follows names from their deletion to their purge. The TLD has 30 days of
 // redemption and 5 of pending delete.
-func TestWhyANameIsGone(t *testing.T) {
+func TestStoryWhyANameIsGone(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", "2027-03-01T12:00:00Z")
 	policy := strings.NewReplacer("auto_renew = true", "auto_renew = false", "expiry_grace_days = 0", "expiry_grace_days = 14").

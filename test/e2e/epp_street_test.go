@@ -6,7 +6,7 @@ import (
 	"cadastre/test/devtest"
 )
 
-func TestStreetIsNotSplitAtCommas(t *testing.T) {
+func TestStoryStreetIsNotSplitAtCommas(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	c.MustCLI("epp", "create", "contact", "ann-1", "--name", "Ann", "--city", "Bern", "--cc", "CH", "--email", "ann@mail.test",

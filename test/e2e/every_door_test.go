@@ -11,10 +11,10 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestAfterATransferEveryDoorShowsTheSame: the gaining registrar learns of the contacts that stay
+// TestStoryAfterATransferEveryDoorShowsTheSame: the gaining registrar learns of the contacts that stay
 // with the losing one what EPP tells it, their ids, by whatever service it asks; the losing one,
 // and everybody else, nothing.
-func TestAfterATransferEveryDoorShowsTheSame(t *testing.T) {
+func TestStoryAfterATransferEveryDoorShowsTheSame(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	info, node := c.Info(), c.Node("n1")

@@ -46,9 +46,9 @@ func faultDial(t *testing.T, info *devcluster.Info, address string, files devclu
 	return client
 }
 
-// TestBadInputIsAnsweredAndTheClusterGoesOn sends what no friend would send to every port of
+// TestStoryBadInputIsAnsweredAndTheClusterGoesOn sends what no friend would send to every port of
 // a running cluster; each gets its error, and the cluster works as before.
-func TestBadInputIsAnsweredAndTheClusterGoesOn(t *testing.T) {
+func TestStoryBadInputIsAnsweredAndTheClusterGoesOn(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))
 	info := c.Info()

@@ -36,8 +36,8 @@ ours	NS	a.nic
 	NS	ns.hoster.test.
 `
 
-// TestImportLosesNoName imports a file in which names lack something, then a corrected one.
-func TestImportLosesNoName(t *testing.T) {
+// TestStoryImportLosesNoName imports a file in which names lack something, then a corrected one.
+func TestStoryImportLosesNoName(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	file := filepath.Join(t.TempDir(), "moved.zone")

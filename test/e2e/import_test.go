@@ -67,7 +67,7 @@ func importable(t testing.TB, path string) map[string]bool {
 }
 
 // Five hundred of these delegations take 1.6 MB, and a node takes no request above 1 MiB.
-func TestImportZoneWithLongNames(t *testing.T) {
+func TestStoryImportZoneWithLongNames(t *testing.T) {
 	t.Parallel()
 	const delegations, servers = 500, 13
 	var zone strings.Builder
@@ -84,7 +84,7 @@ func TestImportZoneWithLongNames(t *testing.T) {
 }
 
 // The hosts of one domain take 1.2 MB, so no request can bring it.
-func TestImportZoneSkipsAnOversizedDomain(t *testing.T) {
+func TestStoryImportZoneSkipsAnOversizedDomain(t *testing.T) {
 	t.Parallel()
 	var zone strings.Builder
 	zone.WriteString("example. 900 IN SOA a.nic.example. hostmaster.nic.example. 7 1800 900 604800 300\n")

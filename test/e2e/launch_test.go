@@ -21,9 +21,9 @@ func decodeJSON(t *testing.T, out string, into any) {
 	}
 }
 
-// TestLaunchByCommandLine takes a TLD through a launch, opens a reserved name with a token and
+// TestStoryLaunchByCommandLine takes a TLD through a launch, opens a reserved name with a token and
 // restores a deleted name, all with the program's own verbs.
-func TestLaunchByCommandLine(t *testing.T) {
+func TestStoryLaunchByCommandLine(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", "2027-01-01T00:00:00Z")
 	launchTokens(t, c)

@@ -33,8 +33,8 @@ func get(t *testing.T, url string) (int, string) {
 	return response.StatusCode, string(body)
 }
 
-// TestOperate goes through what an operator does to a running cluster.
-func TestOperate(t *testing.T) {
+// TestStoryOperate goes through what an operator does to a running cluster.
+func TestStoryOperate(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	for _, part := range []struct {

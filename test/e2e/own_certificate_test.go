@@ -10,7 +10,7 @@ import (
 	"cadastre/test/devtest"
 )
 
-func TestOwnCertificateExpires(t *testing.T) {
+func TestStoryOwnCertificateExpires(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	ca, err := identity.LoadCA(filepath.Join(c.Dir, "ca"))

@@ -42,9 +42,9 @@ func startParent(t *testing.T, ds ...string) *nameserver.Process {
 	return p
 }
 
-// TestParentServer asks a real name server of the parent for DS records: one that is there lets the zone stop telling
+// TestStoryParentServer asks a real name server of the parent for DS records: one that is there lets the zone stop telling
 // its parent of the key; others do not count.
-func TestParentServer(t *testing.T) {
+func TestStoryParentServer(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	var ds []string

@@ -18,8 +18,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestRequesterOfAnOpenIDProvider has a node trust a provider, and grants somebody whom it identifies a look.
-func TestRequesterOfAnOpenIDProvider(t *testing.T) {
+// TestStoryRequesterOfAnOpenIDProvider has a node trust a provider, and grants somebody whom it identifies a look.
+func TestStoryRequesterOfAnOpenIDProvider(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	c.MustCLI("epp", "create", "contact", "c-holder", "--name", "Hidden Holder", "--city", "Bern", "--cc", "CH", "--email", "holder@example.net")

@@ -14,7 +14,7 @@ import (
 	"cadastre/test/devtest"
 )
 
-func TestOpenImportedRegistrars(t *testing.T) {
+func TestStoryOpenImportedRegistrars(t *testing.T) {
 	t.Parallel()
 	c, dir := devtest.Start(t, program(t), "--nodes", "1"), t.TempDir()
 	write := func(name, text string) string {

@@ -304,7 +304,7 @@ func TestStoryRehearsalNeedsAKeeper(t *testing.T) {
 	}
 }
 
-func TestRehearsalOfReleasedBackups(t *testing.T) {
+func TestStoryRehearsalOfReleasedBackups(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob(filepath.Join(upgradeDir, "*", keptBackup))
 	if err != nil || len(files) == 0 {

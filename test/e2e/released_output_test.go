@@ -162,8 +162,8 @@ func TestStoryReleasedVerbs(t *testing.T) {
 	released.Require(t, releasedDir+"json-output-verbs.txt", s.keys)
 }
 
-// TestReleasedOutput: what verbs print with --json, dev.json and what a running node exports have every key of a release.
-func TestReleasedOutput(t *testing.T) {
+// TestStoryReleasedOutput: what verbs print with --json, dev.json and what a running node exports have every key of a release.
+func TestStoryReleasedOutput(t *testing.T) {
 	t.Parallel()
 	binary := releasedProgram(t)
 	c := devtest.Start(t, binary, "--nodes", "1")

@@ -85,7 +85,7 @@ func verbsAndFlags(cmd *cobra.Command) (lines []string) {
 
 // TestReleasedKeys: every key of a node's configuration, of a TLD's policy and of the other files that
 // operators write is still read, and every key of what verbs print with --json is there, all of the same
-// type. TestReleasedOutput and its stories look at what is printed indeed.
+// type. TestStoryReleasedOutput and its stories look at what is printed indeed.
 func TestReleasedKeys(t *testing.T) {
 	released.Require(t, releasedDir+"node-config.txt", documentKeys(reflect.TypeFor[node.Config](), "toml", ""))
 	released.Require(t, releasedDir+"tld-policy.txt", documentKeys(document.Type(), "toml", ""))

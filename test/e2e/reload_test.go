@@ -32,9 +32,9 @@ func transferZone(server, secret string) error {
 	return err
 }
 
-// TestHangupReadsConfiguration changes what a running node can take over, and what it cannot, and
+// TestStoryHangupReadsConfiguration changes what a running node can take over, and what it cannot, and
 // then gives it a file that no node would start with.
-func TestHangupReadsConfiguration(t *testing.T) {
+func TestStoryHangupReadsConfiguration(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	node := c.Node("n1")

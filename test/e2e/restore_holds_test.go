@@ -79,7 +79,7 @@ func takeOver(t *testing.T, n devcluster.Node, way, backup string) string {
 }
 
 // On a system clock, the election that a restore needs must not move the time from which periods are held.
-func TestHoldBeginsAtTheTimeOfTheState(t *testing.T) {
+func TestStoryHoldBeginsAtTheTimeOfTheState(t *testing.T) {
 	t.Parallel()
 	for _, way := range []string{"restore", "recover"} {
 		c := devtest.Start(t, program(t), "--nodes", "1")

@@ -22,9 +22,9 @@ func setupCommand(t *testing.T, args ...string) *exec.Cmd {
 	return command
 }
 
-// TestSetup kills setup after each of its steps; the next run goes on. What is done is not done
+// TestStorySetup kills setup after each of its steps; the next run goes on. What is done is not done
 // again.
-func TestSetup(t *testing.T) {
+func TestStorySetup(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: a network namespace needs root")

@@ -8,7 +8,7 @@ import (
 	"cadastre/test/devtest"
 )
 
-// readingVerbs returns those of the session of TestReleasedOutput whose text for people is kept in
+// readingVerbs returns those of the session of TestStoryReleasedOutput whose text for people is kept in
 // testdata/text-output.txt: each line of it is there still. New lines are free; `make
 // keep-released` adds them. Who changes a line on purpose removes the old one from the file.
 func readingVerbs() []string {

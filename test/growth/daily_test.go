@@ -89,9 +89,9 @@ func (w *world) retentionOfADay() float64 {
 	return slices.Min(days[30:])
 }
 
-// TestDailyJobsBesideOthers has either a hundred or a thousand other names, to which nothing happens.
+// TestStoryDailyJobsBesideOthers has either a hundred or a thousand other names, to which nothing happens.
 // Each has a contact, an organisation of its registrar, a hold, and a name server in the zone.
-func TestDailyJobsBesideOthers(t *testing.T) {
+func TestStoryDailyJobsBesideOthers(t *testing.T) {
 	jobs := func(others int) map[string]float64 {
 		w := newWorld(t, registry.MaxFeatureLevel)
 		w.createHolder(registrarID(1))

@@ -35,7 +35,7 @@ type Registry struct {
 
 // New returns a registry whose clock is that of the machine, until Pass moves it.
 func New(t testing.TB) *Registry {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

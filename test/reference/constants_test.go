@@ -19,6 +19,7 @@ import (
 // unit is count, bytes, duration, seconds or days.
 func TestConstantsReference(t *testing.T) {
 	row := regexp.MustCompile(`(?m)^(\|[^|\n]*\|)[^|\n]*(\|.*<!-- ([\w/]+)\.(\w+) (\w+) -->)$`)
+	constants := map[string]map[string]ast.Expr{} // by package
 	for _, name := range []string{"limits.md", "expiry.md"} {
 		path := repository + "docs/reference/" + name
 		page, err := os.ReadFile(path)
@@ -30,7 +31,10 @@ func TestConstantsReference(t *testing.T) {
 		}
 		current := row.ReplaceAllStringFunc(string(page), func(line string) string {
 			part := row.FindStringSubmatch(line)
-			value, isKnown := constant.Int64Val(constant.ToInt(evaluate(constantsOf(t, part[3]), ast.NewIdent(part[4]))))
+			if constants[part[3]] == nil {
+				constants[part[3]] = constantsOf(t, part[3])
+			}
+			value, isKnown := constant.Int64Val(constant.ToInt(evaluate(constants[part[3]], ast.NewIdent(part[4]))))
 			if !isKnown {
 				t.Errorf("%s names %s.%s, which is not a numeric constant", name, part[3], part[4])
 				return line

@@ -226,7 +226,7 @@ func TestDatesOfTheCalendar(t *testing.T) {
 	}
 }
 
-func TestPlantedTroubles(t *testing.T) {
+func TestStoryPlantedTroubles(t *testing.T) {
 	t.Parallel()
 	const enough = 20000
 	noRenewal := func(p *registry.TLDPolicy) { p.AutoRenew, p.RedemptionDays, p.PendingDeleteDays = false, 2, 1 }
@@ -283,9 +283,9 @@ func TestPlantedTroubles(t *testing.T) {
 	}
 }
 
-// TestDelegationsAreWatched has only the signatures of DS records end too soon. Their day depends on
+// TestStoryDelegationsAreWatched has only the signatures of DS records end too soon. Their day depends on
 // how the signer spreads them.
-func TestDelegationsAreWatched(t *testing.T) {
+func TestStoryDelegationsAreWatched(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, setup{leftMinor: 20000, policy: func(p *registry.TLDPolicy) { p.DelegationTTLSeconds = 3 * 86400 }})
 	report := w.rehearse(rehearsal.Job{Days: 20}, "+1d tld apply -f p.toml", func(p *registry.TLDPolicy) { p.Signing.ValidityDays, p.Signing.RefreshDays = 4, 2 })
@@ -295,7 +295,7 @@ func TestDelegationsAreWatched(t *testing.T) {
 	requireFindings(t, report.Without)
 }
 
-func TestAlgorithmRolloverAndNewPrice(t *testing.T) {
+func TestStoryAlgorithmRolloverAndNewPrice(t *testing.T) {
 	t.Parallel()
 	for _, server := range []string{"", "192.0.2.53:53"} { // confirmed by staff, and asked by the keeper
 		w := newWorld(t, setup{leftMinor: 50000, policy: func(p *registry.TLDPolicy) { p.Signing.ParentServer = server }})

@@ -29,7 +29,7 @@ const houseScript = `+0d registrar create nic --house --name 'The Registry' --tl
 +0d house create contact jd1 --name 'Jane Doe' --city Berlin --cc DE --email jd@host.invalid
 `
 
-func TestZoneGoesDark(t *testing.T) {
+func TestStoryZoneGoesDark(t *testing.T) {
 	t.Parallel()
 	w, dir := newWorld(t, setup{leftMinor: 20000}), t.TempDir()
 	script := importScript(t, dir) + "+0d tld apply -f p.toml\n+1d contact request-verification jd1 --fields name"
@@ -64,7 +64,7 @@ func TestFindingOfAMetric(t *testing.T) {
 	}
 }
 
-func TestRenewalRate(t *testing.T) {
+func TestStoryRenewalRate(t *testing.T) {
 	t.Parallel()
 	noRenewal := func(p *registry.TLDPolicy) { p.AutoRenew, p.RedemptionDays, p.PendingDeleteDays = false, 1, 1 }
 	// Three standard deviations of 200 draws at 70% are 19 names.
@@ -87,7 +87,7 @@ func TestRenewalRate(t *testing.T) {
 	}
 }
 
-func TestAuctionsAndRetention(t *testing.T) {
+func TestStoryAuctionsAndRetention(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, setup{policy: func(p *registry.TLDPolicy) {
 		p.AutoRenew, p.RedemptionDays, p.PendingDeleteDays, p.AuctionDays = false, 1, 1, 5

@@ -11,6 +11,7 @@ import (
 	"github.com/miekg/dns"
 
 	"cadastre/registry"
+	"cadastre/test/size"
 	"cadastre/zone/dnssec"
 )
 
@@ -97,7 +98,7 @@ func TestVerifyFindsEveryChangedOctet(t *testing.T) {
 			view, req, changes := builtZone(t, denial)
 			tried := 0
 			for i := range changes {
-				for offset := range changes[i].RRs {
+				for offset := 0; offset < len(changes[i].RRs); offset += size.Of(3, 1) {
 					if insecure(t, &changes[i], offset) {
 						continue
 					}
@@ -110,7 +111,7 @@ func TestVerifyFindsEveryChangedOctet(t *testing.T) {
 					}
 				}
 			}
-			if tried < 500 {
+			if tried < size.Of(150, 500) {
 				t.Errorf("only %d octets were altered", tried)
 			}
 		})

@@ -143,10 +143,10 @@ func (s *sample) zoneFile() string {
 	return "$ORIGIN example.\n" + soa + record + "@ 3600 IN NS ns.other.net.\nc 3600 IN NS ns.other.net.\n"
 }
 
-// TestSamplesAgainstOtherServers has BIND, NSD and Knot load each sample: all of them take what
+// TestStorySamplesAgainstOtherServers has BIND, NSD and Knot load each sample: all of them take what
 // passes here, and BIND, the strictest, refuses the rest. The exceptions are digest types that it
 // does not know.
-func TestSamplesAgainstOtherServers(t *testing.T) {
+func TestStorySamplesAgainstOtherServers(t *testing.T) {
 	dir := t.TempDir()
 	file, conf := filepath.Join(dir, "example.zone"), filepath.Join(dir, "knot.conf")
 	text := fmt.Sprintf("database:\n  storage: %q\nzone:\n  - domain: example\n    file: %q\n", dir, file)

@@ -164,8 +164,8 @@ func testTokenErrors(t *testing.T, token *softhsm.Token) {
 	}
 }
 
-// TestBuildsWithoutCgo builds the package as a static program has it.
-func TestBuildsWithoutCgo(t *testing.T) {
+// TestStoryBuildsWithoutCgo builds the package as a static program has it.
+func TestStoryBuildsWithoutCgo(t *testing.T) {
 	build := exec.Command("go", "build", ".")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/miekg/dns"
@@ -240,7 +241,9 @@ func TestWishedDS(t *testing.T) {
 	}
 }
 
-func TestWishedServers(t *testing.T) {
+func TestWishedServers(t *testing.T) { synctest.Test(t, testWishedServers) }
+
+func testWishedServers(t *testing.T) {
 	key := newSigningKey(t, 257, dns.ECDSAP256SHA256)
 	moved := func(csync string, more ...string) servedZone {
 		return zoneSignedBy(t, []signingKey{key}, append(more, csync, "@ NS a", "@ NS b", "a A 198.18.3.1", "b A 198.18.4.1")...)
@@ -266,18 +269,15 @@ func TestWishedServers(t *testing.T) {
 		"absence is not proved": {scene{first: all.signed(t, "a."+followedName, dns.TypeNSEC)}, "AAAA of a.shop.example has no valid signature"},
 		"a new server is lame":  {scene{first: moved("@ CSYNC 0 1 A NS", "@ NS c", "c A 198.18.9.9")}, "would not work"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			test.ds = dsOfKeys(key)
-			w, err := test.child().wishedServers(t.Context(), newScanWorld(t, 0).store)
-			got := fmt.Sprint(err)
-			if w != nil {
-				got = w.text()
-			}
-			if !strings.Contains(got, test.want) {
-				t.Errorf("got %s, want %s", got, test.want)
-			}
-		})
+		test.ds = dsOfKeys(key)
+		w, err := test.child().wishedServers(t.Context(), newScanWorld(t, 0).store)
+		got := fmt.Sprint(err)
+		if w != nil {
+			got = w.text()
+		}
+		if !strings.Contains(got, test.want) {
+			t.Errorf("%s: got %s, want %s", name, got, test.want)
+		}
 	}
 }
 

@@ -157,22 +157,26 @@ func TestNewServersAreDatedByTheirZone(t *testing.T) {
 }
 
 func TestNewServersAreTestedWithTheRegistrysGlue(t *testing.T) {
-	w, key := newScanWorld(t, 1), newSigningKey(t, 257, dns.ECDSAP256SHA256)
-	w.must(`"registrar", "host_create": {"name": "ns.d0.example", "roid": "H3", "addresses": ["xhIJCQ=="]}`)
-	s := scene{ds: dsOfKeys(key), first: zoneSignedBy(t, []signingKey{key}, "@ CSYNC 0 1 NS", "@ NS ns.d0.example.")}
-	if _, err := s.child().wishedServers(t.Context(), w.store); !strings.Contains(fmt.Sprint(err), "198.18.9.9") {
-		t.Errorf("got %v, want a failure of the registered address", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w, key := newScanWorld(t, 1), newSigningKey(t, 257, dns.ECDSAP256SHA256)
+		w.must(`"registrar", "host_create": {"name": "ns.d0.example", "roid": "H3", "addresses": ["xhIJCQ=="]}`)
+		s := scene{ds: dsOfKeys(key), first: zoneSignedBy(t, []signingKey{key}, "@ CSYNC 0 1 NS", "@ NS ns.d0.example.")}
+		if _, err := s.child().wishedServers(t.Context(), w.store); !strings.Contains(fmt.Sprint(err), "198.18.9.9") {
+			t.Errorf("got %v, want a failure of the registered address", err)
+		}
+	})
 }
 
 func TestNewServerInsideTheDomainKeepsItsGlue(t *testing.T) {
-	w, key := newScanWorld(t, 0), newSigningKey(t, 257, dns.ECDSAP256SHA256)
-	w.must(`"registrar", "domain_create": {"name": "shop.example", "roid": "D", "name_servers": ["a.test", "b.test"]}`)
-	w.must(`"registrar", "host_create": {"name": "a.shop.example", "roid": "H3", "addresses": ["xhIDAQ=="]}`)
-	s := scene{ds: dsOfKeys(key), first: zoneSignedBy(t, []signingKey{key}, "@ CSYNC 0 1 NS", "@ NS a", "a A 198.18.3.1")}
-	if wish, err := s.child().wishedServers(t.Context(), w.store); err != nil || wish == nil || !strings.Contains(wish.text(), "198.18.3.1") {
-		t.Errorf("got %+v, %v, want the registered address", wish, err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w, key := newScanWorld(t, 0), newSigningKey(t, 257, dns.ECDSAP256SHA256)
+		w.must(`"registrar", "domain_create": {"name": "shop.example", "roid": "D", "name_servers": ["a.test", "b.test"]}`)
+		w.must(`"registrar", "host_create": {"name": "a.shop.example", "roid": "H3", "addresses": ["xhIDAQ=="]}`)
+		s := scene{ds: dsOfKeys(key), first: zoneSignedBy(t, []signingKey{key}, "@ CSYNC 0 1 NS", "@ NS a", "a A 198.18.3.1")}
+		if wish, err := s.child().wishedServers(t.Context(), w.store); err != nil || wish == nil || !strings.Contains(wish.text(), "198.18.3.1") {
+			t.Errorf("got %+v, %v, want the registered address", wish, err)
+		}
+	})
 }
 
 func TestATestSaysWhichRuleStopsNewServers(t *testing.T) {

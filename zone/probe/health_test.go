@@ -45,7 +45,7 @@ const scanTLD = `"operator", "tld_put": {"name": "example", "roid": "T1", "polic
 	"soa_retry_seconds": 1, "soa_expire_seconds": 1, "soa_minimum_seconds": 1, "apex_ttl_seconds": 1, "delegation_ttl_seconds": 1, "automation": {"checks": %v}}}`
 
 func newScanWorld(t *testing.T, domains int, nodes ...string) *scanWorld {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

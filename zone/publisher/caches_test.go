@@ -14,6 +14,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
+	"cadastre/test/size"
 	"cadastre/zone/publisher"
 )
 
@@ -333,7 +334,7 @@ func TestRolloversLeaveNoCacheBehind(t *testing.T) {
 		{"algorithm of a CSK", csk, func(w *cachedNode) { w.begin(15, registry.KeyCSK) }},
 		{"algorithm and back", csk, func(w *cachedNode) { w.begin(15, registry.KeyCSK); w.hours(200); w.begin(13, registry.KeyCSK) }},
 	}
-	for _, test := range tests {
+	for _, test := range size.Sample(4, tests) {
 		t.Run(test.name, func(t *testing.T) {
 			w := newCachedNode(t, test.signing)
 			before := w.states(t)

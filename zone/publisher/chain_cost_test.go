@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/test/size"
 )
 
 // TestChainAndBackCost takes a zone from one denial chain to the other and back, which signs a
@@ -15,7 +16,7 @@ import (
 func TestChainAndBackCost(t *testing.T) {
 	n := newSigningNode(t, registry.SigningPolicy{})
 	n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_HostCreate{HostCreate: &fsmpb.HostCreate{Name: "ns.shared.net", Roid: "HSHARED"}}})
-	for i := range 2000 {
+	for i := range size.Of(500, 2000) {
 		create := &fsmpb.DomainCreate{Name: fmt.Sprintf("n%d.example", i), Roid: fmt.Sprintf("N%d", i), NameServers: []string{"ns.shared.net"}}
 		n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}})
 	}

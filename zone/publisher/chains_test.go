@@ -27,9 +27,9 @@ func (w *watched) Propose(ctx context.Context, c *fsmpb.Command) (*fsmpb.Result,
 	return result, err
 }
 
-// TestChainsChangeUnderSignatures takes zones from each kind of denial chain to the others while registrars go on: every
+// TestStoryChainsChangeUnderSignatures takes zones from each kind of denial chain to the others while registrars go on: every
 // publication on the way is a whole signed zone, whose answers are proved by one complete chain.
-func TestChainsChangeUnderSignatures(t *testing.T) {
+func TestStoryChainsChangeUnderSignatures(t *testing.T) {
 	full, optOut, nsec := registry.SigningPolicy{Denial: registry.DenialNSEC3}, registry.SigningPolicy{Denial: registry.DenialNSEC3, OptOut: true}, registry.SigningPolicy{Denial: registry.DenialNSEC}
 	for name, steps := range map[string][]registry.SigningPolicy{
 		"opt-out to nsec and back": {optOut, nsec, optOut}, "nsec3 to nsec and back": {full, nsec, full},

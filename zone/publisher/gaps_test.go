@@ -13,7 +13,7 @@ import (
 // TestNeighboursAreThoseOfTheState asks for neighbours in the chain at random, again and again, and
 // compares with the state.
 func TestNeighboursAreThoseOfTheState(t *testing.T) {
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -42,7 +42,7 @@ type node struct {
 
 func newNode(t testing.TB) *node {
 	t.Helper()
-	st, err := store.Open(t.TempDir())
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}

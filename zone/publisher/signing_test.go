@@ -20,6 +20,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 	"cadastre/zone"
 	"cadastre/zone/dnssec"
 	"cadastre/zone/publisher"
@@ -149,7 +150,7 @@ func (n *signingNode) validateRecords(t *testing.T, rrs []dns.RR) {
 	if !n.at.IsZero() { // which only one of them can be told
 		commands = [][]string{{"ldns-verify-zone", "-V1", "-t", n.at.UTC().Format("20060102150405"), file}}
 	}
-	for _, command := range commands {
+	for _, command := range size.Of(commands[len(commands)-1:], commands) {
 		if _, err := exec.LookPath(command[0]); err != nil {
 			t.Logf("SKIPPED: %s is not installed (apt-get install bind9-utils ldnsutils)", command[0])
 			continue

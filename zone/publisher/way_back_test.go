@@ -15,6 +15,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 	"cadastre/zone/dnssec"
 	"cadastre/zone/publisher"
 )
@@ -264,7 +265,7 @@ func TestEveryStateHasAWayBack(t *testing.T) {
 		{"ZSK", registry.LayoutSplit, registry.KeyZSK, 0, []stage{at(registry.KeyPublished), at(registry.KeyRetiring)}},
 		{"KSK and ZSK of another algorithm", registry.LayoutSplit, 0, 15, []stage{at(registry.KeySigning), at(registry.KeyPublished), at(registry.KeyReady), known(), at(registry.KeyWithdrawn)}},
 	}
-	for _, r := range rollovers {
+	for _, r := range size.Of(rollovers[:1], rollovers) {
 		for _, s := range r.stages {
 			for _, m := range mishaps() {
 				t.Run(r.name+"/"+s.name+"/"+m.name, func(t *testing.T) {

@@ -133,8 +133,8 @@ func (s *snapshot) Changes(from uint32, fn func(dnsedge.Change) error) (reaches 
 	return reaches, err
 }
 
-// TestSecondariesHoldTheSameZone lets NSD, Knot DNS and BIND follow two zones for half a year.
-func TestSecondariesHoldTheSameZone(t *testing.T) {
+// TestStorySecondariesHoldTheSameZone lets NSD, Knot DNS and BIND follow two zones for half a year.
+func TestStorySecondariesHoldTheSameZone(t *testing.T) {
 	w := newWorld(t, 3)
 	w.catchUp()
 	transfers := &dnsedge.TransferConfig{Source: &source{w: w}, Allow: []dnsedge.TransferRule{{From: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}}}
