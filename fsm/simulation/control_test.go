@@ -117,7 +117,7 @@ func (b *books) mayGain(e *event, d *registry.Domain, at access, rank int) bool 
 	case e.staff == "" && actor.GetStaff() == "":
 		return e.by == d.Sponsor
 	default:
-		return e.approver != "" || !e.was.rules.Asks(registry.ApproveNames) || old.Statuses.Has(registry.StatusPendingCreate)
+		return e.isApproved() || !e.was.rules.Asks(registry.ApproveNames) || old.Statuses.Has(registry.StatusPendingCreate)
 	}
 }
 
