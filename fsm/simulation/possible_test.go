@@ -215,6 +215,12 @@ func (w *world) tryCorrection(d *registry.Domain) *fsmpb.Result {
 	if refused := w.insist(actorOf(d.Sponsor), c, "contact_create"); refused != nil {
 		return refused
 	}
+	if twin := w.is.twin(d); twin != nil && isLiving(twin) && slices.Contains(w.is.unmet(twin), "tech") { // it gets the registrant too
+		complete := &fsmpb.DomainUpdate{Name: string(twin.Name), AddContacts: update.GetAddContacts()}
+		if refused := w.insist(actorOf(d.Sponsor), complete, "domain_update"); refused != nil {
+			return refused
+		}
+	}
 	if refused := w.insist(actorOf(d.Sponsor), update, "domain_update"); refused != nil {
 		return refused
 	}
