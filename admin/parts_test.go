@@ -37,18 +37,32 @@ func longName(i int) registry.DomainName {
 }
 
 // fillTables gives every table that a call lists more rows than fit a message.
-func fillTables(tx *store.Tx) {
-	at, text := time.UnixMilli(1_000_000_000).UTC(), strings.Repeat("r", 1000)
-	tx.SetNow(at)
-	tx.PutRegistrar(&registry.Registrar{ID: "reg-a", ROID: "R-REG", Currency: "EUR"})
-	tx.PutHost(nil, &registry.Host{Provenance: registry.Provenance{ROID: "H-REG"}, Name: "ns.example.net"})
+func fillTables(t *testing.T, st *store.Store) {
+	at := time.UnixMilli(1_000_000_000).UTC()
 	large := &registry.TLD{Name: "example", ROID: "T-REG"}
 	for i := range listedRows {
+		large.Policy.ReservedLabels = append(large.Policy.ReservedLabels, string(longName(i)))
+	}
+	clustertest.Update(t, st, func(tx *store.Tx) {
+		tx.SetFeatureLevel(registry.MaxFeatureLevel)
+		tx.SetNow(at)
+		tx.PutRegistrar(&registry.Registrar{ID: "reg-a", ROID: "R-REG", Currency: "EUR"})
+		tx.PutHost(nil, &registry.Host{Provenance: registry.Provenance{ROID: "H-REG"}, Name: "ns.example.net"})
+	})
+	const rowsAtOnce = 100 // a scan passes all that its transaction has written to the table
+	for first := 0; first < listedRows; first += rowsAtOnce {
+		clustertest.Update(t, st, func(tx *store.Tx) { addRows(tx, at, first, first+rowsAtOnce) })
+	}
+	clustertest.Update(t, st, func(tx *store.Tx) { tx.PutTLD(large) })
+}
+
+func addRows(tx *store.Tx, at time.Time, first, end int) {
+	text := strings.Repeat("r", 1000)
+	for i := first; i < end; i++ {
 		name, id := longName(i), fmt.Sprintf("id-%05d", i)
 		sum := sha256.Sum256([]byte(id))
 		tx.BeginCommand(uint32(i))
 		tx.SetCause(store.Cause{ActorKind: 2, Actor: "alice", Reason: text[:300], At: at})
-		large.Policy.ReservedLabels = append(large.Policy.ReservedLabels, string(name))
 		tx.PutTLD(&registry.TLD{Name: name, ROID: registry.ROID("T" + id), Policy: registry.TLDPolicy{Escrow: []registry.EscrowRecipient{{To: "file:///deposits/"}}}})
 		tx.PutRegistrar(&registry.Registrar{ID: registry.RegistrarID(id), ROID: registry.ROID("R" + id), Name: text[:250]})
 		tx.PutDomain(nil, &registry.Domain{
@@ -78,7 +92,6 @@ func fillTables(tx *store.Tx) {
 		}
 		tx.Keep()
 	}
-	tx.PutTLD(large)
 }
 
 // list is a request, and how many rows its answer has.
@@ -230,10 +243,7 @@ func dialAs(t *testing.T, c *servingCluster, kind identity.Kind, name string) *g
 func TestStoryNoListHasToFitOneMessage(t *testing.T) {
 	c := startServing(t, "n1", "n1")
 	defer clustertest.Background(t, "surveys", func(ctx context.Context) error { return c.nodes["n1"].service.RunSurveys(ctx, false) })()
-	clustertest.Update(t, c.nodes["n1"].store, func(tx *store.Tx) {
-		tx.SetFeatureLevel(registry.MaxFeatureLevel)
-		fillTables(tx)
-	})
+	fillTables(t, c.nodes["n1"].store)
 	conn := dialAs(t, c, identity.KindOperator, "alice")
 	for _, m := range adminMethods() {
 		want, isFilled := filledLists()[m.Name()]

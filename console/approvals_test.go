@@ -30,6 +30,7 @@ func (s *site) adminAs(t testing.TB, person string) clusterpb.AdminClient {
 func errorOf[T any](_ T, err error) error { return clusterpb.ErrorFromStatus(err) }
 
 func TestStoryEveryCallIsApprovedInTheConsole(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 3)
 	s.askSecondFor(t, "'nodes', 'keys'")
 	ctx, author, second := t.Context(), s.adminAs(t, "keeper"), s.loggedIn(t, "operator")
@@ -68,6 +69,7 @@ func TestStoryEveryCallIsApprovedInTheConsole(t *testing.T) {
 }
 
 func TestStoryUrgentHoldIsSettledBySomebodyElse(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.askSecondFor(t, "'hold'")
 	s.run(t, "domain", "status", "meadow.example", "--add", "serverHold", "--reason", "phishing", "--urgent")
@@ -80,6 +82,7 @@ func TestStoryUrgentHoldIsSettledBySomebodyElse(t *testing.T) {
 }
 
 func TestStorySecondPersonSeesThatATransferCodeIsSet(t *testing.T) {
+	t.Parallel()
 	const code = "Qw7!xVb2#Lk9$Zp4-Tn6"
 	s := newSite(t, 1)
 	s.delegate(t, "second.example")
@@ -92,6 +95,7 @@ func TestStorySecondPersonSeesThatATransferCodeIsSet(t *testing.T) {
 }
 
 func TestStoryStaffOfOneTLDRunIt(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	for _, tld := range []string{"example", "test"} {
 		file := filepath.Join(t.TempDir(), "policy.toml")
@@ -123,6 +127,7 @@ func TestStoryStaffOfOneTLDRunIt(t *testing.T) {
 }
 
 func TestStoryProposalSaysThatItsLabelIsBlocked(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	file := filepath.Join(t.TempDir(), "input")
 	must(t, os.WriteFile(file, []byte(strings.Replace(s.run(t, "tld", "show", "example"), "needed_for = []", "needed_for = ['create']", 1)), 0o600))

@@ -11,6 +11,7 @@ import (
 )
 
 func TestStoryBankStatement(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1, "--clock", "2027-03-10T10:00:00Z")
 	finance, own := s.as(t, "finance"), s.as(t, "billing-a")
 	reference := registry.PaymentReference("registrar-a")
@@ -59,6 +60,7 @@ func TestStoryBankStatement(t *testing.T) {
 }
 
 func TestStoryPromotionAndRevenue(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1, "--clock", "2027-03-10T10:00:00Z")
 	policy := filepath.Join(t.TempDir(), "policy.toml")
 	must(t, os.WriteFile(policy, []byte(s.run(t, "tld", "show", "example")+

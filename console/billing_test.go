@@ -11,6 +11,7 @@ import (
 )
 
 func TestStoryBillingInTheConsole(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	finance, own, other := s.as(t, "finance"), s.as(t, "billing-a"), s.as(t, "manager-b")
 	const home = "/registrars/registrar-a"
@@ -53,6 +54,7 @@ func TestStoryBillingInTheConsole(t *testing.T) {
 }
 
 func TestStoryBillingOfTwoCurrenciesAndARestoreInTheConsole(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	dir, node := t.TempDir(), s.info.Nodes[0]
 	policy := strings.NewReplacer("example", "shop", "EUR", "USD").Replace(s.run(t, "tld", "show", "example"))

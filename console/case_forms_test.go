@@ -3,6 +3,7 @@ package console_test
 import "testing"
 
 func TestStorySecretCaseIsKeptFromTheRegistrar(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.delegate(t, "sealed.example")
 	s.run(t, "case", "open", "SEALED-9", "--type", "court", "--name", "sealed.example", "--secret", "--reason", "covert order")
@@ -16,6 +17,7 @@ func TestStorySecretCaseIsKeptFromTheRegistrar(t *testing.T) {
 }
 
 func TestStoryNamesAndMeasuresLeaveACase(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.run(t, "case", "open", "C1", "--type", "abuse", "--name", "meadow.example,secret-b.test", "--reason", "report")
 	s.run(t, "case", "act", "C1", "lock", "--reason", "report")
@@ -32,6 +34,7 @@ func TestStoryNamesAndMeasuresLeaveACase(t *testing.T) {
 
 // TestStoryStaffRestoreAndRenew starts from a year of 10.00 that ends on 16 March 2028.
 func TestStoryStaffRestoreAndRenew(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.run(t, "clock", "advance", "10d")
 	s.run(t, "domain", "delete", "meadow.example", "--reason", "error")

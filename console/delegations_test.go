@@ -14,6 +14,7 @@ import (
 // TestStoryNameServersInTheConsole runs in a network namespace, where NSD serves good.example and
 // nothing else.
 func TestStoryNameServersInTheConsole(t *testing.T) {
+	t.Parallel()
 	lab := dnslab.Enter(t, "nsd")
 	if lab == nil {
 		return

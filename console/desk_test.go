@@ -64,6 +64,7 @@ func TestSearchFindsPeopleAndParts(t *testing.T) {
 
 // TestStoryADayAtTheDesk takes a registry through three months, and then does the daily work.
 func TestStoryADayAtTheDesk(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	file := func(content string) string {
 		path := filepath.Join(t.TempDir(), "file")

@@ -13,6 +13,7 @@ const noLeader = "Nothing can be changed now"
 // Cookies hold for all ports of a name, so that another port stands here for the next address of
 // the console's name.
 func TestStoryNodesFail(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 3)
 	b, c := s.browser(t, "operator"), s.loggedIn(t, "keeper")
 	preview := c.get("/people/set?name=survivor&role=viewer&preview=1")

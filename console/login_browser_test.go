@@ -79,6 +79,7 @@ func TestStoryPasskey(t *testing.T) {
 // changes money, rights or rules. TestStoryPasskeyWithAnOutputThatWasNotAskedFor adds what WebKit does
 // for security keys.
 func TestStoryPasskeyWithAnOutputThatWasNotAskedFor(t *testing.T) {
+	t.Parallel()
 	b := newSite(t, 1).browser(t, "support")
 	b.addPasskey()
 	b.click("Log out")
@@ -93,6 +94,7 @@ func TestStoryPasskeyWithAnOutputThatWasNotAskedFor(t *testing.T) {
 }
 
 func TestStoryDeedsThatNeedThePasskey(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.addPerson(t, "petra", "--role", "support,policy,finance")
 	s.run(t, "domain", "status", "meadow.example", "--add", "serverRenewProhibited", "--reason", "disputed")
@@ -140,6 +142,7 @@ func TestStoryDeedsThatNeedThePasskey(t *testing.T) {
 }
 
 func TestStoryOpenID(t *testing.T) {
+	t.Parallel()
 	s, provider := newSite(t, 1), openidtest.New(t)
 	provider.User = openidtest.Claims{"sub": "4711"}
 	ca, secret := filepath.Join(s.Dir(), "provider.crt"), filepath.Join(s.Dir(), "provider.secret")

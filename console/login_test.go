@@ -130,6 +130,7 @@ func TestSlowFormIsJudgedWhenItHasArrived(t *testing.T) {
 }
 
 func TestStoryConnectionDoesNotOutlastItsAuthority(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	c, ca := s.as(t, "keeper"), filepath.Join(s.Dir(), "ca")
 	c.get("/me").is(http.StatusOK)

@@ -9,6 +9,7 @@ import (
 )
 
 func TestStoryLongListWaitsWholeAtBothDoors(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	rules, labels := filepath.Join(t.TempDir(), "rules.toml"), filepath.Join(t.TempDir(), "labels")
 	must(t, os.WriteFile(rules, []byte("second_person = ['lists']\nlist_rows = 400\n"), 0o600))

@@ -10,6 +10,7 @@ import (
 
 // TestStoryFreeTextIsOnRecord reads notes, reasons and a reference in each place that shows them.
 func TestStoryFreeTextIsOnRecord(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.epp(t, "registrar-a", "create", "contact", "quoted", "--name", "Quentin Quoted", "--city", "Ghent", "--cc", "BE", "--email", "quentin@mail.invalid")
 	s.epp(t, "registrar-a", "create", "domain", "quoted.example", "--registrant", "quoted")

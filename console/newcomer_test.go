@@ -24,6 +24,7 @@ func TestOrdersSayWhatToTypeInstead(t *testing.T) {
 }
 
 func TestStoryRecordSaysWhatHoldsNow(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.askSecondFor(t, "'hold'")
 	const meadow, waits, undo = "/domains/meadow.example", "Proposal 1 waits", "A deletion in the grace period undoes it"
@@ -42,6 +43,7 @@ func TestStoryRecordSaysWhatHoldsNow(t *testing.T) {
 }
 
 func TestStoryAuditNamesTheNode(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 3)
 	s.epp(t, "registrar-a", "create", "host", "by-epp.invalid", "--node", "n2")
 	s.run(t, "domain", "status", "meadow.example", "--add", "serverRenewProhibited", "--reason", "by-staff", "--node", "n3")

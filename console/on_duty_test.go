@@ -24,6 +24,7 @@ import (
 // TestStoryTasksOfTheOperatorOnDuty does each in the steps that it may take, on three nodes, and then
 // loses them.
 func TestStoryTasksOfTheOperatorOnDuty(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 3)
 	s.takeOnJobs(t)
 	c, b := s.as(t, "operator"), s.browser(t, "keeper")

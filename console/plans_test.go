@@ -37,6 +37,7 @@ func TestStoryFilteredNamesAreChangedAndThatIsUndone(t *testing.T) {
 }
 
 func TestStoryNamesAreLockedAtLevel6(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	must(t, s.Stop())
 	state, err := store.Open(filepath.Join(s.info.Nodes[0].Data, "store"))

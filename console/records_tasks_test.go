@@ -9,6 +9,7 @@ import (
 
 // TestStoryTasksOfTheSupportAgent counts the steps from the first page on.
 func TestStoryTasksOfTheSupportAgent(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.run(t, "registrar", "set", "registrar-a", "--name", "Acme Ltd")
 	s.delegate(t, "dark.example")
@@ -51,6 +52,7 @@ func TestStoryTasksOfTheSupportAgent(t *testing.T) {
 }
 
 func TestStoryTasksOfTheAuditor(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.run(t, "clock", "advance", "10d")
 	s.run(t, "person", "set", "finance", "--role", "viewer")

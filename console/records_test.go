@@ -133,6 +133,7 @@ func TestDecisionsOfStaff(t *testing.T) {
 }
 
 func TestStoryProposalsTakeASecondPerson(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.askSecondFor(t, "'hold', 'people', 'money'")
 	author, second := s.as(t, "support"), s.as(t, "operator")
@@ -165,6 +166,7 @@ func (s *site) askSecondFor(t testing.TB, groups string) {
 
 // TestStoryTheFutureComesTrue: a year of 10.00, then 30 days of redemption and 5 until the name is free.
 func TestStoryTheFutureComesTrue(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	c, address := s.as(t, "auditor"), "/domains/meadow.example"
 	c.get(address).has("16 Mar 2028 09:41 Renews automatically.", "pays 10.00")
@@ -190,6 +192,7 @@ func TestStoryTheFutureComesTrue(t *testing.T) {
 }
 
 func TestStoryRegistrationWaitsForStaff(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.askSecondFor(t, "'tld'")
 	file := filepath.Join(t.TempDir(), "example.toml")

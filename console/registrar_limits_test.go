@@ -24,6 +24,7 @@ func atOnce(request func() *page) string {
 }
 
 func TestStoryOrdersObeyRates(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.run(t, "registrar", "set", "registrar-a", "--query-rate", "1", "--transform-rate", "1")
 	a, b := s.as(t, "tech-a"), s.as(t, "manager-b")
@@ -38,6 +39,7 @@ func TestStoryOrdersObeyRates(t *testing.T) {
 }
 
 func TestStoryOrdersOnANodeWithoutEPP(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1, "--replicas", "1")
 	node := s.info.Nodes[1]
 	config, err := os.ReadFile(node.Config)
@@ -69,6 +71,7 @@ func TestStoryOrdersOnANodeWithoutEPP(t *testing.T) {
 }
 
 func TestStoryRegistryStopsPeopleAtEveryDoor(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	m, files := s.as(t, "manager-a"), s.filesOf("manager-a")
 	deletion := m.order("domain/delete", "name", "meadow.example")

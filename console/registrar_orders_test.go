@@ -74,6 +74,7 @@ func TestAccountsAreForTheirOwnPeople(t *testing.T) {
 }
 
 func TestStoryOrdersCoverTheLifeOfAName(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	a, b := s.as(t, "tech-a"), s.as(t, "manager-b")
 	info := func(kind, name string) string { return s.epp(t, "registrar-a", "info", kind, name) }
@@ -122,6 +123,7 @@ func TestStoryOrdersCoverTheLifeOfAName(t *testing.T) {
 }
 
 func TestStoryOrdersOfFilesObeyBalanceLimitsAndState(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	a := s.as(t, "tech-a")
 	set := func(flags ...string) { s.run(t, append([]string{"registrar", "set", "registrar-a"}, flags...)...) }
@@ -150,6 +152,7 @@ func TestStoryOrdersOfFilesObeyBalanceLimitsAndState(t *testing.T) {
 }
 
 func TestStoryStaffKeepRegistrars(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	policy, finance := s.as(t, "policy"), s.as(t, "finance")
 	made := policy.get("/registrars").follow("Add a registrar").submit(showChanges, "id", "acme", "name", hostile, "tld", "test").submit("Add", "reason", "contract")
@@ -169,6 +172,7 @@ func TestStoryStaffKeepRegistrars(t *testing.T) {
 }
 
 func TestStoryStatementAddsUpOverItsParts(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.run(t, "clock", "set", "2027-04-01T00:00:00Z")
 	var names strings.Builder
@@ -190,6 +194,7 @@ func TestStoryStatementAddsUpOverItsParts(t *testing.T) {
 }
 
 func TestStoryRefusalsAreAskedOfAllNodes(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1, "--replicas", "1")
 	far := s.info.Nodes[1].ID
 	if _, err := s.Run(t.Context(), "epp", "--dev", s.Dir(), "--node", far, "create", "domain", "meadow.example", "--registrant", "holder-a"); err == nil {
@@ -202,6 +207,7 @@ func TestStoryRefusalsAreAskedOfAllNodes(t *testing.T) {
 }
 
 func TestStoryTestRegistryHasItsOwnClockAndNames(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	a := s.as(t, "tech-a")
 	started := a.get("/test").has("No test registry yet").submit("Start one").is(200).has("It is 16 Mar 2027")
@@ -231,6 +237,7 @@ func TestStoryTestRegistryHasItsOwnClockAndNames(t *testing.T) {
 }
 
 func TestStoryOrdersFollowTheRulesOfTheirTLD(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	rules := strings.NewReplacer("example", "keys", "EXAMPLE", "KEYS", "host_attributes = false", "host_attributes = true",
 		"key_data_interface = false", "key_data_interface = true", "launch_phases = []", "").Replace(s.run(t, "tld", "show", "example"))

@@ -54,8 +54,8 @@ test-full: test-program ## Run at their full sizes the tests of the packages tha
 # Which stories: a pattern for what follows TestStory in their names. Like PARTS, it is not taken from the environment.
 STORY := .
 
-# Stories wait half of the time, so three of a package run at once.
-STORIES = -run '^TestStory.*($(STORY))' -parallel 3 ./test/e2e ./console $(call packages-with,TestStory)
+# Stories wait half of the time, so four of a package run at once. The packages that take longest begin.
+STORIES = -run '^TestStory.*($(STORY))' -parallel 4 ./test/e2e ./console ./query/check ./test/dnslab ./test/faults ./zone/probe $(call packages-with,TestStory)
 
 .PHONY: test-stories
 test-stories: test-program ## Run the stories: the long tests of whole clusters and of the console. STORY=Backup chooses some.

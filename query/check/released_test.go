@@ -1,8 +1,6 @@
 package check_test
 
 import (
-	"errors"
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -29,13 +27,12 @@ func TestStoryStatesOfReleases(t *testing.T) {
 }
 
 func raiseHistory(t *testing.T, h *keptlog.History) {
-	dir := t.TempDir()
-	st, err := store.Open(dir)
+	st, err := store.Open(store.InMemory)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() {
-		if err := errors.Join(st.Close(), os.RemoveAll(dir)); err != nil {
+		if err := st.Close(); err != nil {
 			t.Error(err)
 		}
 	}()

@@ -18,6 +18,7 @@ import (
 // must stay until it is told to stop, end with one clear line, and come
 // back with everything that it acknowledged.
 func TestStoryDevStorageFailure(t *testing.T) {
+	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	c.MustCLI("epp", "create", "domain", "kept.example")
 	node := c.Node("n1")

@@ -23,6 +23,7 @@ import (
 // turned away before it is full and taken again when there is room; on a disk that is full
 // to the brim it does not start and says why, and comes back with all that it acknowledged.
 func TestStoryFullDisk(t *testing.T) {
+	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: only root can mount a small file system")
 	}
@@ -109,6 +110,7 @@ func TestStoryFullDisk(t *testing.T) {
 // TestStoryFullDisksOfSome fills the leader's disk, and another leads. One of three is no reason to turn commands away; with the
 // second, the next full disk would end the cluster's work.
 func TestStoryFullDisksOfSome(t *testing.T) {
+	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: only root can mount a small file system")
 	}

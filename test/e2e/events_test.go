@@ -147,6 +147,7 @@ func createWhileKilling(t *testing.T, c *devtest.Cluster) []string {
 // TestStoryEventsOutlastLeaders follows the feed in three ways while leaders are killed: by the API at
 // changing nodes, by the command line, and by a webhook beside one that hangs.
 func TestStoryEventsOutlastLeaders(t *testing.T) {
+	t.Parallel()
 	c := devtest.Start(t, program(t))
 	info := c.Info()
 	receiver, err := load.NewReceiver(t.Context(), c.Running(), info)
@@ -218,6 +219,7 @@ func sameEvents(path string, want []events.Event) error {
 
 // TestStoryEventsByRole has a registrar and a researcher use the API, and an operator hold the outbox.
 func TestStoryEventsByRole(t *testing.T) {
+	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	info := c.Info()
 	node, tld := info.Nodes[0], info.TLDs[0]

@@ -13,6 +13,7 @@ import (
 // TestStoryMoveInAndOn: a registry comes as tables, and is rebuilt elsewhere from an encrypted
 // deposit.
 func TestStoryMoveInAndOn(t *testing.T) {
+	t.Parallel()
 	start := func() *devtest.Cluster {
 		return devtest.Start(t, program(t), "--nodes", "1", "--clock", "2027-03-01T12:00:00Z")
 	}

@@ -82,9 +82,13 @@ func readManual(t *testing.T) map[string]string {
 // TestStoryOperationsDocument runs the commands of the manual on real nodes, and compares what they
 // print with what the pages show.
 func TestStoryOperationsDocument(t *testing.T) {
-	t.Run("operators", func(t *testing.T) { runManual(t, manualRun{pages: operatorPages()}) })
-	t.Run("staff", func(t *testing.T) { runManual(t, manualRun{pages: staffPages()}) })
-	t.Run("migration", func(t *testing.T) { runManual(t, manualRun{pages: migrationPages()}) })
+	t.Parallel()
+	for name, pages := range map[string][]string{"operators": operatorPages(), "staff": staffPages(), "migration": migrationPages()} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			runManual(t, manualRun{pages: pages})
+		})
+	}
 }
 
 // A manualRun is one shell script, made of the examples of some pages.

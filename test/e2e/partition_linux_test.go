@@ -250,6 +250,7 @@ func (o *offlineCluster) leaderSeenBy(id, not string) (leader string) {
 // TestStoryPartitionsWithoutPrivileges cuts links between real processes, in one direction or
 // both, by proxies within the test.
 func TestStoryPartitionsWithoutPrivileges(t *testing.T) {
+	t.Parallel()
 	c := devtest.Start(t, program(t), "--replicas", "1")
 	info := c.Info()
 	if code := c.Stop(); code != cli.ExitOK {

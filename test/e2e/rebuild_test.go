@@ -102,6 +102,7 @@ func requireNoRemains(t *testing.T, data string) {
 // TestStoryNodeRebuild replaces the data of a node by what its peers have: with one command, also
 // if that was cut off behind any of its steps, and not at all while it would do harm.
 func TestStoryNodeRebuild(t *testing.T) {
+	t.Parallel()
 	o := runningOffline(t)
 	names := o.register("n1", "rebuild", 30)
 	o.waitVoters("n1", 3)
@@ -206,6 +207,7 @@ func (o *offlineCluster) killedRebuild(t *testing.T) {
 
 // TestStoryRebuildOfTheOnlyVoterIsRefused asks a replica, which has no leader any more.
 func TestStoryRebuildOfTheOnlyVoterIsRefused(t *testing.T) {
+	t.Parallel()
 	o := runningOffline(t, "--nodes", "1", "--replicas", "1")
 	o.stop("n1")
 	before := folderListing(t, o.node("n1").Data)
@@ -228,6 +230,7 @@ func TestStoryRebuildOfTheOnlyVoterIsRefused(t *testing.T) {
 
 // TestStoryRebuildWithASecondPerson rebuilds one node after an approval, and again at once.
 func TestStoryRebuildWithASecondPerson(t *testing.T) {
+	t.Parallel()
 	o := runningOffline(t)
 	dir := t.TempDir()
 	if r := devtest.Run(t, program(t), "ca", "operator", "second", "--dir", filepath.Join(o.c.Dir, "ca"), "--out", dir); r.Code != cli.ExitOK {

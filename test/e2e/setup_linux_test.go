@@ -87,6 +87,7 @@ func treeOf(t *testing.T, dir string) string {
 // has the same directory, but sees its own files there, and an address of the loopback interface.
 // Then the cluster can lose a node, and its third one answers for the TLD.
 func TestStorySetupThreeNodes(t *testing.T) {
+	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: namespaces need root")
 	}

@@ -335,6 +335,7 @@ func TestStoryUpgradeData(t *testing.T) {
 		readKeptJSON(t, path, &m)
 		for _, kept := range m.forms() {
 			t.Run(filepath.Base(release)+"/"+kept, func(t *testing.T) {
+				t.Parallel()
 				n, state := openKept(t, program(t), release, kept, &m), m
 				if n.backup == "" {
 					// The only member cannot move to the new ports. That is known before anything is changed.

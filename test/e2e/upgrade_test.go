@@ -112,7 +112,10 @@ func TestStoryRollingUpgrade(t *testing.T) {
 		}
 	}
 	for _, revision := range revisions {
-		t.Run(revision, func(t *testing.T) { rollingUpgrade(t, earlierProgram(t, revision)) })
+		t.Run(revision, func(t *testing.T) {
+			t.Parallel()
+			rollingUpgrade(t, earlierProgram(t, revision))
+		})
 	}
 }
 
