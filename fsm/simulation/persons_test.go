@@ -37,8 +37,8 @@ type knownPerson struct {
 	entered int
 	// erasedAt is the entry of the log from which on the person has to be gone, 0 if there is none.
 	erasedAt uint64
-	// hadCases is set if a case was open then.
-	hadCases bool
+	// isBeingErased is set until ticks have finished that, and hadCases if a case was open meanwhile.
+	isBeingErased, hadCases bool
 	// mayBeThinned is set if a retention period may have taken some of the person's values.
 	mayBeThinned bool
 	// isInDoubt is set if the name changed while the e-mail address, which links the two names, was erased.
@@ -71,6 +71,11 @@ func (e *event) originalOf(c *registry.Contact) *registry.Contact {
 
 // followPersons writes down whose data each contact has, and who has to be gone.
 func (b *books) followPersons(e *event) {
+	for _, known := range b.persons {
+		if known.isBeingErased {
+			known.isBeingErased, known.hadCases = e.tx.IsErasing(), known.hadCases || len(e.is.cases.rows) > 0
+		}
+	}
 	for _, c := range e.contacts {
 		p := personOf(c.next)
 		if p == "" {
@@ -140,7 +145,7 @@ func (b *books) enterErasure(e *event, c *fsmpb.ContactErase) {
 			continue
 		}
 		if isReached && known.erasedAt == 0 {
-			known.erasedAt, known.hadCases = e.result.GetIndex(), len(e.is.cases.rows) > 0
+			known.erasedAt, known.isBeingErased, known.hadCases = e.result.GetIndex(), true, len(e.is.cases.rows) > 0
 		}
 	}
 }
