@@ -11,7 +11,6 @@ import (
 	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
-	"cadastre/test/size"
 )
 
 const (
@@ -26,10 +25,7 @@ const (
 )
 
 // manyObjects stands for any number: far above all bounds of one command. -objects raises it.
-// manyObjects is above the thousand users up to which a host is renamed.
-func manyObjects() int {
-	return size.Of(1100, flag.Lookup("objects").Value.(flag.Getter).Get().(int))
-}
+func manyObjects() int { return flag.Lookup("objects").Value.(flag.Getter).Get().(int) }
 
 // crowdedRegistry has that many objects of each kind around the same few names.
 func crowdedRegistry(t *testing.T, around int) *world {
