@@ -16,17 +16,13 @@ type prober struct {
 	*client
 	person           string
 	secrets, guesses []string
-	inFull           bool
 	// previews are the changes that it was offered.
 	previews []*page
 }
 
-func checkIsolation(t *testing.T, s *site, inFull bool) {
+func checkIsolation(t *testing.T, s *site) {
 	objects := []string{"registrar-b", "secret-b.test", "ns1.secret-b.test", "holder-b", "reseller-b", "test"}
-	guesses := slices.Clone(objects)
-	if inFull {
-		guesses = append(guesses, "manager-b", "CASE-B", "10.9.8.7", "secret", "Bert", "ns1.hoster.invalid", "shop.test", "1", "2027-03", "SECRET-B.TEST.")
-	}
+	guesses := slices.Concat(objects, []string{"manager-b", "CASE-B", "10.9.8.7", "secret", "Bert", "ns1.hoster.invalid", "shop.test", "1", "2027-03", "SECRET-B.TEST."})
 	secrets := []string{"secret-b", "holder-b", "reseller-b", "manager-b", "bert hidden", "bert@", "turku", "10.9.8.7", "case-b", "kept-in-test"}
 	state := func() (changes string) {
 		for i, kind := range []string{"registrar", "domain", "host", "contact", "org", "tld"} { // an object of another kind may have the same name
@@ -36,8 +32,8 @@ func checkIsolation(t *testing.T, s *site, inFull bool) {
 	}
 	before := state()
 	probers := []*prober{
-		{client: s.as(t, "manager-a"), person: "manager-a", inFull: inFull, guesses: guesses, secrets: append([]string{"registrar-b"}, secrets...)},
-		{client: s.as(t, "scoped"), person: "scoped", inFull: inFull, guesses: guesses, secrets: append([]string{"shop.test", "nic.test"}, secrets...)},
+		{client: s.as(t, "manager-a"), person: "manager-a", guesses: guesses, secrets: append([]string{"registrar-b"}, secrets...)},
+		{client: s.as(t, "scoped"), person: "scoped", guesses: guesses, secrets: append([]string{"shop.test", "nic.test"}, secrets...)},
 	}
 	for _, p := range probers {
 		for _, v := range crawl(t, s.as(t, p.person), p.person) {
@@ -82,9 +78,7 @@ func (p *prober) probe(r console.Route) {
 	try := func(path string, query url.Values, typed string) *page {
 		if r.IsList {
 			p.check(p.get(path+".csv?"+query.Encode()), typed)
-			if p.inFull {
-				p.check(p.get(path+".json?"+query.Encode()), typed)
-			}
+			p.check(p.get(path+".json?"+query.Encode()), typed)
 		}
 		if r.HasPost {
 			return p.check(p.post(path, query), typed)
@@ -108,11 +102,9 @@ func (p *prober) probe(r console.Route) {
 	if first.Status == http.StatusForbidden {
 		return
 	}
-	if p.inFull {
-		for _, name := range parametersOf(first) {
-			for _, guess := range p.guesses {
-				try(own, url.Values{name: {guess}}, guess)
-			}
+	for _, name := range parametersOf(first) {
+		for _, guess := range p.guesses {
+			try(own, url.Values{name: {guess}}, guess)
 		}
 	}
 	try(own, url.Values{"person": {"manager-b"}, "of": {"registrar-b"}, "registrar": {"registrar-a", "registrar-b"}, "tld": {"example", "test"}}, "manager-b registrar-b")

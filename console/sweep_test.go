@@ -146,12 +146,7 @@ func unlinked(t *testing.T, s *site) []string {
 	}
 }
 
-func TestStoryEveryPage(t *testing.T) { checkEveryPage(t, false) }
-
-// TestStoryEveryPageInFull adds more people, every page in the browser, and guesses in every field.
-func TestStoryEveryPageInFull(t *testing.T) { checkEveryPage(t, true) }
-
-func checkEveryPage(t *testing.T, inFull bool) {
+func TestStoryEveryPage(t *testing.T) {
 	t.Parallel()
 	s := furnished(t)
 	views := everyPage(t, s)
@@ -166,15 +161,24 @@ func checkEveryPage(t *testing.T, inFull bool) {
 		}
 	})
 	t.Run("needs a login", func(t *testing.T) { checkStranger(t, s) })
-	if inFull {
-		t.Run("offers only what is allowed", func(t *testing.T) {
-			for _, person := range []string{"auditor", "support", "finance", "tech-a", "billing-a"} {
-				crawl(t, s.as(t, person), person)
-			}
-		})
-	}
-	t.Run("in a browser", func(t *testing.T) { checkInBrowser(t, s, views, inFull) })
-	t.Run("hides what is another's", func(t *testing.T) { checkIsolation(t, s, inFull) })
+	t.Run("offers only what is allowed", func(t *testing.T) {
+		for _, person := range []string{"auditor", "support", "finance", "tech-a", "billing-a"} {
+			crawl(t, s.as(t, person), person)
+		}
+	})
+	t.Run("two in a browser", func(t *testing.T) {
+		checkInBrowser(t, s, slices.DeleteFunc(views, func(v view) bool {
+			return v.person != "operator" || v.route != "/cluster" && v.route != "/domains/{name}"
+		}))
+	})
+	t.Run("hides what is another's", func(t *testing.T) { checkIsolation(t, s) })
+}
+
+// TestAccessibility has axe judge every page, which takes the browser several minutes.
+func TestAccessibility(t *testing.T) {
+	t.Parallel()
+	s := furnished(t)
+	checkInBrowser(t, s, everyPage(t, s))
 }
 
 func checkText(t *testing.T, p *page) {
@@ -231,15 +235,14 @@ func checkStranger(t *testing.T, s *site) {
 	}
 }
 
-// checkInBrowser looks at the fullest view of each route: at a few, unless inFull is set.
-func checkInBrowser(t *testing.T, s *site, views []view, inFull bool) {
+// checkInBrowser looks at the fullest view of each route.
+func checkInBrowser(t *testing.T, s *site, views []view) {
 	axe, err := os.ReadFile("testdata/axe-core/axe.min.js")
 	must(t, err)
 	for _, person := range []string{"operator", "manager-a"} {
 		fullest := map[string]view{}
 		for _, v := range views {
-			isWanted := inFull || person == "operator" && slices.Contains([]string{"/cluster", "/domains/{name}"}, v.route)
-			if best, found := fullest[v.route]; isWanted && v.person == person && v.root.FirstChild != nil && (!found || len(v.Body) > len(best.Body)) {
+			if best, found := fullest[v.route]; v.person == person && v.root.FirstChild != nil && (!found || len(v.Body) > len(best.Body)) {
 				fullest[v.route] = v
 			}
 		}

@@ -2,7 +2,7 @@
 # test/archtest/checks_test.go fails if a test or a target belongs to neither.
 
 # Tests with these names are left out of `make test`. Each has another target.
-OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Package|Installed|Zonemaster|ICANNsTool)$$)
+OTHER_TESTS := ^Test(Story|Escrow|Migration|Bench|Make|(Accessibility|Package|Installed|Zonemaster|ICANNsTool)$$)
 
 # The time limit for the tests of one package, on a busy machine.
 TEST_TIMEOUT := 60m
@@ -55,9 +55,11 @@ test-full: test-program ## Run at their full sizes the tests of the packages tha
 STORY := .
 
 # Stories wait half of the time, so four of a package run at once. The packages that take longest begin.
-STORIES = -run '^TestStory.*($(STORY))' -parallel 4 ./test/e2e ./console ./query/check ./test/dnslab ./test/faults ./zone/probe $(call packages-with,TestStory)
+STORIES = -run '^TestStory.*($(STORY))' -parallel 4 ./test/e2e ./console ./api ./query/check ./test/dnslab ./test/faults ./zone/probe $(call packages-with,TestStory)
 
 .PHONY: test-stories
+# Nodes that wait for a processor still use it for their timers, so more packages at once would take longer.
+test-stories race-stories: TEST_PACKAGES := $(shell echo $$(($(PROCESSORS) * 3 / 2)))
 test-stories: test-program ## Run the stories: the long tests of whole clusters and of the console. STORY=Backup chooses some.
 	@$(call go-test,$(STORIES))
 
@@ -134,7 +136,7 @@ tidy-check: ## Check that go.mod and go.sum are tidy.
 
 # The parts of check-all. Each is also a target.
 PARTS := race race-stories test-escrow test-migration test-night package-test test-container dns-diff simulation model fuzz-short fuzz-responder \
-  zone-years work test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
+  zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
 # The sizes with which check-all runs the parts that would take hours. For other sizes, run a part as a target.
 SHORT_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
   API_EXAMPLES=10 SOAK_TIME=45s \
@@ -241,6 +243,10 @@ WORK_OBJECTS ?= 100000
 .PHONY: work
 work: ## Count what each command reads and writes beside WORK_OBJECTS objects, versions and entries of lists.
 	@$(call go-test,-run '^TestWork' ./fsm -objects $(WORK_OBJECTS))
+
+.PHONY: test-accessibility
+test-accessibility: test-program ## Have axe judge every page of the console in Chromium, in both themes and at two widths.
+	@$(call go-test,-count 1 -run '^TestAccessibility$$' ./console)
 
 # How many requests `make test-api` generates for each route.
 API_EXAMPLES ?= 100
