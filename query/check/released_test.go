@@ -20,9 +20,12 @@ func TestStoryStatesOfReleases(t *testing.T) {
 		t.Fatalf("no logs are kept: %v", err)
 	}
 	for _, file := range files {
-		if err := keptlog.Each(file, func(h *keptlog.History) { raiseHistory(t, h) }); err != nil {
-			t.Fatal(err)
-		}
+		t.Run(filepath.Base(filepath.Dir(file))+" "+filepath.Base(file), func(t *testing.T) {
+			t.Parallel()
+			if err := keptlog.Each(file, func(h *keptlog.History) { raiseHistory(t, h) }); err != nil {
+				t.Fatal(err)
+			}
+		})
 	}
 }
 
