@@ -37,8 +37,9 @@ test-program:
 check: ## What .ci/run runs, without installing programs, and with skips allowed.
 	$(MAKE) --no-print-directory --keep-going test test-full test-stories lint python-types tidy-check
 
-# The packages that wait longest are named first, so that none of them is left to run alone.
-SHORT_TESTS = -short -parallel 6 -run '.' -skip '$(OTHER_TESTS)' ./raftnode ./test/e2e ./cluster/... ./dnsedge ./node ./fsm ./...
+# The slowest packages are named first, so that none of them is left to run alone, and those that wait alternate with those that compute.
+SHORT_TESTS = -short -parallel 6 -run '.' -skip '$(OTHER_TESTS)' \
+  ./raftnode ./fsm ./zone/publisher ./node ./store ./dnsedge ./epp ./cluster/... ./test/... ./outbox/... ./escrow/... ./zone/... ./...
 
 .PHONY: test
 test: test-program ## Run the tests at small sizes, except the stories, and say which were skipped and why.
@@ -137,13 +138,17 @@ tidy-check: ## Check that go.mod and go.sum are tidy.
 # The parts of check-all. Each is also a target.
 PARTS := race race-stories test-escrow test-migration test-night package-test test-container dns-diff simulation model fuzz-short fuzz-responder \
   zone-years work test-accessibility test-api test-rdap zonemaster soak-kill soak-faults soak-slow soak-planet
+# The stories that check-all runs under the race detector: parts of their names.
+RACE_STORIES := APIOnThreeNodes IncrementalBackup NodeRebuild OpenID MailAfterARestore RealChildren RealCluster RealNode RealReplica RaiseLevelAsks \
+  Operate DevJoin DevManualClock BadInputIs Hangup ForeignClients PagesOfOperations Filter ChainsChange NoListHas
 # The sizes with which check-all runs the parts that would take hours. For other sizes, run a part as a target.
 SHORT_SIZES := SIMULATION_COMMANDS=50000 MODEL_COMMANDS=2000 FUZZ_TIME=5s MUTATIONS=5000000 YEARS_SEEDS=4 YEARS_EACH=10 WORK_OBJECTS=20000 \
-  API_EXAMPLES=10 SOAK_TIME=45s \
-  STORY='APIOnThreeNodes|IncrementalBackup|NodeRebuild|OpenID|MailAfterARestore|RealChildren|RealCluster|RealNode|RealReplica|Operate|DevJoin|BadInputIs|Hangup|PagesOfOperations'
+  API_EXAMPLES=10 SOAK_TIME=45s STORY='$(subst $() ,|,$(RACE_STORIES))'
 
-# These parts keep a processor busy. They run beside the others, which wait for nodes, networks and disks much of the time.
-COMPUTING_PARTS := race race-stories simulation model fuzz-short fuzz-responder zone-years work
+# These parts run beside the others, because most parts leave a processor idle much of the time.
+SECOND_LANE := race race-stories simulation model fuzz-short fuzz-responder zone-years work
+# These judge how long writes stop, so they run alone, at the end.
+TIMED_PARTS := test-night soak-%
 CHECK_LOGS := bin/check-all
 
 .PHONY: check-all
@@ -156,7 +161,9 @@ check-all: build test-program ## Run all checks that .ci/run leaves out, as root
 	  $(MAKE) --no-print-directory $$part STRICT=1 $(SHORT_SIZES) >$(CHECK_LOGS)/$$part.log 2>&1 || { result=FAIL; cat $(CHECK_LOGS)/$$part.log; }; \
 	  printf '%-4s %5d s  %s\n' $$result $$((SECONDS - began)) $$part | tee -a $(CHECK_LOGS)/summary; \
 	done; }; \
-	run $(filter $(COMPUTING_PARTS),$(PARTS)) & run $(filter-out $(COMPUTING_PARTS),$(PARTS)); wait; \
+	trap 'jobs -pr | xargs -r kill' EXIT; \
+	run $(filter $(SECOND_LANE),$(PARTS)) & run $(filter-out $(SECOND_LANE) $(TIMED_PARTS),$(PARTS)); wait; \
+	run $(filter $(TIMED_PARTS),$(PARTS)); \
 	echo; cat $(CHECK_LOGS)/summary; echo "$$SECONDS s in all; the output of each part is in $(CHECK_LOGS)"; \
 	[ "$$(grep -c '^ok' $(CHECK_LOGS)/summary)" = $(words $(PARTS)) ]
 
