@@ -138,6 +138,7 @@ func TestStorySecondariesHoldTheSameZone(t *testing.T) {
 	w := newWorld(t, 3)
 	w.catchUp()
 	transfers := &dnsedge.TransferConfig{Source: &source{w: w}, Allow: []dnsedge.TransferRule{{From: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}}}
+	transfers.MaxTransfersPerClient = len(followers()) * len(w.zones) // they share one address
 	var servers []string
 	var configs []nameserver.Config
 	for _, c := range followers() {
@@ -162,6 +163,7 @@ func TestStorySecondariesHoldTheSameZone(t *testing.T) {
 			}
 			defer process.Stop()
 		}
+		w.follow(servers) // a server may forget a NOTIFY that comes during its first transfer
 		w.after = func() {
 			if w.step%10 == 0 {
 				w.follow(servers)

@@ -62,7 +62,7 @@ func newWorld(t testing.TB, seed uint64) *world {
 }
 
 func newWorldAt(t testing.TB, seed uint64, start time.Time) *world {
-	state, err := store.Open(store.InMemory)
+	state, err := store.Open(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
