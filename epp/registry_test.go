@@ -15,6 +15,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 )
 
 // localRegistry is the real state machine over a real store, without Raft: a proposal is
@@ -56,7 +57,7 @@ func newLocalRegistry(t testing.TB) *localRegistry {
 // newLocalRegistryAt is newLocalRegistry at a feature level, which refuses newer commands as a cluster does.
 func newLocalRegistryAt(t testing.TB, level uint32) *localRegistry {
 	t.Helper()
-	st, err := store.Open(store.InMemory)
+	st, err := store.Open(size.Of(store.InMemory, t.TempDir()))
 	if err != nil {
 		t.Fatal(err)
 	}

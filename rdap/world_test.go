@@ -22,6 +22,7 @@ import (
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
+	"cadastre/test/size"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -42,7 +43,7 @@ var (
 // newStore returns a state with objects of every kind, in many states, of a thick and a thin TLD.
 func newStore(t testing.TB) *store.Store {
 	t.Helper()
-	st, err := store.Open(store.InMemory)
+	st, err := store.Open(size.Of(store.InMemory, t.TempDir()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 	"cadastre/internal/prefixlimit"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 	"cadastre/whois"
 )
 
@@ -25,7 +26,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // newStore returns a state with one object of every kind.
 func newStore(t testing.TB) *store.Store {
 	t.Helper()
-	st, err := store.Open(store.InMemory)
+	st, err := store.Open(size.Of(store.InMemory, t.TempDir()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,6 +18,7 @@ import (
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
+	"cadastre/test/size"
 )
 
 // world is a state machine with a clock of its own, the couriers of two nodes and an agent. It
@@ -34,7 +35,7 @@ type world struct {
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{agent: newAgent(t), store: must(store.Open(store.InMemory)), now: time.Date(2026, 1, 1, 9, 0, 0, 0, time.UTC)}
+	w := &world{agent: newAgent(t), store: must(store.Open(size.Of(store.InMemory, t.TempDir()))), now: time.Date(2026, 1, 1, 9, 0, 0, 0, time.UTC)}
 	t.Cleanup(func() { _ = w.store.Close() })
 	w.machine, w.n1, w.n2 = fsm.New(w.store), w.courier("n1"), w.courier("n2")
 	check(w.do(&fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}}))

@@ -10,6 +10,7 @@ import (
 	"cadastre/query/report"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/size"
 )
 
 var ledgerRows = flag.Int("rows", 20_000, "rows of the ledger in the benchmark")
@@ -19,7 +20,7 @@ func start() time.Time { return time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC) }
 // fillLedger has rows a step apart, seven to an entry: the odd ones take 1.00 from the registrar a,
 // the even ones from b.
 func fillLedger(t testing.TB, rows int, step time.Duration) *store.Store {
-	st, err := store.Open(store.InMemory)
+	st, err := store.Open(size.Of(store.InMemory, t.TempDir()))
 	if err != nil {
 		t.Fatal(err)
 	}

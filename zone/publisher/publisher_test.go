@@ -19,6 +19,7 @@ import (
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/await"
+	"cadastre/test/size"
 	"cadastre/zone"
 	"cadastre/zone/publisher"
 )
@@ -42,7 +43,7 @@ type node struct {
 
 func newNode(t testing.TB) *node {
 	t.Helper()
-	st, err := store.Open(store.InMemory)
+	st, err := store.Open(size.Of(store.InMemory, t.TempDir()))
 	if err != nil {
 		t.Fatal(err)
 	}
