@@ -7,7 +7,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -56,7 +56,7 @@ func auditQuery(req *clusterpb.AuditRequest) *history.Query {
 
 func auditedChange(c *store.Change, reason string) *clusterpb.AuditedChange {
 	return &clusterpb.AuditedChange{
-		Index: c.Index, InEntry: c.InEntry, AtMs: cluster.UnixMilli(c.At), ActorKind: c.ActorKind, Actor: c.Actor, Person: c.Person, Verb: fsm.CauseVerb(&c.Cause),
+		Index: c.Index, InEntry: c.InEntry, AtMs: cluster.UnixMilli(c.At), ActorKind: c.ActorKind, Actor: c.Actor, Person: c.Person, Verb: core.CauseVerb(&c.Cause),
 		Reason: reason, Cltrid: c.CLTRID, Kind: uint32(c.Kind), Name: c.Key, Roid: string(c.ROID), Deleted: c.Deleted, Proposal: c.Proposal, Node: c.Node,
 	}
 }

@@ -5,7 +5,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
@@ -60,7 +60,7 @@ func (s *Service) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest
 			message := &clusterpb.CaseName{Name: string(name), SkipsRenewal: true}
 			if d, found := tx.Domain(name); found {
 				message.Sponsor, message.Delegated = string(d.Sponsor), isInZone(tx, d)
-				message.SkipsRenewal = !fsm.IsRenewableByCase(d, tx.FeatureLevel(), tx.Now())
+				message.SkipsRenewal = !core.IsRenewableByCase(d, tx.FeatureLevel(), tx.Now())
 				for _, status := range d.Shown().Statuses {
 					message.Statuses = append(message.Statuses, string(status))
 				}

@@ -6,6 +6,7 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -17,14 +18,14 @@ func (s *Service) ErasurePlan(ctx context.Context, req *clusterpb.ErasurePlanReq
 	}
 	out := &clusterpb.ErasurePlanResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		plan, err := fsm.PlanErasure(tx, req.GetErase())
+		plan, err := privacy.PlanErasure(tx, req.GetErase())
 		for _, p := range plan {
 			out.Contacts = append(out.Contacts, &clusterpb.PlannedErasure{
 				Id: string(p.ID), Roid: string(p.ROID), Sponsor: string(p.Sponsor), IsDeleted: p.IsDeleted, Stays: p.Stays,
 				Extent: string(p.Extent), Summary: p.Summary(),
 			})
 		}
-		out.LastNumber, out.UnrelatedQuotes = tx.CountErasures(), fsm.CountUnrelatedQuotes(tx, plan)
+		out.LastNumber, out.UnrelatedQuotes = tx.CountErasures(), privacy.CountUnrelatedQuotes(fsm.Rules(), tx, plan)
 		return err
 	})
 	return out, err
@@ -48,7 +49,7 @@ func (s *Service) Erasures(ctx context.Context, req *clusterpb.ErasuresRequest) 
 		out.ClusterId = tx.ClusterID()
 		tx.EachErasure(req.GetAfter(), func(r *store.ErasureRecord) bool {
 			out.Erasures = append(out.Erasures, &clusterpb.ErasureRecord{
-				Number: r.Number, Erasure: fsm.ErasureToProto(&r.Erasure), By: r.By, DoneAtMs: cluster.UnixMilli(r.DoneAt), Left: tx.LeftOf(r.ROID),
+				Number: r.Number, Erasure: privacy.ErasureToProto(&r.Erasure), By: r.By, DoneAtMs: cluster.UnixMilli(r.DoneAt), Left: tx.LeftOf(r.ROID),
 			})
 			return true
 		})
@@ -62,8 +63,8 @@ func (s *Service) Erasures(ctx context.Context, req *clusterpb.ErasuresRequest) 
 func (s *Service) Retention(ctx context.Context, req *clusterpb.RetentionRequest) (*clusterpb.RetentionResponse, error) {
 	out := &clusterpb.RetentionResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		periods, err := fsm.ChangedRetention(tx.Retention(), req.GetDryRun())
-		if out.Periods = fsm.RetentionToProto(periods); err != nil || req.GetDryRun() == nil {
+		periods, err := privacy.ChangedRetention(tx.Retention(), req.GetDryRun())
+		if out.Periods = privacy.RetentionToProto(periods); err != nil || req.GetDryRun() == nil {
 			return err
 		}
 		if err := requireAllTLDs(ctx); err != nil {
@@ -77,7 +78,7 @@ func (s *Service) Retention(ctx context.Context, req *clusterpb.RetentionRequest
 		out.ContactsWithOldVersions, out.Disclosures, out.Messages = old.ContactsWithOldVersions, old.Disclosures, old.Messages
 		now := tx.Now()
 		tx.EachContactFrom("", "", func(c *registry.Contact) bool {
-			if _, isDue := fsm.UnusedUntil(tx, c, periods.UnusedContacts, now); isDue {
+			if _, isDue := privacy.UnusedUntil(tx, c, periods.UnusedContacts, now); isDue {
 				out.UnusedContacts++
 			}
 			return periods.UnusedContacts.IsSet() && goesOn()

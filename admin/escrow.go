@@ -16,7 +16,7 @@ import (
 	"cadastre/escrow"
 	"cadastre/escrow/courier"
 	"cadastre/escrow/sealed"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -127,7 +127,7 @@ func (s *Service) checkRecipients(put *fsmpb.TLDPut) error {
 		}
 		return nil
 	})
-	return cmp.Or(err, courier.CheckRecipients(old, fsm.PolicyFromProto(put.GetPolicy()).Escrow))
+	return cmp.Or(err, courier.CheckRecipients(old, core.PolicyFromProto(put.GetPolicy()).Escrow))
 }
 
 // depositStream sends what is written to it.

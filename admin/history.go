@@ -7,7 +7,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/query/visible"
@@ -118,7 +118,7 @@ func (h *sentHistory) addMessage(version *clusterpb.ObjectVersion) {
 func versionMessage(view *visible.View, v *store.Version, roid registry.ROID, look history.Look) *clusterpb.ObjectVersion {
 	out := &clusterpb.ObjectVersion{
 		Kind: uint32(v.Kind), Name: v.Key, Roid: string(roid), Term: v.Term, Index: v.Index, InEntry: v.InEntry, AtMs: cluster.UnixMilli(v.At),
-		Verb: fsm.CauseVerb(&v.Cause), ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Cltrid: v.CLTRID,
+		Verb: core.CauseVerb(&v.Cause), ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Cltrid: v.CLTRID,
 		Reason: view.Read(view.ReasonOf(v)), Deleted: v.Deleted, Approver: v.Approver,
 	}
 	if !v.Deleted {

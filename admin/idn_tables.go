@@ -10,7 +10,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/registry/idn"
@@ -61,7 +61,7 @@ func (s *Service) PreviewIDNTable(ctx context.Context, req *clusterpb.PreviewIDN
 	}
 	out := &clusterpb.PreviewIDNTableResponse{}
 	err = s.overRegister(ctx, func(ctx context.Context, tx *store.ReadTx) error {
-		if err := fsm.CheckIDNTagFree(tx, table.Tag, sum[:]); err != nil {
+		if err := core.CheckIDNTagFree(tx, table.Tag, sum[:]); err != nil {
 			return err
 		}
 		tlds, err := previewedTLDs(tx, req)

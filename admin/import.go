@@ -20,7 +20,7 @@ func (s *Service) checkImports(ctx context.Context, req *clusterpb.ZoneImportReq
 		if c.GetObjectImport() == nil {
 			return nil, cluster.Refuse(registry.CodeParameterPolicy, "check", "", "a zone file import has no dry run")
 		}
-		if err := fsm.Validate(&fsmpb.Command{Reason: req.GetReason(), Body: c.GetBody()}); err != nil {
+		if err := fsm.Lookup(&fsmpb.Command{Reason: req.GetReason(), Body: c.GetBody()}).Validate(); err != nil {
 			return nil, err
 		}
 	}
@@ -33,7 +33,7 @@ func (s *Service) checkImports(ctx context.Context, req *clusterpb.ZoneImportReq
 			return cluster.Refuse(registry.CodeAuthorization, "tld", "", "your roles are for some TLDs only, and contacts, hosts and registrars belong to all")
 		}
 		for _, c := range req.GetCommands() {
-			out.Results = append(out.Results, fsm.CheckImport(tx, c.GetObjectImport()))
+			out.Results = append(out.Results, fsm.Rules().CheckImport(tx, c.GetObjectImport()))
 		}
 		return nil
 	})

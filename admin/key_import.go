@@ -32,7 +32,7 @@ func (s *Service) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest
 	}
 	keys, body := importedKeys(&zone, req)
 	command := &fsmpb.Command{Actor: cluster.CallerActor(ctx), Reason: req.GetReason(), Urgent: cluster.IsUrgent(ctx), Body: &fsmpb.Command_ZoneKeyImport{ZoneKeyImport: body}}
-	if err := fsm.Validate(command); err != nil {
+	if err := fsm.Lookup(command).Validate(); err != nil {
 		return nil, err
 	}
 	sealed, err := s.sealImported(keys, req.GetKeys())

@@ -6,7 +6,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/mail"
 	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
@@ -42,7 +42,7 @@ func (s *Service) MailSettings(ctx context.Context, req *clusterpb.MailSettingsR
 	}
 	out := &clusterpb.MailSettingsResponse{}
 	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		if kind != registry.ToRegistrar && kind != registry.ToStaff || !fsm.RecipientExists(tx, to) {
+		if kind != registry.ToRegistrar && kind != registry.ToStaff || !mail.RecipientExists(tx, to) {
 			return cluster.Refuse(registry.CodeObjectDoesNotExist, "recipient", string(to), "there is no such registrar or member of staff")
 		}
 		settings := tx.MailSettings(to)

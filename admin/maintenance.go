@@ -7,7 +7,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -40,7 +40,7 @@ func (s *Service) MaintenanceShow(ctx context.Context, req *clusterpb.Maintenanc
 			}
 			out.Maintenance = maintenanceMessage(v.Maintenance())
 			out.Versions = append(out.Versions, &clusterpb.MaintenanceVersion{
-				AtMs: cluster.UnixMilli(v.At), Verb: fsm.CauseVerb(&v.Cause), Actor: v.Actor, Reason: view.Read(view.ReasonOf(v)),
+				AtMs: cluster.UnixMilli(v.At), Verb: core.CauseVerb(&v.Cause), Actor: v.Actor, Reason: view.Read(view.ReasonOf(v)),
 				Maintenance: out.GetMaintenance(),
 			})
 			return true
@@ -55,7 +55,7 @@ func (s *Service) MaintenanceShow(ctx context.Context, req *clusterpb.Maintenanc
 
 func maintenanceMessage(m *registry.Maintenance) *clusterpb.MaintenanceRecord {
 	return &clusterpb.MaintenanceRecord{
-		Id: m.ID, Item: fsm.MaintenanceToProto(m), Revision: m.Revision, Cancelled: m.Cancelled, Ended: m.Ended,
+		Id: m.ID, Item: core.MaintenanceToProto(m), Revision: m.Revision, Cancelled: m.Cancelled, Ended: m.Ended,
 		CreatedAtMs: cluster.UnixMilli(m.CreatedAt), UpdatedAtMs: cluster.UnixMilli(m.UpdatedAt),
 	}
 }

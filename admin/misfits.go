@@ -5,7 +5,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -14,7 +14,7 @@ import (
 
 // CountMisfits counts the names of a TLD that would not meet the rules of another policy.
 func (s *Service) CountMisfits(ctx context.Context, req *clusterpb.CountMisfitsRequest) (*clusterpb.CountMisfitsResponse, error) {
-	next := registry.TLD{Policy: fsm.PolicyFromProto(req.GetPolicy())}
+	next := registry.TLD{Policy: core.PolicyFromProto(req.GetPolicy())}
 	if err := policy.CheckPatterns(&next); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/visible"
 	"cadastre/store"
@@ -18,9 +19,9 @@ func (s *Service) PlanPreview(ctx context.Context, req *clusterpb.PlanPreviewReq
 	out := &clusterpb.PlanPreviewResponse{}
 	return out, s.overRegister(ctx, func(ctx context.Context, tx *store.ReadTx) error {
 		var keepDS []string
-		draft, err := fsm.PreviewPlan(tx, &fsm.PlanRequest{
+		draft, err := fsm.Rules().PreviewPlan(tx, &core.PlanRequest{
 			Operator: cluster.CallerActor(ctx).GetId(), Action: req.GetAction(), Names: req.GetNames(), Interrupted: ctx.Err,
-			Each: func(tried *fsm.Tried) {
+			Each: func(tried *core.Tried) {
 				out.Rows = append(out.Rows, plans.RowOf(tx, tried))
 				if tried.Before != nil && plans.KeepsFormerDS(tried.Before, req.GetAction().GetDomainServerSet()) {
 					keepDS = append(keepDS, string(tried.Before.Name))
@@ -30,7 +31,7 @@ func (s *Service) PlanPreview(ctx context.Context, req *clusterpb.PlanPreviewReq
 		if err != nil {
 			return err
 		}
-		earlier, firstMs, err := fsm.EarlierChanges(tx, draft.Action.GetUndo(), ctx.Err)
+		earlier, firstMs, err := core.EarlierChanges(tx, draft.Action.GetUndo(), ctx.Err)
 		out.Action, out.Groups = draft.Action, draft.Groups
 		out.Warning = cmp.Or(plans.WarningText(draft.LeavingDNS, earlier, firstMs), plans.FormerDSWarning(keepDS))
 		return err
@@ -55,20 +56,20 @@ func (s *Service) Plans(ctx context.Context, req *clusterpb.PlansRequest) (*clus
 		}
 		p, found := v.Plan(req.GetPlan())
 		if !found {
-			return fsm.NoSuchPlan(req.GetPlan())
+			return core.NoSuchPlan(req.GetPlan())
 		}
 		if limit == 0 { // whoever only waits for its end is not recorded as reading the reason again and again
 			out.Plans = append(out.Plans, planMessage(p, ""))
 			return nil
 		}
 		out.Plans = append(out.Plans, planMessage(p, v.Read(p.Reason)))
-		fsm.EachPlanItem(tx, p.Number, req.GetFrom(), func(position uint64, item *fsmpb.PlanItem) bool {
+		core.EachPlanItem(tx, p.Number, req.GetFrom(), func(position uint64, item *fsmpb.PlanItem) bool {
 			switch {
 			case req.GetOnlyLeft() && len(item.GetRemarks()) == 0:
 			case len(out.Rows) == limit:
 				out.Next = position
 			default:
-				out.Rows = append(out.Rows, plans.RowOf(tx, &fsm.Tried{Item: item}))
+				out.Rows = append(out.Rows, plans.RowOf(tx, &core.Tried{Item: item}))
 				out.Rows[len(out.Rows)-1].Position = position
 			}
 			return out.Next == 0
@@ -79,7 +80,7 @@ func (s *Service) Plans(ctx context.Context, req *clusterpb.PlansRequest) (*clus
 
 func planMessage(p *visible.Plan, reason string) *clusterpb.Plan {
 	return &clusterpb.Plan{
-		Number: p.Number, State: string(p.State), Action: plans.ActionText(fsm.ActionOfPlan(p.Plan)), Author: p.Author, Approver: p.Approver,
+		Number: p.Number, State: string(p.State), Action: plans.ActionText(core.ActionOfPlan(p.Plan)), Author: p.Author, Approver: p.Approver,
 		Reason: reason, StoppedBy: p.StoppedBy, CreatedAtMs: cluster.UnixMilli(p.CreatedAt), EndedAtMs: cluster.UnixMilli(p.EndedAt),
 		Waiting: p.Counts.Waiting, Changed: p.Counts.Changed, Partly: p.Counts.Partly, Unchanged: p.Counts.Unchanged, Left: p.Counts.Left,
 	}

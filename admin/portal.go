@@ -5,7 +5,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/house"
 	"cadastre/query/visible"
 	"cadastre/registry"
 )
@@ -43,7 +43,7 @@ func (s *Service) PortalRequestShow(ctx context.Context, req *clusterpb.PortalRe
 		}
 		out = portalRequest(r)
 		if out.Address, out.Reason = r.Address, r.Reason; r.Holder != nil {
-			out.Holder = fsm.HolderToProto(r.Holder)
+			out.Holder = house.HolderToProto(r.Holder)
 		}
 		return nil
 	})

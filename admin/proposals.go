@@ -12,7 +12,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/query/visible"
@@ -58,9 +58,9 @@ func proposalMessage(tx *store.ReadTx, v *visible.View, p *visible.Proposal) *cl
 	shown := &clusterpb.Proposal{
 		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: v.Read(p.Reason),
 		AtMs: cluster.UnixMilli(p.At), Verb: verb, Details: proposalDetails(body, history.ProposedSecrets(p.Proposal)),
-		DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code), Obstacle: fsm.Obstacle(tx, p.Proposal),
+		DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code), Obstacle: core.Obstacle(tx, p.Proposal),
 	}
-	if fsm.HasLapsed(tx, p.Proposal) { // the next tick records it
+	if core.HasLapsed(tx, p.Proposal) { // the next tick records it
 		shown.State = uint32(registry.ProposalLapsed)
 	}
 	return shown

@@ -8,6 +8,7 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
 	"cadastre/query/history"
@@ -113,7 +114,7 @@ func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledReq
 			if err != nil {
 				return err
 			}
-			settled = fsm.IsSettled(tx) && !awaitsPublication(tx) && isSigned
+			settled = fsm.Rules().IsSettled(tx) && !awaitsPublication(tx) && isSigned
 			out.AppliedIndex, _ = tx.Applied()
 			out.TimeMs = tx.Now().UnixMilli()
 			return nil
@@ -176,9 +177,9 @@ func registrarMessage(tx *store.ReadTx, r *registry.Registrar) *clusterpb.Regist
 		})
 	}
 	for i := range r.OwnCertificates {
-		out.OwnCertificates = append(out.OwnCertificates, fsm.CertificateToProto(&r.OwnCertificates[i]))
+		out.OwnCertificates = append(out.OwnCertificates, core.CertificateToProto(&r.OwnCertificates[i]))
 	}
-	out.Public = fsm.PublicToProto(&r.Public)
+	out.Public = core.PublicToProto(&r.Public)
 	for _, source := range r.Sources {
 		out.Sources = append(out.Sources, source.String())
 	}
@@ -187,7 +188,7 @@ func registrarMessage(tx *store.ReadTx, r *registry.Registrar) *clusterpb.Regist
 
 func tldMessage(t *registry.TLD) *clusterpb.TLD {
 	return &clusterpb.TLD{
-		Name: string(t.Name), Roid: string(t.ROID), Policy: fsm.PolicyToProto(&t.Policy),
+		Name: string(t.Name), Roid: string(t.ROID), Policy: core.PolicyToProto(&t.Policy),
 		CreatedAtMs: cluster.UnixMilli(t.CreatedAt), UpdatedAtMs: cluster.UnixMilli(t.UpdatedAt), Following: followingMessage(t.Following),
 		FollowedUntilMs: cluster.UnixMilli(t.FollowedUntil),
 	}

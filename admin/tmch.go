@@ -7,7 +7,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -86,7 +86,7 @@ func (s *Service) TmchEntries(ctx context.Context, req *clusterpb.TmchEntriesReq
 		return nil, cluster.Refuse(registry.CodeParameterSyntax, "list", req.GetList(), "the lists are dnl, surl, smdrl and crl")
 	}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
-		out.Entries = fsm.TrademarkEntries(tx, list, req.GetAfter())
+		out.Entries = core.TrademarkEntries(tx, list, req.GetAfter())
 		return nil
 	})
 	return out, err

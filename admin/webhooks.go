@@ -9,6 +9,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/mail"
 	"cadastre/internal/pause"
 	"cadastre/outbox/webhook"
 	"cadastre/query/events"
@@ -135,7 +136,7 @@ func (s *Service) webhookSet(ctx context.Context, req *clusterpb.SetWebhookReque
 	}
 	return set, s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		place, err := events.PlaceOf(tx, req.GetAfter())
-		set.After = fsm.EventPlaceToProto(place)
+		set.After = mail.EventPlaceToProto(place)
 		return err
 	})
 }

@@ -6,7 +6,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/zone"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -53,7 +53,7 @@ func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusReque
 
 func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterpb.ZoneStatus {
 	state, guard := tx.ZoneState(tld.Name), tx.ZoneGuard(tld.Name)
-	fsm.MoveWindow(&guard, tx.FeatureLevel(), tx.Now())
+	zone.MoveWindow(&guard, tx.FeatureLevel(), tx.Now())
 	out := &clusterpb.ZoneStatus{
 		Tld: string(tld.Name), Serial: state.Serial, Publications: state.Publications, SignedAs: state.SignedAs,
 		Delegations: guard.Delegations, Counted: guard.IsCounted, Limit: guard.Limit, Removed: guard.Removed, MaxRemoved: policy.MaxRemoved(tld, guard.WindowBase),

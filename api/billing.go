@@ -8,7 +8,7 @@ import (
 
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/streams"
 	"cadastre/query/invoice"
@@ -243,7 +243,7 @@ func book(c *call, in *bookInput) (*Outcome, error) {
 	b.BookedOn, b.DiffersFromRow = in.BookedOn, in.DiffersFrom
 	if in.Amount != nil {
 		if err := c.view(func(tx *store.ReadTx) error {
-			minor, err := in.Amount.in("amount", fsm.CurrencyOfBooking(tx, b))
+			minor, err := in.Amount.in("amount", billing.CurrencyOfBooking(tx, b))
 			b.AmountMinor = *minor
 			return err
 		}); err != nil {

@@ -6,7 +6,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -172,7 +172,7 @@ func actOnCase(c *call, in *actOnCaseInput) (*Outcome, error) {
 	if err != nil {
 		return nil, invalid("ds", err.Error())
 	}
-	act.Ds = fsm.SignersToProto(signers)
+	act.Ds = core.SignersToProto(signers)
 	c.isUrgent = in.Urgent
 	return c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_CaseAct{CaseAct: act}})
 }

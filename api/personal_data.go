@@ -5,8 +5,8 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/orders"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 )
 
@@ -114,7 +114,7 @@ type eraseTextInput struct {
 func eraseText(c *call, in *eraseTextInput) (_ *Outcome, err error) {
 	erase := &fsmpb.TextErase{Subject: in.Subject}
 	if in.SvTRID != "" {
-		if erase, err = fsm.ReasonErase(in.Subject, in.SvTRID); err != nil {
+		if erase, err = privacy.ReasonErase(in.Subject, in.SvTRID); err != nil {
 			return nil, err
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 	"cadastre/admin/plans"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/zone"
@@ -105,7 +105,7 @@ func (in *planInput) fill(set *fsmpb.DomainServerSet) error {
 		if err != nil {
 			return invalid("ds", err.Error())
 		}
-		set.Ds.Records = append(set.Ds.Records, fsm.SignersToProto(records)...)
+		set.Ds.Records = append(set.Ds.Records, core.SignersToProto(records)...)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -94,7 +95,7 @@ type planPath struct {
 
 func getPlan(c *call, in *planPath) (*jsondoc.Plan, error) {
 	if in.Number == 0 {
-		return nil, fsm.NoSuchPlan(0)
+		return nil, core.NoSuchPlan(0)
 	}
 	response, _, err := plansPage(c, paging{Limit: 1}, &clusterpb.PlansRequest{Plan: in.Number})
 	if err != nil {
@@ -111,7 +112,7 @@ type listPlanObjectsInput struct {
 
 func listPlanObjects(c *call, in *listPlanObjectsInput) (*Page[jsondoc.PlanObject], error) {
 	if in.Number == 0 {
-		return nil, fsm.NoSuchPlan(0)
+		return nil, core.NoSuchPlan(0)
 	}
 	response, next, err := plansPage(c, in.paging, &clusterpb.PlansRequest{Plan: in.Number, OnlyLeft: in.Left})
 	return &Page[jsondoc.PlanObject]{Items: jsondoc.PlanObjectsOf(response.GetRows()), Next: next}, err

@@ -6,7 +6,7 @@ import (
 
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -81,7 +81,7 @@ func listTLDPromotions(c *call, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	rules := fsm.PolicyFromProto(tld.GetPolicy())
+	rules := core.PolicyFromProto(tld.GetPolicy())
 	return pageOf(promotionsOf(in.TLD, rules.Currency, rules.Promotions), in.paging, func(p Promotion) string { return p.Name })
 }
 

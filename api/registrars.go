@@ -12,7 +12,7 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
 	"cadastre/internal/streams"
@@ -103,12 +103,12 @@ type NewRegistrar struct {
 
 func createRegistrar(c *call, in *createRegistrarInput) (*NewRegistrar, error) {
 	const chars = 16 // the longest password of RFC 5730, and 80 bits
-	if err := fsm.ParseRegistrarContacts(&in.Email, nil); err != nil {
+	if err := core.ParseRegistrarContacts(&in.Email, nil); err != nil {
 		return nil, invalid("email", err.Error())
 	}
 	if in.Currency == "" {
 		if err := c.view(func(tx *store.ReadTx) (err error) {
-			in.Currency, err = fsm.CurrencyOfNewAccount(fsm.TLDCurrencies(tx), texts(in.TLDs))
+			in.Currency, err = core.CurrencyOfNewAccount(core.TLDCurrencies(tx), texts(in.TLDs))
 			return err
 		}); err != nil {
 			return nil, err
@@ -148,7 +148,7 @@ type updateRegistrarInput struct {
 }
 
 func updateRegistrar(c *call, in *updateRegistrarInput) (*Outcome, error) {
-	if err := fsm.ParseRegistrarContacts(in.Email, nil); err != nil {
+	if err := core.ParseRegistrarContacts(in.Email, nil); err != nil {
 		return nil, invalid("email", err.Error())
 	}
 	update := &fsmpb.RegistrarUpdate{

@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -61,7 +62,7 @@ func answerToKeep(output any, failure error) *fsmpb.AnswerKeep {
 		keep.Code = uint32(refused.Code)
 	}
 	content, _ := json.Marshal(&p) // it has only strings and numbers
-	if len(content) > fsm.MaxKeptAnswerBytes {
+	if len(content) > core.MaxKeptAnswerBytes {
 		p.Detail, p.Field, p.Value = "the request was refused, with a reason that is too long to keep", "", ""
 		content, _ = json.Marshal(&p)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"cadastre/admin/jsondoc"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -67,7 +68,7 @@ func (o *Outcome) outcome() *Outcome { return o }
 
 // outcomeOf converts a command's result. A refusal is an error.
 func (c *call) outcomeOf(result *fsmpb.Result) (*Outcome, error) {
-	if err := cmp.Or(fsm.ResultError(result), fsm.DecisionError(result)); err != nil {
+	if err := cmp.Or(fsm.ResultError(result), core.DecisionError(result)); err != nil {
 		return nil, err
 	}
 	out := &Outcome{

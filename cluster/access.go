@@ -196,7 +196,7 @@ func (s *admittedStream) Context() context.Context { return s.ctx }
 // CheckExecutable reports whether an operator may have the command done by Execute. The others have
 // calls of their own, or are not an operator's.
 func CheckExecutable(command *fsmpb.Command) error {
-	if !fsm.MayExecute(command) {
+	if !fsm.Lookup(command).MayExecute() {
 		return Refuse(registry.CodeAuthorization, "command", "", "this is not an operator's command")
 	}
 	return nil

@@ -92,7 +92,7 @@ func (s *Server) carryActivityOf(ctx context.Context, nodeID string) (err error)
 			return err
 		}
 		tick := activityTick(nodeID, resp.GetBatch())
-		if err := fsm.Validate(tick); err != nil {
+		if err := fsm.Lookup(tick).Validate(); err != nil {
 			return err
 		}
 		result, err := s.raft.Propose(ctx, tick)

@@ -16,6 +16,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -177,7 +178,7 @@ func (s *AdminService) DecideProposal(ctx context.Context, req *clusterpb.Decide
 		Body: &fsmpb.Command_ApprovalDecide{ApprovalDecide: &fsmpb.ApprovalDecide{Number: req.GetNumber(), Approve: req.GetApprove(), Undone: req.GetUndone()}},
 	})
 	if err == nil {
-		err = cmp.Or(fsm.ResultError(result), fsm.DecisionError(result))
+		err = cmp.Or(fsm.ResultError(result), core.DecisionError(result))
 	}
 	if err != nil {
 		return nil, err
@@ -206,7 +207,7 @@ func (s *AdminService) DecideProposal(ctx context.Context, req *clusterpb.Decide
 
 // runApproved makes an approved call and records how it ended, also if the approver has hung up.
 func (s *AdminService) runApproved(ctx context.Context, p *registry.Proposal) error {
-	callCtx, cancel := context.WithTimeout(ctx, fsm.CallTimeout/2)
+	callCtx, cancel := context.WithTimeout(ctx, core.CallTimeout/2)
 	defer cancel()
 	failure := s.makeCall(callCtx, p)
 	end := &fsmpb.CallEnd{Number: p.Number}

@@ -8,6 +8,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 )
 
 // A follower gets the leader's answer to a command before it learns of the commit. Much is read from
@@ -60,7 +61,7 @@ func isBatch(request any) bool {
 	case *clusterpb.ZoneImportRequest:
 		return true
 	case *clusterpb.ExecuteRequest:
-		return fsm.TraitsOf(r.GetCommand()).Has(fsm.ComesInBatches)
+		return fsm.Lookup(r.GetCommand()).Traits().Has(core.ComesInBatches)
 	default:
 		return false
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/internal/pause"
 )
 
@@ -32,7 +32,7 @@ type HashCensus struct {
 
 // Confirm says whether a majority of the voters, this node included, has the state hash at the
 // index. If a majority has another one, this node's state is wrong, and the error is an
-// *fsm.Halt that says so.
+// *core.Halt that says so.
 func (c *HashCensus) Confirm(ctx context.Context, index uint64, hash []byte) (bool, error) {
 	servers, err := c.Raft.Servers()
 	if err != nil {
@@ -64,7 +64,7 @@ func (c *HashCensus) Confirm(ctx context.Context, index uint64, hash []byte) (bo
 		}
 		votersWith[string(answer)]++
 		if string(answer) != string(hash) && votersWith[string(answer)] >= needed {
-			return false, &fsm.Halt{Index: index, Diverged: true,
+			return false, &core.Halt{Index: index, Diverged: true,
 				Reason: fmt.Sprintf("this node's state differs from that of %d of %d voters", votersWith[string(answer)], countVoters(servers))}
 		}
 	}

@@ -51,7 +51,7 @@ func (s *AdminService) Members(ctx context.Context, req *clusterpb.MembersReques
 
 func (s *Server) pendingWork() (all []*clusterpb.PendingWork, err error) {
 	err = s.store.View(func(tx *store.ReadTx) error {
-		for _, w := range fsm.PendingWork(tx) {
+		for _, w := range fsm.Rules().PendingWork(tx) {
 			all = append(all, &clusterpb.PendingWork{Job: w.Job, Title: w.Title})
 		}
 		return nil

@@ -53,7 +53,7 @@ func (s *peerService) submitForwarded(nodeID string, command *fsmpb.Command) (wa
 	if command.GetRequestId() == nil {
 		err = Refuse(registry.CodeParameterMissing, "request_id", "", "a forwarded command needs its request id")
 	} else {
-		err = fsm.CheckForwarded(nodeID, command)
+		err = fsm.Lookup(command).CheckForwarded(nodeID)
 	}
 	if err == nil && command.GetCreatesPerSecond() > 0 && s.raft.IsLeader() {
 		err = s.forwarder.countCreate(command)

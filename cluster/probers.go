@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -221,7 +221,7 @@ func (p *Probers) answer(ctx context.Context, req *clusterpb.ProbeRequest) (*clu
 func DelegationToProto(d *registry.Delegation) *clusterpb.Delegation {
 	out := &clusterpb.Delegation{Name: string(d.Name)}
 	for _, s := range d.Servers {
-		out.Servers = append(out.Servers, &fsmpb.HostAttribute{Name: string(s.Name), Addresses: fsm.AddressesToProto(s.Addresses)})
+		out.Servers = append(out.Servers, &fsmpb.HostAttribute{Name: string(s.Name), Addresses: core.AddressesToProto(s.Addresses)})
 	}
 	for _, ds := range d.DS {
 		out.Ds = append(out.Ds, &fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Algorithm), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
@@ -264,7 +264,7 @@ func DelegationFromProto(d *clusterpb.Delegation) (*registry.Delegation, error) 
 
 // TestToProto converts the result of a test to its form in calls.
 func TestToProto(t *registry.DelegationTest) *clusterpb.DelegationTest {
-	out := &clusterpb.DelegationTest{Node: t.Node, Findings: fsm.FindingsToProto(t.Findings)}
+	out := &clusterpb.DelegationTest{Node: t.Node, Findings: core.FindingsToProto(t.Findings)}
 	for _, a := range t.Answers {
 		out.Answers = append(out.Answers, &clusterpb.ServerAnswer{Server: string(a.Server), Address: a.Address.String(), Serial: a.Serial, TookMs: a.Took.Milliseconds()})
 	}
@@ -272,7 +272,7 @@ func TestToProto(t *registry.DelegationTest) *clusterpb.DelegationTest {
 }
 
 func testFromProto(t *clusterpb.DelegationTest) *registry.DelegationTest {
-	out := &registry.DelegationTest{Node: t.GetNode(), Findings: fsm.FindingsFromProto(t.GetFindings())}
+	out := &registry.DelegationTest{Node: t.GetNode(), Findings: core.FindingsFromProto(t.GetFindings())}
 	for _, a := range t.GetAnswers() {
 		address, _ := netip.ParseAddr(a.GetAddress()) // as TestToProto wrote it
 		out.Answers = append(out.Answers, registry.ServerAnswer{

@@ -7,6 +7,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -74,6 +75,6 @@ func (s *Server) putOnRecord(ctx context.Context, command *fsmpb.Command) {
 		err = fsm.ResultError(result)
 	}
 	if err != nil {
-		s.log.Warn("what an operator did is not in the audit log", "verb", fsm.Verb(command), "operator", command.GetActor().GetId(), "reason", command.GetReason(), "error", err)
+		s.log.Warn("what an operator did is not in the audit log", "verb", core.Verb(command), "operator", command.GetActor().GetId(), "reason", command.GetReason(), "error", err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -99,7 +100,7 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
 		Head: accountHead(r, "Book a fee or a credit", "It is a line of the month's invoice, unless it corrects an invoice."), Back: accountPath(r),
 		Fields: currencyFields(r,
-			field{Name: "kind", Label: "What", Kind: fieldSelect, Options: []option{{fsm.BookFee, "Fee"}, {fsm.BookCredit, "Credit"}}},
+			field{Name: "kind", Label: "What", Kind: fieldSelect, Options: []option{{billing.BookFee, "Fee"}, {billing.BookCredit, "Credit"}}},
 			field{Name: "amount", Label: "Amount without tax", Hint: "In " + r.Currency + ", or in the currency of the invoice. Empty credits all that is left of the invoice."},
 			field{Name: "text", Label: "What it is for", Hint: "The registrar sees this. Put no personal data here.", Required: true},
 			field{Name: "invoice", Label: "Invoice to correct", Hint: "With a number, a credit note is issued at once.", Mono: true},
@@ -109,7 +110,7 @@ func accountBook(req *request, r *registry.Registrar) (*change, error) {
 			book := &fsmpb.BillingBook{
 				Registrar: string(r.ID), Kind: req.value("kind"), Currency: r.Currency, Text: req.value("text"), Invoice: req.value("invoice"), Reference: req.value("reference"),
 			}
-			if book.GetKind() != fsm.BookFee && book.GetKind() != fsm.BookCredit {
+			if book.GetKind() != billing.BookFee && book.GetKind() != billing.BookCredit {
 				return nil, invalid("kind", "Choose a fee or a credit")
 			}
 			subject, line := keyText(book.GetKind()), []string{"billing", book.GetKind(), string(r.ID)}
@@ -150,7 +151,7 @@ func bookingPlan(book *fsmpb.BillingBook, subject string, line []string) (*plan,
 	return &plan{
 		Button: "Book " + amount, Done: "Booked " + amount + ".", Dangerous: true, NoReason: true, Commands: []*fsmpb.Command{command},
 		Rows: []difference{{Subject: subject, After: amount + ": " + book.GetText()}}, Lines: []string{commandLine(append(line, "--reason", book.GetText())...)},
-	}, fsm.Validate(command)
+	}, fsm.Lookup(command).Validate()
 }
 
 func accountReverse(req *request, r *registry.Registrar) (*change, error) {
@@ -170,7 +171,7 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 					return invalid("row", "The account has no payment, fee or credit with this number")
 				}
 				what, _ := ledgerKindNames(row.Kind)
-				book := &fsmpb.BillingBook{Registrar: string(r.ID), Kind: fsm.BookReversal, Undoes: number, AmountMinor: row.AmountMinor, Currency: row.Currency, Text: req.value("text")}
+				book := &fsmpb.BillingBook{Registrar: string(r.ID), Kind: billing.BookReversal, Undoes: number, AmountMinor: row.AmountMinor, Currency: row.Currency, Text: req.value("text")}
 				line := []string{"billing", "reverse", string(r.ID), fmt.Sprint(number)}
 				if book.BookedOn = req.value("booked-on"); book.GetBookedOn() != "" {
 					line = append(line, "--booked-on", book.GetBookedOn())

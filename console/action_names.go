@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -13,7 +14,7 @@ import (
 // actionName says what a command did to an object of the kind. If that was a side effect, such as the
 // deletion of a host with its domain, it also names what the command was about.
 func actionName(verb string, kind registry.ObjectKind) string {
-	d := fsm.Describe(verb)
+	d := fsm.Rules().Describe(verb)
 	isSideEffect := kind != 0 && kind != d.Kind
 	switch {
 	case d.Title == "":
@@ -25,11 +26,11 @@ func actionName(verb string, kind registry.ObjectKind) string {
 	}
 }
 
-func describeCause(c *store.Cause) fsm.Description { return fsm.Describe(fsm.CauseVerb(c)) }
+func describeCause(c *store.Cause) core.Description { return fsm.Rules().Describe(core.CauseVerb(c)) }
 
 // caseStepName words a step of a case itself. One command both opens and extends it.
 func caseStepName(tx *store.ReadTx, roid registry.ROID, step *store.Version) string {
-	switch verb := fsm.CauseVerb(&step.Cause); {
+	switch verb := core.CauseVerb(&step.Cause); {
 	case verb != "case_open":
 		return cmp.Or(caseAction(tx, step, roid), actionName(verb, step.Kind))
 	case history.Before(tx, roid, step.Index, step.InEntry) == nil:

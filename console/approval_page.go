@@ -13,6 +13,7 @@ import (
 	"cadastre/admin/plans"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/registry"
@@ -45,8 +46,8 @@ func (req *request) readProposal() (*proposalView, error) {
 		verb, body := v.Proposed(seen)
 		*view = proposalView{
 			Proposal: p, reason: v.Read(seen.Reason), body: body, title: proposalTitle(p.Method, verb, body), state: proposalState(tx, p).Text,
-			isUndecided: v.IsUndecided(seen), isOutdated: fsm.IsOutdated(tx, p),
-			isBeingMade: fsm.IsExecuting(tx, p), mayDecide: fsm.MayDecide(tx, req.Name, p), obstacle: fsm.Obstacle(tx, p),
+			isUndecided: v.IsUndecided(seen), isOutdated: fsm.Rules().IsOutdated(tx, p),
+			isBeingMade: core.IsExecuting(tx, p), mayDecide: fsm.Rules().MayDecide(tx, req.Name, p), obstacle: core.Obstacle(tx, p),
 		}
 		if view.isUndecided && p.State == registry.ProposalWaits {
 			view.effects = commandEffects(tx, v, body)
@@ -56,7 +57,7 @@ func (req *request) readProposal() (*proposalView, error) {
 		for _, name := range history.ProposedSecrets(p) {
 			view.effects = append(view.effects, difference{Subject: secretText(name), After: "Set; the value is not shown"})
 		}
-		if kind := fsm.Describe(verb).Kind; slices.Contains(auditedKinds, kind) {
+		if kind := fsm.Rules().Describe(verb).Kind; slices.Contains(auditedKinds, kind) {
 			view.subject = objectAddress(kind, subjectIn(body))
 		}
 		if start, isPlan := body.(*fsmpb.PlanStart); isPlan {
@@ -93,10 +94,10 @@ func (p *proposalView) blockingReason(req *request, approves bool) string {
 		return "It cannot be approved now: " + p.obstacle + "."
 	case approves && (req.isAuthorOf(p.Proposal) || slices.Contains(p.agreed, req.Name)):
 		return "Somebody else has to approve it."
-	case approves && fsm.IsSender(p.Proposal, req.Name):
+	case approves && core.IsSender(p.Proposal, req.Name):
 		return "Somebody else has to approve it, because you created the API token with which it was proposed."
 	case !p.mayDecide && !req.isAuthorOf(p.Proposal):
-		return "Deciding needs the " + strings.Trim(fmt.Sprint(fsm.RolesToDecide(p.Proposal)), "[]") + " role for all TLDs."
+		return "Deciding needs the " + strings.Trim(fmt.Sprint(fsm.Rules().RolesToDecide(p.Proposal)), "[]") + " role for all TLDs."
 	default:
 		return ""
 	}

@@ -12,6 +12,7 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/query/visible"
@@ -35,7 +36,7 @@ func approvalRoutes() []route {
 
 func proposalAddress(number uint64) string { return pathTo("approvals", fmt.Sprint(number)) }
 
-func (w *viewer) isAuthorOf(p *registry.Proposal) bool { return fsm.IsAuthor(p, w.Name) }
+func (w *viewer) isAuthorOf(p *registry.Proposal) bool { return core.IsAuthor(p, w.Name) }
 
 // queueOf returns under which tab the viewer finds a proposal; "" is for those that the viewer can
 // decide.
@@ -45,7 +46,7 @@ func (req *request) queueOf(tx *store.ReadTx, p *visible.Proposal) string {
 		return "decided"
 	case req.isAuthorOf(p.Proposal):
 		return "mine"
-	case fsm.MayDecide(tx, req.Name, p.Proposal) && !fsm.IsSender(p.Proposal, req.Name):
+	case fsm.Rules().MayDecide(tx, req.Name, p.Proposal) && !core.IsSender(p.Proposal, req.Name):
 		return ""
 	default:
 		return "others"
@@ -67,7 +68,7 @@ func (p *recordPage) waitingProposals() (text phrase) {
 		return nil
 	}
 	for proposal := range p.view().OldestUndecided(maxCountedProposals) {
-		if fsm.Concerns(proposal.Proposal, p.r.ROID) && proposal.State != registry.ProposalDisputed && !fsm.IsOutdated(p.tx, proposal.Proposal) {
+		if core.Concerns(proposal.Proposal, p.r.ROID) && proposal.State != registry.ProposalDisputed && !fsm.Rules().IsOutdated(p.tx, proposal.Proposal) {
 			text = append(text, link{Text: " "}, link{Text: fmt.Sprint("Proposal ", proposal.Number), URL: proposalAddress(proposal.Number)}, link{Text: " waits for a second person."})
 		}
 	}
@@ -156,7 +157,7 @@ func proposalTitle(method, verb string, body proto.Message) string {
 	if addsHold(body) {
 		return "Take " + subjectIn(body) + " out of the DNS"
 	}
-	return strings.TrimSpace(cmp.Or(fsm.Describe(verb).Request, keyText(verb)) + " " + subjectIn(body))
+	return strings.TrimSpace(cmp.Or(fsm.Rules().Describe(verb).Request, keyText(verb)) + " " + subjectIn(body))
 }
 
 func addsHold(body proto.Message) bool {
@@ -180,17 +181,17 @@ func proposalState(tx *store.ReadTx, p *registry.Proposal) cell {
 		return cell{Text: "Void: " + history.WhyEnded(p.State, p.Code), Class: "soft"}
 	case p.State == registry.ProposalLapsed:
 		return cell{Text: "Lapsed on " + formatDay(p.DecidedAt), Class: "soft"}
-	case fsm.HasLapsed(tx, p):
-		return cell{Text: "Lapsed on " + formatDay(fsm.LapsesAt(tx, p)), Class: "soft"}
+	case core.HasLapsed(tx, p):
+		return cell{Text: "Lapsed on " + formatDay(core.LapsesAt(tx, p)), Class: "soft"}
 	case p.FailedAtOnce():
 		return cell{Text: "Urgent, and failed: " + history.WhyEnded(p.State, p.Code), Class: "soft"}
 	case p.State == registry.ProposalFailed:
 		return cell{Text: "Failed when " + p.DecidedBy + " approved it: " + history.WhyEnded(p.State, p.Code), Class: "st stop"}
-	case fsm.IsExecuting(tx, p):
+	case core.IsExecuting(tx, p):
 		return cell{Text: "Being done, with the approval of " + p.DecidedBy, Class: "st wait"}
 	case p.State == registry.ProposalRunning:
 		return cell{Text: "Its node did not report the outcome: check whether it was done before you approve it again", Class: "st warn"}
-	case fsm.IsOutdated(tx, p):
+	case fsm.Rules().IsOutdated(tx, p):
 		return cell{Text: "The record has changed since", Class: "st stop"}
 	default:
 		return cell{Text: "Has waited for " + roughSpan(tx.LeaderNow().Sub(p.At)), Class: "st wait"}

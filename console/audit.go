@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/query/listing"
@@ -160,16 +161,16 @@ type auditReader struct {
 // actionCell returns the cell that describes what was done or proposed. A registrar is not told
 // that it was for a case.
 func (a *auditReader) actionCell(c *store.Change) cell {
-	switch verb, step := fsm.CauseVerb(&c.Cause), a.roleStepOf(c); {
+	switch verb, step := core.CauseVerb(&c.Cause), a.roleStepOf(c); {
 	case c.Proposal != 0 && verb == "approval_decide":
 		return cell{Text: fmt.Sprint("Decided on proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
 	case c.Proposal != 0 && verb == "call_end":
 		return cell{Text: fmt.Sprint("Recorded the outcome of proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
-	case c.Proposal != 0 && c.Key == fsm.ProposalLapsed:
+	case c.Proposal != 0 && c.Key == core.ProposalLapsed:
 		return cell{Text: fmt.Sprint("Ended proposal ", c.Proposal, " without a decision"), URL: proposalAddress(c.Proposal)}
 	case c.Proposal != 0:
 		return cell{Text: fmt.Sprint("Made proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
-	case !a.v.isStaff() && fsm.Describe(verb).Kind == registry.KindCase:
+	case !a.v.isStaff() && fsm.Rules().Describe(verb).Kind == registry.KindCase:
 		return cell{Text: "Changed"}
 	case step != nil:
 		return cell{Text: step.action()}
@@ -207,7 +208,7 @@ func (a *auditReader) sees(c *store.Change, isActorRequested bool) bool {
 		return isInformed && (isOwn || c.Employer == w.Registrar)
 	case !c.Deleted && w.seesRecord(newRecord(c.Content)):
 		return true
-	case c.IsFirst || c.Kind == 0 || !c.Deleted && !describeCause(&c.Cause).Has(fsm.MayChangeSponsor):
+	case c.IsFirst || c.Kind == 0 || !c.Deleted && !describeCause(&c.Cause).Has(core.MayChangeSponsor):
 		return false
 	default:
 		return w.seesRecord(newRecord(history.Before(a.tx, c.ROID, c.Index, c.InEntry)))

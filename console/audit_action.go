@@ -3,7 +3,7 @@ package console
 import (
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -12,7 +12,7 @@ import (
 // automaticAction says what time did to an object, and returns "" for other changes.
 func automaticAction(tx *store.ReadTx, c *store.Change) string {
 	switch {
-	case fsm.CauseVerb(&c.Cause) != "tick" || c.Kind == 0 || c.IsFirst:
+	case core.CauseVerb(&c.Cause) != "tick" || c.Kind == 0 || c.IsFirst:
 		return ""
 	case c.Deleted && c.Kind == registry.KindDomain:
 		return "Removed from the register"
@@ -33,7 +33,7 @@ func automaticAction(tx *store.ReadTx, c *store.Change) string {
 // returns "" if it cannot tell.
 func caseAction(tx *store.ReadTx, step *store.Version, roid registry.ROID) string {
 	before := history.Before(tx, roid, step.Index, step.InEntry)
-	if fsm.CauseVerb(&step.Cause) != "case_act" || before == nil || before.Deleted || step.Deleted {
+	if core.CauseVerb(&step.Cause) != "case_act" || before == nil || before.Deleted || step.Deleted {
 		return ""
 	}
 	var actions []string

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -19,7 +19,7 @@ type roleStep struct {
 
 // roleStepOf returns what the change did to somebody's roles, nil for nothing.
 func (a *auditReader) roleStepOf(c *store.Change) *roleStep {
-	if c.Kind != 0 || c.Proposal != 0 || !describeCause(&c.Cause).Has(fsm.ChangesRoles) {
+	if c.Kind != 0 || c.Proposal != 0 || !describeCause(&c.Cause).Has(core.ChangesRoles) {
 		return nil
 	}
 	before, at, isLatest := a.tx.RoleChangeAt(c.Employer, c.Key, c.Index, c.InEntry)

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -43,7 +43,7 @@ func (a *auditReader) undoCell(c *store.Change) cell {
 	switch page := objectAddress(c.Kind, c.Key); {
 	case c.Proposal != 0 && req.isStaff():
 		return cell{} // its action leads to the proposal
-	case hint.role == 0 && c.Kind != registry.KindRegistrar && page != "" && (c.IsFirst || c.Deleted || fsm.CauseVerb(&c.Cause) == "tick"):
+	case hint.role == 0 && c.Kind != registry.KindRegistrar && page != "" && (c.IsFirst || c.Deleted || core.CauseVerb(&c.Cause) == "tick"):
 		return cell{}
 	case hint.role == 0 && c.Kind != registry.KindRegistrar && page != "":
 		return cell{Text: "On its page", URL: page, Class: "nw"}
@@ -72,7 +72,7 @@ func (a *auditReader) hasLeft(c *store.Change) bool {
 
 // undoByCommand is for changes of what has no page with its own past.
 func undoByCommand(c *store.Change) undoHint {
-	switch fsm.CauseVerb(&c.Cause) {
+	switch core.CauseVerb(&c.Cause) {
 	case "person_set", "passkey_add":
 		return byList(registry.KeeperRole, withQuery("/people", "q", c.Key), "/people/set")
 	case "premium_load", "premium_remove":

@@ -9,7 +9,7 @@ import (
 
 	"cadastre/admin/bankfile"
 	"cadastre/cluster/calls"
-	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/query/invoice"
@@ -251,7 +251,7 @@ func (req *request) planDecisions(verb, registrar string) (*plan, error) {
 			case payment.Row != 0 || registrar == "" && payment.State == string(store.BankDismissed):
 				d.Problem = "It is already " + payment.Outcome()
 			case differsFrom != 0 && req.value("differs") == "":
-				d.Problem = "It may be booked already, as " + fsm.LedgerRowsText(payment.SimilarRows)
+				d.Problem = "It may be booked already, as " + billing.LedgerRowsText(payment.SimilarRows)
 			default:
 				p.Commands = append(p.Commands, payment.Decision(registrar, differsFrom))
 				p.Lines = append(p.Lines, req.reasoned(line...))

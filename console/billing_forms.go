@@ -130,7 +130,7 @@ func billingPlan(command *fsmpb.Command, err error, button, done string, rows []
 	return &plan{
 		Button: button, Done: done, Rows: rows, Lines: []string{line}, Commands: []*fsmpb.Command{command}, Dangerous: true,
 		Notes: []string{"Invoices that were issued stay as they are."},
-	}, fsm.Validate(command)
+	}, fsm.Lookup(command).Validate()
 }
 
 func settingsFields(s *invoice.BillingSettings) []field {

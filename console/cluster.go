@@ -11,6 +11,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/health"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -76,7 +77,7 @@ type clusterPage struct {
 	HasOwnClock bool
 	Plots       []hourPlot
 	Events      []clusterEvent
-	WorkingOn   []fsm.Work
+	WorkingOn   []core.Work
 }
 
 func showCluster(req *request) error {
@@ -94,7 +95,7 @@ func showCluster(req *request) error {
 	var waiting []task
 	err = req.view(func(tx *store.ReadTx) error {
 		page.Zones, page.Duties = c.zoneTable(tx), jobTable(req, tx, c)
-		page.HasOwnClock, page.WorkingOn = tx.ClockMode() != registry.ClockSystem, fsm.PendingWork(tx)
+		page.HasOwnClock, page.WorkingOn = tx.ClockMode() != registry.ClockSystem, fsm.Rules().PendingWork(tx)
 		page.Unconfirmed, waiting = proposalTasks(tx, req.visibleIn(tx))
 		return nil
 	})

@@ -76,7 +76,7 @@ func eventMessage(e *clusterpb.Event) string {
 	case clusterpb.Event_FLOOD:
 		return "Too many queries: " + formatCount(e.GetCount()) + " queries a second were rate-limited."
 	}
-	text := cmp.Or(fsm.Describe(e.GetVerb()).Event, "@ was changed")
+	text := cmp.Or(fsm.Rules().Describe(e.GetVerb()).Event, "@ was changed")
 	text = strings.NewReplacer("@", e.GetAbout(), "#", formatCount(e.GetCount())).Replace(text)
 	if e.GetOther() != "" {
 		text += " by " + e.GetOther()

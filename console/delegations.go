@@ -9,7 +9,7 @@ import (
 	"cadastre/admin/diagnose"
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/store"
@@ -151,7 +151,7 @@ func (req *request) delegationToTest() (*clusterpb.TestDelegationRequest, error)
 		return asked, nil
 	}
 	signers, err := zone.ParseDS(name, req.value("ds"))
-	asked.Ds = fsm.SignersToProto(signers)
+	asked.Ds = core.SignersToProto(signers)
 	return asked, err
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
 	"cadastre/query/visible"
@@ -101,7 +101,7 @@ func (req *request) planDismissal(d *dismissal) (*plan, error) {
 
 func (req *request) dismiss(d *dismissal, ids []string) (*outcome, error) {
 	dismissed := 0
-	for part := range slices.Chunk(ids, fsm.MaxDismissed) {
+	for part := range slices.Chunk(ids, core.MaxDismissed) {
 		result, err := req.execute(d.Command(part))
 		if err != nil && dismissed > 0 {
 			return nil, conflicting(fmt.Sprintf("Only %d of %d are dismissed. %s", dismissed, len(ids), req.explain(err)))

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/query/visible"
@@ -55,7 +55,7 @@ func commandEffects(tx *store.ReadTx, v *visible.View, body proto.Message) []dif
 		}
 	case *fsmpb.TLDPut:
 		var before history.Facts
-		next := &registry.TLD{Name: registry.DomainName(c.GetName()), Policy: fsm.PolicyFromProto(c.GetPolicy())}
+		next := &registry.TLD{Name: registry.DomainName(c.GetName()), Policy: core.PolicyFromProto(c.GetPolicy())}
 		old, found := tx.TLD(next.Name)
 		if policy.FillLeftOut(old, next); found {
 			before = history.PolicyFacts(&old.Policy)

@@ -10,6 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -70,7 +71,7 @@ func retentionText(text string) string {
 
 func (req *request) retention() (periods *fsmpb.RetentionSet, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
-		periods = fsm.RetentionToProto(tx.Retention())
+		periods = privacy.RetentionToProto(tx.Retention())
 		return nil
 	})
 	return periods, err
@@ -139,12 +140,12 @@ func eraseContact(req *request) (*change, error) {
 		Plan: func() (p *plan, err error) {
 			err = req.view(func(tx *store.ReadTx) error {
 				erase := &fsmpb.ContactErase{Id: req.value("contact"), Former: req.value("what") == "former", Keep: strings.Fields(req.value("keep"))}
-				planned, err := fsm.PlanErasure(tx, erase)
+				planned, err := privacy.PlanErasure(tx, erase)
 				if err != nil {
 					return err
 				}
 				p = req.planErasure(erase, planned)
-				if count := fsm.CountUnrelatedQuotes(tx, planned); count > 0 {
+				if count := privacy.CountUnrelatedQuotes(fsm.Rules(), tx, planned); count > 0 {
 					p.Warnings = append(p.Warnings, counted(int(count), "note, reason or case about another object also loses", "notes, reasons and cases about other objects also lose")+
 						" this person's name, address or number. The export of the contact shows them.")
 				}
@@ -155,7 +156,7 @@ func eraseContact(req *request) (*change, error) {
 	}, nil
 }
 
-func (req *request) planErasure(erase *fsmpb.ContactErase, planned []fsm.PlannedErasure) *plan {
+func (req *request) planErasure(erase *fsmpb.ContactErase, planned []privacy.PlannedErasure) *plan {
 	erase.Id = string(planned[0].ROID)
 	var flags []string
 	if erase.GetFormer() {

@@ -3,8 +3,8 @@ package console
 import (
 	"strconv"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/query/visible"
 	"cadastre/registry"
 )
@@ -53,7 +53,7 @@ func findText(v *visible.View, name, which string) (*fsmpb.TextErase, visible.Te
 		}
 	}
 	for _, o := range v.Objects(name) {
-		if erase, err := fsm.ReasonErase(string(o.ROID), which); err == nil {
+		if erase, err := privacy.ReasonErase(string(o.ROID), which); err == nil {
 			if text, found := v.ReasonAt(o.ROID, registry.LogPlace{Index: erase.GetIndex(), InEntry: erase.GetInEntry()}); found {
 				return erase, text, nil
 			}

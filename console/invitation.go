@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -77,7 +77,7 @@ func proveInvitation(req *request) (open *fsmpb.SessionOpen, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		logins := tx.Logins(handle)
 		open = &fsmpb.SessionOpen{Name: logins.Name, Registrar: string(logins.Registrar), Proof: sum}
-		if !fsm.IsInvitedBy(tx, logins, sum, time.Now()) {
+		if !core.IsInvitedBy(tx, logins, sum, time.Now()) {
 			return unproven("This invitation was used before, was replaced, or has expired. Ask whoever invited you for a new one")
 		}
 		return nil

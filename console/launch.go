@@ -10,7 +10,7 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
 	"cadastre/epp/eppxml"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
 	"cadastre/query/visible"
@@ -190,7 +190,7 @@ func allocatedBy(tx *store.ReadTx, name registry.DomainName) (message string) {
 	if d, found := tx.Domain(name); found {
 		message = "The name is registered."
 		tx.History(d.ROID, func(first *store.Version) bool {
-			if fsm.CauseVerb(&first.Cause) == "launch_application_decide" {
+			if core.CauseVerb(&first.Cause) == "launch_application_decide" {
 				message = fmt.Sprintf("%s allocated this name to %s %s ago.", first.Actor, first.Domain().Sponsor, roughSpan(tx.Now().Sub(first.At)))
 			}
 			return false

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"cadastre/cluster/calls"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/mail"
 	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
@@ -85,7 +85,7 @@ func decidingMail(drops bool) func(*request) (*change, error) {
 				}
 				return &plan{
 					Button: keyText(verb) + " the mail", Done: "That is done.", NoReason: true, Rows: []difference{{Subject: "Mail to " + cmp.Or(string(to), "all"), After: after}},
-					Notes:    []string{fmt.Sprintf("This changes up to %d notices at a time.", fsm.MaxNoticesOfStep)},
+					Notes:    []string{fmt.Sprintf("This changes up to %d notices at a time.", mail.MaxNoticesOfStep)},
 					Lines:    []string{commandLine("mail", verb, cmp.Or(string(to), "--all"))},
 					Commands: []*fsmpb.Command{{Body: &fsmpb.Command_MailDecide{MailDecide: &fsmpb.MailDecide{Recipient: string(to), Drop: drops}}}},
 				}, err

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/mail"
 	"cadastre/query/texts"
 	"cadastre/registry"
 	"cadastre/registry/idn"
@@ -32,7 +34,7 @@ func (req *request) linkedAddress() (address string, err error) {
 		return "", nil //nolint:nilerr // such a link is as invalid as any other
 	}
 	err = req.view(func(tx *store.ReadTx) error {
-		if c, found := tx.Contact(id); found && fsm.NoticeWithLink(tx, c, req.value("code"), time.Now()) != nil && fsm.MayConfirmByLink(tx, c) {
+		if c, found := tx.Contact(id); found && mail.NoticeWithLink(tx, c, req.value("code"), time.Now()) != nil && core.MayConfirmByLink(tx, c) {
 			address = idn.DisplayText(c.MailAddress())
 		}
 		return nil

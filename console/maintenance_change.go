@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/timetext"
 	"cadastre/registry"
@@ -142,7 +142,7 @@ func (req *request) planMaintenance(old *registry.Maintenance) (*plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, before, item := &plan{Done: "The registrars are told."}, req.maintenanceAttributes(old), fsm.MaintenanceToProto(m)
+	p, before, item := &plan{Done: "The registrars are told."}, req.maintenanceAttributes(old), core.MaintenanceToProto(m)
 	line, command := []string{"maintenance", "update", m.ID}, &fsmpb.Command{Body: &fsmpb.Command_MaintenanceUpdate{MaintenanceUpdate: &fsmpb.MaintenanceUpdate{Id: m.ID, Item: item, Revision: m.Revision}}}
 	if m.ID == "" {
 		clear(before)

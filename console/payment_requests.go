@@ -185,5 +185,5 @@ func (req *request) planRequestBooking(verb string) (*plan, error) {
 		Button: "Book " + amount, Done: "Booked " + amount + ".", Dangerous: true, Commands: []*fsmpb.Command{command},
 		Rows:  []difference{{Subject: r.Reference + " for " + strings.Join(r.Names(), ", "), Before: r.Due + " due, with a balance of " + r.Balance, After: amount}},
 		Lines: []string{req.reasoned(append([]string{"billing", verb, r.Reference}, flags...)...)},
-	}, fsm.Validate(command)
+	}, fsm.Lookup(command).Validate()
 }

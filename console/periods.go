@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"cadastre/cluster/calls"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/holds"
 	"cadastre/registry"
@@ -91,10 +91,10 @@ func resumePeriods(req *request) (*change, error) {
 		Fields: []field{{Name: "in_hours", Label: "Hours from now", Hint: "0 ends the hold at once.", Value: "0", Required: true}},
 		Plan: func() (*plan, error) {
 			hours, err := strconv.ParseUint(req.value("in_hours"), 10, 32)
-			if err != nil || hours > fsm.MaxHoldHours {
+			if err != nil || hours > core.MaxHoldHours {
 				return nil, &registry.Error{
 					Code: registry.CodeParameterRange, Field: "in_hours", Value: req.value("in_hours"),
-					Reason: fmt.Sprintf("give a whole number of hours from 0 to %d", fsm.MaxHoldHours),
+					Reason: fmt.Sprintf("give a whole number of hours from 0 to %d", core.MaxHoldHours),
 				}
 			}
 			p := &plan{

@@ -7,8 +7,8 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/query/visible"
 	"cadastre/registry"
 	"cadastre/store"
@@ -135,9 +135,9 @@ func approvePortalRequest(req *request) (*change, error) {
 		p.Reason = "Paid"
 		p.Notes = []string{"The applicant was asked to pay " + registry.FormatMoney(r.PriceMinor, r.Currency) + " with the reference " + r.ID +
 			", and now gets a mail."}
-		house, hasHouse := tx.HouseRegistrar()
+		seller, hasHouse := tx.HouseRegistrar()
 		if tld, hasTLD := tx.TLDOf(r.Name); hasHouse && hasTLD && r.IsOpen() {
-			if now := fsm.HousePrice(tx, tld, house.ID, r.Name, r.Years); now != r.PriceMinor {
+			if now := house.HousePrice(tx, tld, seller.ID, r.Name, r.Years); now != r.PriceMinor {
 				p.Warnings = []string{"The price has changed: the house registrar is charged " + registry.FormatMoney(now, tld.Policy.Currency) + "."}
 			}
 		}

@@ -11,7 +11,7 @@ import (
 
 	"cadastre/admin/plans"
 	"cadastre/cluster/calls"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -239,5 +239,5 @@ func (req *request) signerSet(name registry.DomainName) (*fsmpb.DelegationSigner
 		return &fsmpb.DelegationSignerSet{}, nil
 	}
 	signers, err := zone.ParseDS(name, req.value("ds"))
-	return &fsmpb.DelegationSignerSet{Records: fsm.SignersToProto(signers)}, invalidEntry("ds", err)
+	return &fsmpb.DelegationSignerSet{Records: core.SignersToProto(signers)}, invalidEntry("ds", err)
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"cadastre/epp/orders"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -64,7 +64,7 @@ func (req *request) planPin(r *registry.Registrar) (*plan, error) {
 	update, flag := &fsmpb.RegistrarUpdate{AddCertificateSha256: [][]byte{cert.SHA256}}, "--add-epp-cert"
 	if isOwn {
 		rows = append(rows, difference{Subject: "Its subject", After: cert.Subject})
-		update, flag = &fsmpb.RegistrarUpdate{AddOwnCertificates: []*fsmpb.PinnedCertificate{fsm.CertificateToProto(cert)}}, "--add-own-cert"
+		update, flag = &fsmpb.RegistrarUpdate{AddOwnCertificates: []*fsmpb.PinnedCertificate{core.CertificateToProto(cert)}}, "--add-own-cert"
 	}
 	p := registrarPlan(r, update, "Pin the certificate", "The certificate is pinned.", rows, flag, "FILE")
 	if isOwn {
@@ -110,7 +110,7 @@ func registrarNetworks(req *request, r *registry.Registrar) (*change, error) {
 		Plan: func() (*plan, error) {
 			want := splitWords(req.value("networks"))
 			for i, text := range want {
-				network, err := fsm.ParseSource(text)
+				network, err := core.ParseSource(text)
 				if err != nil {
 					return nil, invalid("networks", req.explain(err))
 				}

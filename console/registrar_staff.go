@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"cadastre/epp/orders"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
 	"cadastre/query/disclose"
@@ -127,7 +127,7 @@ func (req *request) accreditable() (all, thin []option, currencies map[string]st
 				thin = append(thin, option{Value: string(tld.Name)})
 			}
 		}
-		currencies = fsm.TLDCurrencies(tx)
+		currencies = core.TLDCurrencies(tx)
 		return nil
 	})
 	return all, thin, currencies, err
@@ -200,7 +200,7 @@ func (req *request) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 			flags = append(flags, "--"+s.name, line)
 		}
 	}
-	if err := fsm.ParseRegistrarContacts(u.Email, u.GetPublic()); err != nil {
+	if err := core.ParseRegistrarContacts(u.Email, u.GetPublic()); err != nil {
 		return nil, invalidEntry("", err)
 	}
 	if u.GetUrl() != "" && disclose.WebAddress(u.GetUrl()) == "" {
@@ -267,7 +267,7 @@ func registrarCreation(req *request) (*change, error) {
 		if kind < 0 {
 			return nil, invalid("kind", "Choose one of the kinds")
 		}
-		currency, err := fsm.CurrencyOfNewAccount(currencies, req.values("tld"))
+		currency, err := core.CurrencyOfNewAccount(currencies, req.values("tld"))
 		if currency = cmp.Or(strings.ToUpper(req.value("currency")), currency); currency == "" {
 			return nil, err
 		}
@@ -275,7 +275,7 @@ func registrarCreation(req *request) (*change, error) {
 			Id: req.value("id"), Name: req.value("name"), Email: req.value("email"), Currency: currency, Tlds: req.values("tld"), Roid: randomROIDPart(),
 			Testing: kinds[kind].Value == "testing", House: kinds[kind].Value == "house",
 		}
-		if err := fsm.ParseRegistrarContacts(&create.Email, nil); err != nil {
+		if err := core.ParseRegistrarContacts(&create.Email, nil); err != nil {
 			return nil, invalidEntry("email", err)
 		}
 		command, next := &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: create}}, pathTo("registrars", create.GetId(), "onboarding")

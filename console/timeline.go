@@ -10,6 +10,7 @@ import (
 
 	"cadastre/epp/orders"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/registry"
@@ -107,7 +108,7 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 	if isFirst && r.Kind == registry.KindDomain {
 		m.Message = "Registered."
 	}
-	if describeCause(&r.Cause).Has(fsm.IsImport) {
+	if describeCause(&r.Cause).Has(core.IsImport) {
 		m.Message = "Imported."
 	}
 	p.addMoney(&m, r.Version)
@@ -155,8 +156,8 @@ const detailsChanged = "Details changed"
 // changeText names the command where that says most, and else what became different. It never
 // tells of a case, which may be secret.
 func changeText(old, r *record, changed []string) string {
-	verb := fsm.CauseVerb(&r.Cause)
-	if d := fsm.Describe(verb); d.Kind == r.Kind && !d.Has(fsm.IsEdit) && len(changed) > 0 {
+	verb := core.CauseVerb(&r.Cause)
+	if d := fsm.Rules().Describe(verb); d.Kind == r.Kind && !d.Has(core.IsEdit) && len(changed) > 0 {
 		return d.Title
 	}
 	switch a, b := old.Domain, r.Domain; {
@@ -174,7 +175,7 @@ func changeText(old, r *record, changed []string) string {
 	case a.Pending != nil && b.Pending == nil:
 		return "Manual review ended"
 	case b.ExpiresAt.After(a.ExpiresAt):
-		return map[bool]string{true: "Renewed by the registry", false: "Renewed automatically"}[fsm.Describe(verb).Kind == registry.KindCase]
+		return map[bool]string{true: "Renewed by the registry", false: "Renewed automatically"}[fsm.Rules().Describe(verb).Kind == registry.KindCase]
 	case a.ExpiryGraceEndsAt.IsZero() && !b.ExpiryGraceEndsAt.IsZero():
 		return "Expired"
 	case !bytes.Equal(a.AuthInfo.Hash, b.AuthInfo.Hash):

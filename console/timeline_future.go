@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -69,7 +69,7 @@ func (f *forecast) addDomain(d *registry.Domain) {
 			f.add(c.ReviewAt, c.OpenedBy+" looks at "+caseTitle(c)+" again.")
 		}
 	}
-	if !d.PausedAt.IsZero() && (d.Phase != registry.PhaseNone || !fsm.RenewsItself(f.tx, tld, d)) {
+	if !d.PausedAt.IsZero() && (d.Phase != registry.PhaseNone || !core.RenewsItself(f.tx, tld, d)) {
 		return // nothing ends while the lock lasts
 	}
 	switch d.Phase {
@@ -94,7 +94,7 @@ func (f *forecast) addExpiry(tld *registry.TLD, d *registry.Domain) {
 	deletedAt := d.ExpiryGraceEndsAt
 	switch {
 	case !deletedAt.IsZero():
-	case fsm.RenewsItself(f.tx, tld, d):
+	case core.RenewsItself(f.tx, tld, d):
 		sale := policy.Renewal(d, 1, expiresAt)
 		sale.Registrar = payer
 		f.addCharge(expiresAt, fmt.Sprintf("Renews automatically. %s pays %s.", sponsorName(f.tx, payer),

@@ -7,6 +7,7 @@ import (
 
 	"cadastre/epp/orders"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/registry"
@@ -47,7 +48,7 @@ func (since changedSince) add(facts []history.Difference, labels map[string]stri
 func (p *recordPage) undoing(old, r *record, isAgain bool) link {
 	undo := p.undoingAlone(old, r)
 	switch {
-	case undo.Text == undoneSince || !fsm.Describe(fsm.CauseVerb(&r.Cause)).Has(fsm.IsEdit):
+	case undo.Text == undoneSince || !fsm.Rules().Describe(core.CauseVerb(&r.Cause)).Has(core.IsEdit):
 		return undo
 	case isAgain:
 		return link{Text: changedAgain + "."}
@@ -61,7 +62,7 @@ func (p *recordPage) undoing(old, r *record, isAgain bool) link {
 const undoneSince = "Undone since."
 
 func (p *recordPage) undoingAlone(old, r *record) link {
-	staffCan, verb := "The support role can undo it.", fsm.CauseVerb(&r.Cause)
+	staffCan, verb := "The support role can undo it.", core.CauseVerb(&r.Cause)
 	if !p.v.isStaff() {
 		staffCan = "The registry can undo it."
 	}
@@ -70,7 +71,7 @@ func (p *recordPage) undoingAlone(old, r *record) link {
 		return link{Text: staffCan}
 	case old.Sponsor != r.Sponsor && r.Domain != nil && p.r.Sponsor != old.Sponsor:
 		return p.action("Give it back", withQuery(p.Address+"/transfer", "to", string(old.Sponsor), "preview", "1"), staffCan)
-	case fsm.Describe(verb).Has(fsm.SetsServerStatuses):
+	case fsm.Rules().Describe(verb).Has(core.SetsServerStatuses):
 		now := p.r.ownLocks()
 		added, removed := orders.Missing(old.ownLocks(), r.ownLocks()), orders.Missing(r.ownLocks(), old.ownLocks())
 		back := url.Values{"add": orders.Missing(now, removed), "remove": orders.Missing(orders.Missing(now, added), added)}
@@ -78,7 +79,7 @@ func (p *recordPage) undoingAlone(old, r *record) link {
 			return link{Text: undoneSince}
 		}
 		return p.action("Undo it", addressWith(p.Address+"/status", back), staffCan)
-	case fsm.Describe(verb).Has(fsm.IsEdit) && r.Actor == string(p.r.Sponsor):
+	case fsm.Rules().Describe(verb).Has(core.IsEdit) && r.Actor == string(p.r.Sponsor):
 		undo := p.askRegistrar("Change it by hand", "update")
 		if back := formerFields(old.Domain, r.Domain); len(back) > 0 && undo.URL == p.registrarForm("update") {
 			undo = link{Text: "Change it back", URL: undo.URL + "&preview=1&" + back.Encode()}
@@ -128,7 +129,7 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 		return link{Text: "A deletion in the grace period undoes it."}
 	case verb == "case_close":
 		return link{Text: "A new case would undo it."}
-	case fsm.Describe(verb).Kind == registry.KindCase:
+	case fsm.Rules().Describe(verb).Kind == registry.KindCase:
 		return link{Text: "It ends with its case."}
 	case verb == "domain_lock" && now.IsLocked():
 		return p.action("Undo it", p.Address+"/unlock?preview=1", staffCan)

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
 	"cadastre/registry"
@@ -99,7 +99,7 @@ func readPolicyDocument(text []byte) (*registry.TLD, error) {
 func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	policy.FillLeftOut(old, next)
 	name, before := string(next.Name), cmp.Or(old, &registry.TLD{Name: next.Name})
-	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: fsm.PolicyToProto(&next.Policy)}
+	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: core.PolicyToProto(&next.Policy)}
 	p := &plan{Rows: policyDifferences(document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.", Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{req.reasoned("tld", "apply", "-f", name+".toml")}}
 	if len(p.Rows) == 0 {
@@ -144,7 +144,7 @@ func addTLD(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	currency, _ := fsm.CurrencyOfNewAccount(currencies, nil) // none is proposed unless all TLDs have the same
+	currency, _ := core.CurrencyOfNewAccount(currencies, nil) // none is proposed unless all TLDs have the same
 	return &change{Head: h, Back: "/tlds", Fields: []field{
 		{Name: "name", Label: "Name", Hint: "Such as example or co.example", Mono: true},
 		{Name: "servers", Label: "Its name servers", Hint: "One a line, with its addresses if it is under the TLD: a.nic.example 192.0.2.1", Kind: fieldLines, Mono: true},

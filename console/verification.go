@@ -7,7 +7,7 @@ import (
 
 	"cadastre/cluster/calls"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/query/listing"
@@ -184,7 +184,7 @@ func (p *recordPage) addChecks() {
 			{Text: "Record a check", URL: p.Address + "/verify"}, {Text: "Report a check", URL: p.registrarForm("verify")},
 			{Text: "Request verification", URL: p.Address + "/request-verification"},
 		}
-		if len(fsm.WithdrawableFields(p.tx, c)) > 0 {
+		if len(core.WithdrawableFields(p.tx, c)) > 0 {
 			links = append(links, link{Text: "Withdraw the request", URL: p.Address + "/withdraw-verification"})
 			section.Aside = link{Text: "Deadlines of its names", URL: withQuery("/verification", "contact", p.r.Key)}
 		}
@@ -200,7 +200,7 @@ func checking(describe func(*request, *registry.Contact) *change) func(*request)
 		var contact *registry.Contact
 		err := req.view(func(tx *store.ReadTx) error {
 			id := registry.ContactID(req.path("name"))
-			if isOwn, _ := fsm.ContactReach(tx, id, req.TLDs); isOwn || req.seesEverything() {
+			if isOwn, _ := core.ContactReach(tx, id, req.TLDs); isOwn || req.seesEverything() {
 				contact, _ = tx.Contact(id)
 			}
 			if contact == nil {
@@ -242,7 +242,7 @@ func withoutFailedEmail(c *registry.Contact, fields []registry.CheckedField) []r
 func (req *request) wrongEmailNotes(c *registry.Contact, fields []string) (notes []string, err error) {
 	err = req.view(func(tx *store.ReadTx) error {
 		switch {
-		case !fsm.HasWrongEmail(tx, c):
+		case !core.HasWrongEmail(tx, c):
 		case slices.Contains(fields, string(registry.CheckedEmail)):
 			notes = []string{"Staff found this e-mail address wrong. That finding ends, and whoever reads its mail gets the contact's data again."}
 		default:
@@ -387,7 +387,7 @@ func requestVerification(req *request, c *registry.Contact) *change {
 func withdrawVerification(req *request, c *registry.Contact) *change {
 	var due, open []registry.CheckedField
 	err := req.view(func(tx *store.ReadTx) error {
-		due, open = fsm.DueFields(tx, c), fsm.WithdrawableFields(tx, c)
+		due, open = core.DueFields(tx, c), core.WithdrawableFields(tx, c)
 		return nil
 	})
 	withdrawal := &change{Head: head{Title: "Withdraw the request for verification of " + string(c.ID)}}

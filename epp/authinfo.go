@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"cadastre/epp/eppxml"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -145,7 +145,7 @@ func (c *call) checkAuthInfo(tx *store.ReadTx, given *eppxml.AuthInfo, target *a
 func (c *call) present(tx *store.ReadTx, given *eppxml.AuthInfo, target *authTarget) error {
 	isOther := target.sponsor != c.registrar
 	if isOther {
-		if err := fsm.CheckAuthInfoAttempt(tx, c.registrar, target.object); err != nil {
+		if err := core.CheckAuthInfoAttempt(tx, c.registrar, target.object); err != nil {
 			return err
 		}
 	}

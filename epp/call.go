@@ -6,6 +6,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -68,7 +69,7 @@ func (c *call) carryOut(ctx context.Context, command *fsmpb.Command) (*fsmpb.Res
 	if c.person != nil {
 		c.person.sign(command)
 	}
-	if err := fsm.Validate(command); err != nil {
+	if err := fsm.Lookup(command).Validate(); err != nil {
 		return nil, err
 	}
 	if err := c.checkDelegation(ctx, command); err != nil {
@@ -76,7 +77,7 @@ func (c *call) carryOut(ctx context.Context, command *fsmpb.Command) (*fsmpb.Res
 	}
 	result, err := c.server.cfg.Proposer.Propose(ctx, command)
 	if err != nil {
-		return nil, fmt.Errorf("propose %s: %w", fsm.Verb(command), err)
+		return nil, fmt.Errorf("propose %s: %w", core.Verb(command), err)
 	}
 	if c.person != nil {
 		c.person.Result = result

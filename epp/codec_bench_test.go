@@ -41,7 +41,7 @@ func BenchmarkCreate(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		if err := fsm.Validate(&fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}}); err != nil {
+		if err := fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}}).Validate(); err != nil {
 			b.Fatal(err)
 		}
 		encoded(b, codeOK, eppxml.AppendDomainCreData(nil, &eppxml.DomainCreData{Name: create.GetName(), CrDate: at, ExDate: at}))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
 	"cadastre/registry"
@@ -85,7 +86,7 @@ func (c *call) checkDelegation(ctx context.Context, command *fsmpb.Command) erro
 		counts.Passed.Add(1)
 	}
 	if len(change.failures) > 0 {
-		command.DelegationWarning = &fsmpb.DelegationWarning{Name: string(name), Findings: fsm.FindingsToProto(firstFindings(change.failures))}
+		command.DelegationWarning = &fsmpb.DelegationWarning{Name: string(name), Findings: core.FindingsToProto(firstFindings(change.failures))}
 	}
 	return nil
 }
@@ -117,7 +118,7 @@ func firstFindings(findings []registry.Finding) []registry.Finding {
 
 // changesOf returns none if there is nothing to test, or if the command will be refused anyway.
 func changesOf(tx *store.ReadTx, command *fsmpb.Command, now time.Time) (changes []*delegationChange) {
-	after, names := fsm.PreviewDelegations(tx, command, now)
+	after, names := core.PreviewDelegations(tx, fsm.Lookup(command), now)
 	for _, name := range names {
 		tld, _ := tx.TLD(name.Parent())
 		next, _ := after.Domain(name)

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"cadastre/epp/eppxml"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -56,7 +56,7 @@ func (c *call) domainTransferred(ctx context.Context, name string, command *fsmp
 	if err != nil {
 		return nil, err
 	}
-	a := c.done(result, domainTrnData(name, fsm.TransferFromProto(result.GetTransfer())))
+	a := c.done(result, domainTrnData(name, core.TransferFromProto(result.GetTransfer())))
 	return c.withFees(a, "trnData", charged(feeRefund, result), result), nil
 }
 
@@ -91,7 +91,7 @@ func (c *call) domainTransferRequest(ctx context.Context, name string, q *eppxml
 	if err != nil {
 		return nil, err
 	}
-	a := c.done(result, domainTrnData(name, fsm.TransferFromProto(result.GetTransfer())))
+	a := c.done(result, domainTrnData(name, core.TransferFromProto(result.GetTransfer())))
 	return c.withFees(a, "trnData", chargedUntil(feeTransfer, result, c.policyOf(name).TransferGraceDays), result), nil
 }
 

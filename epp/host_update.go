@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"cadastre/epp/eppxml"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -60,7 +60,7 @@ func (c *call) leaveAddresses(ctx context.Context, command *fsmpb.HostUpdate) er
 		if _, inside := tx.TLDOf(registry.DomainName(command.GetNewName())); inside || !found || host.Sponsor != c.registrar {
 			return nil
 		}
-		command.RemoveAddresses = fsm.AddressesToProto(host.Addresses)
+		command.RemoveAddresses = core.AddressesToProto(host.Addresses)
 		return nil
 	})
 }

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"cadastre/admin/idnfile"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -35,7 +35,7 @@ func (h *harness) offerTable(t testing.TB, tag, file string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, part := range fsm.IDNTableParts(tag, table.Data) {
+	for _, part := range core.IDNTableParts(tag, table.Data) {
 		h.registry.operator(t, &fsmpb.Command{Body: &fsmpb.Command_IdnTableLoad{IdnTableLoad: part}})
 	}
 	p := testPolicy("example")

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"cadastre/epp/eppxml"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -53,7 +53,7 @@ func (c *call) launchCreate(ctx context.Context, q *eppxml.DomainCreate) (*comma
 	}
 	var content registry.MarkContent // a registration keeps none of it, so it stays out of the log
 	if mark != nil {
-		command.SignedMark, content = fsm.SignedMarkToProto(mark), mark.Content
+		command.SignedMark, content = core.SignedMarkToProto(mark), mark.Content
 	}
 	command.LaunchPhase = phaseName(given.Phase)
 	for i := range given.Notices {

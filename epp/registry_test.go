@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -134,7 +135,7 @@ func (r *localRegistry) must(t testing.TB, command *fsmpb.Command) {
 		err = fsm.ResultError(result)
 	}
 	if err != nil {
-		t.Fatalf("%s: %v", fsm.Verb(command), err)
+		t.Fatalf("%s: %v", core.Verb(command), err)
 	}
 }
 
@@ -153,7 +154,7 @@ func (r *localRegistry) advance(t *testing.T, by time.Duration) {
 			t.Fatal(err)
 		}
 		more = result.GetMoreDue()
-		if err := r.store.View(func(tx *store.ReadTx) error { more = more || fsm.HasWork(tx); return nil }); err != nil {
+		if err := r.store.View(func(tx *store.ReadTx) error { more = more || fsm.Rules().HasWork(tx); return nil }); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"cadastre/epp/eppxml"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -53,7 +53,7 @@ func (c *call) transferred(ctx context.Context, command *fsmpb.Command, data fun
 	if err != nil {
 		return nil, err
 	}
-	return c.done(result, data(fsm.TransferFromProto(result.GetTransfer()))), nil
+	return c.done(result, data(core.TransferFromProto(result.GetTransfer()))), nil
 }
 
 func domainTrnData(name string, t *registry.Transfer) []byte {

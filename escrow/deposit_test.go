@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"cadastre/escrow"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/test/size"
@@ -183,7 +183,7 @@ func TestDifferentialsLeadToTheWhole(t *testing.T) {
 		if w.now.Equal(last.AddDate(0, 0, -3)) { // contacts are no longer kept, and go
 			policy := policyOf("example")
 			policy.DataModel, policy.RegistrantRequired = registry.DataModelThin, false
-			w.must("", &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "again", Policy: fsm.PolicyToProto(policy)}}})
+			w.must("", &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "again", Policy: core.PolicyToProto(policy)}}})
 		}
 		w.day(30)
 		w.pass(w.now.Add(time.Millisecond))

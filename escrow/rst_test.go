@@ -12,7 +12,7 @@ import (
 
 	"cadastre/epp"
 	"cadastre/escrow"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -106,7 +106,7 @@ func TestVerifyAsksNoCountryForIANANumbers(t *testing.T) {
 func livelyDeposit(t *testing.T, p *registry.TLDPolicy) string {
 	t.Helper()
 	w := newWorld(t, 3, "example")
-	put := &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "again", Policy: fsm.PolicyToProto(p)}}}
+	put := &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "again", Policy: core.PolicyToProto(p)}}}
 	w.must("", put)
 	w.must("", &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{
 		Id: "reg-a", Public: &fsmpb.RegistrarPublic{PostalCode: new("longer than the schema allows"), City: new("\u00a0")},

@@ -16,6 +16,7 @@ import (
 
 	"cadastre/escrow"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -46,7 +47,7 @@ func newWorld(t *testing.T, seed uint64, tlds ...string) *world {
 	w := &world{t: t, random: rand.New(rand.NewPCG(seed, 22)), store: st, machine: fsm.New(st), now: begin, tlds: tlds, done: map[string]int{}}
 	w.must("", &fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}})
 	for i, tld := range tlds {
-		w.must("", &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: tld, Roid: fmt.Sprint("T", i), Policy: fsm.PolicyToProto(policyOf(tld))}}})
+		w.must("", &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: tld, Roid: fmt.Sprint("T", i), Policy: core.PolicyToProto(policyOf(tld))}}})
 	}
 	for i, id := range registrars() {
 		w.must("", &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
@@ -95,7 +96,7 @@ func (w *world) send(actor string, c *fsmpb.Command) registry.Code {
 	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
 	code := registry.Code(results[0][0].GetCode())
 	if code.IsSuccess() {
-		w.done[fsm.Verb(c)]++
+		w.done[core.Verb(c)]++
 	}
 	return code
 }
@@ -103,7 +104,7 @@ func (w *world) send(actor string, c *fsmpb.Command) registry.Code {
 func (w *world) must(actor string, c *fsmpb.Command) {
 	w.t.Helper()
 	if code := w.send(actor, c); !code.IsSuccess() {
-		w.t.Fatalf("%s by %q: %v", fsm.Verb(c), actor, code)
+		w.t.Fatalf("%s by %q: %v", core.Verb(c), actor, code)
 	}
 }
 
@@ -125,7 +126,7 @@ func (w *world) pass(until time.Time) {
 		}
 		for busy := true; busy; {
 			w.must("", &fsmpb.Command{Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})
-			if err := w.store.View(func(tx *store.ReadTx) error { busy = fsm.HasWork(tx); return nil }); err != nil {
+			if err := w.store.View(func(tx *store.ReadTx) error { busy = fsm.Rules().HasWork(tx); return nil }); err != nil {
 				w.t.Fatal(err)
 			}
 		}

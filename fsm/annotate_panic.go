@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry/idn/unicode15"
 	"cadastre/store"
@@ -15,13 +16,13 @@ import (
 // Halt are no such.
 func annotatePanic(reason any, e *Entry, place uint32) any {
 	switch reason.(type) {
-	case *store.Fault, *Halt:
+	case *store.Fault, *core.Halt:
 		return reason
 	}
 	if e == nil || len(e.Data) == 0 {
 		return reason
 	}
-	return &Halt{Index: e.Index, Digest: EntryDigest(e.Data), Reason: fmt.Sprintf("%s panicked: %v", describeCommand(e.Data, place), reason)}
+	return &core.Halt{Index: e.Index, Digest: EntryDigest(e.Data), Reason: fmt.Sprintf("%s panicked: %v", describeCommand(e.Data, place), reason)}
 }
 
 // describeCommand returns the name and sender of a command, and none of its content.
@@ -31,5 +32,5 @@ func describeCommand(data []byte, place uint32) string {
 		return "it"
 	}
 	command := envelope.GetCommands()[place]
-	return fmt.Sprintf("%s of %s (clTRID %s)", Verb(command), unicode15.Quote(command.GetActor().GetId()), unicode15.Quote(command.GetCltrid()))
+	return fmt.Sprintf("%s of %s (clTRID %s)", core.Verb(command), unicode15.Quote(command.GetActor().GetId()), unicode15.Quote(command.GetCltrid()))
 }

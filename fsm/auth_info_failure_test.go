@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -25,7 +25,7 @@ func attempts(w *world, registrar string, object registry.ROID, times int) int {
 func isClosed(w *world, registrar string, object registry.ROID) bool {
 	closed := false
 	w.view(func(tx *store.ReadTx) {
-		closed = fsm.CheckAuthInfoAttempt(tx, registry.RegistrarID(registrar), object) != nil
+		closed = core.CheckAuthInfoAttempt(tx, registry.RegistrarID(registrar), object) != nil
 	})
 	return closed
 }

@@ -23,7 +23,7 @@ func TestANodeSpeaksForItselfOnly(t *testing.T) {
 		{Body: &fsmpb.Command_OutboxLease{OutboxLease: lease}},
 		{Body: &fsmpb.Command_ReportSent{ReportSent: &fsmpb.ReportSent{Lease: lease}}},
 	} {
-		if CheckForwarded("n1", bySystem(command)) != nil || !errors.Is(CheckForwarded("n2", command), registry.CodeAuthorization) {
+		if Lookup(bySystem(command)).CheckForwarded("n1") != nil || !errors.Is(Lookup(command).CheckForwarded("n2"), registry.CodeAuthorization) {
 			t.Errorf("%v is not accepted from n1 alone", command)
 		}
 	}
@@ -41,7 +41,7 @@ func TestWhatNoNodeMayForward(t *testing.T) {
 			Body:  &fsmpb.Command_NodeRemove{NodeRemove: &fsmpb.NodeRemove{NodeId: "n2"}},
 		},
 	} {
-		if err := CheckForwarded("n2", command); !errors.Is(err, registry.CodeAuthorization) {
+		if err := Lookup(command).CheckForwarded("n2"); !errors.Is(err, registry.CodeAuthorization) {
 			t.Errorf("%v: %v", command, err)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -18,7 +18,7 @@ func TestStoryChangeOfCurrencyReadsBoundedTokens(t *testing.T) {
 	s.view(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
 	putIn := func(currency string) string {
 		p.Currency = currency
-		return `operator tld_put {"name": "empty", "roid": "EMPTY", "policy": ` + protojson.MarshalOptions{}.Format(fsm.PolicyToProto(&p)) + `}`
+		return `operator tld_put {"name": "empty", "roid": "EMPTY", "policy": ` + protojson.MarshalOptions{}.Format(core.PolicyToProto(&p)) + `}`
 	}
 	s.must(putIn("EUR"))
 	s.must(putIn("USD"))

@@ -7,7 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
+	"cadastre/fsm/house"
 	"cadastre/query/events"
 	"cadastre/query/listing"
 	"cadastre/query/search"
@@ -163,7 +164,7 @@ func TestCreateThatPurges(t *testing.T) {
 	}
 	s.view(func(tx *store.ReadTx) {
 		tx.HistoryBack(former, func(v *store.Version) bool {
-			want(s, "last version", fmt.Sprint(v.Deleted, " ", v.Actor, " ", fsm.CauseVerb(&v.Cause)), "true ticker tick")
+			want(s, "last version", fmt.Sprint(v.Deleted, " ", v.Actor, " ", core.CauseVerb(&v.Cause)), "true ticker tick")
 			return false
 		})
 	})
@@ -436,7 +437,7 @@ func TestShownPricesIncludeTheDropFee(t *testing.T) {
 	s.jump(s.deleteAfterGrace("gold.example").Sub(s.now))
 	s.view(func(tx *store.ReadTx) {
 		tld, _ := tx.TLD("example")
-		want(s, "price in the portal", fsm.HousePrice(tx, tld, "reg-b", "gold.example", 1), 51000)
+		want(s, "price in the portal", house.HousePrice(tx, tld, "reg-b", "gold.example", 1), 51000)
 		if offers := search.Offers(tx, &registry.Person{Registrar: "reg-b"}, "gold.example"); len(offers) != 1 || offers[0].Price != "510.00" {
 			t.Errorf("a search offers %+v", offers)
 		}

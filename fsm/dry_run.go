@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -14,7 +15,7 @@ func DryRun(tx *store.ReadTx, commands []*fsmpb.Command, stopped func() error) (
 		if err := stopped(); err != nil {
 			return nil, err
 		}
-		result := new(Machine).applyOnce(trial, command, trial.Now(), &Effects{})
+		result := new(Machine).applyOnce(trial, command, trial.Now(), &core.Effects{})
 		if results = append(results, result); !registry.Code(result.GetCode()).IsSuccess() {
 			break
 		}

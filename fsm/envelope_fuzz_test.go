@@ -6,6 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -97,19 +98,19 @@ func FuzzDecodeEnvelope(f *testing.F) {
 			t.Errorf("decoding lost something: halt %v", halt)
 		}
 		for i, command := range envelope.GetCommands() {
-			first := Validate(command)
-			if other := Validate(second.GetCommands()[i]); (first == nil) != (other == nil) {
+			first := Lookup(command).Validate()
+			if other := Lookup(second.GetCommands()[i]).Validate(); (first == nil) != (other == nil) {
 				t.Errorf("one command, two verdicts: %v and %v", first, other)
 			}
 		}
 	})
 }
 
-func decodeOrHalt(data []byte) (envelope *fsmpb.Envelope, halt *Halt) {
+func decodeOrHalt(data []byte) (envelope *fsmpb.Envelope, halt *core.Halt) {
 	defer func() {
 		if r := recover(); r != nil {
 			var ok bool
-			if halt, ok = r.(*Halt); !ok {
+			if halt, ok = r.(*core.Halt); !ok {
 				panic(r)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"cadastre/fsm"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -37,7 +38,7 @@ func TestErasureLeavesOtherHoldersOfTheID(t *testing.T) {
 	}
 	useOnce("old.example", "Late has left Bern")
 	w.view(func(tx *store.ReadTx) {
-		fsm.EachQuote(tx, roids[1], func(q *store.Quote) bool {
+		privacy.EachQuote(fsm.Rules(), tx, roids[1], func(q *store.Quote) bool {
 			if !strings.HasPrefix(q.Texts[0], "Middle") {
 				t.Errorf("the export has %q", q.Texts)
 			}

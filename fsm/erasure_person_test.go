@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -126,9 +127,9 @@ func TestErasureReachesTheHistoryOfRegistrarsAndTLDs(t *testing.T) {
 	w.because("complaint of mrkmail@host.test", "operator", "tld_put", w.fileWith(`tld.json {"contacts_at_transfer": 2}`))
 	roid, exported := w.roidOf("jane"), 0
 	w.view(func(tx *store.ReadTx) {
-		fsm.EachQuote(tx, roid, func(*store.Quote) bool { exported++; return true })
-		plan, err := fsm.PlanErasure(tx, &fsmpb.ContactErase{Id: "jane"})
-		if counted := fsm.CountUnrelatedQuotes(tx, plan); err != nil || counted != 2 || exported != 2 {
+		privacy.EachQuote(fsm.Rules(), tx, roid, func(*store.Quote) bool { exported++; return true })
+		plan, err := privacy.PlanErasure(tx, &fsmpb.ContactErase{Id: "jane"})
+		if counted := privacy.CountUnrelatedQuotes(fsm.Rules(), tx, plan); err != nil || counted != 2 || exported != 2 {
 			t.Errorf("the preview counts %d reasons (%v) and the export has %d, want 2", counted, err, exported)
 		}
 	})

@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -65,8 +66,8 @@ func TestErasurePlanCountsUnrelatedQuotes(t *testing.T) {
 		w.addNote(name, "by court order")
 	}
 	w.view(func(tx *store.ReadTx) {
-		plan, err := fsm.PlanErasure(tx, &fsmpb.ContactErase{Id: "phrase"})
-		if count := fsm.CountUnrelatedQuotes(tx, plan); err != nil || count != 3 {
+		plan, err := privacy.PlanErasure(tx, &fsmpb.ContactErase{Id: "phrase"})
+		if count := privacy.CountUnrelatedQuotes(fsm.Rules(), tx, plan); err != nil || count != 3 {
 			t.Errorf("%d unrelated quotes (%v), want the case and two of the notes", count, err)
 		}
 	})
@@ -113,7 +114,7 @@ func (w *world) repeatErasuresOf(lost *world) {
 	w.t.Helper()
 	lost.view(func(tx *store.ReadTx) {
 		for _, e := range tx.Erasures() {
-			repeat := &fsmpb.Command_ErasureRepeat{ErasureRepeat: &fsmpb.ErasureRepeat{Erasure: fsm.ErasureToProto(&e)}}
+			repeat := &fsmpb.Command_ErasureRepeat{ErasureRepeat: &fsmpb.ErasureRepeat{Erasure: privacy.ErasureToProto(&e)}}
 			if err := fsm.ResultError(w.apply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE}, Body: repeat})); err != nil {
 				w.t.Fatal(err)
 			}

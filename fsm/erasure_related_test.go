@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -40,7 +40,7 @@ func (w *world) rewriteJane(name, email string) {
 func (w *world) requirePlan(erase *fsmpb.ContactErase, want ...string) {
 	w.t.Helper()
 	w.view(func(tx *store.ReadTx) {
-		plan, err := fsm.PlanErasure(tx, erase)
+		plan, err := privacy.PlanErasure(tx, erase)
 		var got []string
 		for i := range plan {
 			got = append(got, plan[i].Summary())

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/test/logtest"
@@ -44,7 +44,7 @@ func TestRequestForErasureIsNotAboutALaterContactWithTheID(t *testing.T) {
 	expect(t, r, registry.CodeAuthorization, fmt.Sprintf(`system portal_withdraw {"id": %q, "session": %q}`, id, logInToSite(t, r, "jane")))
 	r.View(func(tx *store.ReadTx) {
 		later, _ := tx.Contact("jane")
-		if request, _ := tx.PortalRequest(id); request.ContactROID != first.ROID || fsm.ErasureRequestOf(tx, later) != nil {
+		if request, _ := tx.PortalRequest(id); request.ContactROID != first.ROID || house.ErasureRequestOf(tx, later) != nil {
 			t.Errorf("the request names %s, want only %s", request.ContactROID, first.ROID)
 		}
 	})

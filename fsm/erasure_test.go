@@ -11,6 +11,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/query/check"
 	"cadastre/registry"
 	"cadastre/store"
@@ -179,7 +180,7 @@ func TestErasureLeavesNoMarker(t *testing.T) {
 			roid, ledger := w.roidOf("jane"), w.ledger()
 			var kinds []store.QuoteKind
 			w.view(func(tx *store.ReadTx) {
-				fsm.EachQuote(tx, roid, func(q *store.Quote) bool { kinds = append(kinds, q.Kind); return true })
+				privacy.EachQuote(fsm.Rules(), tx, roid, func(q *store.Quote) bool { kinds = append(kinds, q.Kind); return true })
 			})
 			for _, kind := range []store.QuoteKind{store.QuoteNote, store.QuoteReason, store.QuoteRestoreReport, store.QuoteApplication,
 				store.QuoteMessage, store.QuoteProposal, store.QuoteCase, store.QuoteDisclosure} {
@@ -287,7 +288,7 @@ func TestErasureRepeatedInAnOlderState(t *testing.T) {
 		w.must(`reg-a domain_update {"name": "one.example", "registrant": "c-one"}`)
 		w.must(fmt.Sprintf(`operator! contact_erase {"id": "jane", "former": %t}`, former))
 		w.view(func(tx *store.ReadTx) {
-			repeat := &fsmpb.ErasureRepeat{Erasure: fsm.ErasureToProto(&tx.Erasures()[0])}
+			repeat := &fsmpb.ErasureRepeat{Erasure: privacy.ErasureToProto(&tx.Erasures()[0])}
 			result := restored.apply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE}, Body: &fsmpb.Command_ErasureRepeat{ErasureRepeat: repeat}})
 			if err := fsm.ResultError(result); err != nil {
 				t.Fatal(err)
@@ -415,7 +416,7 @@ func TestTwoErasuresOfOneContactAreRepeated(t *testing.T) {
 	}
 	w.view(func(tx *store.ReadTx) {
 		for _, e := range tx.Erasures() {
-			repeat(fsm.ErasureToProto(&e))
+			repeat(privacy.ErasureToProto(&e))
 		}
 	})
 	restored.tickAll()

@@ -5,6 +5,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -38,7 +39,7 @@ func TestSecondRepeatedErasureDeletesRequests(t *testing.T) {
 	for _, field := range []registry.PersonalField{"name", registry.AllFields} {
 		e := &registry.Erasure{ROID: last.Contact().ROID, At: last.At, From: last.Place(),
 			Fields: []registry.ErasedField{{Field: field, Before: registry.LogPlace{Index: last.Index + 1}}}}
-		body := &fsmpb.Command_ErasureRepeat{ErasureRepeat: &fsmpb.ErasureRepeat{Erasure: fsm.ErasureToProto(e)}}
+		body := &fsmpb.Command_ErasureRepeat{ErasureRepeat: &fsmpb.ErasureRepeat{Erasure: privacy.ErasureToProto(e)}}
 		if err := fsm.ResultError(w.apply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE}, Body: body})); err != nil {
 			t.Fatal(err)
 		}

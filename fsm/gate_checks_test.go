@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -270,7 +270,7 @@ func TestLastNameOfALargeHolderIsDue(t *testing.T) {
 		w.onDay(1)
 		w.view(func(tx *store.ReadTx) {
 			c, _ := tx.Contact("c-one")
-			if due := fsm.DueFields(tx, c); !slices.Equal(due, []registry.CheckedField{registry.CheckedEmail}) || !fsm.MayConfirmByLink(tx, c) {
+			if due := core.DueFields(tx, c); !slices.Equal(due, []registry.CheckedField{registry.CheckedEmail}) || !core.MayConfirmByLink(tx, c) {
 				t.Errorf("from level %d: due are %v, want the e-mail address, by a link", level, due)
 			}
 			tx.VerifyIndexes(func() bool { return true }, func(m store.IndexMismatch) { t.Errorf("from level %d: %+v", level, m) })
@@ -357,7 +357,7 @@ func TestFindingAboutAnAddressEndsOnlyIfItIsNamed(t *testing.T) {
 		wantWrong := func(want bool) {
 			t.Helper()
 			w.view(func(tx *store.ReadTx) {
-				if c, _ := tx.Contact("c-one"); fsm.HasWrongEmail(tx, c) != want {
+				if c, _ := tx.Contact("c-one"); core.HasWrongEmail(tx, c) != want {
 					t.Errorf("%s: the address counts as wrong: %v, want %v", step, !want, want)
 				}
 			})

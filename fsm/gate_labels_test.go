@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -19,7 +19,7 @@ const (
 
 func (s scenario) obstacle(number uint64) (text string) {
 	p := s.proposal(number)
-	s.view(func(tx *store.ReadTx) { text = fsm.Obstacle(tx, p) })
+	s.view(func(tx *store.ReadTx) { text = core.Obstacle(tx, p) })
 	return text
 }
 

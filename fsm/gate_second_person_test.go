@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -46,7 +46,7 @@ func TestWaitingOrderFollowsNoNewAddress(t *testing.T) {
 				want(s, "the change", s.order("contact_update", `{"id": "c-new", `+change+`}`), registry.CodeOK)
 				s.view(func(tx *store.ReadTx) {
 					p, _ := tx.Proposal(1)
-					want(s, "the reviewer is told", strings.Contains(fsm.Obstacle(tx, p), "c-new"), state == registry.ProposalFailed)
+					want(s, "the reviewer is told", strings.Contains(core.Obstacle(tx, p), "c-new"), state == registry.ProposalFailed)
 				})
 				s.approve(1)
 				d := s.domain("shop.example")

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -139,7 +140,7 @@ func (r *replayer) replay(t *testing.T, h *keptlog.History) (equal int, differen
 
 func count(seen map[string]*outcomes, envelope *fsmpb.Envelope, results []*fsmpb.Result) {
 	for i, c := range envelope.GetCommands() {
-		verb := fsm.Verb(c)
+		verb := core.Verb(c)
 		if seen[verb] == nil {
 			seen[verb] = &outcomes{}
 		}

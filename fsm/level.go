@@ -3,6 +3,7 @@ package fsm
 import (
 	_ "embed" // for the languages of the earlier levels
 	"fmt"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -10,6 +11,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/descriptorpb"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -80,7 +82,7 @@ func commandDescriptor(data []byte) (protoreflect.MessageDescriptor, error) {
 
 // Required returns the lowest level at which the command may be in the log.
 func (l *Levels) Required(command *fsmpb.Command) uint32 {
-	since := rowOf(command).since
+	since := allRules.Lookup(command).Since()
 	if hasPatterns(command) {
 		since = max(since, registry.LevelLabelPatterns)
 	}
@@ -130,8 +132,15 @@ func (l *Levels) CheckLevel(command *fsmpb.Command, level uint32) error {
 		return nil
 	}
 	if needed := l.Required(command); needed > level {
-		return refuse(registry.CodeFeatureLevel, "command", Verb(command),
+		return core.Refuse(registry.CodeFeatureLevel, "command", core.Verb(command),
 			"this needs feature level %d and the cluster is at %d: once every node runs a program that supports it, run cadastre cluster raise-level", needed, level)
 	}
 	return nil
+}
+
+// hasPatterns reports whether a command brings patterns. Older programs know its fields, but would
+// take the patterns for labels.
+func hasPatterns(c *fsmpb.Command) bool {
+	return slices.ContainsFunc(c.GetTldPut().GetPolicy().GetReservedLabels(), registry.IsLabelPattern) ||
+		slices.ContainsFunc(c.GetReservedLoad().GetLabels(), registry.IsLabelPattern)
 }

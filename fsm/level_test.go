@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -92,7 +93,7 @@ func TestFeatureLevelOfAState(t *testing.T) {
 		t.Errorf("an old program joins: %v", err)
 	}
 	defer func() {
-		halt, ok := recover().(*fsm.Halt)
+		halt, ok := recover().(*core.Halt)
 		if !ok || !strings.Contains(halt.Error(), fmt.Sprintf("feature level %d", registry.MaxFeatureLevel+1)) {
 			t.Errorf("a level beyond this program: %v", halt)
 		}

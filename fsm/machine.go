@@ -1,17 +1,12 @@
-// Package fsm is the replicated state machine: it applies the entries of the Raft log to
-// the store, one file per family of commands. It is a pure function of the state and the log:
-// it reads no clock and no randomness, so every node comes to the same state.
-//
-// Start with machine.go.
 package fsm
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -27,41 +22,6 @@ type Entry struct {
 	Data []byte
 	// Configuration is set for a change of the Raft configuration, in Raft's encoding.
 	Configuration []byte
-}
-
-// Effects says what applying a batch may have made necessary elsewhere on the node.
-type Effects struct {
-	Published bool // a zone has a new serial
-	Dirty     bool // names await publication
-	// HashComparedIndex is the index at which the state hash was last found equal to the
-	// leader's, 0 if no entry compared them.
-	HashComparedIndex uint64
-}
-
-// Halt is the panic value for a committed entry that this program cannot apply: going on
-// would make this node differ from the others.
-type Halt struct {
-	Index  uint64
-	Reason string
-	// Digest is EntryDigest of an entry that every node can skip, "" where that is no way out.
-	Digest string
-	// Stack is where applying it panicked, for the log.
-	Stack []byte
-	// Diverged says that the state itself is wrong, not only this entry: starting again
-	// changes nothing.
-	Diverged bool
-}
-
-// Error says why the node stops.
-func (h *Halt) Error() string {
-	if h.Diverged {
-		return fmt.Sprintf("at entry %d of the log: %s; the node stops rather than diverge", h.Index, h.Reason)
-	}
-	text := fmt.Sprintf("entry %d of the log cannot be applied: %s; the node stops rather than diverge", h.Index, h.Reason)
-	if h.Digest != "" {
-		text += fmt.Sprintf(". If most nodes stop at it, have all of them skip it (docs/operators/recovery.md, \"An entry that stops the registry\"): `cadastre node skip-entry --config FILE --index %d --digest %s`", h.Index, h.Digest)
-	}
-	return text
 }
 
 // Machine applies entries to a store.
@@ -83,15 +43,15 @@ func New(st *store.Store) *Machine { return &Machine{store: st} }
 // Apply applies the entries in one transaction and returns one result per command of each.
 // Entries at or below the applied index are skipped. It panics with a *store.Fault when
 // the storage fails and with a *Halt on an entry that it cannot decode or at which it panicked.
-func (m *Machine) Apply(entries []Entry) ([][]*fsmpb.Result, Effects) {
+func (m *Machine) Apply(entries []Entry) ([][]*fsmpb.Result, core.Effects) {
 	return m.ApplyUntil(entries, func(int) bool { return false })
 }
 
 // ApplyUntil is Apply, but ends the transaction after the entry at which isEnough reports true, and
 // returns results up to that entry only. The state does not depend on where transactions end.
-func (m *Machine) ApplyUntil(entries []Entry, isEnough func(pendingBytes int) bool) ([][]*fsmpb.Result, Effects) {
+func (m *Machine) ApplyUntil(entries []Entry, isEnough func(pendingBytes int) bool) ([][]*fsmpb.Result, core.Effects) {
 	results := make([][]*fsmpb.Result, len(entries))
-	var effects Effects
+	var effects core.Effects
 	err := m.store.Update(func(tx *store.Tx) error {
 		tx.SetMaxBound(m.MaxBound)
 		applied, _ := tx.Applied()
@@ -121,7 +81,7 @@ func (m *Machine) ApplyUntil(entries []Entry, isEnough func(pendingBytes int) bo
 	return results, effects
 }
 
-func (m *Machine) applyEntry(tx *store.Tx, e *Entry, effects *Effects) []*fsmpb.Result {
+func (m *Machine) applyEntry(tx *store.Tx, e *Entry, effects *core.Effects) []*fsmpb.Result {
 	tx.BeginEntry(e.Index, e.Term)
 	switch {
 	case e.Configuration != nil:
@@ -134,7 +94,7 @@ func (m *Machine) applyEntry(tx *store.Tx, e *Entry, effects *Effects) []*fsmpb.
 	if data := envelope.GetSkipped(); len(data) > 0 {
 		return skip(tx, data)
 	}
-	now := advanceClock(tx, envelope.GetLeaderTimeMs())
+	now := core.AdvanceClock(tx, envelope.GetLeaderTimeMs())
 	results := make([]*fsmpb.Result, len(envelope.GetCommands()))
 	for i, command := range envelope.GetCommands() {
 		tx.BeginCommand(uint32(i))
@@ -150,31 +110,17 @@ func (m *Machine) applyEntry(tx *store.Tx, e *Entry, effects *Effects) []*fsmpb.
 func decodeEnvelope(e *Entry) *fsmpb.Envelope {
 	var envelope fsmpb.Envelope
 	if err := proto.Unmarshal(e.Data, &envelope); err != nil {
-		panic(&Halt{Index: e.Index, Digest: EntryDigest(e.Data), Reason: "it is not a valid envelope: " + err.Error()})
+		panic(&core.Halt{Index: e.Index, Digest: EntryDigest(e.Data), Reason: "it is not a valid envelope: " + err.Error()})
 	}
 	if envelope.GetFormatVersion() != FormatVersion || len(envelope.ProtoReflect().GetUnknown()) > 0 {
-		panic(&Halt{Index: e.Index, Reason: fmt.Sprintf("its envelope has format version %d, this program knows %d", envelope.GetFormatVersion(), FormatVersion)})
+		panic(&core.Halt{Index: e.Index, Reason: fmt.Sprintf("its envelope has format version %d, this program knows %d", envelope.GetFormatVersion(), FormatVersion)})
 	}
 	return &envelope
 }
 
-// advanceClock moves the leaders' time and, under a system clock, registry time; neither
-// ever goes back. It returns registry time.
-func advanceClock(tx *store.Tx, leaderTimeMs int64) time.Time {
-	stamp := time.UnixMilli(leaderTimeMs).UTC()
-	if stamp.After(tx.LeaderNow()) {
-		tx.SetLeaderNow(stamp)
-	}
-	if tx.ClockMode() == registry.ClockSystem && stamp.After(tx.Now()) {
-		tx.SetNow(stamp)
-	}
-	tx.Keep()
-	return tx.Now()
-}
-
 // applyOnce applies the command unless a command of the same request id was applied
 // before, whose result it then returns again.
-func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time, effects *Effects) *fsmpb.Result {
+func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time, effects *core.Effects) *fsmpb.Result {
 	id := RequestID(command)
 	if kept := storedResult(tx, id); kept != nil {
 		return repeatedResult(command, kept)
@@ -182,36 +128,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 	if m.Before != nil {
 		m.Before(command)
 	}
-	at := tx.At()
-	level := tx.FeatureLevel()
-	r := &applier{
-		tx: tx, now: now, level: level, effects: effects,
-		actor: command.GetActor(), party: partyOf(command.GetActor()), reason: command.GetReason(), clTRID: command.GetCltrid(),
-	}
-	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: personOrAgent(r.actor), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}
-	known := rowOf(command)
-	causeVerb(&cause, &known, level)
-	if level >= registry.LevelCauseDetails {
-		cause.Node = cmp.Or(command.GetRequestId().GetViaNode(), id.Origin)
-	}
-	cause.Case, cause.SecretCase = casesOfCause(&tx.ReadTx, command)
-	tx.SetCause(cause)
-	result, err := r.apply(command, known)
-	if err != nil {
-		tx.Drop()
-		result = refusal(err)
-	} else {
-		r.forgetCopies()
-		r.warnOfDelegation(command.GetDelegationWarning())
-		r.tellLowBalances()
-		recordClusterChange(tx, command, known.traits, result.GetProposal())
-	}
-	result.Term, result.Index, result.Position = at.Term, at.Index, at.InEntry
-	result.TimeMs, result.RequestDigest = tx.Now().UnixMilli(), command.GetRequestId().GetDigest()
-	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
-		queue := tx.PollQueue(r.registrarID())
-		result.QueueCount, result.QueueHead = queue.Count, queue.Head
-	}
+	result := allRules.Apply(tx, command, now, effects)
 	storeResult(tx, id, result)
 	tx.Keep()
 	return result

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -97,7 +98,7 @@ func TestTimeNeverGoesBack(t *testing.T) {
 }
 
 // haltOf applies the entry data and returns the halt that it must cause.
-func haltOf(t *testing.T, w *world, data []byte) (halt *fsm.Halt) {
+func haltOf(t *testing.T, w *world, data []byte) (halt *core.Halt) {
 	t.Helper()
 	defer func() {
 		err, _ := recover().(error)
@@ -187,7 +188,7 @@ func FuzzApply(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		w := newRegistry(t)
 		defer func() {
-			var halt *fsm.Halt
+			var halt *core.Halt
 			if r := recover(); r != nil {
 				if err, isErr := r.(error); !isErr || !errors.As(err, &halt) {
 					panic(r)

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/holds"
 	"cadastre/registry"
@@ -43,18 +44,18 @@ func planNames(count int) (names []string) {
 	return names
 }
 
-func (w *world) previewIn(tx *store.ReadTx, by, action string, names ...string) (*fsm.Draft, error) {
-	request := &fsm.PlanRequest{Operator: by, Action: &fsmpb.PlanAction{}, Names: names, Interrupted: w.t.Context().Err, Each: func(*fsm.Tried) {}}
+func (w *world) previewIn(tx *store.ReadTx, by, action string, names ...string) (*core.Draft, error) {
+	request := &core.PlanRequest{Operator: by, Action: &fsmpb.PlanAction{}, Names: names, Interrupted: w.t.Context().Err, Each: func(*core.Tried) {}}
 	if err := protojson.Unmarshal([]byte(action), request.Action); err != nil {
 		w.t.Fatal(err)
 	}
-	return fsm.PreviewPlan(tx, request)
+	return fsm.Rules().PreviewPlan(tx, request)
 }
 
 // draft stores the plan for an action, and returns the command that starts it.
 func (w *world) draft(by, action string, names ...string) (start *fsmpb.Command) {
 	w.t.Helper()
-	var draft *fsm.Draft
+	var draft *core.Draft
 	var err error
 	actor := &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: by}
 	if w.view(func(tx *store.ReadTx) { draft, err = w.previewIn(tx, by, action, names...) }); err == nil {
@@ -79,7 +80,7 @@ func (w *world) wantPlan(want ...string) {
 	w.view(func(tx *store.ReadTx) {
 		tx.PlansBack(0, func(p *store.Plan) bool {
 			got = []string{string(p.State)}
-			fsm.EachPlanItem(tx, p.Number, 0, func(_ uint64, item *fsmpb.PlanItem) bool {
+			core.EachPlanItem(tx, p.Number, 0, func(_ uint64, item *fsmpb.PlanItem) bool {
 				line := strings.TrimSuffix(item.GetName(), ".example") + " " + item.GetOutcome()
 				for _, r := range item.GetRemarks() {
 					line += " " + strings.TrimPrefix(r.GetPart()+":"+r.GetWhy(), ":")

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -132,7 +133,7 @@ func TestApprovedCallIsGoodForOneSuccess(t *testing.T) {
 	w.must(fmt.Sprintf(`as-bob call_end {"number": 1, "code": %d}`, registry.CodeUnavailable))
 	w.requireState(1, registry.ProposalFailed)
 	w.must("as-cy" + approves1)
-	w.now = w.now.Add(fsm.CallTimeout) // its node has died
+	w.now = w.now.Add(core.CallTimeout) // its node has died
 	w.must("as-bob" + approves1)
 	w.must(`as-bob call_end {"number": 1}`)
 	w.requireState(1, registry.ProposalApproved)
@@ -283,7 +284,7 @@ func TestUrgentCallEndsOnlyIfItCertainlyFailed(t *testing.T) {
 	w.urgently("as-ann!", "domain_server_update", `{"name": "one.example", "add_statuses": ["serverHold"]}`)
 	w.requireAnswer(fmt.Sprintf(`as-ann call_end {"number": 2, "code": %d}`, registry.CodeConflict), "the proposal is not running")
 	w.requireState(2, registry.ProposalUrgent)
-	if fsm.MayExecute(w.command("as-ann", "call_end", `{"number": 1}`)) {
+	if fsm.Lookup(w.command("as-ann", "call_end", `{"number": 1}`)).MayExecute() {
 		t.Error("an operator can report the end of a call without a node")
 	}
 }

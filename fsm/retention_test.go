@@ -37,7 +37,7 @@ func TestWorthlessTokensGoInSteps(t *testing.T) {
 			t.Fatalf("after tick %d, %d tokens are left, want %d", step+1, got, want)
 		}
 		var due bool
-		w.view(func(tx *store.ReadTx) { due = fsm.HasWork(tx) })
+		w.view(func(tx *store.ReadTx) { due = fsm.Rules().HasWork(tx) })
 		if unfinished := step < 2; more != unfinished || due != unfinished {
 			t.Errorf("after tick %d: more %v, due %v, want %v", step+1, more, due, unfinished)
 		}

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -206,7 +207,7 @@ func (w *world) tickAll() string {
 			continue
 		}
 		due := false
-		w.view(func(tx *store.ReadTx) { due = fsm.HasWork(tx) })
+		w.view(func(tx *store.ReadTx) { due = fsm.Rules().HasWork(tx) })
 		if !due {
 			return "ticked"
 		}
@@ -228,7 +229,7 @@ func describe(r *fsmpb.Result) string {
 	if err := fsm.ResultError(r); errors.As(err, &refused) {
 		return fmt.Sprintf("%s: %s", refused.Code, refused)
 	}
-	if err := fsm.DecisionError(r); err != nil {
+	if err := core.DecisionError(r); err != nil {
 		return "ok, but " + err.Error()
 	}
 	parts := []string{registry.Code(r.GetCode()).String()}
@@ -246,7 +247,7 @@ func describe(r *fsmpb.Result) string {
 	}
 	add("serial", fmt.Sprint(r.GetSerial()))
 	if t := r.GetTransfer(); t != nil {
-		add("transfer", describeTransfer(fsm.TransferFromProto(t)))
+		add("transfer", describeTransfer(core.TransferFromProto(t)))
 	}
 	return strings.Join(parts, " ")
 }
@@ -333,7 +334,7 @@ func (w *world) show(what string) string {
 			fmt.Fprint(&out, tx.Dirty(registry.DomainName(name), 99))
 		case "history":
 			tx.History(registry.ROID(name), func(v *store.Version) bool {
-				fmt.Fprintf(&out, "%d %s by %s deleted=%v", v.Index, fsm.CauseVerb(&v.Cause), v.Actor, v.Deleted)
+				fmt.Fprintf(&out, "%d %s by %s deleted=%v", v.Index, core.CauseVerb(&v.Cause), v.Actor, v.Deleted)
 				if r := v.Report; r != nil {
 					fmt.Fprintf(&out, " report=%q", []string{r.PreData, r.PostData, r.DeletedAt.Format(time.RFC3339), r.RestoredAt.Format(time.RFC3339), r.Reason, fmt.Sprint(r.Statements), r.Other})
 				}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -49,12 +50,12 @@ func TestSecretCaseIsHiddenFromStaffOfOneOfItsTLDs(t *testing.T) {
 	s.view(func(tx *store.ReadTx) {
 		for _, d := range []*registry.Domain{early, late} {
 			tx.HistoryBack(d.ROID, func(v *store.Version) bool {
-				want(s, "reason shown for one TLD", fsm.SeesSecret(tx, "cust", third, v.SecretCase), false)
-				want(s, "reason shown for both TLDs", fsm.SeesSecret(tx, "cust", both, v.SecretCase), true)
+				want(s, "reason shown for one TLD", core.SeesSecret(tx, "cust", third, v.SecretCase), false)
+				want(s, "reason shown for both TLDs", core.SeesSecret(tx, "cust", both, v.SecretCase), true)
 				return false
 			})
 		}
-		want(s, "proposal shown for one TLD", fsm.SeesProposal(tx, "cust", third, renewal), false)
-		want(s, "proposal shown for both TLDs", fsm.SeesProposal(tx, "cust", both, renewal), true)
+		want(s, "proposal shown for one TLD", fsm.Rules().SeesProposal(tx, "cust", third, renewal), false)
+		want(s, "proposal shown for both TLDs", fsm.Rules().SeesProposal(tx, "cust", both, renewal), true)
 	})
 }

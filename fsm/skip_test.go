@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -79,11 +80,11 @@ func TestSkippedEntry(t *testing.T) {
 	}
 }
 
-func haltOfCommands(t *testing.T, w *world, commands []*fsmpb.Command) (halt *fsm.Halt) {
+func haltOfCommands(t *testing.T, w *world, commands []*fsmpb.Command) (halt *core.Halt) {
 	t.Helper()
 	defer func() {
 		var ok bool
-		if halt, ok = recover().(*fsm.Halt); !ok {
+		if halt, ok = recover().(*core.Halt); !ok {
 			t.Fatal("the node did not end")
 		}
 	}()

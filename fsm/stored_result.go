@@ -3,6 +3,7 @@ package fsm
 import (
 	"google.golang.org/protobuf/proto"
 
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -50,7 +51,7 @@ func repeatedResult(command *fsmpb.Command, kept *fsmpb.Result) *fsmpb.Result {
 	if kept.GetRequestDigest() == command.GetRequestId().GetDigest() {
 		return kept
 	}
-	result := refusal(refuse(registry.CodeConflict, "request_id", "", "the id was used for a different request"))
+	result := core.Refusal(core.Refuse(registry.CodeConflict, "request_id", "", "the id was used for a different request"))
 	result.Term, result.Index, result.Position, result.TimeMs = kept.GetTerm(), kept.GetIndex(), kept.GetPosition(), kept.GetTimeMs()
 	return result
 }

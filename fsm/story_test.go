@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -144,7 +144,7 @@ func ledgerText(tx *store.ReadTx, row *store.LedgerRow) string {
 func showVersions(out *strings.Builder, tx *store.ReadTx, name registry.DomainName) {
 	for _, roid := range tx.ROIDsOf(registry.KindDomain, string(name)) {
 		tx.History(roid, func(v *store.Version) bool {
-			fmt.Fprintf(out, "%s %s %s", roid, v.At.Format(time.RFC3339), fsm.CauseVerb(&v.Cause))
+			fmt.Fprintf(out, "%s %s %s", roid, v.At.Format(time.RFC3339), core.CauseVerb(&v.Cause))
 			if v.Deleted {
 				fmt.Fprintln(out, " gone")
 				return true

@@ -100,7 +100,7 @@ func TestJumpComesToTheSameAsSteps(t *testing.T) {
 			for ticks := 0; ; ticks++ {
 				result := jump.tick()
 				var due bool
-				jump.view(func(tx *store.ReadTx) { due = fsm.HasWork(tx) })
+				jump.view(func(tx *store.ReadTx) { due = fsm.Rules().HasWork(tx) })
 				if !due && !result.GetMoreDue() {
 					break
 				}

@@ -87,7 +87,7 @@ func TestStoryNewTTLReachesTheWholeZone(t *testing.T) {
 			t.Fatal("the zone is never done")
 		}
 		due := false
-		w.view(func(tx *store.ReadTx) { due = fsm.HasWork(tx) })
+		w.view(func(tx *store.ReadTx) { due = fsm.Rules().HasWork(tx) })
 		if !due {
 			break
 		}

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -99,11 +99,11 @@ func TestRepeatedErasureLeavesALaterNoteOfTheNumber(t *testing.T) {
 }
 
 func TestReasonEraseReadsAnSvTRID(t *testing.T) {
-	if c, err := fsm.ReasonErase("D1-EX", "2-1534-7"); err != nil || c.GetIndex() != 1534 || c.GetInEntry() != 7 {
+	if c, err := privacy.ReasonErase("D1-EX", "2-1534-7"); err != nil || c.GetIndex() != 1534 || c.GetInEntry() != 7 {
 		t.Errorf("%v, %v", c, err)
 	}
 	for _, wrong := range []string{"", "17", "2-1534", "2-1534-7x"} {
-		if _, err := fsm.ReasonErase("D1-EX", wrong); err == nil {
+		if _, err := privacy.ReasonErase("D1-EX", wrong); err == nil {
 			t.Errorf("%q is taken for an svTRID", wrong)
 		}
 	}

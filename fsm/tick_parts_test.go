@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
 func (w *world) tickPart(part int) {
 	w.t.Helper()
-	w.must(fmt.Sprintf(`system tick {"part": %d, "parts": %d}`, part%fsm.MaxTickParts, fsm.MaxTickParts))
+	w.must(fmt.Sprintf(`system tick {"part": %d, "parts": %d}`, part%core.MaxTickParts, core.MaxTickParts))
 }
 
 // tickAllInParts is tickAll with the smallest parts.
@@ -21,12 +22,12 @@ func (w *world) tickAllInParts() {
 		if w.tickPart(part); part > 1000 {
 			w.t.Fatal("work is due for ever")
 		}
-		w.view(func(tx *store.ReadTx) { isDue = fsm.HasWork(tx) })
+		w.view(func(tx *store.ReadTx) { isDue = fsm.Rules().HasWork(tx) })
 	}
 }
 
 func TestPartOfATickDoesItsShare(t *testing.T) {
-	const names, share = 30, 200 / fsm.MaxTickParts
+	const names, share = 30, 200 / core.MaxTickParts
 	w := newPlanWorld(t, names)
 	wantNames := func(want int, is func(*registry.Domain) bool) {
 		t.Helper()

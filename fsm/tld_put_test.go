@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/test/filled"
 )
@@ -18,7 +18,7 @@ import (
 func TestEveryPolicyFieldTravels(t *testing.T) {
 	var full registry.TLDPolicy
 	filled.Fill(&full)
-	message := fsm.PolicyToProto(&full)
+	message := core.PolicyToProto(&full)
 	for _, part := range []protoreflect.Message{message.ProtoReflect(), message.GetSigning().ProtoReflect(), message.GetRdds().ProtoReflect()} {
 		list := part.Descriptor().Fields()
 		for i := range list.Len() {
@@ -27,7 +27,7 @@ func TestEveryPolicyFieldTravels(t *testing.T) {
 			}
 		}
 	}
-	if diff := cmp.Diff(full, fsm.PolicyFromProto(message), cmpopts.EquateComparable(netip.Addr{})); diff != "" {
+	if diff := cmp.Diff(full, core.PolicyFromProto(message), cmpopts.EquateComparable(netip.Addr{})); diff != "" {
 		t.Errorf("a policy changes on its way through the log (-before +after):\n%s", diff)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -119,7 +119,7 @@ func TestUndoCountsTheChangesOfTheDayBefore(t *testing.T) {
 		w.pointToThief(name)
 	}
 	w.view(func(tx *store.ReadTx) {
-		count, first, err := fsm.EarlierChanges(tx, &fsmpb.Undo{Actor: "registrar:reg-a", SinceMs: w.now.UnixMilli()}, t.Context().Err)
+		count, first, err := core.EarlierChanges(tx, &fsmpb.Undo{Actor: "registrar:reg-a", SinceMs: w.now.UnixMilli()}, t.Context().Err)
 		if count != 2 || first != w.now.Add(-20*time.Hour).UnixMilli() || err != nil {
 			t.Errorf("%d changes from %d on, %v; want 2 from 20 hours before", count, first, err)
 		}

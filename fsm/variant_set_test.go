@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/policy"
@@ -35,7 +35,7 @@ func tableParts(tag string, ideographs rune) (bodies []string) {
 	for r := range ideographs {
 		rules.Entries = append(rules.Entries, idn.Entry{Text: string(0x4E00 + r)})
 	}
-	for _, part := range fsm.IDNTableParts(tag, rules.Encode()) {
+	for _, part := range core.IDNTableParts(tag, rules.Encode()) {
 		bodies = append(bodies, protojson.MarshalOptions{}.Format(part))
 	}
 	return bodies
@@ -320,7 +320,7 @@ func TestNonJoinerNeedsAJoiningLetterAfterIt(t *testing.T) {
 	for _, r := range "\u0621\u0627\u0628\u064e\u0915\u094d\u200c" {
 		rules.Entries = append(rules.Entries, idn.Entry{Text: string(r)})
 	}
-	s.do("operator idn_table_load %s", protojson.MarshalOptions{}.Format(fsm.IDNTableParts("own", rules.Encode())[0]))
+	s.do("operator idn_table_load %s", protojson.MarshalOptions{}.Format(core.IDNTableParts("own", rules.Encode())[0]))
 	s.setPolicy(offering("own"))
 	for label, isRefused := range map[string]bool{
 		"\u0628\u200c\u0621": true, "\u0628\u200c\u064e\u0621": true, "\u0628\u200c\u064e\u0627": false, "\u0915\u094d\u200c\u0915": false,

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -374,15 +375,15 @@ func holdAndRelease(t *testing.T, w *world, names int) {
 					}
 					return c.Index == w.index
 				})
-				if isDue = fsm.HasWork(tx); changed > 200 || entries > names/200+5 {
-					t.Fatalf("entry %d of %s changed %d names", entries, fsm.Verb(first), changed)
+				if isDue = fsm.Rules().HasWork(tx); changed > 200 || entries > names/200+5 {
+					t.Fatalf("entry %d of %s changed %d names", entries, core.Verb(first), changed)
 				}
 				if isDue && command.GetTick() != nil && !result.GetMoreDue() {
-					t.Fatalf("entry %d of %s lets the leader pause before the next", entries, fsm.Verb(first))
+					t.Fatalf("entry %d of %s lets the leader pause before the next", entries, core.Verb(first))
 				}
 			})
 		}
-		t.Logf("%s: %d entries in %v", fsm.Verb(first), entries, time.Since(began))
+		t.Logf("%s: %d entries in %v", core.Verb(first), entries, time.Since(began))
 		held := 0
 		w.view(func(tx *store.ReadTx) {
 			tx.EachDomainAfter("", func(d *registry.Domain) bool {
@@ -393,7 +394,7 @@ func holdAndRelease(t *testing.T, w *world, names int) {
 			})
 		})
 		if held != wantHeld {
-			t.Errorf("after %s, %d names are out of the zone, want %d", fsm.Verb(first), held, wantHeld)
+			t.Errorf("after %s, %d names are out of the zone, want %d", core.Verb(first), held, wantHeld)
 		}
 	}
 	settle(w.command("operator!", "contact_verification_request", `{"id": "c-one"}`), 0)

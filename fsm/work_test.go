@@ -131,7 +131,7 @@ func (w *world) ticksWithin(limit uint64) {
 		more := w.tick().GetMoreDue()
 		w.checkWork("a tick", before, perTick*limit)
 		due := false
-		w.view(func(tx *store.ReadTx) { due = fsm.HasWork(tx) })
+		w.view(func(tx *store.ReadTx) { due = fsm.Rules().HasWork(tx) })
 		if !more && !due {
 			return
 		}

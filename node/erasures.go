@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"cadastre/cluster/seed"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/internal/pause"
 	"cadastre/registry"
 	"cadastre/store"
@@ -114,7 +114,7 @@ func (t *takeover) repeatErasures(ctx context.Context, report *RecoveryReport) (
 		return t.commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_ErasureRepeat{ErasureRepeat: &fsmpb.ErasureRepeat{Erasure: e}}})
 	}
 	for i := 0; err == nil && i < len(missing); i++ {
-		if err = repeat(fsm.ErasureToProto(&missing[i])); err != nil {
+		if err = repeat(privacy.ErasureToProto(&missing[i])); err != nil {
 			err = fmt.Errorf("repeat the erasure of %s: %w", missing[i].About(), err)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/internal/pause"
 )
 
@@ -63,7 +63,7 @@ func (n *node) keepDNS(ctx context.Context, cause error, dnsEnded <-chan error, 
 
 // awaitRelief returns when the TLD's DNS can do without this node.
 func (n *node) awaitRelief(ctx context.Context, cause error) {
-	_, isEntry := errors.AsType[*fsm.Halt](cause)
+	_, isEntry := errors.AsType[*core.Halt](cause)
 	if !isEntry && n.dns.IsLoading() {
 		return // the zones may never come from a storage that has failed
 	}

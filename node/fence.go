@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"cadastre/cluster"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/internal/durable"
 )
 
@@ -22,7 +22,7 @@ func (c *Config) fencedFile() string { return filepath.Join(c.DataDir, "FENCED")
 // that the state is wrong, a note in the data folder keeps the node from being started
 // again: it would serve what the others deny.
 func (n *node) fatalError(err error) {
-	if halt, ok := errors.AsType[*fsm.Halt](err); ok && halt.Diverged {
+	if halt, ok := errors.AsType[*core.Halt](err); ok && halt.Diverged {
 		n.fence(halt)
 	} else if ok && halt.Stack != nil {
 		n.logger.Error("an entry of the log cannot be applied", "index", halt.Index, "digest", halt.Digest, "stack", string(halt.Stack))
@@ -37,7 +37,7 @@ func (n *node) fatalError(err error) {
 func (n *node) confirmHash(ctx context.Context, index uint64, hash []byte) bool {
 	census := cluster.HashCensus{NodeID: n.cfg.NodeID, Raft: n.raft, Peers: n.peers, Log: n.logger}
 	isRight, err := census.Confirm(ctx, index, hash)
-	if halt, ok := errors.AsType[*fsm.Halt](err); ok {
+	if halt, ok := errors.AsType[*core.Halt](err); ok {
 		n.fatalError(halt)
 	}
 	return isRight && err == nil

@@ -171,7 +171,7 @@ func proposeFirst(ctx context.Context, n *node, clock Clock) error {
 				RaftAddress: n.cfg.advertisedRaft(), GrpcAddress: n.cfg.advertisedGRPC()},
 		}},
 	}
-	if err := fsm.Validate(command); err != nil {
+	if err := fsm.Lookup(command).Validate(); err != nil {
 		return err
 	}
 	result, err := n.raft.Propose(ctx, command)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/store"
 )
@@ -33,7 +33,7 @@ func (t *takeover) raiseNumbers(ctx context.Context, lostFrom time.Time) error {
 		return err
 	}
 	raise := &fsmpb.NumbersRaise{Floor: max(numberFloor(time.Now()), numberFloor(stamped))} // this machine's clock may be behind
-	raise.Periods = &fsmpb.PeriodsHold{FromMs: lostFrom.UnixMilli(), Hours: fsm.RestoreHoldHours}
+	raise.Periods = &fsmpb.PeriodsHold{FromMs: lostFrom.UnixMilli(), Hours: core.RestoreHoldHours}
 	if err := t.commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_NumbersRaise{NumbersRaise: raise}}); err != nil {
 		return fmt.Errorf("raise the numbers of ledger rows and messages above %d: %w", raise.GetFloor(), err)
 	}

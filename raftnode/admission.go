@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -69,7 +70,9 @@ func (a *admission) admit(command *fsmpb.Command, committed uint64) error {
 func (n *Node) SetOthersLow(low bool) { n.admission.othersLow.Store(low) }
 
 // isSystemCommand says whether the cluster needs the command to keep going.
-func isSystemCommand(command *fsmpb.Command) bool { return fsm.TraitsOf(command).Has(fsm.IsVital) }
+func isSystemCommand(command *fsmpb.Command) bool {
+	return fsm.Lookup(command).Traits().Has(core.IsVital)
+}
 
 // Refusals returns how many commands this node has turned away as a leader, by reason.
 func (n *Node) Refusals() map[RefusalReason]uint64 {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -84,7 +85,7 @@ type slowMachine struct {
 	held atomic.Bool
 }
 
-func (m *slowMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, fsm.Effects) {
+func (m *slowMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, core.Effects) {
 	if m.held.Load() {
 		<-m.gate
 	}

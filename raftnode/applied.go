@@ -5,7 +5,7 @@ import (
 	"context"
 	"sync"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 )
 
 // appliedIndex is the highest index applied to the state, and those who wait for one.
@@ -123,7 +123,7 @@ func (s *subscribers) subscribe() *Subscription {
 	return sub
 }
 
-func (s *subscribers) notify(effects fsm.Effects) {
+func (s *subscribers) notify(effects core.Effects) {
 	if !effects.Published && !effects.Dirty {
 		return
 	}

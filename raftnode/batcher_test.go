@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -28,7 +29,7 @@ type countingMachine struct {
 	commands int
 }
 
-func (m *countingMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, fsm.Effects) {
+func (m *countingMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, core.Effects) {
 	if d := m.delay.Load(); d > 0 {
 		time.Sleep(time.Duration(d)) // a slow disk
 	}

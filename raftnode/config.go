@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/store"
 )
@@ -60,7 +61,7 @@ type Timeouts struct {
 // StateMachine applies committed entries; *fsm.Machine is the one of the program. ApplyUntil
 // panics with an error value when it cannot go on.
 type StateMachine interface {
-	ApplyUntil(entries []fsm.Entry, isEnough func(pendingBytes int) bool) ([][]*fsmpb.Result, fsm.Effects)
+	ApplyUntil(entries []fsm.Entry, isEnough func(pendingBytes int) bool) ([][]*fsmpb.Result, core.Effects)
 }
 
 // Config holds what a node needs. Fields without a default are required.

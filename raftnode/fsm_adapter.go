@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/store"
 )
@@ -136,7 +137,7 @@ func (a *stateAdapter) rowsTouched() uint64 {
 
 // apply applies the first of the entries in one transaction. A node that stops begins no further
 // one: its backlog may be hours of work, and stays in the log.
-func (a *stateAdapter) apply(entries []fsm.Entry) (results [][]*fsmpb.Result, effects fsm.Effects, err error) {
+func (a *stateAdapter) apply(entries []fsm.Entry) (results [][]*fsmpb.Result, effects core.Effects, err error) {
 	select {
 	case <-a.stopping:
 		return nil, effects, ErrNotRunning
@@ -169,7 +170,7 @@ func recovered(fn func()) (err error) {
 		case nil:
 		case runtime.Error:
 			err = fmt.Errorf("%w\n%s", r, debug.Stack())
-		case *fsm.Halt:
+		case *core.Halt:
 			if r.Digest != "" {
 				r.Stack = debug.Stack()
 			}
@@ -229,7 +230,7 @@ func (a *stateAdapter) Restore(source io.ReadCloser) error {
 	if at, err := readPosition(a.store); err == nil {
 		a.applied.advance(at.index)
 	}
-	a.signals.notify(fsm.Effects{Published: true, Dirty: true})
+	a.signals.notify(core.Effects{Published: true, Dirty: true})
 	return nil
 }
 

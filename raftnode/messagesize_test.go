@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -48,7 +49,7 @@ type weighingMachine struct {
 	most atomic.Int64
 }
 
-func (m *weighingMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, fsm.Effects) {
+func (m *weighingMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, core.Effects) {
 	var octets int64
 	for _, e := range entries {
 		octets += int64(len(e.Data))

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -97,7 +98,7 @@ type costlyMachine struct {
 	offered, applied atomic.Int64 // the most entries of one call
 }
 
-func (m *costlyMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, fsm.Effects) {
+func (m *costlyMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, core.Effects) {
 	results, effects := m.StateMachine.ApplyUntil(entries, func(pending int) bool {
 		<-time.After(m.takes) // a slow processor
 		return pending > 0 && isEnough(pending+m.bytes)

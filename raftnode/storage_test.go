@@ -17,6 +17,7 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/store"
 )
@@ -196,10 +197,10 @@ type haltingMachine struct {
 	applied chan uint64
 }
 
-func (m *haltingMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, fsm.Effects) {
+func (m *haltingMachine) ApplyUntil(entries []fsm.Entry, isEnough func(int) bool) ([][]*fsmpb.Result, core.Effects) {
 	for _, e := range entries {
 		if bytes.Contains(e.Data, []byte(registrarID(66))) {
-			panic(&fsm.Halt{Index: e.Index, Reason: "made up by the test"})
+			panic(&core.Halt{Index: e.Index, Reason: "made up by the test"})
 		}
 		m.applied <- e.Index
 	}
@@ -223,7 +224,7 @@ func TestHaltOfTheStateMachineIsFatal(t *testing.T) {
 	if _, err := n.node.Propose(ctx, registrarCreate(66)); err == nil {
 		t.Error("a result for what could not be applied")
 	}
-	var halt *fsm.Halt
+	var halt *core.Halt
 	if err := <-n.fatal; !errors.As(err, &halt) {
 		t.Errorf("fatal with %v", err)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/rdap"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
@@ -27,7 +28,7 @@ func TestCountryShowsNothingOfICANN(t *testing.T) {
 		})
 		tld.Policy.RDDS = registry.RDDSPolicy{ICANNNotices: notices, ComplaintURI: complaints}
 		command := state.Command(fmt.Sprintf(`staff tld_put {"name": %q, "roid": "T%s"}`, name, strings.ToUpper(string(name))))
-		command.GetTldPut().Policy = fsm.PolicyToProto(&tld.Policy)
+		command.GetTldPut().Policy = core.PolicyToProto(&tld.Policy)
 		if result, err := state.Propose(t.Context(), command); err != nil || fsm.ResultError(result) != nil {
 			t.Fatal(result, err)
 		}

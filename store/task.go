@@ -8,7 +8,7 @@ import (
 )
 
 // TaskKind says what work ticks carry on. Stored and append-only; 4 is taken. Each kind belongs to
-// a job in fsm/tick_jobs.go, unless it is a mere note.
+// a job of the tick, unless it is a mere note.
 type TaskKind byte
 
 // The kinds.

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
@@ -26,7 +27,7 @@ import (
 
 const (
 	// MaxBytes bounds a file: four kilobytes of XML for each payment of the largest import.
-	MaxBytes = 4096 * fsm.MaxBankPayments
+	MaxBytes = 4096 * billing.MaxBankPayments
 	// maxMilli keeps the sums over a file far from the end of an int64.
 	maxMilli = 1e15
 	// maxBankReferenceBytes leaves room in a reference for the position within a batch.
@@ -134,7 +135,7 @@ func (f *File) read(content []byte, o Options) error {
 		return err
 	}
 	f.Import.Payments = identify(f.payments)
-	return fsm.Validate(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: f.Import}})
+	return fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: f.Import}}).Validate()
 }
 
 // decode takes the encoding that an XML file declares, unless another is named.
@@ -163,8 +164,8 @@ func (f *File) add(p payment) error {
 		f.zeros++
 		return nil
 	}
-	if len(f.payments) == fsm.MaxBankPayments {
-		return fmt.Errorf("the file has more than %d payments: export a shorter period", fsm.MaxBankPayments)
+	if len(f.payments) == billing.MaxBankPayments {
+		return fmt.Errorf("the file has more than %d payments: export a shorter period", billing.MaxBankPayments)
 	}
 	f.payments = append(f.payments, p)
 	return nil
@@ -204,7 +205,7 @@ func creditorReferences(text string) (found []string) {
 		if len(part) < digits || strings.Trim(part[:digits], "0123456789") != "" {
 			continue
 		}
-		if reference := "RF" + part[:digits]; registry.Mod97(reference) == 1 && !slices.Contains(found, reference) && len(found) < fsm.MaxQuotedReferences {
+		if reference := "RF" + part[:digits]; registry.Mod97(reference) == 1 && !slices.Contains(found, reference) && len(found) < billing.MaxQuotedReferences {
 			found = append(found, reference)
 		}
 	}

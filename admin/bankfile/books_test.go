@@ -13,6 +13,7 @@ import (
 
 	"cadastre/admin/bankfile"
 	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -218,7 +219,7 @@ func (w *books) assign(number uint64, id registry.RegistrarID, differsFrom uint6
 
 func (w *books) payments(onlyWaiting bool) (all []invoice.BankPayment) {
 	w.view(func(tx *store.ReadTx) {
-		twins := fsm.NewTwins(tx)
+		twins := billing.NewTwins(tx)
 		tx.BankPaymentsAfter(0, onlyWaiting, func(p *store.BankPayment) bool {
 			all = append(all, invoice.JudgedPaymentOf(twins, p))
 			return true

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -50,7 +50,7 @@ func identify(payments []payment) (all []*fsmpb.BankPayment) {
 			Id: ids.shortID(p), FullId: ids.fullID(p), Account: compact(p.account), Day: p.day.Format(time.DateOnly), Currency: p.currency,
 			AmountMinor: registry.FromThousandths(p.milli), BatchMinor: registry.FromThousandths(p.batchMilli),
 			CreditorReferences: creditorReferences(p.text + " " + p.more),
-			IsReversal:         p.isReversal, IsBatch: p.isBatch, Payer: oneLine(p.payer, fsm.MaxBankTextBytes), Text: oneLine(p.text, fsm.MaxBankTextBytes),
+			IsReversal:         p.isReversal, IsBatch: p.isBatch, Payer: oneLine(p.payer, billing.MaxBankTextBytes), Text: oneLine(p.text, billing.MaxBankTextBytes),
 			Statement: p.statement, IsIdShared: p.isPaged || p.namedAccount != "", BookedAtMs: p.atMs,
 		}
 		out.Reference = fmt.Sprintf("bank-%x", out.GetFullId()[:8])
@@ -65,7 +65,7 @@ func identify(payments []payment) (all []*fsmpb.BankPayment) {
 func (ids *identities) hash(identity string) []byte {
 	ids.seen[identity]++
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d", identity, ids.seen[identity]))
-	return sum[:fsm.BankPaymentIDBytes]
+	return sum[:billing.BankPaymentIDBytes]
 }
 
 // shortID is the id under which version 0.3.0 stored a payment, so it must never change. Payments on

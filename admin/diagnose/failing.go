@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -14,7 +14,7 @@ import (
 func FailingToProto(f *registry.FailingDelegation) *clusterpb.FailingDelegation {
 	return &clusterpb.FailingDelegation{
 		Name: string(f.Name), RegistrarId: string(f.Sponsor), SinceMs: f.Since.UnixMilli(), TestedAtMs: f.TestedAt.UnixMilli(),
-		Nodes: f.Nodes, Findings: fsm.FindingsToProto(f.Findings),
+		Nodes: f.Nodes, Findings: core.FindingsToProto(f.Findings),
 	}
 }
 
@@ -34,7 +34,7 @@ func failingEvidence(f *clusterpb.FailingDelegation) []string {
 		return nil
 	}
 	lines := []string{fmt.Sprintf("It has failed the registry's tests since %s, as seen from %s:", timeText(f.GetSinceMs()), strings.Join(f.GetNodes(), " and "))}
-	for _, finding := range fsm.FindingsFromProto(f.GetFindings()) {
+	for _, finding := range core.FindingsFromProto(f.GetFindings()) {
 		lines = append(lines, finding.String())
 	}
 	return lines

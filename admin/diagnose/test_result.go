@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -73,7 +73,7 @@ type ServerAnswer struct {
 // Findings puts findings into words.
 func Findings(findings []*fsmpb.DelegationFinding) []Finding {
 	out := []Finding{}
-	for _, f := range fsm.FindingsFromProto(findings) {
+	for _, f := range core.FindingsFromProto(findings) {
 		shown := Finding{Code: f.Fault.String(), Severity: f.Fault.Severity().String(), Server: string(f.Server), Sentence: f.Sentence(), Evidence: f.Evidence()}
 		if f.Address.IsValid() {
 			shown.Address = f.Address.String()
@@ -96,7 +96,7 @@ func NewTestResult(response *clusterpb.TestDelegationResponse) *TestResult {
 	for _, a := range test.GetAnswers() {
 		r.Answers = append(r.Answers, ServerAnswer{Server: a.GetServer(), Address: a.GetAddress(), Serial: a.GetSerial(), TookMs: a.GetTookMs()})
 	}
-	switch found := (registry.DelegationTest{Findings: fsm.FindingsFromProto(test.GetFindings())}); {
+	switch found := (registry.DelegationTest{Findings: core.FindingsFromProto(test.GetFindings())}); {
 	case len(found.Failures()) > 0:
 		r.Sentence = r.Name + " fails the test."
 	case !found.IsComplete():

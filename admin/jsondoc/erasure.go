@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/privacy"
 )
 
 // Erasure is an erasure that staff has ordered.
@@ -24,7 +24,7 @@ type Erasure struct {
 
 // ErasureOf converts the record of an erasure.
 func ErasureOf(r *clusterpb.ErasureRecord) Erasure {
-	erasure := fsm.ErasureFromProto(r.GetErasure())
+	erasure := privacy.ErasureFromProto(r.GetErasure())
 	return Erasure{
 		Number: r.GetNumber(), Kind: cmp.Or(string(erasure.Kind), "contact"), ROID: string(erasure.ROID), Fields: erasure.FieldNames(),
 		SomeVersions: erasure.IsOfSomeVersions(), Subject: erasure.Subject, Note: erasure.Note,
@@ -36,7 +36,7 @@ func ErasureOf(r *clusterpb.ErasureRecord) Erasure {
 // only whether the contact stays.
 func ErasureExtent(p *clusterpb.PlannedErasure) string {
 	if p.GetExtent() == "" && p.GetStays() {
-		return string(fsm.ErasesFormer)
+		return string(privacy.ErasesFormer)
 	}
-	return cmp.Or(p.GetExtent(), string(fsm.ErasesAll))
+	return cmp.Or(p.GetExtent(), string(privacy.ErasesAll))
 }

@@ -3,7 +3,7 @@ package jsondoc
 import (
 	"cadastre/admin/diagnose"
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 )
 
@@ -23,6 +23,6 @@ type FailingDelegation struct {
 func FailingDelegationOf(f *clusterpb.FailingDelegation) FailingDelegation {
 	return FailingDelegation{
 		Name: f.GetName(), Registrar: f.GetRegistrarId(), Since: Time(f.GetSinceMs()), TestedAt: Time(f.GetTestedAtMs()),
-		Nodes: f.GetNodes(), Findings: diagnose.Findings(f.GetFindings()), Codes: registry.FaultCodes(fsm.FindingsFromProto(f.GetFindings())),
+		Nodes: f.GetNodes(), Findings: diagnose.Findings(f.GetFindings()), Codes: registry.FaultCodes(core.FindingsFromProto(f.GetFindings())),
 	}
 }

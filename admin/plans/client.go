@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
 	"cadastre/registry"
@@ -28,7 +28,7 @@ const (
 
 // Preview is a plan that has not been sent, with a row for each of its items.
 type Preview struct {
-	fsm.Draft
+	core.Draft
 	Rows []*clusterpb.PlanRow
 	// Warning is to be shown with the plan, unless it is empty.
 	Warning string
@@ -38,7 +38,7 @@ type Preview struct {
 func NewPreview(ctx context.Context, admin clusterpb.AdminClient, action *fsmpb.PlanAction, names []string) (*Preview, error) {
 	names = slices.Compact(slices.Sorted(slices.Values(names)))
 	if len(names) > registry.MaxPlanItems {
-		return nil, fsm.PlanTooLarge()
+		return nil, core.PlanTooLarge()
 	}
 	for p := (&Preview{}); ; {
 		part := names[:min(len(names), namesPerCall)]
@@ -77,7 +77,7 @@ func (p *Preview) Sample(limit int) (rows []*clusterpb.PlanRow) {
 // Get returns a plan without its objects.
 func Get(ctx context.Context, admin clusterpb.AdminClient, number uint64) (*clusterpb.Plan, error) {
 	if number == 0 {
-		return nil, fsm.NoSuchPlan(number)
+		return nil, core.NoSuchPlan(number)
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()

@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
 // RowOf describes an item. A stored one comes without the other fields of tried.
-func RowOf(tx *store.ReadTx, tried *fsm.Tried) *clusterpb.PlanRow {
+func RowOf(tx *store.ReadTx, tried *core.Tried) *clusterpb.PlanRow {
 	row := &clusterpb.PlanRow{Item: tried.Item}
 	for _, remark := range tried.Item.GetRemarks() {
 		row.Remarks = append(row.Remarks, remarkText(tried.Item, remark, tried.Refusals[remark.GetPart()]))
@@ -40,14 +40,14 @@ func changeOf(part, from, to string) *clusterpb.PlanChange {
 
 func undoneChange(tx *store.ReadTx, item *fsmpb.PlanItem, part *fsmpb.UndoPart) *clusterpb.PlanChange {
 	name := part.GetPart()
-	if fsm.IsVariantPart(part) {
+	if core.IsVariantPart(part) {
 		return changeOf(name, "same holder", "goes along")
 	}
-	switch v, found := fsm.VersionsOfPart(tx, item, part); {
+	switch v, found := core.VersionsOfPart(tx, item, part); {
 	case !found:
 	case v.Last.Deleted:
 		return changeOf(name, "deleted", "created again")
-	case name == fsm.PartDSRemoval:
+	case name == core.PartDSRemoval:
 		from, _ := valueIn(v.Last, "ds")
 		return changeOf("ds", from, "")
 	case name == "transfer_code":

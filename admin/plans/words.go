@@ -10,6 +10,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -134,10 +135,10 @@ func remarkText(item *fsmpb.PlanItem, remark *fsmpb.PlanRemark, refusal string) 
 	text := remark.GetWhy() + ": " + cmp.Or(reasons[remark.GetWhy()], refusal, registry.Code(remark.GetCode()).String())
 	switch {
 	case item.GetKind() == 0:
-		return fsm.Describe(item.GetName()).Title + ": " + text
+		return fsm.Rules().Describe(item.GetName()).Title + ": " + text
 	case item.GetRoid() == "":
 		return "there is no such name"
-	case remark.GetPart() == "name_servers" && remark.GetWhy() == registry.LeftConflict && fsm.IsNewObject(item):
+	case remark.GetPart() == "name_servers" && remark.GetWhy() == registry.LeftConflict && core.IsNewObject(item):
 		return "name servers: conflict: the name was registered without any, or somebody has changed them since; check that they are the holder's"
 	case remark.GetPart() != "":
 		return PartText(remark.GetPart()) + ": " + text

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cadastre/admin/calendar"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -50,7 +50,7 @@ func (r *run) renew(due []dueName) {
 		r.view(func(tx *store.ReadTx) {
 			tld, _ = tx.TLD(d.name.Parent())
 			domain, found := tx.Domain(d.name)
-			renewsItself = found && fsm.RenewsItself(tx, tld, domain)
+			renewsItself = found && core.RenewsItself(tx, tld, domain)
 		})
 		if !r.goesOn() || renewsItself || !d.willExpire || !d.isRenewedAt(r.job.RenewalPercent) {
 			continue

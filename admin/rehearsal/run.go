@@ -13,6 +13,7 @@ import (
 
 	"cadastre/admin/calendar"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/standin"
 	"cadastre/query/check"
@@ -217,7 +218,7 @@ func (r *run) tick() {
 		tick := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}
 		result := r.must(tick)
 		var hash []byte
-		r.view(func(tx *store.ReadTx) { hash, waits = tx.StateHash(), result.GetMoreDue() || fsm.HasWork(tx) })
+		r.view(func(tx *store.ReadTx) { hash, waits = tx.StateHash(), result.GetMoreDue() || fsm.Rules().HasWork(tx) })
 		if !waits || bytes.Equal(hash, last) {
 			break
 		}
@@ -246,7 +247,7 @@ func (r *run) apply(c *fsmpb.Command) (*fsmpb.Result, error) {
 func (r *run) must(c *fsmpb.Command) *fsmpb.Result {
 	result, err := r.apply(c)
 	if err != nil {
-		r.fail(fmt.Errorf("%s on %s: %w", fsm.Verb(c), calendar.Date(r.now), err))
+		r.fail(fmt.Errorf("%s on %s: %w", core.Verb(c), calendar.Date(r.now), err))
 	}
 	return result
 }

@@ -14,6 +14,7 @@ import (
 	"cadastre/admin/calendar"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/standin"
 	"cadastre/registry"
@@ -246,7 +247,7 @@ func (r *run) commit(c *fsmpb.Command) (*fsmpb.Result, error) {
 	}
 	for _, work := range []func(){r.tick, r.settle} { // some tasks go on only after a publication
 		isDue := false
-		if r.view(func(tx *store.ReadTx) { isDue = fsm.HasWork(tx) }); isDue {
+		if r.view(func(tx *store.ReadTx) { isDue = fsm.Rules().HasWork(tx) }); isDue {
 			work()
 		}
 	}
@@ -273,7 +274,7 @@ func (r *run) applyPolicy(c *Change) error {
 	r.view(func(tx *store.ReadTx) { old, _ = tx.TLD(next.Name) })
 	policy.FillLeftOut(old, next)
 	_, err = r.apply(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
-		Name: string(next.Name), Roid: fmt.Sprint("REHEARSED", len(r.zones)), Policy: fsm.PolicyToProto(&next.Policy),
+		Name: string(next.Name), Roid: fmt.Sprint("REHEARSED", len(r.zones)), Policy: core.PolicyToProto(&next.Policy),
 	}}})
 	if err == nil && old == nil {
 		r.startModel(r.addZone(next.Name))

@@ -12,6 +12,7 @@ import (
 
 	"cadastre/admin/calendar"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/standin"
 	"cadastre/raftnode"
@@ -109,21 +110,21 @@ func describeEntry(entry *fsm.Entry) suspect {
 	_ = proto.Unmarshal(entry.Data, &envelope) // applying it reports what is wrong
 	s := suspect{index: entry.Index, at: time.UnixMilli(envelope.GetLeaderTimeMs())}
 	for _, c := range envelope.GetCommands() {
-		if s.verbs = append(s.verbs, fsm.Verb(c)); c.GetTick() != nil {
+		if s.verbs = append(s.verbs, core.Verb(c)); c.GetTick() != nil {
 			s.ticks++
 		}
 	}
 	return s
 }
 
-func applyEntry(machine *fsm.Machine, entry fsm.Entry) (effects fsm.Effects, halt *fsm.Halt) {
+func applyEntry(machine *fsm.Machine, entry fsm.Entry) (effects core.Effects, halt *core.Halt) {
 	defer func() {
 		switch reason := recover().(type) {
 		case nil:
-		case *fsm.Halt:
+		case *core.Halt:
 			halt = reason
 		default:
-			halt = &fsm.Halt{Reason: fmt.Sprint(reason)}
+			halt = &core.Halt{Reason: fmt.Sprint(reason)}
 		}
 	}()
 	_, effects = machine.Apply([]fsm.Entry{entry})

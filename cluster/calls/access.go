@@ -31,7 +31,7 @@ func AccessTo(method string) Access { return Of(method).Access() }
 
 // AccessToSend returns the access of a route on which staff send a command with a body of this type.
 func AccessToSend(body proto.Message) Access {
-	role, ofSomeTLDs := fsm.StaffSenders(body)
+	role, ofSomeTLDs := fsm.Rules().StaffSenders(body)
 	return Access{Staff: role, Scoped: ofSomeTLDs}
 }
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -135,7 +135,7 @@ func requireOwnObject(tx *store.ReadTx, caller *registry.Person, request *cluste
 	if request.GetKind() != uint32(registry.KindContact) {
 		return requireOwnTLD(tx, caller, request.GetName())
 	}
-	if isOwn, _ := fsm.ContactReach(tx, registry.ContactID(request.GetName()), caller.TLDs); !isOwn || tx.FeatureLevel() < registry.LevelRecordedLooks {
+	if isOwn, _ := core.ContactReach(tx, registry.ContactID(request.GetName()), caller.TLDs); !isOwn || tx.FeatureLevel() < registry.LevelRecordedLooks {
 		return refuse("tld", request.GetName(), caller.Name+" sees some TLDs only, and no name in them uses this contact")
 	}
 	return nil

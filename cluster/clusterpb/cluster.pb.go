@@ -3297,7 +3297,7 @@ type PlannedErasure struct {
 	IsDeleted bool `protobuf:"varint,4,opt,name=is_deleted,json=isDeleted,proto3" json:"is_deleted,omitempty"`
 	// The contact stays with its present values.
 	Stays bool `protobuf:"varint,5,opt,name=stays,proto3" json:"stays,omitempty"`
-	// A fsm.ErasureExtent.
+	// A privacy.ErasureExtent.
 	Extent string `protobuf:"bytes,6,opt,name=extent,proto3" json:"extent,omitempty"`
 	// What happens to the contact, in words.
 	Summary       string `protobuf:"bytes,7,opt,name=summary,proto3" json:"summary,omitempty"`

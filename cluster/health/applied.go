@@ -6,6 +6,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -22,8 +23,8 @@ func (r *Recorder) Applied(command *fsmpb.Command, at time.Time) {
 	case *fsmpb.Command_ZonePublish:
 		r.publish(body.ZonePublish, at)
 	default:
-		if subject, count, is := fsm.EventOf(command); is {
-			e := &clusterpb.Event{AtMs: at.UnixMilli(), Kind: clusterpb.Event_DEED, Verb: fsm.Verb(command), About: subject, Count: uint64(count)}
+		if subject, count, is := fsm.Lookup(command).Event(); is {
+			e := &clusterpb.Event{AtMs: at.UnixMilli(), Kind: clusterpb.Event_DEED, Verb: core.Verb(command), About: subject, Count: uint64(count)}
 			if command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
 				e.Other = command.GetActor().GetId()
 			}

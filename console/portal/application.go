@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strconv"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/registry/idn"
@@ -26,7 +26,7 @@ func applicationRoutes() []route {
 
 func offeredTLDs(tx *store.ReadTx) []*registry.TLD {
 	return slices.DeleteFunc(slices.Clone(tx.TLDs()), func(tld *registry.TLD) bool {
-		_, isOffered := fsm.TakesApplications(tx, tld)
+		_, isOffered := house.TakesApplications(tx, tld)
 		return !isOffered
 	})
 }
@@ -45,14 +45,14 @@ func (v *visit) offerOf(name registry.DomainName) (o *offer, err error) {
 		if !found {
 			return nil
 		}
-		house, isOffered := fsm.TakesApplications(tx, tld)
+		seller, isOffered := house.TakesApplications(tx, tld)
 		if !isOffered {
 			return nil
 		}
-		if _, taken := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, Registrar: house.ID, OnlyAsks: true}); taken == nil && isOpenWithoutNotice(tx, tld, name) {
+		if _, taken := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, Registrar: seller.ID, OnlyAsks: true}); taken == nil && isOpenWithoutNotice(tx, tld, name) {
 			o = &offer{tld: tld}
 			for years := tld.Policy.MinPeriodYears; years <= tld.Policy.MaxPeriodYears; years++ {
-				o.terms = append(o.terms, option{strconv.Itoa(int(years)), v.term(years, fsm.ApplicantPrice(tx, tld, house.ID, name, years), tld.Policy.Currency)})
+				o.terms = append(o.terms, option{strconv.Itoa(int(years)), v.term(years, house.ApplicantPrice(tx, tld, seller.ID, name, years), tld.Policy.Currency)})
 			}
 		}
 		return nil
@@ -152,7 +152,7 @@ func (v *visit) notOffered(name registry.DomainName) (result item, err error) {
 		}
 		if tx.HasDomain(name) {
 			result.URL, result.Lines[1] = v.lookupURL(name), v.text("unavailable.registered")
-		} else if house, isOffered := fsm.TakesApplications(tx, tld); isOffered {
+		} else if house, isOffered := house.TakesApplications(tx, tld); isOffered {
 			_, refusal := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, Registrar: house.ID, OnlyAsks: true})
 			result.Lines[1] = v.whyUnavailable(tld, name, refusal)
 		}
@@ -217,7 +217,7 @@ func apply(v *visit) (*page, error) {
 // linkedRequest returns the request of a link that works, with its TLD.
 func (v *visit) linkedRequest(kind registry.RequestKind) (r *registry.PortalRequest, tld *registry.TLD, err error) {
 	err = v.view(func(tx *store.ReadTx) error {
-		if r = fsm.RequestWithLink(tx, v.value("id"), v.value("code"), v.now); r == nil || r.Kind != kind {
+		if r = house.RequestWithLink(tx, v.value("id"), v.value("code"), v.now); r == nil || r.Kind != kind {
 			return v.deadLink()
 		}
 		tld, _ = tx.TLDOf(r.Name) // it has the site

@@ -23,6 +23,7 @@ import (
 
 	"cadastre/epp"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
 	"cadastre/outbox/mail"
@@ -135,7 +136,7 @@ func (w *world) setPolicy(change func(*registry.TLDPolicy)) {
 		tld, _ := tx.TLD("example")
 		p := tld.Policy
 		change(&p)
-		put.GetTldPut().Policy = fsm.PolicyToProto(&p)
+		put.GetTldPut().Policy = core.PolicyToProto(&p)
 	})
 	result, err := w.Registry.Propose(w.t.Context(), put)
 	must(w.t, err)

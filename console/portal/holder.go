@@ -6,8 +6,9 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/store"
@@ -60,7 +61,7 @@ func makeCode(v *visit) (*page, error) {
 func showTransfer(v *visit) (*page, error) {
 	s := section{Text: v.texts("transfer.none")}
 	err := v.view(func(tx *store.ReadTx) error {
-		if asked, isPending := fsm.PendingTransferOf(tx, v.domain); isPending {
+		if asked, isPending := core.PendingTransferOf(tx, v.domain); isPending {
 			t := asked.Transfer
 			s.Text = []string{v.text("transfer.open", "registrar", registrarFacts(tx, t.Requester)[0], "date", v.date(t.ActAt)), v.text("transfer.about")}
 			s.Form = &form{Button: v.text("transfer.reject")}
@@ -75,7 +76,7 @@ func showTransfer(v *visit) (*page, error) {
 func rejectTransfer(v *visit) (*page, error) {
 	name := v.domain.Name
 	err := v.view(func(tx *store.ReadTx) error {
-		if asked, isPending := fsm.PendingTransferOf(tx, v.domain); isPending {
+		if asked, isPending := core.PendingTransferOf(tx, v.domain); isPending {
 			name = asked.Name
 		}
 		return nil
@@ -95,7 +96,7 @@ func showHandover(v *visit) (*page, error) {
 	email.Complete = "off"
 	s := section{Text: v.texts("handover.about"), Form: &form{Button: v.text("handover.send"), IsHarmful: true, Fields: []field{email}}}
 	err := v.view(func(tx *store.ReadTx) error {
-		if offer := tx.HandoverOf(v.domain.Name); offer != nil && fsm.IsHandoverValid(tx, offer) {
+		if offer := tx.HandoverOf(v.domain.Name); offer != nil && house.IsHandoverValid(tx, offer) {
 			s = section{
 				Text: []string{v.text("handover.open", "email", offer.Address, "date", v.date(offer.EndsAt))},
 				Form: &form{Button: v.text("handover.withdraw"), Fields: []field{hidden("withdraw", offer.ID)}},

@@ -10,8 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
+	"cadastre/fsm/mail"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/store"
@@ -53,7 +55,7 @@ func (v *visit) sessionCookie() (key registry.SessionKey, found bool) {
 // number of others, for as long as ctx lasts.
 func eachContactOf(ctx context.Context, tx *store.ReadTx, address registry.AddressKey, isWanted, fn func(*registry.Contact) bool) error {
 	tx.EachContactWithAddress(address, func(c *registry.Contact) bool {
-		return ctx.Err() == nil && (!isWanted(c) || !fsm.PortalServes(tx, c) || fn(c))
+		return ctx.Err() == nil && (!isWanted(c) || !house.PortalServes(tx, c) || fn(c))
 	})
 	return ctx.Err()
 }
@@ -149,7 +151,7 @@ func (s *Server) sendLink(ctx context.Context, asked linkRequest) (err error) {
 			c, err = firstContactOf(ctx, tx, tx.AddressKeyOf(local+"@"+idn.Display(domain)))
 		}
 		if c != nil {
-			link = fsm.LoginLinkFor(tx, c, asked.language, s.cfg.Now())
+			link = house.LoginLinkFor(tx, c, asked.language, s.cfg.Now())
 		}
 		return err
 	})
@@ -185,7 +187,7 @@ func (v *visit) linkForm(button string, fields ...field) *form {
 }
 
 func (v *visit) isLoginLink(tx *store.ReadTx, c *registry.Contact) bool {
-	return fsm.IsLoginLink(tx, c, v.value("code"), v.now)
+	return house.IsLoginLink(tx, c, v.value("code"), v.now)
 }
 
 func showEntrance(v *visit) (*page, error) {
@@ -222,7 +224,7 @@ func logOut(v *visit) (*page, error) {
 
 // isAddressLink is about the link in a mail about verification.
 func (v *visit) isAddressLink(tx *store.ReadTx, c *registry.Contact) bool {
-	return fsm.NoticeWithLink(tx, c, v.value("code"), v.now) != nil && fsm.MayConfirmByLink(tx, c)
+	return mail.NoticeWithLink(tx, c, v.value("code"), v.now) != nil && core.MayConfirmByLink(tx, c)
 }
 
 func showAddressLink(v *visit) (*page, error) {

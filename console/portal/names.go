@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"cadastre/epp/orders"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
+	"cadastre/fsm/house"
 	"cadastre/query/disclose"
 	"cadastre/query/namestate"
 	"cadastre/registry"
@@ -40,7 +41,7 @@ func namesOf(tx *store.ReadTx, contacts []*registry.Contact, after string) (name
 			if next != "" && name > next {
 				return false
 			}
-			if seen++; fsm.IsOnPortal(tx, name) {
+			if seen++; house.IsOnPortal(tx, name) {
 				names, listed = append(names, name), listed+1
 			}
 			if listed > namesOfPage || seen == maxNamesLookedAt {
@@ -69,7 +70,7 @@ func (v *visit) pageOfNames(tx *store.ReadTx, contacts []*registry.Contact, afte
 			return namesOf(tx, contacts, after)
 		}
 	}
-	return v.alphabeticalPage(slices.DeleteFunc(names, func(name registry.DomainName) bool { return !fsm.IsOnPortal(tx, name) }), after)
+	return v.alphabeticalPage(slices.DeleteFunc(names, func(name registry.DomainName) bool { return !house.IsOnPortal(tx, name) }), after)
 }
 
 // listedContacts returns the contacts of the session. Each registrar has a share, so that none can
@@ -99,7 +100,7 @@ func listNames(v *visit) (*page, error) {
 		if !isAll {
 			list.Warning = v.text("names.not_all")
 		}
-		if slices.ContainsFunc(contacts, func(c *registry.Contact) bool { return fsm.MayConfirmByLink(tx, c) }) {
+		if slices.ContainsFunc(contacts, func(c *registry.Contact) bool { return core.MayConfirmByLink(tx, c) }) {
 			p.Sections = []section{{Warning: v.text("names.confirm"), Links: []link{{Text: v.text("data.title"), URL: "/data"}}}}
 		}
 		names, next := v.pageOfNames(tx, contacts, v.value("after"))
@@ -209,7 +210,7 @@ func (v *visit) actions(tx *store.ReadTx) section {
 			}
 		}
 	}
-	_, isLeaving := fsm.PendingTransferOf(tx, v.domain)
+	_, isLeaving := core.PendingTransferOf(tx, v.domain)
 	add(v.rights.IsHolder && isLeaving, "transfer")
 	add(true, "servers", "dnssec")
 	add(v.rights.ChangesContacts, "contacts")

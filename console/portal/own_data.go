@@ -5,8 +5,8 @@ import (
 	"net/url"
 
 	"cadastre/epp/eppxml"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/query/contactcopy"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -57,7 +57,7 @@ func (v *visit) contactSection(tx *store.ReadTx, c *registry.Contact) section {
 	path := func(below string) string { return pathTo("data", string(c.ID), below) }
 	s := section{Title: v.text("data.contact", "id", string(c.ID))}
 	confirmed := "data.not_confirmed"
-	if fsm.MayConfirmAddress(tx, c) {
+	if house.MayConfirmAddress(tx, c) {
 		s.Form = &form{Action: path("confirm"), Button: v.text("data.confirm")}
 	} else if c.Checks.Of(registry.CheckedEmail).State == registry.CheckVerified {
 		confirmed = "data.is_confirmed"
@@ -137,7 +137,7 @@ func showErasure(v *visit) (*page, error) {
 		if len(tx.ContactUsers(v.contact.ID, 1)) > 0 {
 			s.Warning = v.text("erasure.in_use")
 		}
-		if asked := fsm.ErasureRequestOf(tx, v.contact); asked != nil {
+		if asked := house.ErasureRequestOf(tx, v.contact); asked != nil {
 			s.Text = []string{v.text("erasure.open", "date", v.date(asked.CreatedAt), "id", asked.ID)}
 			s.Form = &form{Button: v.text("erasure.withdraw"), Fields: []field{hidden("withdraw", asked.ID)}}
 		}

@@ -7,8 +7,8 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/epp/orders"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/registry"
 )
 
@@ -128,7 +128,7 @@ func (v *visit) parseHolder(tld *registry.TLD) (*fsmpb.PortalHolder, error) {
 	if tld.Policy.RequireRegistrantID {
 		h.Identity = registry.IdentityNumber{Type: v.value("id_type"), Country: strings.ToUpper(v.value("id_country")), Number: v.value("id_number")}
 	}
-	holder := fsm.HolderToProto(h)
+	holder := house.HolderToProto(h)
 	holder.TermsVersion = tld.Policy.PortalTermsVersion
 	return holder, v.checkTerms(tld)
 }

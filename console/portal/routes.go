@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/house"
 	"cadastre/internal/prefixlimit"
 	"cadastre/internal/webserver"
 	"cadastre/registry"
@@ -174,13 +174,13 @@ func (v *visit) admit(rt *route) error {
 	}
 	return v.view(func(tx *store.ReadTx) error {
 		v.readTimeZone(tx)
-		if v.isOn = fsm.HasPortal(tx); !v.isOn && !rt.IsAlwaysOn {
+		if v.isOn = house.HasPortal(tx); !v.isOn && !rt.IsAlwaysOn {
 			return v.fail(http.StatusNotFound, "error.off")
 		}
 		v.tlds = offeredTLDs(tx)
 		v.hasPayments = slices.ContainsFunc(tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.DirectEnabled }) ||
 			len(tx.PaymentRequests(store.RequestsToCheck, 1)) > 0
-		if key, hasCookie := v.sessionCookie(); hasCookie && fsm.IsPortalSession(tx, key, v.now) {
+		if key, hasCookie := v.sessionCookie(); hasCookie && house.IsPortalSession(tx, key, v.now) {
 			v.session = &key
 		}
 		switch {
@@ -198,7 +198,7 @@ func (v *visit) admit(rt *route) error {
 func (v *visit) admitAtRDAP() error {
 	return v.view(func(tx *store.ReadTx) error {
 		v.readTimeZone(tx)
-		v.isOn = fsm.HasPortal(tx)
+		v.isOn = house.HasPortal(tx)
 		return nil
 	})
 }
@@ -211,13 +211,13 @@ func (v *visit) reaches(tx *store.ReadTx, needed access) (found bool) {
 		return v.reachesRequest(v.customerIn(tx))
 	case ownContact:
 		v.contact, found = tx.Contact(registry.ContactID(v.r.PathValue("id")))
-		return found && tx.AddressKey(v.contact) == v.session.Address() && fsm.PortalServes(tx, v.contact)
+		return found && tx.AddressKey(v.contact) == v.session.Address() && house.PortalServes(tx, v.contact)
 	}
 	if v.domain, found = tx.Domain(registry.DomainName(strings.ToLower(v.r.PathValue("name")))); !found {
 		return false
 	}
 	v.tld, _ = tx.TLD(v.domain.TLD) // a name has its TLD
-	v.rights = fsm.RightsOn(tx, v.domain, v.session.Address())
+	v.rights = house.RightsOn(tx, v.domain, v.session.Address())
 	return map[access]bool{
 		anyRole: v.rights.Contact != "", changesServers: v.rights.ChangesServers, changesContacts: v.rights.ChangesContacts, holder: v.rights.IsHolder,
 	}[needed]

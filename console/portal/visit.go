@@ -15,6 +15,7 @@ import (
 	"cadastre/epp/orders"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/internal/webserver"
 	"cadastre/query/invoice"
 	"cadastre/query/texts"
@@ -50,7 +51,7 @@ type visit struct {
 	payment *registry.PaymentRequest
 	domain  *registry.Domain
 	tld     *registry.TLD
-	rights  fsm.PortalRights
+	rights  house.PortalRights
 
 	// isPending is set once an order waits for manual review.
 	isPending bool
@@ -153,7 +154,7 @@ func (v *visit) propose(command *fsmpb.Command) (*fsmpb.Result, error) {
 
 func (s *Server) propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
 	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "portal"}
-	if err := fsm.Validate(command); err != nil {
+	if err := fsm.Lookup(command).Validate(); err != nil {
 		return nil, err
 	}
 	result, err := s.cfg.Cluster.Propose(ctx, command)

@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
 	"cadastre/registry"
@@ -52,7 +52,7 @@ func firstCommands(tx *store.ReadTx, owner *registry.Registrar, password string)
 			thin = append(thin, string(name))
 		}
 		commands = append(commands, &fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
-			Name: string(name), Roid: "T" + strconv.Itoa(i), Policy: fsm.PolicyToProto(&rules),
+			Name: string(name), Roid: "T" + strconv.Itoa(i), Policy: core.PolicyToProto(&rules),
 		}}})
 	}
 	hash := argon2id.New(password)

@@ -134,7 +134,7 @@ func (p *process) settle(ctx context.Context) error {
 	for range maxTicks {
 		isDue := false
 		err := p.store.View(func(tx *store.ReadTx) error {
-			isDue = fsm.HasWork(tx)
+			isDue = fsm.Rules().HasWork(tx)
 			return nil
 		})
 		if err != nil || !isDue {

@@ -14,6 +14,7 @@ import (
 	"cadastre/escrow/courier"
 	"cadastre/escrow/icann"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -92,7 +93,7 @@ func (w *world) send(c *fsmpb.EscrowSend) error {
 }
 
 func (w *world) policy(tld string, recipients ...registry.EscrowRecipient) error {
-	return w.do(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: tld, Roid: fmt.Sprint("T", w.index), Policy: fsm.PolicyToProto(&registry.TLDPolicy{
+	return w.do(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: tld, Roid: fmt.Sprint("T", w.index), Policy: core.PolicyToProto(&registry.TLDPolicy{
 		ROIDSuffix: "EX", Currency: "EUR", MinPeriodYears: 1, MaxPeriodYears: 10, ApexServers: []registry.ApexServer{{Name: "ns.provider.com"}},
 		SOAMName: "ns.provider.com", SOARName: "h.provider.com", SOARefreshSeconds: 1, SOARetrySeconds: 1, SOAExpireSeconds: 1, SOAMinimumSeconds: 1,
 		ApexTTLSeconds: 1, DelegationTTLSeconds: 3600, Escrow: recipients,

@@ -9,7 +9,7 @@ import (
 
 	"cadastre/escrow"
 	"cadastre/escrow/migration"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -22,7 +22,7 @@ func TestDepositsOfTLDsInTwoCurrenciesRebuildBothAccounts(t *testing.T) {
 		var p registry.TLDPolicy
 		w.view(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
 		p.Currency, p.SacrificialDomain = "USD", "lame-hosts.other"
-		w.do("operator", "tld_put", `"name": "other", "roid": "T2", "policy": %s`, must(protojson.Marshal(fsm.PolicyToProto(&p))))
+		w.do("operator", "tld_put", `"name": "other", "roid": "T2", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&p))))
 		return w
 	}
 	old, w := newRegistry(), newRegistry()

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -49,7 +49,7 @@ func (r *record) setDisclosure(isShown bool, words []string) {
 	}
 	d := ensure(&r.Contact.Disclose)
 	if len(d.GetFields()) > 0 && d.GetFlag() != isShown {
-		r.addLoss(fsm.LossDisclosure, "it has fields that are disclosed and others that are not, and can keep one list: "+
+		r.addLoss(core.LossDisclosure, "it has fields that are disclosed and others that are not, and can keep one list: "+
 			"what is withheld stays so, and the rest is shown as the TLD's policy says")
 		if isShown {
 			return

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	policydoc "cadastre/registry/policy/document"
@@ -130,7 +130,7 @@ func (r *record) signer(value string) *fsmpb.DelegationSigner {
 		r.fail("ds", text, wantedRecord(err, "key tag, algorithm, digest type and the digest in hexadecimal"))
 		return &fsmpb.DelegationSigner{}
 	}
-	ds := fsm.SignersToProto(signers)[0]
+	ds := core.SignersToProto(signers)[0]
 	if hasKey {
 		ds.Key = r.publicKey(key)
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/followed"
 	"cadastre/registry"
 )
@@ -54,14 +54,14 @@ func (m *importer) unusualDrops() (doubts []string, _ error) {
 	for _, c := range []struct {
 		list followed.List
 		kind registry.ObjectKind
-		fact fsm.ImportFacts
+		fact core.ImportFacts
 		// explained is how many may go with the deleted names.
 		explained uint64
 		what      string
 	}{
-		{followed.WithServers, registry.KindDomain, fsm.FactNameServers, f.removals, "names with name servers"},
-		{followed.WithDS, registry.KindDomain, fsm.FactSecurity, f.removals, "names with DS records"},
-		{followed.WithAddresses, registry.KindHost, fsm.FactAddresses, 0, "hosts with addresses"},
+		{followed.WithServers, registry.KindDomain, core.FactNameServers, f.removals, "names with name servers"},
+		{followed.WithDS, registry.KindDomain, core.FactSecurity, f.removals, "names with DS records"},
+		{followed.WithAddresses, registry.KindHost, core.FactAddresses, 0, "hosts with addresses"},
 		{followed.Contacts, registry.KindContact, 0, 0, "contacts"},
 	} {
 		if !m.complete[c.kind] || m.untold[c.kind]&c.fact != 0 {

@@ -124,7 +124,7 @@ func TestFollowedRequestsAreDecidedElsewhere(t *testing.T) {
 	isElsewhere := func() (is bool) {
 		w.view(func(tx *store.ReadTx) {
 			p, found := tx.Proposal(number)
-			is = found && fsm.IsDecidedElsewhere(tx, p)
+			is = found && fsm.Rules().IsDecidedElsewhere(tx, p)
 		})
 		return is
 	}

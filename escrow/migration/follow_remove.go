@@ -3,7 +3,7 @@ package migration
 import (
 	"slices"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/followed"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -111,7 +111,7 @@ func (m *importer) withoutHeld(records []*record) []*record {
 	}
 	if r := records[last]; last == 0 {
 		if !m.complete[registry.KindHost] {
-			r.Untold = uint32(fsm.FactAddresses)
+			r.Untold = uint32(core.FactAddresses)
 		}
 		m.keep(m.absent.add(r.group(), r))
 	}
@@ -121,7 +121,7 @@ func (m *importer) withoutHeld(records []*record) []*record {
 // sendAbsent deletes the domains first, and then what they used.
 func (m *importer) sendAbsent() error {
 	for _, p := range []*pile{&m.absentDomains, &m.absent} {
-		out := &outbox{importer: m, after: func(*record, fsm.ImportOutcome) {}}
+		out := &outbox{importer: m, after: func(*record, core.ImportOutcome) {}}
 		if err := m.eachGroup(p, func(records []*record) error { return out.add(records[0]) }, nil); err != nil {
 			return err
 		}

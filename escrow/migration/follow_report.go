@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/followed"
 	"cadastre/registry"
 	"cadastre/zone"
@@ -44,7 +44,7 @@ func (d *Deleted) add(kind registry.ObjectKind) {
 }
 
 func (s *Summary) countPolicyDifferences() {
-	s.Following.PolicyDifferences = s.Losses[string(fsm.LossPolicy)] + s.Accepted[string(fsm.LossPolicy)]
+	s.Following.PolicyDifferences = s.Losses[string(core.LossPolicy)] + s.Accepted[string(core.LossPolicy)]
 }
 
 func (s *Summary) followingText() string {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -64,7 +65,7 @@ func (m *importer) callMirror(commands []*fsmpb.ObjectImport, source *fsmpb.Foll
 // the check compares policies, so those findings stay.
 func mergeResult(check, written *fsmpb.Result) {
 	check.Errors = slices.DeleteFunc(check.Errors, func(e *fsmpb.FieldError) bool {
-		return isChange(check.GetImported()[e.GetObject()]) && e.GetField() != string(fsm.LossPolicy)
+		return isChange(check.GetImported()[e.GetObject()]) && e.GetField() != string(core.LossPolicy)
 	})
 	var places []uint32
 	for i, outcome := range check.GetImported() {
@@ -82,7 +83,7 @@ func mergeResult(check, written *fsmpb.Result) {
 
 // mirrorReserved sends reserved names as objects, so that the registry knows them to be the source's.
 func (m *importer) mirrorReserved(records []*record) error {
-	out := &outbox{importer: m, after: func(*record, fsm.ImportOutcome) {}}
+	out := &outbox{importer: m, after: func(*record, core.ImportOutcome) {}}
 	for _, r := range records {
 		r.ReservedClass, r.IsPattern = uint32(cmp.Or(r.reservedClass(), registry.ClassReserved)), m.follow.isPattern[r.GetKey()]
 		if err := out.add(r); err != nil {

@@ -12,7 +12,7 @@ import (
 
 	"cadastre/escrow"
 	"cadastre/escrow/migration"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -212,7 +212,7 @@ func TestFollowSparesOtherTLDs(t *testing.T) {
 	var policy registry.TLDPolicy
 	w.view(func(tx *store.ReadTx) { policy = tx.TLDs()[0].Policy })
 	policy.ROIDSuffix, policy.SacrificialDomain = "LIVE", ""
-	w.do("operator", "tld_put", `"name": "live", "roid": "T2", "policy": %s`, must(protojson.Marshal(fsm.PolicyToProto(&policy))))
+	w.do("operator", "tld_put", `"name": "live", "roid": "T2", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&policy))))
 	w.do("operator", "registrar_update", `"id": "registrar-a", "add_tlds": ["live"]`)
 	w.do("registrar-a", "host_create", `"name": "ns.own.test", "roid": "x"`)
 	w.do("registrar-a", "contact_create", `"id": "bob", "roid": "x", "email": "x@y.test", "postal": [{"type": "int", "name": "Own", "city": "Chur", "country_code": "CH"}]`)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -38,13 +38,13 @@ func (m *importer) recordListedContact(r *record) {
 	}
 }
 
-func (m *importer) recordLocalContact(r *record, outcome fsm.ImportOutcome) {
+func (m *importer) recordLocalContact(r *record, outcome core.ImportOutcome) {
 	if m.follow != nil {
 		return
 	}
 	local := r.GetKey()
-	if outcome&fsm.ImportOtherID != 0 {
-		local = string(fsm.OtherContactID(r.ImportedObject))
+	if outcome&core.ImportOtherID != 0 {
+		local = string(core.OtherContactID(r.ImportedObject))
 	}
 	m.keep(m.links.Add([]byte(strings.ToLower(r.GetKey())+linkArrived), r.GetKey()+"\x00"+local))
 }
@@ -71,12 +71,12 @@ func (m *importer) amendLinks() error {
 		case mark == linkROID && holder == "":
 			holder = line
 		case mark == linkROID:
-			m.loseNamed(fsm.LossROID, nil, "the %s and the %s have the same ROID, %s: one gets another", holder, line, group)
+			m.loseNamed(core.LossROID, nil, "the %s and the %s have the same ROID, %s: one gets another", holder, line, group)
 		case mark == linkListed:
 			listed = append(listed, id)
 		case mark == linkArrived:
 			if arrived[id] = rest; m.DryRun && len(arrived) > 1 {
-				m.loseNamed(fsm.LossContactID, nil, "the id of the contact %s differs from another by case alone: one gets another id", id)
+				m.loseNamed(core.LossContactID, nil, "the id of the contact %s differs from another by case alone: one gets another id", id)
 			}
 		default:
 			local := id
@@ -98,20 +98,20 @@ func (m *importer) amendLinks() error {
 // relink replaces the ids of a domain's contacts; "" takes one out.
 func (m *importer) relink(domain *record, ids map[string]string) {
 	d := domain.GetDomain()
-	replace := func(id *string, as string, fact fsm.ImportFacts) {
+	replace := func(id *string, as string, fact core.ImportFacts) {
 		if local, found := ids[*id]; found {
 			if local == "" {
 				domain.Untold |= uint32(fact) // one that an earlier import brought stays
-				m.loseNamed(fsm.LossContacts, domain, "without its %s contact %.*s, which is not in the files or was not taken", as, maxQuotedChars, *id)
+				m.loseNamed(core.LossContacts, domain, "without its %s contact %.*s, which is not in the files or was not taken", as, maxQuotedChars, *id)
 			} else if strings.EqualFold(local, *id) {
 				m.note(domain, "its %s contact %.*s is taken to be %.*s, which differs only in case", as, maxQuotedChars, *id, maxQuotedChars, local)
 			}
 			*id = local
 		}
 	}
-	replace(&d.Registrant, "registrant", fsm.FactRegistrant)
+	replace(&d.Registrant, "registrant", core.FactRegistrant)
 	for _, c := range d.GetContacts() {
-		replace(&c.Id, c.GetRole(), fsm.FactContacts)
+		replace(&c.Id, c.GetRole(), core.FactContacts)
 	}
 	d.Contacts = slices.DeleteFunc(d.Contacts, func(c *fsmpb.DomainContact) bool { return c.GetId() == "" })
 }

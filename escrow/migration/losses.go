@@ -7,31 +7,31 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
 
 // The losses that are found in the files; those that the registry finds are in package fsm.
 const (
-	lossDates       fsm.ImportLoss = "dates"
-	lossElements    fsm.ImportLoss = "elements"
-	lossEmail       fsm.ImportLoss = "email"
-	lossHostSponsor fsm.ImportLoss = "host_sponsor"
-	lossMirrored    fsm.ImportLoss = "mirrored"
-	lossOrphan      fsm.ImportLoss = "orphan_host"
-	lossPartial     fsm.ImportLoss = "partial"
-	lossPhone       fsm.ImportLoss = "phone"
-	lossPostal      fsm.ImportLoss = "postal"
-	lossRedirect    fsm.ImportLoss = "redirect"
+	lossDates       core.ImportLoss = "dates"
+	lossElements    core.ImportLoss = "elements"
+	lossEmail       core.ImportLoss = "email"
+	lossHostSponsor core.ImportLoss = "host_sponsor"
+	lossMirrored    core.ImportLoss = "mirrored"
+	lossOrphan      core.ImportLoss = "orphan_host"
+	lossPartial     core.ImportLoss = "partial"
+	lossPhone       core.ImportLoss = "phone"
+	lossPostal      core.ImportLoss = "postal"
+	lossRedirect    core.ImportLoss = "redirect"
 )
 
 // LossNames returns the names by which losses can be accepted, sorted.
 func LossNames() (names []string) {
-	for _, loss := range []fsm.ImportLoss{
-		fsm.LossAddresses, fsm.LossContactID, fsm.LossContacts, fsm.LossDeletion, fsm.LossDS, fsm.LossDueTransfer, fsm.LossExpired, fsm.LossNameServers,
-		fsm.LossOtherData, fsm.LossPolicy, fsm.LossPremium, fsm.LossRenewal, fsm.LossROID, fsm.LossStatuses, fsm.LossTransfer, fsm.LossTTLs,
-		lossDates, fsm.LossDisclosure, lossElements, lossEmail, lossHostSponsor, lossMirrored, lossOrphan, lossPartial, lossPhone, lossPostal, lossRedirect,
+	for _, loss := range []core.ImportLoss{
+		core.LossAddresses, core.LossContactID, core.LossContacts, core.LossDeletion, core.LossDS, core.LossDueTransfer, core.LossExpired, core.LossNameServers,
+		core.LossOtherData, core.LossPolicy, core.LossPremium, core.LossRenewal, core.LossROID, core.LossStatuses, core.LossTransfer, core.LossTTLs,
+		lossDates, core.LossDisclosure, lossElements, lossEmail, lossHostSponsor, lossMirrored, lossOrphan, lossPartial, lossPhone, lossPostal, lossRedirect,
 	} {
 		names = append(names, string(loss))
 	}
@@ -63,14 +63,14 @@ type Due struct {
 }
 
 func (d *Due) add(finding *fsmpb.FieldError) {
-	switch fsm.ImportLoss(finding.GetField()) {
-	case fsm.LossExpired:
+	switch core.ImportLoss(finding.GetField()) {
+	case core.LossExpired:
 		d.Expired++
-	case fsm.LossDeletion:
+	case core.LossDeletion:
 		d.Deleted++
-	case fsm.LossDueTransfer:
+	case core.LossDueTransfer:
 		d.Transferred++
-	case fsm.LossRenewal:
+	case core.LossRenewal:
 		d.Renewed++
 		text, currency, _ := strings.Cut(finding.GetValue(), " ")
 		if minor, err := registry.ParseHundredths(text); err == nil {
@@ -100,7 +100,7 @@ func (d *Due) text() string {
 }
 
 // loseNamed reports a loss that makes the import fail unless it is accepted by its name.
-func (m *importer) loseNamed(loss fsm.ImportLoss, of *record, format string, args ...any) {
+func (m *importer) loseNamed(loss core.ImportLoss, of *record, format string, args ...any) {
 	text, name := fmt.Sprintf(format, args...), string(loss)
 	switch {
 	case name == "":
@@ -115,7 +115,7 @@ func (m *importer) loseNamed(loss fsm.ImportLoss, of *record, format string, arg
 }
 
 // addLoss keeps a loss with a record, which may yet be superseded.
-func (r *record) addLoss(loss fsm.ImportLoss, text string) {
+func (r *record) addLoss(loss core.ImportLoss, text string) {
 	if line := string(loss) + "\t" + printable(text) + "\n"; !strings.Contains(r.loss, line) {
 		r.loss += line
 	}
@@ -124,7 +124,7 @@ func (r *record) addLoss(loss fsm.ImportLoss, text string) {
 func (m *importer) reportLosses(r *record) {
 	for line := range strings.Lines(r.loss) {
 		name, text, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
-		m.loseNamed(fsm.ImportLoss(name), r, "%s", text)
+		m.loseNamed(core.ImportLoss(name), r, "%s", text)
 	}
 }
 

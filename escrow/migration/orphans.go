@@ -3,7 +3,7 @@ package migration
 import (
 	"slices"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -37,7 +37,7 @@ func (p *parentCheck) add(records []*record) error {
 		Kind: uint32(registry.KindDomain), Key: p.superordinate(hosts[0].GetKey()), Sponsor: "unused",
 		ExpiresAtMs: p.Now.AddDate(1, 0, 0).UnixMilli(), Domain: &fsmpb.DomainCreate{},
 	}
-	if p.names, p.hosts = append(p.names, name), append(p.hosts, hosts); len(p.names) < fsm.MaxImportedObjects {
+	if p.names, p.hosts = append(p.names, name), append(p.hosts, hosts); len(p.names) < core.MaxImportedObjects {
 		return nil
 	}
 	return p.flush()
@@ -52,8 +52,8 @@ func (p *parentCheck) flush() error {
 		return err
 	}
 	for i, hosts := range p.hosts {
-		outcome := fsm.ImportOutcome(results[0].GetImported()[i])
-		p.settle(hosts, outcome == fsm.ImportCreated || outcome == fsm.ImportDeleted)
+		outcome := core.ImportOutcome(results[0].GetImported()[i])
+		p.settle(hosts, outcome == core.ImportCreated || outcome == core.ImportDeleted)
 	}
 	p.names, p.hosts = nil, nil
 	return nil

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -25,7 +26,7 @@ const (
 type outbox struct {
 	*importer
 	// after is told of each object that is in the registry, or would be.
-	after   func(*record, fsm.ImportOutcome)
+	after   func(*record, core.ImportOutcome)
 	waiting []*record
 	bytes   int
 	calls   []*call
@@ -36,7 +37,7 @@ func (o *outbox) add(r *record) error {
 		*id = o.localID(*id)
 	}
 	o.prepareCorrection(r)
-	if err := fsm.ValidateImported(r.ImportedObject); err != nil {
+	if err := core.ValidateImported(r.ImportedObject); err != nil {
 		o.refuse(r, err.Error())
 	} else {
 		o.waiting, o.bytes = append(o.waiting, r), o.bytes+proto.Size(r.ImportedObject)
@@ -52,9 +53,9 @@ func (o *outbox) prepareCorrection(r *record) {
 	r.Untold, r.Premium = r.GetUntold()|uint32(o.untold[r.kind()]), o.Premium && r.kind() == registry.KindDomain
 	switch r.role {
 	case roleMention:
-		r.Untold = uint32(fsm.AllFacts)
+		r.Untold = uint32(core.AllFacts)
 	case roleAttribute:
-		r.Untold = uint32(fsm.AllFacts &^ fsm.FactAddresses)
+		r.Untold = uint32(core.AllFacts &^ core.FactAddresses)
 	}
 	r.UntoldColumns |= uint32(o.untoldColumns[r.kind()])
 	if o.LacksColumns || o.IsBelowLevel6 {
@@ -68,7 +69,7 @@ func (o *outbox) prepareCorrection(r *record) {
 		return
 	}
 	if r.GetPriceClass() != "" {
-		o.loseNamed(fsm.LossPremium, r, "without its class %s: run cadastre cluster raise-level, and import again", r.GetPriceClass())
+		o.loseNamed(core.LossPremium, r, "without its class %s: run cadastre cluster raise-level, and import again", r.GetPriceClass())
 	}
 	r.Untold, r.PriceClass, r.AgreedPrices = 0, "", nil
 }
@@ -85,7 +86,7 @@ type call struct {
 }
 
 func (o *outbox) begin(records []*record) *call {
-	c, check := &call{parts: slices.Collect(slices.Chunk(records, fsm.MaxImportedObjects)), ended: make(chan struct{})}, !o.isWriting
+	c, check := &call{parts: slices.Collect(slices.Chunk(records, core.MaxImportedObjects)), ended: make(chan struct{})}, !o.isWriting
 	commands := make([]*fsmpb.ObjectImport, len(c.parts))
 	for i, part := range c.parts {
 		commands[i] = &fsmpb.ObjectImport{}
@@ -139,8 +140,8 @@ func (o *outbox) send(left int) error {
 func hasNew(result *fsmpb.Result) bool { return slices.ContainsFunc(result.GetImported(), isChange) }
 
 func isChange(b byte) bool {
-	outcome := fsm.ImportOutcome(b) &^ fsm.ImportOtherID
-	return outcome == fsm.ImportCreated || outcome == fsm.ImportCorrected || outcome == fsm.ImportRemoved
+	outcome := core.ImportOutcome(b) &^ core.ImportOtherID
+	return outcome == core.ImportCreated || outcome == core.ImportCorrected || outcome == core.ImportRemoved
 }
 
 // settle counts and reports what became of the objects of a command.
@@ -153,34 +154,34 @@ func (o *outbox) settle(records []*record, result *fsmpb.Result) error {
 	}
 	remarks := result.GetErrors()
 	for i, r := range records {
-		outcome, reason := fsm.ImportOutcome(result.GetImported()[i]), "import it again to learn why"
+		outcome, reason := core.ImportOutcome(result.GetImported()[i]), "import it again to learn why"
 		for ; len(remarks) > 0 && int(remarks[0].GetObject()) == i; remarks = remarks[1:] {
 			switch reason = remarks[0].GetReason(); {
-			case outcome == fsm.ImportRefused:
+			case outcome == core.ImportRefused:
 			case remarks[0].GetIsLoss():
 				o.summary.Due.add(remarks[0])
-				o.loseNamed(fsm.ImportLoss(remarks[0].GetField()), r, "%s", reason)
+				o.loseNamed(core.ImportLoss(remarks[0].GetField()), r, "%s", reason)
 			default:
 				o.report(findingNote, r, "", reason)
 			}
 		}
-		switch count := o.summary.count(r.kind()); outcome &^ fsm.ImportOtherID {
-		case fsm.ImportCreated:
+		switch count := o.summary.count(r.kind()); outcome &^ core.ImportOtherID {
+		case core.ImportCreated:
 			count.Created++
 			o.after(r, outcome)
-		case fsm.ImportPresent:
+		case core.ImportPresent:
 			if !r.GetIsRemoved() && !r.GetIsUnchanged() {
 				count.Present++
 			}
 			o.after(r, outcome)
-		case fsm.ImportRemoved:
+		case core.ImportRemoved:
 			if o.summary.Following.Deleted.add(r.kind()); r.kind() == registry.KindDomain || r.kind() == registry.KindContact {
 				o.note(r, "deleted: the source no longer has it")
 			}
-		case fsm.ImportCorrected:
+		case core.ImportCorrected:
 			count.Corrected++
 			o.after(r, outcome)
-		case fsm.ImportRefused:
+		case core.ImportRefused:
 			o.refuse(r, reason)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -70,7 +70,7 @@ func (m *importer) prepareDomain(r *record) {
 	if !tld.Policy.HostAttributes {
 		m.mentionHosts(r)
 	} else if !m.mayRemoveGlue() {
-		r.UntoldColumns |= uint32(fsm.ColumnGlue)
+		r.UntoldColumns |= uint32(core.ColumnGlue)
 	}
 	if !m.isDifferential() { // that lacks most contacts
 		m.recordContacts(r)
@@ -82,7 +82,7 @@ func (m *importer) prepareDomain(r *record) {
 // takes a following TLD, and files that have all addresses.
 func (m *importer) mayRemoveGlue() bool {
 	const host = registry.KindHost
-	return m.follow != nil && !m.isDifferential() && m.complete[host] && !m.damaged[host] && m.untold[host]&fsm.FactAddresses == 0
+	return m.follow != nil && !m.isDifferential() && m.complete[host] && !m.damaged[host] && m.untold[host]&core.FactAddresses == 0
 }
 
 func (m *importer) prepareServers(r *record) {
@@ -95,8 +95,8 @@ func (m *importer) prepareServers(r *record) {
 			}
 		}
 		if server, err := registry.ParseDomainName(name); err != nil || registry.CheckHostName("ns", server) != nil { // such as "none"
-			r.Untold |= uint32(fsm.FactNameServers)
-			m.loseNamed(fsm.LossNameServers, r, "without its name server %.*s, which names no host; a name that is already here keeps its name servers", maxQuotedChars, name)
+			r.Untold |= uint32(core.FactNameServers)
+			m.loseNamed(core.LossNameServers, r, "without its name server %.*s, which names no host; a name that is already here keeps its name servers", maxQuotedChars, name)
 		} else if !slices.Contains(servers, name) {
 			servers = append(servers, name)
 		}
@@ -113,7 +113,7 @@ func (m *importer) prepareServers(r *record) {
 	}
 	d.NameServers, d.HostAttributes = servers, glue
 	if len(servers) == 0 && m.hasOnlyAttributes && m.follow == nil {
-		r.Untold |= uint32(fsm.FactNameServers)
+		r.Untold |= uint32(core.FactNameServers)
 		m.note(r, "its host_attributes are empty and there is no column name_servers: it keeps any name servers that it has here")
 	}
 }

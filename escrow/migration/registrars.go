@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -92,7 +92,7 @@ func (m *importer) sendRegistrars() error {
 	if paid := slices.Concat(tlds, slices.Sorted(maps.Keys(m.TLDs))); len(paid) > 0 {
 		currency = m.TLDs[paid[0]].Policy.Currency
 	}
-	out := &outbox{importer: m, after: func(r *record, outcome fsm.ImportOutcome) { m.reportRegistrar(r, outcome, tlds) }}
+	out := &outbox{importer: m, after: func(r *record, outcome core.ImportOutcome) { m.reportRegistrar(r, outcome, tlds) }}
 	sent := map[string]bool{}
 	for _, r := range slices.SortedFunc(maps.Values(m.registrars), func(a, b *record) int {
 		return cmp.Or(cmp.Compare(a.role, b.role), strings.Compare(a.GetKey(), b.GetKey()))
@@ -106,8 +106,8 @@ func (m *importer) sendRegistrars() error {
 		for _, tld := range tlds {
 			c.Tlds = append(c.Tlds, string(tld))
 		}
-		if err := fsm.ValidateImported(r.ImportedObject); err != nil { // all its objects depend on it
-			if c.Public = (&fsmpb.RegistrarPublic{}); fsm.ValidateImported(r.ImportedObject) == nil {
+		if err := core.ValidateImported(r.ImportedObject); err != nil { // all its objects depend on it
+			if c.Public = (&fsmpb.RegistrarPublic{}); core.ValidateImported(r.ImportedObject) == nil {
 				m.loseNamed(lossPostal, r, "without its address and numbers: %v", err)
 			}
 		}
@@ -118,7 +118,7 @@ func (m *importer) sendRegistrars() error {
 	return out.flush()
 }
 
-func (m *importer) reportRegistrar(r *record, outcome fsm.ImportOutcome, tlds []registry.DomainName) {
+func (m *importer) reportRegistrar(r *record, outcome core.ImportOutcome, tlds []registry.DomainName) {
 	if have := m.Registrars[registry.RegistrarID(r.GetKey())]; have != nil {
 		if m.follow == nil || m.follow.tld.Following.AsOf.IsZero() {
 			m.note(r, "the registrar exists here already and gets the objects")
@@ -129,7 +129,7 @@ func (m *importer) reportRegistrar(r *record, outcome fsm.ImportOutcome, tlds []
 			}
 		}
 	}
-	if outcome != fsm.ImportCreated {
+	if outcome != core.ImportCreated {
 		return
 	}
 	m.note(r, "made, disabled; its state at the old registry: %s", cmp.Or(strings.Join(r.GetStatuses(), " "), "not given"))

@@ -7,6 +7,7 @@ import (
 	"cadastre/escrow/migration"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -27,7 +28,7 @@ func TestImportAfterARestoreKeepsErasures(t *testing.T) {
 			}
 			for roid, field := range map[registry.ROID]registry.PersonalField{"C1-OLD": "email", "C2-OLD": registry.AllFields} {
 				e := &registry.Erasure{ROID: roid, At: w.now(), Fields: []registry.ErasedField{{Field: field, Before: registry.LogPlace{Index: 1 << 20}}}}
-				repeat := &fsmpb.Command_ErasureRepeat{ErasureRepeat: &fsmpb.ErasureRepeat{Erasure: fsm.ErasureToProto(e)}}
+				repeat := &fsmpb.Command_ErasureRepeat{ErasureRepeat: &fsmpb.ErasureRepeat{Erasure: privacy.ErasureToProto(e)}}
 				want(t, "<nil>", fsm.ResultError(w.apply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE}, Body: repeat})[0]))
 			}
 			w.pass(w.now().AddDate(0, 0, 2))

@@ -17,7 +17,7 @@ import (
 	"sync"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/linesort"
 	"cadastre/registry"
@@ -114,10 +114,10 @@ type importer struct {
 	accepted []string
 	defaults map[string]string
 	// untold has the facts about which the source says nothing, by the kind of object.
-	untold map[registry.ObjectKind]fsm.ImportFacts
+	untold map[registry.ObjectKind]core.ImportFacts
 	// untoldColumns has the same for parts of facts, and hasOnlyAttributes is set for a table that has
 	// the column host_attributes without name_servers.
-	untoldColumns     map[registry.ObjectKind]fsm.ImportColumns
+	untoldColumns     map[registry.ObjectKind]core.ImportColumns
 	hasOnlyAttributes bool
 	callers           sync.WaitGroup
 	isWriting         bool
@@ -133,7 +133,7 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 	m := &importer{
 		Options: options, ctx: ctx, asOf: options.Now, summary: newSummary(options.DryRun), accepted: options.Accept,
 		renamed: map[string][]renaming{}, recentHosts: map[string]bool{}, registrarIDs: map[string]string{}, registrars: map[string]*record{},
-		tlds: map[registry.DomainName]bool{}, untold: map[registry.ObjectKind]fsm.ImportFacts{}, untoldColumns: map[registry.ObjectKind]fsm.ImportColumns{},
+		tlds: map[registry.DomainName]bool{}, untold: map[registry.ObjectKind]core.ImportFacts{}, untoldColumns: map[registry.ObjectKind]core.ImportColumns{},
 		damaged: map[registry.ObjectKind]bool{}, complete: map[registry.ObjectKind]bool{}, parents: map[registry.DomainName]bool{},
 	}
 	defer m.callers.Wait()

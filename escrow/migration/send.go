@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -16,16 +16,16 @@ const reservedAtOnce = 500
 
 // sendNamed hands over hosts, contacts and reserved names.
 func (m *importer) sendNamed() error {
-	out := &outbox{importer: m, after: func(r *record, outcome fsm.ImportOutcome) {
+	out := &outbox{importer: m, after: func(r *record, outcome core.ImportOutcome) {
 		if r.kind() == registry.KindContact {
 			m.recordLocalContact(r, outcome)
 			return
 		}
 		m.recordGlue(r)
 		m.reportForeignGlue(r, outcome)
-		if r.role == roleMention && outcome == fsm.ImportCreated {
+		if r.role == roleMention && outcome == core.ImportCreated {
 			if m.tlds[registry.DomainName(m.superordinate(r.GetKey())).Parent()] {
-				m.loseNamed(fsm.LossAddresses, r, "domains name it and the files do not have it: made without addresses, so that the zone has no glue for it")
+				m.loseNamed(core.LossAddresses, r, "domains name it and the files do not have it: made without addresses, so that the zone has no glue for it")
 			} else {
 				m.note(r, "domains name it and the files do not have it: made for %s", r.GetSponsor())
 			}
@@ -92,7 +92,7 @@ func (m *importer) trimForeignHost(r *record) {
 		return
 	}
 	if m.follow == nil { // a following TLD never changes such a host
-		r.Untold = uint32(fsm.AllFacts)
+		r.Untold = uint32(core.AllFacts)
 		if m.isOwnDeposit { // it has addresses only below its cluster's TLDs, which are rebuilt in any order
 			return
 		}
@@ -104,10 +104,10 @@ func (m *importer) trimForeignHost(r *record) {
 	}
 }
 
-func (m *importer) reportForeignGlue(r *record, outcome fsm.ImportOutcome) {
+func (m *importer) reportForeignGlue(r *record, outcome core.ImportOutcome) {
 	const text = "its addresses are not taken, because the files have no domains of its TLD: import it with those, or import the hosts alone"
-	if r.hadForeignGlue && outcome == fsm.ImportCreated {
-		m.loseNamed(fsm.LossAddresses, r, text)
+	if r.hadForeignGlue && outcome == core.ImportCreated {
+		m.loseNamed(core.LossAddresses, r, text)
 	} else if r.hadForeignGlue {
 		m.note(r, text)
 	}
@@ -199,7 +199,7 @@ func (m *importer) sendClass(tld registry.DomainName, records []*record, class r
 }
 
 func (m *importer) sendDomains() error {
-	out := &outbox{importer: m, after: func(r *record, _ fsm.ImportOutcome) { m.noteDelegation(r) }}
+	out := &outbox{importer: m, after: func(r *record, _ core.ImportOutcome) { m.noteDelegation(r) }}
 	parents := &parentCheck{importer: m}
 	err := m.eachGroup(&m.domains, func(records []*record) error {
 		if err := parents.add(records); err != nil {
@@ -215,7 +215,7 @@ func (m *importer) sendDomains() error {
 				m.loseNamed(lossHostSponsor, r, "its registrar is %s in the files, and here it is %s, which has %s (RFC 5732 section 2)",
 					m.localID(r.GetSponsor()), m.localID(domain.GetSponsor()), domain.GetKey())
 			case r.role == roleUnread:
-				domain.UntoldColumns |= uint32(fsm.ColumnGlue)
+				domain.UntoldColumns |= uint32(core.ColumnGlue)
 			case r.role != roleAttribute:
 			case slices.Contains(domain.GetDomain().GetNameServers(), r.GetKey()):
 				domain.Domain.HostAttributes = append(domain.Domain.HostAttributes, &fsmpb.HostAttribute{Name: r.GetKey(), Addresses: r.GetHost().GetAddresses()})

@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"cadastre/escrow/migration"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -41,7 +41,7 @@ func TestFilesOfAnotherTLDChangeNoGlue(t *testing.T) {
 	var p registry.TLDPolicy
 	w.view(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
 	p.ROIDSuffix, p.SacrificialDomain = "YY", "lame-hosts.yy"
-	w.do("operator", "tld_put", `"name": "yy", "roid": "T2", "policy": %s`, must(protojson.Marshal(fsm.PolicyToProto(&p))))
+	w.do("operator", "tld_put", `"name": "yy", "roid": "T2", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&p))))
 	w.take(tables(t, "a.example,acme,2030-01-01,,ns1.a.example\n", "", "ns1.a.example,acme,192.0.2.1\nns2.a.example,acme,\n"), migration.Options{})
 	other := tables(t, "b.yy,beta,2030-01-01,,ns1.a.example\n", "", "ns1.a.example,beta,192.0.2.6\nns2.a.example,beta,192.0.2.6\nns3.a.example,beta,192.0.2.6\n")
 	want(t, "map[addresses:1]", w.take(other, migration.Options{}, "its addresses are not taken").Losses)

@@ -6,36 +6,36 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 )
 
 // factOf returns the part of an object that a field of a table tells.
-func factOf(kind registry.ObjectKind, field string) fsm.ImportFacts {
+func factOf(kind registry.ObjectKind, field string) core.ImportFacts {
 	for _, f := range []struct {
-		fact     fsm.ImportFacts
+		fact     core.ImportFacts
 		prefixes string
 	}{
-		{fsm.FactSponsor, "sponsor"}, {fsm.FactCreation, "creat"}, {fsm.FactUpdate, "update transferred_at"},
-		{fsm.FactState, "statuses transfer grace deletion_phase phase_ends_at restore_ redemption_ paused_at has_registry_lock verification"},
-		{fsm.FactTerm, "expir"}, {fsm.FactRegistrant, "registrant"}, {fsm.FactContacts, "contact_"}, {fsm.FactNameServers, "name_servers host_attributes"},
-		{fsm.FactSecurity, "ds key max_sig_life"}, {fsm.FactTTLs, "ttl_"}, {fsm.FactIDN, "idn"}, {fsm.FactPrices, "price_class"},
-		{fsm.FactAddresses, "addresses"}, {fsm.FactVoice, "voice"}, {fsm.FactFax, "fax"}, {fsm.FactEmail, "email"},
-		{fsm.FactDisclosure, "disclosed not_disclosed"}, {fsm.FactIdentity, "kind identity"}, {fsm.FactChecks, "check has_unconfirmed_email"},
+		{core.FactSponsor, "sponsor"}, {core.FactCreation, "creat"}, {core.FactUpdate, "update transferred_at"},
+		{core.FactState, "statuses transfer grace deletion_phase phase_ends_at restore_ redemption_ paused_at has_registry_lock verification"},
+		{core.FactTerm, "expir"}, {core.FactRegistrant, "registrant"}, {core.FactContacts, "contact_"}, {core.FactNameServers, "name_servers host_attributes"},
+		{core.FactSecurity, "ds key max_sig_life"}, {core.FactTTLs, "ttl_"}, {core.FactIDN, "idn"}, {core.FactPrices, "price_class"},
+		{core.FactAddresses, "addresses"}, {core.FactVoice, "voice"}, {core.FactFax, "fax"}, {core.FactEmail, "email"},
+		{core.FactDisclosure, "disclosed not_disclosed"}, {core.FactIdentity, "kind identity"}, {core.FactChecks, "check has_unconfirmed_email"},
 	} {
 		if slices.ContainsFunc(strings.Fields(f.prefixes), func(prefix string) bool { return strings.HasPrefix(field, prefix) }) {
 			return f.fact
 		}
 	}
 	if kind == registry.KindContact && (strings.HasPrefix(field, "city") || strings.HasPrefix(field, "address")) {
-		return fsm.FactPostal
+		return core.FactPostal
 	}
 	return 0
 }
 
 // untold returns what the table has no column for, which a correction therefore leaves alone.
-func (t *table) untold() fsm.ImportFacts {
-	untold := fsm.AllFacts
+func (t *table) untold() core.ImportFacts {
+	untold := core.AllFacts
 	for _, field := range slices.Concat(t.fields...) {
 		untold &^= factOf(t.kind, field)
 	}
@@ -43,16 +43,16 @@ func (t *table) untold() fsm.ImportFacts {
 }
 
 // untoldColumns returns the parts of facts that the table has no column for.
-func (t *table) untoldColumns() (untold fsm.ImportColumns) {
-	columns := map[string]fsm.ImportColumns{
-		"creator": fsm.ColumnCreator, "updater": fsm.ColumnUpdater, "updated_at": fsm.ColumnUpdatedAt, "transferred_at": fsm.ColumnTransferredAt,
-		"expires_at": fsm.ColumnExpiresAt, "contact_admin": fsm.ColumnAdmin, "contact_tech": fsm.ColumnTech, "contact_billing": fsm.ColumnBilling,
-		"ds": fsm.ColumnDS, "key": fsm.ColumnKey, "max_sig_life_seconds": fsm.ColumnMaxSigLife, "former_name": fsm.ColumnFormerName,
-		"ttl_ns": fsm.ColumnTTLNS, "ttl_ds": fsm.ColumnTTLDS, "ttl_a": fsm.ColumnTTLA, "ttl_aaaa": fsm.ColumnTTLAAAA,
-		"voice": fsm.ColumnVoice, "voice_extension": fsm.ColumnVoiceExtension, "fax": fsm.ColumnFax, "fax_extension": fsm.ColumnFaxExtension,
-		"additional_email": fsm.ColumnAdditionalEmail, "primary_email": fsm.ColumnAdditionalEmail,
-		"disclosed": fsm.ColumnDisclosed, "not_disclosed": fsm.ColumnNotDisclosed, "kind": fsm.ColumnKind, "identity": fsm.ColumnIdentity,
-		"check": fsm.ColumnCheck, "has_unconfirmed_email": fsm.ColumnUnconfirmedEmail,
+func (t *table) untoldColumns() (untold core.ImportColumns) {
+	columns := map[string]core.ImportColumns{
+		"creator": core.ColumnCreator, "updater": core.ColumnUpdater, "updated_at": core.ColumnUpdatedAt, "transferred_at": core.ColumnTransferredAt,
+		"expires_at": core.ColumnExpiresAt, "contact_admin": core.ColumnAdmin, "contact_tech": core.ColumnTech, "contact_billing": core.ColumnBilling,
+		"ds": core.ColumnDS, "key": core.ColumnKey, "max_sig_life_seconds": core.ColumnMaxSigLife, "former_name": core.ColumnFormerName,
+		"ttl_ns": core.ColumnTTLNS, "ttl_ds": core.ColumnTTLDS, "ttl_a": core.ColumnTTLA, "ttl_aaaa": core.ColumnTTLAAAA,
+		"voice": core.ColumnVoice, "voice_extension": core.ColumnVoiceExtension, "fax": core.ColumnFax, "fax_extension": core.ColumnFaxExtension,
+		"additional_email": core.ColumnAdditionalEmail, "primary_email": core.ColumnAdditionalEmail,
+		"disclosed": core.ColumnDisclosed, "not_disclosed": core.ColumnNotDisclosed, "kind": core.ColumnKind, "identity": core.ColumnIdentity,
+		"check": core.ColumnCheck, "has_unconfirmed_email": core.ColumnUnconfirmedEmail,
 	}
 	for _, column := range columns {
 		untold |= column

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 )
 
@@ -37,7 +37,7 @@ func (m *importer) checkColumns(file string, t *table, headings []string) {
 			m.note(nil, "%s has no column name_servers: new domains will not be in the zone", file)
 		}
 	}
-	if t.kind == registry.KindContact && m.untold[t.kind]&fsm.FactPostal != 0 {
+	if t.kind == registry.KindContact && m.untold[t.kind]&core.FactPostal != 0 {
 		m.note(nil, "%s has no column city: contacts that are here already keep their names and postal addresses", file)
 	}
 	if t.kind == registry.KindDomain && t.columnsOf("created_at") == 0 {

@@ -16,6 +16,7 @@ import (
 	"cadastre/escrow"
 	"cadastre/escrow/migration"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -83,7 +84,7 @@ func (w *world) setPolicy(change func(*registry.TLDPolicy)) {
 		}
 	})
 	change(&p)
-	w.do("operator", "tld_put", `"name": "example", "roid": "T1", "policy": %s`, must(protojson.Marshal(fsm.PolicyToProto(&p))))
+	w.do("operator", "tld_put", `"name": "example", "roid": "T1", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&p))))
 }
 
 func (w *world) view(fn func(*store.ReadTx)) {
@@ -157,7 +158,7 @@ func (w *world) Import(_ context.Context, imports []*fsmpb.ObjectImport, check b
 	var commands []*fsmpb.Command
 	for _, c := range imports {
 		if check {
-			w.view(func(tx *store.ReadTx) { results = append(results, fsm.CheckImport(tx, c)) })
+			w.view(func(tx *store.ReadTx) { results = append(results, fsm.Rules().CheckImport(tx, c)) })
 		} else {
 			w.objectsSent += len(c.GetObjects())
 		}

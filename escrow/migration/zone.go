@@ -8,7 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
 	"cadastre/zone"
@@ -146,7 +146,7 @@ func (m *importer) noteDelegation(r *record) {
 		m.noteGlue(glue.GetName(), glue.GetAddresses())
 	}
 	tld := m.TLDs[registry.DomainName(r.GetKey()).Parent()]
-	d := fsm.ImportedDelegation(tld, r.ImportedObject)
+	d := core.ImportedDelegation(tld, r.ImportedObject)
 	if m.summary.Zone.holds(tld.Name) && d.IsParkable() {
 		for _, addr := range tld.Policy.Parking.Addresses {
 			m.noteRecord(d.Name, addressText(addr), inNewZone)

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -46,7 +47,7 @@ func (w *world) recreateTLD() {
 	var p registry.TLDPolicy
 	w.view(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
 	w.decide("tld_remove", `"tld": "example"`)
-	w.do("operator", "tld_put", `"name": "example", "roid": "T2", "policy": %s`, must(protojson.Marshal(fsm.PolicyToProto(&p))))
+	w.do("operator", "tld_put", `"name": "example", "roid": "T2", "policy": %s`, must(protojson.Marshal(core.PolicyToProto(&p))))
 	w.do("operator", "registrar_update", `"id": "acme", "add_tlds": ["example"]`)
 }
 

@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"cadastre/escrow/migration"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -21,7 +21,7 @@ func (w *world) addTLD(name string, changes ...func(*registry.TLDPolicy)) {
 		for _, change := range changes {
 			change(&p)
 		}
-		policy = must(protojson.Marshal(fsm.PolicyToProto(&p)))
+		policy = must(protojson.Marshal(core.PolicyToProto(&p)))
 	})
 	w.do("operator", "tld_put", `"name": %q, "roid": "T2", "policy": %s`, name, policy)
 }

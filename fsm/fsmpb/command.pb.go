@@ -3739,7 +3739,7 @@ type Result struct {
 	Serial uint32 `protobuf:"varint,16,opt,name=serial,proto3" json:"serial,omitempty"`
 	// Of a node join: the role that the token gives, a registry.NodeRole.
 	NodeRole uint32 `protobuf:"varint,17,opt,name=node_role,json=nodeRole,proto3" json:"node_role,omitempty"`
-	// What became of each object of an ObjectImport, a fsm.ImportOutcome; errors has the remarks on them.
+	// What became of each object of an ObjectImport, a core.ImportOutcome; errors has the remarks on them.
 	Imported []byte `protobuf:"bytes,310,opt,name=imported,proto3" json:"imported,omitempty"`
 	// Of a registrar's command: the messages that wait for it afterwards and the first of them.
 	QueueCount uint64 `protobuf:"varint,30,opt,name=queue_count,json=queueCount,proto3" json:"queue_count,omitempty"`
@@ -5816,7 +5816,7 @@ type RecoveredInvoice struct {
 	ExchangeRate string `protobuf:"bytes,83,opt,name=exchange_rate,json=exchangeRate,proto3" json:"exchange_rate,omitempty"`
 	// The reference of the payment request, if the buyer is a direct customer.
 	PaymentRequest string `protobuf:"bytes,5910,opt,name=payment_request,json=paymentRequest,proto3" json:"payment_request,omitempty"`
-	// The fsm.SaleDigest of a direct customer's invoice.
+	// The house.SaleDigest of a direct customer's invoice.
 	SaleDigest    uint32 `protobuf:"varint,1560,opt,name=sale_digest,json=saleDigest,proto3" json:"sale_digest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -23918,9 +23918,9 @@ type ImportedObject struct {
 	AgreedPrices *ImportedPrices `protobuf:"bytes,521,opt,name=agreed_prices,json=agreedPrices,proto3" json:"agreed_prices,omitempty"`
 	// If the name is on the list of premium names, it gets that class.
 	Premium bool `protobuf:"varint,522,opt,name=premium,proto3" json:"premium,omitempty"`
-	// A set of fsm.ImportFacts about which the source says nothing. A correction leaves them alone.
+	// A set of core.ImportFacts about which the source says nothing. A correction leaves them alone.
 	Untold uint32 `protobuf:"varint,523,opt,name=untold,proto3" json:"untold,omitempty"`
-	// A set of fsm.ImportColumns: the same for parts of the other facts.
+	// A set of core.ImportColumns: the same for parts of the other facts.
 	UntoldColumns uint32 `protobuf:"varint,1460,opt,name=untold_columns,json=untoldColumns,proto3" json:"untold_columns,omitempty"`
 	// The e-mail address that the import gives to contacts that have none.
 	StandInEmail string `protobuf:"bytes,1461,opt,name=stand_in_email,json=standInEmail,proto3" json:"stand_in_email,omitempty"`

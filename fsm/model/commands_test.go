@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -90,5 +90,5 @@ func (p *pair) anyCommand(c *fsmpb.Command) {
 
 // isOfOperators says whether operators send the command.
 func isOfOperators(c *fsmpb.Command) bool {
-	return strings.HasSuffix(fsm.Verb(c), "_server_update") || slices.Contains([]string{"registrar_update", "host_return", "allocation_token_create", "allocation_token_revoke", "launch_application_decide", "premium_load", "premium_remove", "reserved_load", "reserved_remove"}, fsm.Verb(c))
+	return strings.HasSuffix(core.Verb(c), "_server_update") || slices.Contains([]string{"registrar_update", "host_return", "allocation_token_create", "allocation_token_revoke", "launch_application_decide", "premium_load", "premium_remove", "reserved_load", "reserved_remove"}, core.Verb(c))
 }

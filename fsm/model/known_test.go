@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 )
 
@@ -19,9 +19,9 @@ func TestModelKnowsEveryRegistrarCommandOfTheGenerator(t *testing.T) {
 	for range 2000 {
 		p.actor = "reg-a"
 		c := p.command()
-		seen[fsm.Verb(c)] = true
+		seen[core.Verb(c)] = true
 		if code := p.model.Apply(c); code == registry.CodeInternal {
-			t.Fatalf("the model does not know %s", fsm.Verb(c))
+			t.Fatalf("the model does not know %s", core.Verb(c))
 		}
 	}
 	want := []string{

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/model"
 	"cadastre/registry"
@@ -75,7 +76,7 @@ func newPair(t *testing.T, seed uint64, of variety) *pair {
 		})
 	}
 	out.operator(&fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}})
-	out.operator(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T", Policy: fsm.PolicyToProto(p)}}})
+	out.operator(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T", Policy: core.PolicyToProto(p)}}})
 	for i, r := range registrars() {
 		create := &fsmpb.RegistrarCreate{Id: r, Roid: fmt.Sprint("R", i), Currency: "EUR", OpeningDepositMinor: 60000, CreditLimitMinor: 500, LowBalanceMinor: 4000}
 		if r != "reg-c" {
@@ -96,7 +97,7 @@ func (p *pair) operator(c *fsmpb.Command) {
 	p.t.Helper()
 	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "op"}
 	if result := p.apply(c); !registry.Code(result.GetCode()).IsSuccess() {
-		p.t.Fatalf("%s: %v", fsm.Verb(c), result)
+		p.t.Fatalf("%s: %v", core.Verb(c), result)
 	}
 	p.compared = p.hash()
 }
@@ -174,7 +175,7 @@ func (p *pair) happen(at time.Time) {
 	tick := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}
 	for due := true; due; {
 		p.apply(tick)
-		if err := p.store.View(func(tx *store.ReadTx) error { due = fsm.HasWork(tx); return nil }); err != nil {
+		if err := p.store.View(func(tx *store.ReadTx) error { due = fsm.Rules().HasWork(tx); return nil }); err != nil {
 			p.t.Fatal(err)
 		}
 	}
@@ -187,7 +188,7 @@ func (p *pair) step(c *fsmpb.Command, what string) registry.Code {
 	want := p.model.Apply(c)
 	result := p.apply(c)
 	if got := registry.Code(result.GetCode()); got != want {
-		p.t.Fatalf("%s: %s by %s %v: the state machine says %v %v, the model %v", what, fsm.Verb(c), p.actor, c.GetBody(), got, result.GetErrors(), want)
+		p.t.Fatalf("%s: %s by %s %v: the state machine says %v %v, the model %v", what, core.Verb(c), p.actor, c.GetBody(), got, result.GetErrors(), want)
 	}
 	if want.IsSuccess() {
 		p.identify(c, result)
@@ -237,6 +238,6 @@ func (p *pair) run(seed uint64, commands int, seen outcomes) {
 		}
 		p.actor = p.pick("reg-a", "reg-a", "reg-b", "reg-b", "reg-c")
 		c := p.command()
-		seen.count(fsm.Verb(c), p.step(c, fmt.Sprintf("command %d of seed %d", i, seed)))
+		seen.count(core.Verb(c), p.step(c, fmt.Sprintf("command %d of seed %d", i, seed)))
 	}
 }

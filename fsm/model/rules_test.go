@@ -1,7 +1,7 @@
 package model_test
 
 import (
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -9,7 +9,7 @@ import (
 // put makes the policy that of the TLD.
 func (p *pair) put() {
 	p.t.Helper()
-	p.operator(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T", Policy: fsm.PolicyToProto(p.policy)}}})
+	p.operator(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T", Policy: core.PolicyToProto(p.policy)}}})
 	p.model.Policy = modelPolicy(p.policy)
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -58,20 +58,20 @@ func (g *dice) billingBooks() (books store.Books) {
 
 func (g *dice) billingBook() proto.Message {
 	c := &fsmpb.BillingBook{
-		Registrar: string(g.by), Kind: pick(g, fsm.BookPayment, fsm.BookFee, fsm.BookCredit, fsm.BookCredit, fsm.BookReversal), AmountMinor: g.fine(int64(1 + g.IntN(3000))),
+		Registrar: string(g.by), Kind: pick(g, billing.BookPayment, billing.BookFee, billing.BookCredit, billing.BookCredit, billing.BookReversal), AmountMinor: g.fine(int64(1 + g.IntN(3000))),
 		Currency: pick(g, "", "", "", "CHF"), Reference: pick(g, "", "R-1", "R-2", g.unique("R")), Text: "why",
 	}
 	g.w.view(func(tx *store.ReadTx) {
 		switch {
-		case c.GetKind() == fsm.BookReversal:
+		case c.GetKind() == billing.BookReversal:
 			c.AmountMinor, c.Currency = 0, ""
 			tx.AccountRowsBefore(store.RegistrarAccount(g.by), tx.LedgerLength()+1, func(row *store.LedgerRow) bool {
 				c.Undoes = row.Number
 				return !row.IsReversible() && !g.oneIn(10)
 			})
-		case c.GetKind() == fsm.BookPayment && g.oneIn(2):
+		case c.GetKind() == billing.BookPayment && g.oneIn(2):
 			c.BookedOn = g.now.AddDate(0, 0, -g.IntN(50)).Format(time.DateOnly)
-		case c.GetKind() == fsm.BookCredit && g.oneIn(2):
+		case c.GetKind() == billing.BookCredit && g.oneIn(2):
 			tx.InvoicesBack(g.by, func(i *store.Invoice) bool {
 				c.Invoice, c.Currency, c.AmountMinor = i.Number, "", g.fine(pick[int64](g, 0, 33))
 				return g.oneIn(2)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	fsmhouse "cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -87,7 +87,7 @@ func (b *books) control(e *event) {
 
 // rankOnSite asks the site what the contact's mailbox can do: 0 for nothing, up to 3 for the holder.
 func rankOnSite(tx *store.ReadTx, d *registry.Domain, c *registry.Contact) (rank int) {
-	rights := fsm.RightsOn(tx, d, tx.AddressKey(c))
+	rights := fsmhouse.RightsOn(tx, d, tx.AddressKey(c))
 	for _, has := range []bool{rights.ChangesServers, rights.ChangesContacts, rights.IsHolder} {
 		if has {
 			rank++

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -20,7 +20,7 @@ func (g *dice) correctedFile() proto.Message {
 	if !g.oneIn(4) {
 		g.by = d.Sponsor
 	}
-	o := &fsmpb.ImportedObject{Sponsor: string(g.by), Untold: uint32(pick(g, 0, 0, fsm.FactState, fsm.FactNameServers|fsm.FactPrices))}
+	o := &fsmpb.ImportedObject{Sponsor: string(g.by), Untold: uint32(pick(g, 0, 0, core.FactState, core.FactNameServers|core.FactPrices))}
 	g.describeImported(o, d.Name)
 	return &fsmpb.ObjectImport{Objects: []*fsmpb.ImportedObject{o}}
 }
@@ -63,7 +63,7 @@ func (b *books) corrects(e *event, t *touch) bool {
 
 func isOnlyImported(tx *store.ReadTx, roid registry.ROID) (is bool) {
 	tx.History(roid, func(v *store.Version) bool {
-		is = fsm.CauseVerb(&v.Cause) == "object_import"
+		is = core.CauseVerb(&v.Cause) == "object_import"
 		return is
 	})
 	return is
@@ -87,7 +87,7 @@ func (b *books) importedPeriods(e *event, t *touch) {
 	case !d.ExpiryGraceEndsAt.IsZero():
 		end = d.ExpiryGraceEndsAt
 	case e.is.policyOf(d.Name).AutoRenew && !e.isBilled(d):
-		isTold := slices.ContainsFunc(e.result.GetErrors(), func(f *fsmpb.FieldError) bool { return f.GetField() == string(fsm.LossRenewal) })
+		isTold := slices.ContainsFunc(e.result.GetErrors(), func(f *fsmpb.FieldError) bool { return f.GetField() == string(core.LossRenewal) })
 		b.require(e, isTold || d.ExpiresAt.After(e.is.now), imports, "%s will be charged at once, and the import does not say so", d.Name)
 		return
 	default:

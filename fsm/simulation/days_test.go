@@ -34,7 +34,7 @@ func (w *world) passDays(target time.Time) {
 	w.pass(target)
 	w.view(func(tx *store.ReadTx) {
 		midnight := tx.Now().Truncate(day)
-		if !midnight.After(began) || fsm.HasWork(tx) {
+		if !midnight.After(began) || fsm.Rules().HasWork(tx) {
 			return
 		}
 		if !hadCases { // one that ends after the walk has kept its contacts for today

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/fsm"
+	fsmhouse "cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -61,7 +61,7 @@ func (b *books) newRequests(e *event) {
 		for _, item := range p.Items {
 			if d := e.is.domain(item.Name); !isKnown && d != nil && d.ROID == item.ROID {
 				b.newOffer(e, d, retailOffer{item, p.Customer, p.CreatedAt})
-				if e.verb == "tick" && slices.ContainsFunc(fsm.RequestsOfName(e.tx, d), func(o *registry.PaymentRequest) bool { return b.requests[o.Reference] }) {
+				if e.verb == "tick" && slices.ContainsFunc(fsmhouse.RequestsOfName(e.tx, d), func(o *registry.PaymentRequest) bool { return b.requests[o.Reference] }) {
 					b.requests[p.Reference] = true // time repeats an offer of staff for one name
 				}
 			}
@@ -107,7 +107,7 @@ func (b *books) lapsed(e *event, d *registry.Domain) {
 		}
 		isPaid := p.Has(registry.ItemOpen) && !registry.IsLess(p.SpendableMinor(), p.SumMinor(registry.ItemOpen))
 		b.require(e, !isPaid || p.Registrar != d.Sponsor || !slices.ContainsFunc(p.Items, isFor), directSales, "%s is paid for and was deleted", d.Name)
-		if !isPaid && p.Currency == e.is.policyOf(d.Name).Currency && !fsm.IsOfFormerPerson(e.tx, p) {
+		if !isPaid && p.Currency == e.is.policyOf(d.Name).Currency && !fsmhouse.IsOfFormerPerson(e.tx, p) {
 			unspent = registry.Sum(unspent, max(0, p.SpendableMinor()))
 		}
 		return true

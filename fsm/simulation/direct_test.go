@@ -9,7 +9,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/billing"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	fsmhouse "cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -90,7 +93,7 @@ func (g *dice) renewalFor(id registry.ContactID) *fsmpb.BillingRequest {
 func (g *dice) somePayment() (p *registry.PaymentRequest, minor int64) {
 	g.w.view(func(tx *store.ReadTx) {
 		if p = pick(g, tx.PaymentRequests(pick(g, store.OpenRequests, store.OpenRequests, store.RequestsToCheck), 50)...); p != nil {
-			due := fsm.StandingOf(tx, p).DueMinor
+			due := fsmhouse.StandingOf(tx, p).DueMinor
 			minor = registry.Most(1, pick(g, due, due, due, registry.Sum(due, -1), registry.InHundredths(due)/2, registry.Sum(due, 300), p.Items[0].GrossMinor))
 		}
 	})
@@ -102,13 +105,13 @@ func (g *dice) customerBooking() proto.Message {
 	if p == nil {
 		return nil
 	}
-	c := &fsmpb.BillingBook{Registrar: p.Reference, Kind: fsm.BookPayment, AmountMinor: minor, Reference: g.unique("card-"), Text: "why"}
+	c := &fsmpb.BillingBook{Registrar: p.Reference, Kind: billing.BookPayment, AmountMinor: minor, Reference: g.unique("card-"), Text: "why"}
 	g.w.view(func(tx *store.ReadTx) {
 		switch row, invoice := pick(g, tx.RequestPayments(p.Reference)...), pick(g, tx.RequestInvoices(p.Reference)...); {
 		case row != nil && g.oneIn(6):
-			c.Kind, c.AmountMinor, c.Undoes = fsm.BookReversal, 0, row.Number
+			c.Kind, c.AmountMinor, c.Undoes = billing.BookReversal, 0, row.Number
 		case invoice != nil && g.oneIn(3):
-			c.Kind, c.AmountMinor, c.Invoice = fsm.BookCredit, pick(g, 0, g.fine(33)), invoice.Number
+			c.Kind, c.AmountMinor, c.Invoice = billing.BookCredit, pick(g, 0, g.fine(33)), invoice.Number
 		case p.BalanceMinor() > 0 && g.oneIn(3):
 			c.AmountMinor = registry.Sum(-p.BalanceMinor(), -pick[int64](g, 0, 0, 1))
 		}
@@ -244,7 +247,7 @@ func (w *world) checkRestoreBeforeSale() {
 	var lost fsmpb.Envelope
 	must(0, proto.Unmarshal(w.log[at].Data, &lost))
 	restored.now = time.UnixMilli(lost.GetLeaderTimeMs())
-	raise := &fsmpb.NumbersRaise{Floor: 1 << 40, Periods: &fsmpb.PeriodsHold{FromMs: lost.GetLeaderTimeMs(), Hours: fsm.RestoreHoldHours}}
+	raise := &fsmpb.NumbersRaise{Floor: 1 << 40, Periods: &fsmpb.PeriodsHold{FromMs: lost.GetLeaderTimeMs(), Hours: core.RestoreHoldHours}}
 	result := restored.send(command(&fsmpb.Actor{Kind: byOffline().kind, Id: "offline"}, raise, "numbers_raise"))
 	restored.settle()
 	restored.view(func(tx *store.ReadTx) {
@@ -297,5 +300,5 @@ func (g *dice) favourCustomers(sales map[store.LedgerKind]int) {
 func (e *event) isPaidAndHeldUp(d *registry.Domain) bool {
 	sponsor := e.was.registrar(d.Sponsor)
 	return allowed("paid name waits for its registrar", sponsor.House && sponsor.State != registry.RegistrarActive &&
-		slices.ContainsFunc(fsm.RequestsOfName(e.tx, d), func(p *registry.PaymentRequest) bool { return fsm.StandingOf(e.tx, p).IsCovered() }))
+		slices.ContainsFunc(fsmhouse.RequestsOfName(e.tx, d), func(p *registry.PaymentRequest) bool { return fsmhouse.StandingOf(e.tx, p).IsCovered() }))
 }

@@ -5,8 +5,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -58,7 +58,7 @@ func (g *dice) erasureRepeat() proto.Message {
 		return &fsmpb.ErasureRepeat{}
 	}
 	field := registry.ErasedField{Field: pick(g, append(registry.PersonalFields(), registry.AllFields)...), Before: registry.LogPlace{Index: g.w.index + 1}}
-	return &fsmpb.ErasureRepeat{Erasure: fsm.ErasureToProto(&registry.Erasure{ROID: contact.ROID, At: g.now, Fields: []registry.ErasedField{field}})}
+	return &fsmpb.ErasureRepeat{Erasure: privacy.ErasureToProto(&registry.Erasure{ROID: contact.ROID, At: g.now, Fields: []registry.ErasedField{field}})}
 }
 
 // retires reports whether the registry may delete the contact: nothing uses or protects it, its

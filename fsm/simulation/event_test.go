@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -169,7 +169,7 @@ func (e *event) findDeed() {
 		e.executed = nil
 		return
 	}
-	e.does = fsm.Verb(e.executed)
+	e.does = core.Verb(e.executed)
 	switch actor := e.executed.GetActor(); actor.GetKind() {
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR:
 		e.by = registry.RegistrarID(actor.GetId())

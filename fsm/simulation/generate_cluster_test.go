@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -84,8 +84,8 @@ func (g *dice) clusterInit() proto.Message {
 // tick is a single one, which may leave work to the next, or one that carries counts.
 func (g *dice) tick() proto.Message {
 	if g.oneIn(2) {
-		if parts := uint32(g.number) % fsm.MaxTickParts; parts > 1 && g.level >= registry.LevelTickParts {
-			return &fsmpb.Tick{Parts: parts, Part: uint32(g.number) / fsm.MaxTickParts % parts}
+		if parts := uint32(g.number) % core.MaxTickParts; parts > 1 && g.level >= registry.LevelTickParts {
+			return &fsmpb.Tick{Parts: parts, Part: uint32(g.number) / core.MaxTickParts % parts}
 		}
 		return &fsmpb.Tick{}
 	}

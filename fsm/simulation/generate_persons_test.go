@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -76,7 +76,7 @@ func (g *dice) reasonFor(c *fsmpb.Command) string {
 	if !g.features[personsFeature] || g.reason != usualReason || c.GetContactErase() != nil || g.oneIn(2) {
 		return g.reason
 	}
-	subject := subjectOf(c, fsm.Verb(c))
+	subject := subjectOf(c, core.Verb(c))
 	if d := g.domains.get(subject.key); d != nil && subject.kind == registry.KindDomain {
 		return quoting(g.reason, g.contact(d.Registrant))
 	}

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -98,7 +98,7 @@ func (g *dice) registrarUpdate() proto.Message {
 }
 
 func putPolicy(tld registry.DomainName, p *registry.TLDPolicy) *fsmpb.TLDPut {
-	return &fsmpb.TLDPut{Name: string(tld), Roid: strings.ToUpper(string(tld)), Policy: fsm.PolicyToProto(p)}
+	return &fsmpb.TLDPut{Name: string(tld), Roid: strings.ToUpper(string(tld)), Policy: core.PolicyToProto(p)}
 }
 
 // plainPolicy switches on no feature.

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -60,7 +61,7 @@ func bodies() protoreflect.FieldDescriptors {
 func valueOf(v any) protoreflect.Value { return protoreflect.ValueOf(v) }
 
 func bodyOf(c *fsmpb.Command) protoreflect.Message {
-	return c.ProtoReflect().Get(bodies().ByName(protoreflect.Name(fsm.Verb(c)))).Message()
+	return c.ProtoReflect().Get(bodies().ByName(protoreflect.Name(core.Verb(c)))).Message()
 }
 
 func command(actor *fsmpb.Actor, body proto.Message, verb string) *fsmpb.Command {

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -27,9 +28,9 @@ func planGenerators() []generator {
 	}
 }
 
-func (w *world) preview(by string, action *fsmpb.PlanAction, names ...string) (draft *fsm.Draft, err error) {
+func (w *world) preview(by string, action *fsmpb.PlanAction, names ...string) (draft *core.Draft, err error) {
 	w.view(func(tx *store.ReadTx) {
-		draft, err = fsm.PreviewPlan(tx, &fsm.PlanRequest{Operator: by, Action: action, Names: names, Interrupted: context.Background().Err, Each: func(*fsm.Tried) {}})
+		draft, err = fsm.Rules().PreviewPlan(tx, &core.PlanRequest{Operator: by, Action: action, Names: names, Interrupted: context.Background().Err, Each: func(*core.Tried) {}})
 	})
 	return draft, err
 }
@@ -53,8 +54,8 @@ func (g *dice) planAdd() proto.Message {
 		if body == nil {
 			return nil
 		}
-		name, _ := fsm.SubjectOf(body)
-		action, names = fsm.ActionOf(command(nil, body, verb)), []string{name}
+		name, _ := fsm.Rules().TargetOf(body)
+		action, names = core.ActionOf(fsm.Lookup(command(nil, body, verb))), []string{name}
 	}
 	g.actor = operator(g.staffWith(registry.SupportRole))
 	draft, _ := g.w.preview(g.actor.GetId(), action, names...)
@@ -76,7 +77,7 @@ func (g *dice) planAdd() proto.Message {
 	var add *fsmpb.PlanAdd
 	_, start, err := draft.Store(usualReason, func(c *fsmpb.Command) (*fsmpb.Result, error) { add = c.GetPlanAdd(); return &fsmpb.Result{}, nil })
 	if g.start = must(start, err); !g.oneIn(4) {
-		g.following = append(g.following, fsm.Verb(start))
+		g.following = append(g.following, core.Verb(start))
 	}
 	return add
 }
@@ -131,12 +132,12 @@ func (w *world) planAlone(c *fsmpb.Command) *fsmpb.Result {
 // asPlannedCommand makes the event of a step that of the command which it stands for.
 func (e *event) asPlannedCommand(startedBy *fsmpb.Result) {
 	p, _ := e.tx.Plan(startedBy.GetPlan())
-	fsm.EachPlanItem(e.tx, p.Number, 0, func(_ uint64, item *fsmpb.PlanItem) bool {
+	core.EachPlanItem(e.tx, p.Number, 0, func(_ uint64, item *fsmpb.PlanItem) bool {
 		if p.Counts.Changed+p.Counts.Partly == 0 {
 			return false
 		}
 		verb, body := protoreflect.Name("domain_server_set"), (&fsmpb.DomainServerSet{}).ProtoReflect()
-		if action := fsm.ActionOfPlan(p); action.GetUndo() == nil {
+		if action := core.ActionOfPlan(p); action.GetUndo() == nil {
 			field := action.ProtoReflect().WhichOneof(action.ProtoReflect().Descriptor().Oneofs().Get(0))
 			verb, body = field.Name(), action.ProtoReflect().Get(field).Message()
 		}

@@ -15,6 +15,7 @@ import (
 	"cadastre/escrow"
 	"cadastre/escrow/migration"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -42,7 +43,7 @@ func (s *successor) apply(actor *fsmpb.Actor, body proto.Message, verb string) *
 func (s *successor) Import(_ context.Context, commands []*fsmpb.ObjectImport, check bool) (results []*fsmpb.Result, _ error) {
 	for _, c := range commands {
 		if check {
-			s.view(func(tx *store.ReadTx) { results = append(results, fsm.CheckImport(tx, c)) })
+			s.view(func(tx *store.ReadTx) { results = append(results, fsm.Rules().CheckImport(tx, c)) })
 		} else {
 			results = append(results, s.apply(operator(root), c, "object_import"))
 		}
@@ -64,9 +65,9 @@ func (s *successor) takePolicies(old *store.ReadTx) {
 	}, "cluster_init")))
 	for _, tld := range old.TLDs() {
 		for tag, compiled := range tld.LoadedTables {
-			must(0, fsm.ResultError(s.apply(operator(root), fsm.IDNTableParts(tag, compiled)[0], "idn_table_load")))
+			must(0, fsm.ResultError(s.apply(operator(root), core.IDNTableParts(tag, compiled)[0], "idn_table_load")))
 		}
-		p := fsm.PolicyToProto(&tld.Policy)
+		p := core.PolicyToProto(&tld.Policy)
 		for _, record := range tld.Policy.Records { // they need their reserved labels before the deposit brings those
 			if record.Name.IsBelow(tld.Name) {
 				p.ReservedLabels = append(p.ReservedLabels, record.Name.AncestorWithLabels(tld.Name.Labels()+1).FirstLabel())

@@ -47,7 +47,7 @@ func (s *successor) tickUntilIdle(t *testing.T, after func()) {
 			t.Fatalf("tick %d: %v", ticks, result)
 		}
 		after()
-		s.view(func(tx *store.ReadTx) { more = result.GetMoreDue() || fsm.HasWork(tx) })
+		s.view(func(tx *store.ReadTx) { more = result.GetMoreDue() || fsm.Rules().HasWork(tx) })
 	}
 }
 

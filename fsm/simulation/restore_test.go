@@ -6,6 +6,7 @@ import (
 	"cadastre/cluster/seed"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -32,7 +33,7 @@ func (w *world) checkRestore() {
 	restored.view(func(tx *store.ReadTx) { have, restored.now = tx.Erasures(), tx.LeaderNow() })
 	offline := &fsmpb.Actor{Kind: byOffline().kind, Id: "offline"}
 	for _, e := range seed.MissingErasures(have, listed) {
-		if result := restored.send(command(offline, &fsmpb.ErasureRepeat{Erasure: fsm.ErasureToProto(&e)}, "erasure_repeat")); !succeeded(result) {
+		if result := restored.send(command(offline, &fsmpb.ErasureRepeat{Erasure: privacy.ErasureToProto(&e)}, "erasure_repeat")); !succeeded(result) {
 			w.books.fail(erased+" after a restore", "", "an erasure is not repeated: %v", result.GetErrors())
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -93,7 +93,7 @@ func guesses(like breach) []func(*step) bool {
 		if s.command == nil {
 			return false
 		}
-		subject := subjectOf(s.command, fsm.Verb(s.command))
+		subject := subjectOf(s.command, core.Verb(s.command))
 		return subject.kind == registry.KindDomain && !strings.Contains(like.text, subject.key)
 	}}
 	verbs := map[string][]string{}
@@ -102,7 +102,7 @@ func guesses(like breach) []func(*step) bool {
 		verbs[kind] = append(verbs[kind], row.verb)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(verbs)) {
-		kinds = append(kinds, func(s *step) bool { return slices.Contains(verbs[kind], fsm.Verb(s.command)) })
+		kinds = append(kinds, func(s *step) bool { return slices.Contains(verbs[kind], core.Verb(s.command)) })
 	}
 	return kinds
 }
@@ -137,7 +137,7 @@ func (s script) withoutRefused() (kept script) {
 }
 
 func plainMessage(put *fsmpb.TLDPut) protoreflect.Message {
-	return fsm.PolicyToProto(plainPolicy(registry.DomainName(put.GetName()))).ProtoReflect()
+	return core.PolicyToProto(plainPolicy(registry.DomainName(put.GetName()))).ProtoReflect()
 }
 
 // unusualSettings returns those that differ from the plain policy, none of nil.
@@ -199,7 +199,7 @@ func describe(c *fsmpb.Command, result *fsmpb.Result) string {
 	if c.GetUrgent() {
 		body += " (urgent)"
 	}
-	line := fmt.Sprintf("%s %s %s => %v", who, fsm.Verb(c), body, registry.Code(result.GetCode()))
+	line := fmt.Sprintf("%s %s %s => %v", who, core.Verb(c), body, registry.Code(result.GetCode()))
 	if result.GetProposal() != 0 {
 		line += fmt.Sprint(", proposal ", result.GetProposal())
 	}

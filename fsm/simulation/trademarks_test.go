@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/events"
 	"cadastre/registry"
@@ -92,7 +92,7 @@ func (g *dice) applicationWithMark() proto.Message {
 	}
 	authority, from, until := sha256.Sum256([]byte("ca")), g.now.Add(-day), g.now.Add(400*day)
 	c.Codes, c.MarkName, c.Mark = nil, "A mark", []byte("<mark/>")
-	c.Domain.SignedMark = fsm.SignedMarkToProto(&registry.SignedMark{
+	c.Domain.SignedMark = core.SignedMarkToProto(&registry.SignedMark{
 		ID: pick(g, "1-1", "3-1", "4-1", "5-1"), NotBefore: from, NotAfter: until, Labels: []string{registry.DomainName(c.GetDomain().GetName()).FirstLabel()},
 		SignerSerial: "a1", SignerNotBefore: from, SignerNotAfter: until, AuthoritySHA256: authority[:],
 	})

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -248,7 +249,7 @@ func (w *world) failOver(t *testing.T) {
 	})
 }
 
-func (w *world) storeDraft(by string, draft *fsm.Draft) (start *fsmpb.Command, err error) {
+func (w *world) storeDraft(by string, draft *core.Draft) (start *fsmpb.Command, err error) {
 	_, start, err = draft.Store(usualReason, func(c *fsmpb.Command) (*fsmpb.Result, error) {
 		c.Actor = operator(by)
 		result := w.send(c)
@@ -322,7 +323,7 @@ func (w *world) remarks() string {
 	var text strings.Builder
 	number := w.latestPlan().Number
 	w.view(func(tx *store.ReadTx) {
-		fsm.EachPlanItem(tx, number, 0, func(_ uint64, item *fsmpb.PlanItem) bool {
+		core.EachPlanItem(tx, number, 0, func(_ uint64, item *fsmpb.PlanItem) bool {
 			if len(item.GetRemarks()) > 0 {
 				fmt.Fprintln(&text, item.GetName(), item.GetRemarks())
 			}
@@ -367,7 +368,7 @@ func (w *world) undoEverybody(t *testing.T, name string, random *rand.Rand) (cha
 }
 
 func requireFormerServers(t *testing.T, tx *store.ReadTx, p *store.Plan) {
-	fsm.EachPlanItem(tx, p.Number, 0, func(_ uint64, item *fsmpb.PlanItem) bool {
+	core.EachPlanItem(tx, p.Number, 0, func(_ uint64, item *fsmpb.PlanItem) bool {
 		for _, part := range item.GetParts() {
 			if d, found := tx.Domain(registry.DomainName(item.GetName())); found && part.GetPart() == "name_servers" && item.GetOutcome() != registry.ItemWaiting {
 				before, _ := tx.VersionAt(d.ROID, part.GetFirst().GetIndex(), part.GetFirst().GetInEntry())

@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/idn"
@@ -26,7 +26,7 @@ func variantGenerators() []generator {
 			if rules.Tag == "joins" {
 				rules.Entries[0].Variants = []idn.Variant{{Text: "ss"}}
 			}
-			return fsm.IDNTableParts(rules.Tag, rules.Encode())[0]
+			return core.IDNTableParts(rules.Tag, rules.Encode())[0]
 		}},
 		{"idn_table_remove", "variants", 1, policy, func(g *dice) proto.Message { return &fsmpb.IDNTableRemove{Tag: pick(g, "joins", "parts")} }},
 		{"tld_put", "variants", 4, policy, func(g *dice) proto.Message {

@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	fsmmail "cadastre/fsm/mail"
 	"cadastre/query/events"
 	"cadastre/registry"
 	"cadastre/store"
@@ -39,7 +39,7 @@ func webhookGenerators() []generator {
 				c.Node, c.Attempt = lease.Node, lease.Attempt
 				for _, w := range tx.Webhooks() {
 					c.Reports = append(c.Reports, &fsmpb.WebhookProgress_Report{
-						Name: w.Name, Registrar: string(w.Registrar), Revision: fsm.EventPlaceToProto(w.Revision), After: &fsmpb.EventPlace{Index: g.w.index},
+						Name: w.Name, Registrar: string(w.Registrar), Revision: fsmmail.EventPlaceToProto(w.Revision), After: &fsmpb.EventPlace{Index: g.w.index},
 						Tested: w.TestAsked, Attempts: []*fsmpb.WebhookAttempt{{Number: w.Attempts + 1, Status: 200}},
 					})
 				}

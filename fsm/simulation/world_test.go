@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -154,7 +155,7 @@ func (w *world) pass(target time.Time) {
 			isManual = tx.ClockMode() == registry.ClockManual
 			if due := tx.NextDue(target); len(due) > 0 && due[0].At.After(w.now) {
 				next = due[0].At
-			} else if len(due) > 0 || !isSettled && fsm.HasWork(tx) { // what the last command left to ticks
+			} else if len(due) > 0 || !isSettled && fsm.Rules().HasWork(tx) { // what the last command left to ticks
 				next = w.now
 			}
 			if hold, isHeld := tx.PeriodHold(); isHeld && isManual && hold.Until.After(w.now) && hold.Until.Before(next) {
@@ -193,7 +194,9 @@ func (w *world) settle() bool {
 			left = maxTicks
 		}
 	}
-	w.view(func(tx *store.ReadTx) { w.books.fail(ticks, "tick", "work is due for ever: %v", fsm.PendingWork(tx)) })
+	w.view(func(tx *store.ReadTx) {
+		w.books.fail(ticks, "tick", "work is due for ever: %v", fsm.Rules().PendingWork(tx))
+	})
 	return false
 }
 
@@ -201,16 +204,16 @@ func (w *world) settle() bool {
 // parking does after each of its steps.
 func hasOwnWork(tx *store.ReadTx) bool {
 	if _, isParking := tx.FirstTask(store.TaskParking); !isParking {
-		return fsm.HasWork(tx)
+		return fsm.Rules().HasWork(tx)
 	}
-	return slices.ContainsFunc(fsm.PendingWork(tx), func(work fsm.Work) bool { return work.Job != "parking" })
+	return slices.ContainsFunc(fsm.Rules().PendingWork(tx), func(work core.Work) bool { return work.Job != "parking" })
 }
 
 func succeeded(result *fsmpb.Result) bool { return registry.Code(result.GetCode()).IsSuccess() }
 
 // send has the command applied and holds what came of it against the invariants.
 func (w *world) send(c *fsmpb.Command) *fsmpb.Result {
-	e := &event{command: c, verb: fsm.Verb(c), was: w.is, is: w.is, bound: w.machine.MaxBound}
+	e := &event{command: c, verb: core.Verb(c), was: w.is, is: w.is, bound: w.machine.MaxBound}
 	if number := proposalOf(c); number != 0 {
 		w.view(func(tx *store.ReadTx) { e.proposal = orNil(tx.Proposal(number)) })
 	}
@@ -267,7 +270,7 @@ func (w *world) survive(run func()) {
 	defer func() {
 		switch reason := recover().(type) {
 		case nil:
-		case *fsm.Halt:
+		case *core.Halt:
 			w.books.fail(halts, "", "%v\n%s", reason, reason.Stack)
 		case *store.Fault:
 			w.books.fail(halts, "", "%v", reason)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -13,7 +13,7 @@ import (
 func describeDetails(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
 	c, found := tx.AddresseeOf(n)
 	tld, hasTLD := tx.TLDOf(registry.DomainName(n.Subject))
-	if !found || c.HasUnconfirmedEmail || fsm.HasWrongEmail(tx, c) || !hasTLD || !tld.Policy.PortalYearlyReminder {
+	if !found || c.HasUnconfirmedEmail || core.HasWrongEmail(tx, c) || !hasTLD || !tld.Policy.PortalYearlyReminder {
 		return Item{}, false
 	}
 	var lines []string

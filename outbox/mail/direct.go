@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
+	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
@@ -45,9 +46,9 @@ func whyWithheld(tx *store.ReadTx, n *registry.Notice, p *registry.PaymentReques
 	switch c, found := tx.AddresseeOf(n); {
 	case kind != registry.ToContact || !found:
 		return 0
-	case c.ROID != p.Customer || fsm.IsOfFormerPerson(tx, p):
+	case c.ROID != p.Customer || house.IsOfFormerPerson(tx, p):
 		return registry.MailOtherPerson
-	case fsm.HasWrongEmail(tx, c):
+	case core.HasWrongEmail(tx, c):
 		return registry.MailWrongAddress
 	default:
 		return 0
@@ -84,7 +85,7 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 		if d, found := tx.Domain(sold.Name); b.IsDebt {
 			name.State, item.IsOver = "owed", true
 		} else if found {
-			name.IsBarred = fsm.RenewalBar(d) != ""
+			name.IsBarred = house.RenewalBar(d) != ""
 			switch name.State, name.Until = "expires", invoice.Deadline(d); {
 			case d.Phase != registry.PhaseNone:
 				name.State, item.IsOver = "deleted", true

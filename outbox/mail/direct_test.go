@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/house"
 	"cadastre/store"
 )
 
@@ -123,7 +123,7 @@ func TestDirectCustomersWrongAddressSeesNothing(t *testing.T) {
 		w.view(func(tx *store.ReadTx) {
 			c, _ := tx.Contact("jane")
 			d, _ := tx.Domain("one.example")
-			if isServed, rights := fsm.PortalServes(tx, c), fsm.RightsOn(tx, d, tx.AddressKey(c)); isServed != want || (rights.Contact != "") != want {
+			if isServed, rights := house.PortalServes(tx, c), house.RightsOn(tx, d, tx.AddressKey(c)); isServed != want || (rights.Contact != "") != want {
 				t.Errorf("%s is served: %t, with %+v", c.Email, isServed, rights)
 			}
 		})

@@ -3,7 +3,8 @@ package mail
 import (
 	"cmp"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
+	fsmmail "cadastre/fsm/mail"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -75,7 +76,7 @@ func (k *kind) addresseeOf(tx *store.ReadTx, n *registry.Notice) (to addressee) 
 		}
 	case registry.ToContact:
 		if c, found := tx.AddresseeOf(n); found && !tx.IsErased(c.ROID) { // the ticks of an erasure may not have come to the history yet
-			if to = addresseeOfContact(c); fsm.HasWrongEmail(tx, c) {
+			if to = addresseeOfContact(c); core.HasWrongEmail(tx, c) {
 				to.Name = ""
 			}
 		}
@@ -105,7 +106,7 @@ func addresseeOfSettings(tx *store.ReadTx, recipient registry.Recipient) address
 	if registrar, found := tx.Registrar(registry.RegistrarID(id)); found && kind == registry.ToRegistrar {
 		return addressee{Mailbox{registrar.Name, cmp.Or(settings.Address, registrar.Email)}, settings.Language, id}
 	}
-	if !fsm.RecipientExists(tx, recipient) {
+	if !fsmmail.RecipientExists(tx, recipient) {
 		return addressee{}
 	}
 	return addressee{Mailbox: Mailbox{id, settings.Address}, language: settings.Language}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/house"
 	"cadastre/internal/pause"
 	"cadastre/registry"
 	"cadastre/store"
@@ -115,7 +115,7 @@ func describeRequest(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	case registry.NoticeApply:
 		return s.withLink(item, "confirm", r.ID), r.State == registry.RequestUnconfirmed
 	case registry.NoticeHandover:
-		return s.withLink(item, "accept", r.ID), fsm.IsHandoverValid(tx, r)
+		return s.withLink(item, "accept", r.ID), house.IsHandoverValid(tx, r)
 	case registry.NoticeApplied:
 		if p, found := tx.PaymentRequest(r.Payment); found {
 			return s.withBill(tx, p, item)
@@ -141,7 +141,7 @@ func decidesOnRequests(person *registry.Person) bool {
 	return person.Has(registry.SupportRole) && len(person.TLDs) == 0
 }
 
-// findWaitingRequests reads at most fsm.MaxOpenRequests applications, and fewer requests for erasure of each registrar.
+// findWaitingRequests reads at most house.MaxOpenRequests applications, and fewer requests for erasure of each registrar.
 func findWaitingRequests(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	staff := slices.DeleteFunc(mailedStaff(tx), func(person *registry.Person) bool { return !decidesOnRequests(person) })
 	if len(staff) == 0 {

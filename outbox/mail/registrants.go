@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/namestate"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -49,7 +49,7 @@ func ofTransfer(present func(*store.ReadTx, *registry.Domain, *Item) bool) func(
 		if n.Kind == registry.NoticeTransferRequested {
 			d, found := tx.Domain(registry.DomainName(n.Subject))
 			if found {
-				d, found = fsm.PendingTransferOf(tx, d)
+				d, found = core.PendingTransferOf(tx, d)
 			}
 			item.Registrar, item.Text, item.IsOver = item.Text, item.Registrar, !found || d.Transfer.Requester != n.Event.Gaining
 		}

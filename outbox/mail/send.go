@@ -12,8 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
@@ -142,11 +143,11 @@ func (s *Sender) draft(g *group) (*draft, error) {
 func (s *Sender) newLink(tx *store.ReadTx, to registry.Recipient, language string) (link string, hash []byte) {
 	_, id := to.Parts()
 	c, found := tx.Contact(registry.ContactID(id))
-	if !found || !fsm.MayConfirmByLink(tx, c) {
+	if !found || !core.MayConfirmByLink(tx, c) {
 		return "", nil
 	}
 	site := s.Console
-	if s.Portal != "" && fsm.HasPortal(tx) {
+	if s.Portal != "" && house.HasPortal(tx) {
 		site = s.Portal
 	}
 	if site == "" {

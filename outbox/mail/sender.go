@@ -10,6 +10,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	fsmmail "cadastre/fsm/mail"
 	"cadastre/internal/pause"
 	"cadastre/registry"
 	"cadastre/store"
@@ -187,7 +188,7 @@ func (s *Sender) queue(ctx context.Context) error {
 		}
 		return nil
 	})
-	for some := range slices.Chunk(fresh, fsm.MaxNoticesOfStep) {
+	for some := range slices.Chunk(fresh, fsmmail.MaxNoticesOfStep) {
 		err = errors.Join(err, s.propose(ctx, &fsmpb.MailStep{Step: fsmpb.MailStep_QUEUE, Notices: some}))
 	}
 	if errors.Is(err, registry.CodeParameterSyntax) || errors.Is(err, registry.CodeParameterPolicy) { // it must not keep other mail back
@@ -297,7 +298,7 @@ func (s *Sender) dueGroups(tx *store.ReadTx) (groups []*group) {
 			return true
 		}
 		key := s.describe(tx, k, n, to).groupKey
-		if g := open[key]; g == nil || len(g.notices) == fsm.MaxNoticesOfStep {
+		if g := open[key]; g == nil || len(g.notices) == fsmmail.MaxNoticesOfStep {
 			if now.Sub(n.At) < s.Interval && !k.isPrompt && n.Code == 0 { // one that the relay put off has waited before
 				return true
 			}

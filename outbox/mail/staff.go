@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -30,8 +31,8 @@ func mailedStaff(tx *store.ReadTx) (staff []*registry.Person) {
 }
 
 func awaits(tx *store.ReadTx, p *registry.Proposal, person *registry.Person) bool {
-	isUndecided := p.State == registry.ProposalWaits && !fsm.HasLapsed(tx, p) || p.State == registry.ProposalUrgent
-	return isUndecided && !fsm.IsSender(p, person.Name) && fsm.SeesProposal(tx, person.Name, person.TLDs, p) && fsm.MayDecide(tx, person.Name, p)
+	isUndecided := p.State == registry.ProposalWaits && !core.HasLapsed(tx, p) || p.State == registry.ProposalUrgent
+	return isUndecided && !core.IsSender(p, person.Name) && fsm.Rules().SeesProposal(tx, person.Name, person.TLDs, p) && fsm.Rules().MayDecide(tx, person.Name, p)
 }
 
 func findApprovals(_ *Sender, tx *store.ReadTx) (found []occasion) {
@@ -39,7 +40,7 @@ func findApprovals(_ *Sender, tx *store.ReadTx) (found []occasion) {
 	for _, queue := range []store.ProposalQueue{store.QueueOfStaff, store.QueueOfRegistrars, store.QueueOfUnsettled} {
 		seen := 0
 		tx.EachOpenProposal(queue, 0, func(p *registry.Proposal) bool {
-			if fsm.IsDecidedElsewhere(tx, p) {
+			if fsm.Rules().IsDecidedElsewhere(tx, p) {
 				return true
 			}
 			for _, person := range staff {
@@ -77,7 +78,7 @@ func describeApproval(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bo
 
 func isOverdueFor(tx *store.ReadTx, c *store.CaseFile, person *registry.Person) bool {
 	return c.ClosedAt.IsZero() && !c.ReviewAt.IsZero() && !c.ReviewAt.After(tx.Now()) &&
-		person.Has(registry.SupportRole) && fsm.SeesCase(tx, person.Name, person.TLDs, c)
+		person.Has(registry.SupportRole) && core.SeesCase(tx, person.Name, person.TLDs, c)
 }
 
 // findOverdueCases has to read the closed cases too, which are kept for good. So it searches only

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/outbox"
 	"cadastre/registry"
@@ -106,7 +106,7 @@ func (f *fetcher) page(ctx context.Context, list, after string) (page []*fsmpb.T
 		}
 	}
 	err = f.sender.Store.View(func(tx *store.ReadTx) error {
-		page = fsm.TrademarkEntries(tx, registry.TrademarkList(list), after)
+		page = core.TrademarkEntries(tx, registry.TrademarkList(list), after)
 		return nil
 	})
 	return page, err

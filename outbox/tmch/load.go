@@ -3,7 +3,7 @@ package tmch
 import (
 	"context"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -11,7 +11,7 @@ import (
 type Loader struct {
 	// Commit commits a step and returns the index of its entry.
 	Commit func(ctx context.Context, step *fsmpb.TmchLoad) (uint64, error)
-	// Page returns fsm.TrademarkEntries of a state that has all that was committed.
+	// Page returns core.TrademarkEntries of a state that has all that was committed.
 	Page func(ctx context.Context, list, after string) ([]*fsmpb.TmchEntry, error)
 	// Force accepts a list that is older or much shorter than the loaded one.
 	Force bool
@@ -74,7 +74,7 @@ func (b *batch) merge(ctx context.Context, wanted []*fsmpb.TmchEntry) (err error
 			}
 			wanted, page = wanted[1:], page[1:]
 		}
-		if len(b.put)+len(b.remove) == fsm.MaxTrademarkChanges {
+		if len(b.put)+len(b.remove) == core.MaxTrademarkChanges {
 			if err := b.flush(ctx); err != nil {
 				return err
 			}

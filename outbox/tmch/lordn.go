@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/outbox"
 	"cadastre/registry"
@@ -48,7 +48,7 @@ func (r *reporter) step(ctx context.Context, turn *outbox.Turn) error {
 	var lines []*registry.LordnLine
 	err := r.sender.Store.View(func(tx *store.ReadTx) error {
 		if s = dueSeries(tx); s != nil && s.LogPath == "" {
-			lines = tx.LordnLines(s, registry.LordnInFile, fsm.MaxLordnLines)
+			lines = tx.LordnLines(s, registry.LordnInFile, core.MaxLordnLines)
 		}
 		return nil
 	})
@@ -97,7 +97,7 @@ func (r *reporter) upload(ctx context.Context, s *registry.LordnSeries, file []b
 	}
 	// Only the path counts: the login goes to no other server than the configured one.
 	location, err := url.Parse(a.location)
-	if err != nil || !strings.HasPrefix(location.Path, "/") || len(location.RequestURI()) > fsm.MaxLogPathBytes {
+	if err != nil || !strings.HasPrefix(location.Path, "/") || len(location.RequestURI()) > core.MaxLogPathBytes {
 		return nil, &failure{registry.ClearinghouseAnswer, fmt.Errorf("the answer has no usable address of the log: %.200q", a.location)}
 	}
 	return &fsmpb.LordnStep{Step: fsmpb.LordnStep_SENT, LogPath: location.RequestURI()}, nil

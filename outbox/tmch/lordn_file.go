@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -50,7 +50,7 @@ func parseLog(log []byte, fileAt time.Time) (*fsmpb.LordnStep, error) {
 	if of, err := parseTime(head[2]); err != nil || !of.Equal(fileAt.Truncate(timePrecision)) {
 		return nil, fmt.Errorf("it is about the file of %.40q, not about that of %s", head[2], formatTime(fileAt))
 	}
-	if lines = lines[2:]; head[6] != strconv.Itoa(len(lines)) || len(lines) > fsm.MaxLordnLines {
+	if lines = lines[2:]; head[6] != strconv.Itoa(len(lines)) || len(lines) > core.MaxLordnLines {
 		return nil, fmt.Errorf("it announces %.20q lines and has %d", head[6], len(lines))
 	}
 	step := &fsmpb.LordnStep{Step: fsmpb.LordnStep_ACCEPTED}
@@ -65,7 +65,7 @@ func parseLog(log []byte, fileAt time.Time) (*fsmpb.LordnStep, error) {
 		if err != nil || code < 2000 {
 			return nil, fmt.Errorf("line %d has no result code", i+3)
 		}
-		if code >= fsm.FirstLordnWarning {
+		if code >= core.FirstLordnWarning {
 			step.Results = append(step.Results, &fsmpb.LordnStep_Result{Roid: roid, Code: uint32(code)})
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -173,7 +173,7 @@ func TestReportsOfATLDAskForLogsInTurn(t *testing.T) {
 func TestFilesAreBoundedAndHoursApart(t *testing.T) {
 	w := newWorld(t, phase("claims"))
 	var labels, creates []string
-	for i := range fsm.MaxLordnLines + 2 {
+	for i := range core.MaxLordnLines + 2 {
 		labels, creates = append(labels, fmt.Sprint("n", i)), append(creates, fmt.Sprintf(`reg-a domain_create {"name": "n%d.example", "launch_phase": {"type": "claims"}}`, i))
 	}
 	w.load(registry.ClaimsList, tmchtest.ClaimsList(w.now(), w.now(), labels...))
@@ -182,10 +182,10 @@ func TestFilesAreBoundedAndHoursApart(t *testing.T) {
 	}
 	start := w.now()
 	w.startNode("n1", w.client.ReportJob, nil)
-	w.wantAccepted(fsm.MaxLordnLines + 1)
+	w.wantAccepted(core.MaxLordnLines + 1)
 	second := w.series(registry.LordnClaims).FileAt
 	w.Must(creates[0])
-	w.wantAccepted(fsm.MaxLordnLines + 2)
+	w.wantAccepted(core.MaxLordnLines + 2)
 	if third := w.series(registry.LordnClaims).FileAt; w.db.Files() != 3 || second.Sub(start) > time.Hour || third.Sub(second) < 3*time.Hour {
 		t.Errorf("%d files from %s on, the last two at %s and %s", w.db.Files(), start, second, third)
 	}

@@ -16,6 +16,7 @@ import (
 
 	"cadastre/escrow/sealed"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/outbox"
 	"cadastre/outbox/tmch"
@@ -81,7 +82,7 @@ func (w *world) setPolicy(change func(*registry.TLDPolicy)) {
 	w.View(func(tx *store.ReadTx) { p = tx.TLDs()[0].Policy })
 	change(&p)
 	c := w.Command(`staff tld_put {"name": "example", "roid": "TEXAMPLE"}`)
-	c.GetTldPut().Policy = fsm.PolicyToProto(&p)
+	c.GetTldPut().Policy = core.PolicyToProto(&p)
 	must(w.send(c))
 }
 
@@ -94,7 +95,7 @@ func (w *world) loader() *tmch.Loader {
 			return result.GetIndex(), err
 		},
 		Page: func(_ context.Context, list, after string) (page []*fsmpb.TmchEntry, _ error) {
-			w.View(func(tx *store.ReadTx) { page = fsm.TrademarkEntries(tx, registry.TrademarkList(list), after) })
+			w.View(func(tx *store.ReadTx) { page = core.TrademarkEntries(tx, registry.TrademarkList(list), after) })
 			return page, nil
 		},
 	}
@@ -160,7 +161,7 @@ func (w *world) claim(registrar string, labels ...string) {
 // withMark adds the verdict on a mark for the name.
 func (w *world) withMark(c *fsmpb.DomainCreate) {
 	authority, from, until := sha256.Sum256([]byte("ca")), w.now().Add(-day), w.now().Add(day)
-	c.SignedMark = fsm.SignedMarkToProto(&registry.SignedMark{
+	c.SignedMark = core.SignedMarkToProto(&registry.SignedMark{
 		ID: "1-1", Labels: []string{registry.DomainName(c.GetName()).FirstLabel()}, NotBefore: from, NotAfter: until,
 		SignerSerial: "a1", SignerNotBefore: from, SignerNotAfter: until, AuthoritySHA256: authority[:],
 	})

@@ -19,8 +19,8 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/mail"
 	"cadastre/internal/panics"
 	"cadastre/internal/pause"
 	"cadastre/outbox"
@@ -184,7 +184,7 @@ func (d *dispatcher) save(ctx context.Context, timeout time.Duration) {
 	}
 	d.mu.Unlock()
 	lease := d.turn.Lease()
-	for part := range slices.Chunk(reports, fsm.MaxWebhookReports) {
+	for part := range slices.Chunk(reports, mail.MaxWebhookReports) {
 		progress := &fsmpb.WebhookProgress{Node: lease.GetNode(), Attempt: lease.GetAttempt()}
 		for _, r := range part {
 			progress.Reports = append(progress.Reports, r.message)

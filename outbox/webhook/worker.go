@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/mail"
 	"cadastre/internal/pause"
 	"cadastre/outbox"
 	"cadastre/query/events"
@@ -203,7 +203,7 @@ func (w *worker) report() *report {
 		return nil
 	}
 	message := &fsmpb.WebhookProgress_Report{
-		Name: w.hook.Name, Registrar: string(w.hook.Registrar), Revision: fsm.EventPlaceToProto(w.hook.Revision), After: fsm.EventPlaceToProto(p.After),
+		Name: w.hook.Name, Registrar: string(w.hook.Registrar), Revision: mail.EventPlaceToProto(w.hook.Revision), After: mail.EventPlaceToProto(p.After),
 		Failures: p.Failures, Problem: uint32(p.Problem), FailingSinceMs: unixMilli(p.FailingSince), RetryAtMs: unixMilli(p.RetryAt),
 		Off: w.isOff, Tested: w.tested, Attempts: slices.Clone(w.unsaved),
 	}

@@ -3,7 +3,7 @@ package check
 import (
 	"fmt"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -32,5 +32,5 @@ func (c *checker) erasures() {
 // its file. Imports below registry.LevelListedErasures know nothing of what a restore has erased.
 func (c *checker) isImportedAgain(roid registry.ROID) bool {
 	first := c.tx.FirstVersionOf(roid)
-	return first != nil && first.Kind == registry.KindContact && fsm.CauseVerb(&first.Cause) == "object_import" && first.Contact().HasValuesIn(registry.AllFields)
+	return first != nil && first.Kind == registry.KindContact && core.CauseVerb(&first.Cause) == "object_import" && first.Contact().HasValuesIn(registry.AllFields)
 }

@@ -1,7 +1,7 @@
 package check
 
 import (
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 )
@@ -9,7 +9,7 @@ import (
 // idnTables checks that the loaded tables are whole, and that each TLD finds those that it names.
 func (o *objectCheck) idnTables() {
 	for _, t := range o.tx.IDNTables() {
-		if _, err := fsm.VerifyIDNTable(t, o.tx.IDNTableData(t.Tag)); err != nil && t.IsComplete() {
+		if _, err := core.VerifyIDNTable(t, o.tx.IDNTableData(t.Tag)); err != nil && t.IsComplete() {
 			o.problem(MissingReference, "IDN table "+t.Tag, "its parts are missing or damaged: %v", err)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -35,7 +35,7 @@ func (o *objectCheck) plans() {
 func (o *objectCheck) planItems(p *store.Plan) (goesOn bool) {
 	var counts registry.PlanCounts
 	goesOn = o.next()
-	fsm.EachPlanItem(o.tx, p.Number, 0, func(position uint64, item *fsmpb.PlanItem) bool {
+	core.EachPlanItem(o.tx, p.Number, 0, func(position uint64, item *fsmpb.PlanItem) bool {
 		if counts.Add(item.GetOutcome()); position < p.Next && item.GetOutcome() == registry.ItemWaiting {
 			o.problem(WrongCursor, planObject(p.Number), "it has passed %s without a result", item.GetName())
 		}

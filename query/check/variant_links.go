@@ -1,7 +1,7 @@
 package check
 
 import (
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/policy"
@@ -22,7 +22,7 @@ func (o *objectCheck) reservedVariants(tld *registry.TLD) {
 		return
 	}
 	o.tx.EachReserved(tld.Name, idn.Prefix, func(entry registry.ReservedLabel) bool {
-		if o.tx.ReservedVariantKey(tld.Name, entry.Label) != fsm.ReservedVariantKey(tld, entry) {
+		if o.tx.ReservedVariantKey(tld.Name, entry.Label) != core.ReservedVariantKey(tld, entry) {
 			o.problem(WrongIndex, object(entry.Label), "the index of reserved variants lacks the key that the IDN tables of its TLD give")
 		}
 		return idn.HasPrefix(entry.Label) && o.next()

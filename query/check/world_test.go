@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/check"
 	"cadastre/registry"
@@ -95,7 +96,7 @@ func (w *world) apply(commands ...*fsmpb.Command) {
 	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
 	for i, result := range results[0] {
 		if err := fsm.ResultError(result); err != nil {
-			w.t.Fatalf("%s: %v", fsm.Verb(commands[i]), err)
+			w.t.Fatalf("%s: %v", core.Verb(commands[i]), err)
 		}
 	}
 }
@@ -155,7 +156,7 @@ func (w *world) tickWhile(condition func(*store.ReadTx) bool) {
 // settle does what is due and publishes the zones.
 func (w *world) settle() {
 	w.t.Helper()
-	w.tickWhile(fsm.HasWork)
+	w.tickWhile(fsm.Rules().HasWork)
 	var tlds []*registry.TLD
 	w.view(func(tx *store.ReadTx) { tlds = tx.TLDs() })
 	for _, tld := range tlds {

@@ -10,7 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
+	"cadastre/fsm/house"
 	"cadastre/query/history"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -147,7 +148,7 @@ func Make(ctx context.Context, tx *store.ReadTx, idOrROID string, reader *histor
 	g.addMentions(ctx)
 	g.addRequests()
 	g.addMail()
-	g.addSiteRequests(look, fsm.AddressesOf(tx, roid)...)
+	g.addSiteRequests(look, house.AddressesOf(tx, roid)...)
 	g.addPayments(tx.PaymentRequests(store.RequestsOf(roid), math.MaxInt))
 	g.addLooks(ctx)
 	return g.out, ctx.Err()
@@ -217,7 +218,7 @@ func (g *gathering) wasAt(at time.Time, is func(*registry.Contact) bool) bool {
 
 func (g *gathering) addVersions(look history.Look) {
 	g.tx.History(g.roid, func(v *store.Version) bool {
-		version := Version{At: v.At, Action: fsm.CauseVerb(&v.Cause), By: v.Actor, Deleted: v.Deleted, Data: []Fact{}}
+		version := Version{At: v.At, Action: core.CauseVerb(&v.Cause), By: v.Actor, Deleted: v.Deleted, Data: []Fact{}}
 		stored := contactVersion{at: v.At}
 		if v.Deleted {
 			g.deletedAt = v.At

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/privacy"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -24,7 +25,7 @@ func (g *gathering) addMentions(ctx context.Context) {
 		}
 		return true
 	})
-	fsm.EachQuote(g.tx, g.roid, func(q *store.Quote) bool {
+	privacy.EachQuote(fsm.Rules(), g.tx, g.roid, func(q *store.Quote) bool {
 		if !g.isSecretQuote(q) {
 			g.out.Mentions = append(g.out.Mentions, Mention{At: q.At, Kind: string(q.Kind), Subject: q.Subject, By: q.By, Texts: q.Texts})
 		}

@@ -3,7 +3,7 @@ package events
 import (
 	"slices"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -74,7 +74,7 @@ func (a *Audience) showsStaff(tx *store.ReadTx, f *fact) bool {
 		return true
 	case kind == "case":
 		file, found := tx.CaseFile(f.Data.ID)
-		return found && fsm.SeesCase(tx, a.name, a.tlds, file)
+		return found && core.SeesCase(tx, a.name, a.tlds, file)
 	case kind == "host":
 		tld, found := tx.TLDOf(registry.DomainName(f.Data.Name))
 		return found && slices.Contains(a.tlds, tld.Name)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/registry"
@@ -24,7 +25,7 @@ type fact struct {
 // isImport reports whether the change brings data from another registry. The payments in a bank's
 // file are news, although its command is called an import too.
 func isImport(c *store.Change) bool {
-	return fsm.Describe(fsm.CauseVerb(&c.Cause)).Has(fsm.IsImport)
+	return fsm.Rules().Describe(core.CauseVerb(&c.Cause)).Has(core.IsImport)
 }
 
 // wasCopy reports whether the version is of a domain or host in a TLD that followed another registry
@@ -108,7 +109,7 @@ func (f *fact) describe(c *store.Change, what string, before, last *store.Versio
 	case registry.KindContact:
 		next := last.Contact()
 		d.ID = c.Key
-		if f.own(&next.Provenance); fsm.CauseVerb(&c.Cause) == "contact_erase" {
+		if f.own(&next.Provenance); core.CauseVerb(&c.Cause) == "contact_erase" {
 			return "erased"
 		} else if isUpdate {
 			old := before.Contact()
@@ -235,14 +236,14 @@ func changedParts(old, next *registry.Domain) (parts []string) {
 // ofCluster returns the event of a change that made no version, or nil. The subject of a proposal is
 // left out: it may be a person or a secret case.
 func (f *fact) ofCluster(tx *store.ReadTx, c *store.Change) *fact {
-	switch verb := fsm.CauseVerb(&c.Cause); {
+	switch verb := core.CauseVerb(&c.Cause); {
 	case c.Proposal != 0 && (verb == "approval_decide" || verb == "call_end"):
 		f.Type, f.Data.ID = "approval.decided", strconv.FormatUint(c.Proposal, 10)
-	case c.Proposal != 0 && c.Key == fsm.ProposalLapsed && (verb == "tick" || verb == "operator_revoke"):
+	case c.Proposal != 0 && c.Key == core.ProposalLapsed && (verb == "tick" || verb == "operator_revoke"):
 		f.Type, f.Data.ID = "approval.lapsed", strconv.FormatUint(c.Proposal, 10)
 	case c.Proposal != 0:
 		f.Type, f.Data.ID, f.Data.Command = "approval.requested", strconv.FormatUint(c.Proposal, 10), verb
-	case c.Key == fsm.PeriodsResumed && (verb == "periods_resume" || verb == "tick"):
+	case c.Key == core.PeriodsResumed && (verb == "periods_resume" || verb == "tick"):
 		f.Type = "periods.resumed"
 	case verb == "numbers_raise" && c.Key != "" || verb == "periods_resume":
 		f.Type, f.Data.ExpiresAt = "periods.held", c.Key

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/zone"
@@ -80,7 +80,7 @@ func (p *Page) hasRoomAfter(cursor string) bool {
 
 // Read returns a page.
 func Read(tx *store.ReadTx, req *Request) (*Page, error) {
-	tld, err := fsm.FollowingTLD(tx, string(req.TLD))
+	tld, err := core.FollowingTLD(tx, string(req.TLD))
 	if err != nil {
 		return nil, err
 	}

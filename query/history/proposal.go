@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -46,7 +46,7 @@ func proposedMessage(p *registry.Proposal) (verb string, body protoreflect.Messa
 		return "unknown", nil
 	}
 	message := command.ProtoReflect()
-	return fsm.Verb(command), message.Get(message.WhichOneof(message.Descriptor().Oneofs().ByName("body"))).Message()
+	return core.Verb(command), message.Get(message.WhichOneof(message.Descriptor().Oneofs().ByName("body"))).Message()
 }
 
 func proposedCall(p *registry.Proposal) protoreflect.Message {

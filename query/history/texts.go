@@ -66,7 +66,7 @@ func SubjectOf(body proto.Message) string {
 	if body == nil {
 		return ""
 	}
-	subject, _ := fsm.SubjectOf(body)
+	subject, _ := fsm.Rules().TargetOf(body)
 	return subject
 }
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -45,7 +45,7 @@ var table = []struct {
 	}, func(tx *store.ReadTx) bool { return tx.Outbox().IsHeld() && tx.Outbox().HeldBy == "" }},
 	{Hold{
 		Name: Periods, Effect: "periods stand still, so time transfers, renews, deletes and purges no name",
-		Advice:  fmt.Sprintf("have registrars repeat their lost changes; by default the hold ends after %d hours", fsm.RestoreHoldHours),
+		Advice:  fmt.Sprintf("have registrars repeat their lost changes; by default the hold ends after %d hours", core.RestoreHoldHours),
 		Command: "cadastre periods resume --reason TEXT",
 	}, (*store.ReadTx).HoldsPeriods},
 	{Hold{

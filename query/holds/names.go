@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
@@ -81,7 +81,7 @@ func actionBy(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain, end time.
 		consider(d.Pending == nil, "transfer", d.Transfer.ActAt)
 	case !d.ExpiryGraceEndsAt.IsZero():
 		consider(runs, "delete", d.ExpiryGraceEndsAt)
-	case !fsm.RenewsItself(tx, tld, d):
+	case !core.RenewsItself(tx, tld, d):
 		consider(runs, "delete", policy.AddDays(d.ExpiresAt, tld.Policy.ExpiryGraceDays))
 	}
 	if v := d.Verification; !v.DueAt().IsZero() {

@@ -9,7 +9,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -46,7 +48,7 @@ func PaymentOf(p *store.BankPayment) BankPayment {
 }
 
 // JudgedPaymentOf is PaymentOf with what the ledger has by now.
-func JudgedPaymentOf(twins *fsm.Twins, p *store.BankPayment) BankPayment {
+func JudgedPaymentOf(twins *billing.Twins, p *store.BankPayment) BankPayment {
 	described := PaymentOf(p)
 	described.SimilarRows = twins.BookedRows(p, p.PaidFor())
 	return described
@@ -66,7 +68,7 @@ func (p *BankPayment) Outcome() string {
 		store.DoubtFraction: "the bank has " + p.Exact, store.DoubtFormerPerson: "the request has a former person's money",
 	}[store.BankDoubt(p.Doubt)]
 	if len(p.SimilarRows) > 0 {
-		why = "may be a duplicate of " + fsm.LedgerRowsText(p.SimilarRows)
+		why = "may be a duplicate of " + billing.LedgerRowsText(p.SimilarRows)
 	}
 	if p.Registrar != "" {
 		why += ", for " + cmp.Or(p.Request, p.Registrar)
@@ -135,7 +137,7 @@ func (p *ImportPlan) Warnings() (all []string) {
 
 // PlanImport changes nothing.
 func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
-	if err := fsm.Validate(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: c}}); err != nil {
+	if err := fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_BillingImport{BillingImport: c}}).Validate(); err != nil {
 		return nil, err
 	}
 	plan := &ImportPlan{Payments: []BankPayment{}, Detailed: tx.FeatureLevel() >= registry.LevelPaymentIdentity}
@@ -144,11 +146,11 @@ func PlanImport(tx *store.ReadTx, c *fsmpb.BillingImport) (*ImportPlan, error) {
 		return nil, err
 	}
 	c = plan.accepted(c)
-	if err := fsm.RequirePastDays(tx, c, tx.Now()); err != nil {
+	if err := billing.RequirePastDays(tx, c, tx.Now()); err != nil {
 		return nil, err
 	}
 	plan.NewDays, plan.Gaps = gapsAround(tx, c.GetDays())
-	payments, err := fsm.PlanImport(tx, c)
+	payments, err := billing.PlanImport(tx, house.Customers{}, c)
 	for i := range payments {
 		switch p := &payments[i]; {
 		case p.Number != 0:

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -151,7 +151,7 @@ func gapsAround(tx *store.ReadTx, days []*fsmpb.BankDay) (news uint32, texts []s
 	all, inFile := tx.AllBankBalances(), map[string]bool{}
 	dayOf := func(b store.BankBalances) string { return fmt.Sprint(b.Account, b.Currency, b.Day.Unix()) }
 	for _, day := range days {
-		b := fsm.BalancesOf(day)
+		b := billing.BalancesOf(day)
 		if inFile[dayOf(b)] = true; !tx.HasBankBalances(b) {
 			all, news = append(all, b), news+1
 		}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/query/ledger"
@@ -114,7 +114,7 @@ func TestDecidedImportKeepsNoPayer(t *testing.T) {
 	w.wantBank(20000)
 	approval := w.command("operator", "approval_decide", `"number": %d, "approve": true`, number)
 	approval.Actor.Id = "second"
-	check(t, fsm.DecisionError(w.apply(approval)))
+	check(t, core.DecisionError(w.apply(approval)))
 	w.wantBank(20200, 3)
 	w.view(func(tx *store.ReadTx) error {
 		if p, _ := tx.Proposal(number); bytes.Contains(p.Command, []byte("A Payer")) {
@@ -135,7 +135,7 @@ func TestRevenueWithAPromotion(t *testing.T) {
 		Registrars: []registry.RegistrarID{"b-reverse", "c-outside"}, PriceMinor: 100,
 	}}
 	put := w.command("operator", "tld_put", `"name": "example", "roid": "T"`)
-	put.GetTldPut().Policy = fsm.PolicyToProto(&rules)
+	put.GetTldPut().Policy = core.PolicyToProto(&rules)
 	w.apply(put)
 	w.now = begin.AddDate(0, 0, 10)
 	w.must("system", "tick", "")

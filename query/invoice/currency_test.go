@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -26,7 +27,7 @@ func (w *world) policyIn(currency string, priceMinor int64) *fsmpb.Command {
 	p.Promotions = []registry.Promotion{{
 		Name: "Two", From: w.now, Until: w.now.AddDate(1, 0, 0), Operations: []registry.Operation{registry.OperationCreate}, Years: []uint32{2}, DiscountPercent: 33,
 	}}
-	return w.command("operator", "tld_put", `"name": "other", "roid": "O", "policy": %s`, protojson.Format(fsm.PolicyToProto(&p)))
+	return w.command("operator", "tld_put", `"name": "other", "roid": "O", "policy": %s`, protojson.Format(core.PolicyToProto(&p)))
 }
 
 // sellIn has the registrar "buyer" register a name in a currency for so many years, and closes the month.

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
+	"cadastre/fsm/house"
 	"cadastre/query/invoice/epcqr"
 	"cadastre/query/texts"
 	"cadastre/registry"
@@ -18,7 +19,7 @@ import (
 
 // Bill is what a payment request asks for at this moment, and how to pay it.
 type Bill struct {
-	fsm.Standing
+	house.Standing
 	Reference, Currency string
 	// PayBy is the next date at which a name expires or is lost, or the request lapses.
 	PayBy time.Time
@@ -33,7 +34,7 @@ type Bill struct {
 // BillOf returns it. It has no items if nothing can be bought with the request any more, and nothing is owed.
 func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 	settings := tx.SettingsInForce()
-	b := &Bill{Standing: fsm.StandingOf(tx, p), Reference: p.Reference, Currency: p.Currency, PayBy: p.EndsAt, Payee: settings.Seller.Name}
+	b := &Bill{Standing: house.StandingOf(tx, p), Reference: p.Reference, Currency: p.Currency, PayBy: p.EndsAt, Payee: settings.Seller.Name}
 	for _, a := range settings.BankAccounts {
 		if a.Currency == p.Currency && b.IBAN == "" {
 			b.IBAN, b.BIC = a.IBAN, a.BIC
@@ -43,7 +44,7 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 		b.PayBy = application.EndsAt
 	}
 	if b.IsDebt = len(b.Items) == 0 && b.DueMinor > 0; b.IsDebt {
-		b.PayBy, b.PriceMinor = fsm.DebtDueAt(tx, p), registry.Most(b.DueMinor, p.SumMinor(registry.ItemDone))
+		b.PayBy, b.PriceMinor = house.DebtDueAt(tx, p), registry.Most(b.DueMinor, p.SumMinor(registry.ItemDone))
 		b.Items = slices.DeleteFunc(slices.Clone(p.Items), func(i registry.PaymentItem) bool { return i.State != registry.ItemDone && p.Has(registry.ItemDone) })
 	}
 	for _, item := range b.Items {
@@ -91,7 +92,7 @@ func (b *Bill) Document(tx *store.ReadTx, p *registry.PaymentRequest) *InvoiceDo
 	day := func(at time.Time) string { return tx.Calendar().Day(at).Format(time.DateOnly) }
 	return &InvoiceDocument{
 		Invoice: Invoice{Request: p.Reference, IssuedOn: day(tx.Now()), DueOn: day(b.PayBy), Currency: p.Currency, Total: amount(b.PriceMinor), Due: amount(b.DueMinor)},
-		Seller:  partyOf(&settings.Seller), Buyer: BillingDetails{Party: partyOf(new(fsm.BuyerOf(tx, p)))}, Prepaid: amount(registry.Sum(b.PriceMinor, -b.DueMinor)),
+		Seller:  partyOf(&settings.Seller), Buyer: BillingDetails{Party: partyOf(new(house.BuyerOf(tx, p)))}, Prepaid: amount(registry.Sum(b.PriceMinor, -b.DueMinor)),
 		PaymentReference: p.Reference, Footer: settings.Footer, Language: settings.Language, Texts: textsOf(settings.Texts), Logo: settings.Logo, Bill: b,
 	}
 }
@@ -167,7 +168,7 @@ func directWarnings(tx *store.ReadTx) (all []string) {
 		about := "The direct customers of ." + idn.Display(string(tld.Name))
 		switch _, lacksRate := settings.ExchangeRateOf(tld.Policy.Currency, registry.MonthOf(today)); {
 		case !tld.Policy.DirectEnabled:
-		case !hasHouse || !fsm.BillsCustomers(tx, tld):
+		case !hasHouse || !core.BillsCustomers(tx, tld):
 			all = append(all, about+" are not billed, because that needs a house registrar and settings that issue invoices.")
 		case settings.Lacks(&registry.Party{Country: settings.Seller.Country}, settings.TaxOn(house, today)) != "":
 			all = append(all, about+" have the house registrar's tax, which needs a tax number that their invoices lack. Give it another category.")
@@ -185,13 +186,13 @@ const maxLostSalesShown = 20
 func lostSaleWarnings(tx *store.ReadTx) []string {
 	var numbers []string
 	tx.EachInvoiceWithoutSale(func(i *store.Invoice) bool {
-		if fsm.MayBeRepeatedAt(i, tx.Now()) && tx.ReturnableMinor(i) > 0 {
+		if house.MayBeRepeatedAt(i, tx.Now()) && tx.ReturnableMinor(i) > 0 {
 			numbers = append(numbers, i.Number)
 		}
 		return true
 	})
 	if len(numbers) > 0 {
-		isRepeated := fsm.RepeatedSales(tx)
+		isRepeated := house.RepeatedSales(tx)
 		numbers = slices.DeleteFunc(numbers, func(number string) bool { return isRepeated[number] })
 	}
 	if len(numbers) == 0 {

@@ -3,7 +3,7 @@ package invoice_test
 import (
 	"testing"
 
-	"cadastre/fsm"
+	"cadastre/fsm/house"
 	"cadastre/query/contactcopy"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -100,7 +100,7 @@ func TestCustomerCannotUndoADeletionByStaff(t *testing.T) {
 	s.wantName("one", "deleted")
 	s.view(func(tx *store.ReadTx) error {
 		d, _ := tx.Domain("one.example")
-		if _, err := fsm.OwnRenewalItem(tx, d, 0); err == nil {
+		if _, err := house.OwnRenewalItem(tx, d, 0); err == nil {
 			t.Error("the site offers the restore")
 		}
 		return nil

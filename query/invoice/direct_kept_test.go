@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"cadastre/fsm"
+	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -49,7 +49,7 @@ func (s shop) invoicedMinor() (minor int64) {
 
 func TestCustomerTimelyPaymentRestoresAnyNumberOfNames(t *testing.T) {
 	var names []string
-	for n := range 2*fsm.MaxRequestItems + 10 {
+	for n := range 2*house.MaxRequestItems + 10 {
 		names = append(names, fmt.Sprint("name", n))
 	}
 	s, request := expiredShop(t, names...)

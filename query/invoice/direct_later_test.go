@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -99,7 +99,7 @@ func TestPricesDoNotPassIntoAnotherCurrency(t *testing.T) {
 	s.view(func(tx *store.ReadTx) error { p = tx.TLDs()[0].Policy; return nil })
 	p.Currency = "USD"
 	change := func() error {
-		return s.staff("tld_put", `"name": "example", "roid": "T", "policy": %s`, protojson.Format(fsm.PolicyToProto(&p)))
+		return s.staff("tld_put", `"name": "example", "roid": "T", "policy": %s`, protojson.Format(core.PolicyToProto(&p)))
 	}
 	const token = `"token_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAE="`
 	check(t, s.staff("premium_load", `"tld": "example", "names": [{"label": "silver", "class": "b", "create_price_minor": 7000, "renew_price_minor": 3000, "restore_price_minor": 4000}]`))

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -39,7 +39,7 @@ func TestLaterPaymentDoesNotOpenTheInvoiceOfAFormerPerson(t *testing.T) {
 	s.goTo("2026-01-12")
 	s.pays(100, fromCredit)
 	s.view(func(tx *store.ReadTx) error {
-		if p, _ := tx.PaymentRequest(fromCredit); !fsm.IsOfFormerPerson(tx, p) {
+		if p, _ := tx.PaymentRequest(fromCredit); !house.IsOfFormerPerson(tx, p) {
 			t.Error("the invoice counts as the new person's")
 		}
 		return nil

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/fsm"
+	"cadastre/fsm/house"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
@@ -146,7 +146,7 @@ func TestStatementIsWorkedOffInBatches(t *testing.T) {
 
 func TestCustomerWithManyNamesIsServedInSteps(t *testing.T) {
 	var names []string
-	for n := range 3 * fsm.MaxRequestItems {
+	for n := range 3 * house.MaxRequestItems {
 		names = append(names, fmt.Sprint("name", n))
 	}
 	s := newShop(t, names...)

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -35,7 +36,7 @@ func (s shop) changePolicy(change func(*registry.TLDPolicy)) {
 	var p registry.TLDPolicy
 	s.view(func(tx *store.ReadTx) error { p = tx.TLDs()[0].Policy; return nil })
 	change(&p)
-	s.must("operator", "tld_put", `"name": "example", "roid": "T", "policy": %s`, protojson.Format(fsm.PolicyToProto(&p)))
+	s.must("operator", "tld_put", `"name": "example", "roid": "T", "policy": %s`, protojson.Format(core.PolicyToProto(&p)))
 }
 
 func (s shop) customer(id string, names ...string) {
@@ -70,7 +71,7 @@ func (s shop) staff(verb, fields string, args ...any) error {
 func (s shop) settle() (ticks int) {
 	for hasWork := true; hasWork; ticks++ {
 		s.must("system", "tick", "")
-		if s.view(func(tx *store.ReadTx) error { hasWork = !fsm.IsSettled(tx); return nil }); ticks > 1000 {
+		if s.view(func(tx *store.ReadTx) error { hasWork = !fsm.Rules().IsSettled(tx); return nil }); ticks > 1000 {
 			s.t.Fatal("the ticks come to no rest")
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
@@ -18,7 +18,7 @@ func TestDropFeeHasALineOfItsOwn(t *testing.T) {
 	w.view(func(tx *store.ReadTx) error { tld, _ := tx.TLD("example"); rules = tld.Policy; return nil })
 	rules.RedemptionDays, rules.PendingDeleteDays, rules.DropFees = 0, 0, []registry.DropFee{{Days: 1, AmountMinor: 30000}}
 	put := w.command("operator", "tld_put", `"name": "example", "roid": "T"`)
-	put.GetTldPut().Policy = fsm.PolicyToProto(&rules)
+	put.GetTldPut().Policy = core.PolicyToProto(&rules)
 	w.apply(put)
 	w.now = w.now.AddDate(0, 0, 6)
 	w.must("e-zero", "domain_delete", `"name": "e-zero.example"`)

@@ -6,8 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -55,7 +56,7 @@ type RequestPayment struct {
 }
 
 // StateOf returns the state of a request that stands so.
-func StateOf(p *registry.PaymentRequest, s fsm.Standing) string {
+func StateOf(p *registry.PaymentRequest, s house.Standing) string {
 	switch {
 	case s.DueMinor > 0:
 		return RequestUnpaid
@@ -118,7 +119,7 @@ func (r *PaymentRequest) Booking(book *fsmpb.BillingBook, amount string, isRepay
 	if isRepayment {
 		minor = -minor
 	}
-	book.Registrar, book.Kind, book.AmountMinor, book.Currency = r.Reference, fsm.BookPayment, minor, cmp.Or(book.GetCurrency(), r.Currency)
+	book.Registrar, book.Kind, book.AmountMinor, book.Currency = r.Reference, billing.BookPayment, minor, cmp.Or(book.GetCurrency(), r.Currency)
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingBook{BillingBook: book}}, nil
 }
 

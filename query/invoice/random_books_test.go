@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -59,7 +60,7 @@ func newRandomBooks(t testing.TB, seed uint64) *randomBooks {
 		policy.ROIDSuffix, policy.Currency, policy.AddGraceDays, policy.PremiumNames = currency, currency, 60, nil
 		policy.CreatePriceMinor, policy.RenewPriceMinor, policy.TransferPriceMinor = registry.FromThousandths(1003*steps()[currency]), 700, 900
 		policy.SacrificialDomain = ""
-		b.must("operator", "tld_put", `"name": %q, "roid": "T%s", "policy": %s`, strings.ToLower(currency), currency, protojson.Format(fsm.PolicyToProto(&policy)))
+		b.must("operator", "tld_put", `"name": %q, "roid": "T%s", "policy": %s`, strings.ToLower(currency), currency, protojson.Format(core.PolicyToProto(&policy)))
 	}
 	for n, id := range buyers() {
 		b.must("operator", "registrar_create", `"id": %q, "roid": "R%d", "currency": "EUR"`, id, n)

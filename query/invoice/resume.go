@@ -12,8 +12,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 )
@@ -54,7 +55,7 @@ func (u *ublTotals) saleDigest() uint32 {
 		}
 		names = append(names, name)
 	}
-	return fsm.SaleDigest(u.Buyer, names)
+	return house.SaleDigest(u.Buyer, names)
 }
 
 type ublSubtotal struct {
@@ -158,7 +159,7 @@ func Resume(known uint64, last string, files map[string][]byte, void []string) (
 			return nil, err
 		}
 	}
-	for _, sequence := range slices.Sorted(maps.Keys(lost))[:min(len(lost), fsm.MaxRecoveredInvoices)] {
+	for _, sequence := range slices.Sorted(maps.Keys(lost))[:min(len(lost), billing.MaxRecoveredInvoices)] {
 		c.Invoices = append(c.Invoices, lost[sequence])
 	}
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingResume{BillingResume: c}}, nil

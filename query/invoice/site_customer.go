@@ -5,7 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
+	"cadastre/fsm/house"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -24,7 +25,7 @@ func CustomerAt(tx *store.ReadTx, address registry.AddressKey) SiteCustomer {
 // actsFor reports whether the address acts for the contact at the house registrar.
 func (v SiteCustomer) actsFor(c *registry.Contact) bool {
 	house, found := v.tx.HouseRegistrar()
-	return found && c.Sponsor == house.ID && !c.HasUnconfirmedEmail && !fsm.HasWrongEmail(v.tx, c) && v.tx.AddressKey(c) == v.address
+	return found && c.Sponsor == house.ID && !c.HasUnconfirmedEmail && !core.HasWrongEmail(v.tx, c) && v.tx.AddressKey(c) == v.address
 }
 
 // Request returns a request, and whether it is hers.
@@ -46,17 +47,17 @@ func (v SiteCustomer) Requests(c *registry.Contact, limit int) []*registry.Payme
 }
 
 func (v SiteCustomer) isOfFormerPerson(p *registry.PaymentRequest) bool {
-	return fsm.IsOfFormerPerson(v.tx, p)
+	return house.IsOfFormerPerson(v.tx, p)
 }
 
 // RequestsOfName returns the open requests for a name that she holds.
 func (v SiteCustomer) RequestsOfName(d *registry.Domain) []*registry.PaymentRequest {
-	return fsm.RequestsOfName(v.tx, d)
+	return house.RequestsOfName(v.tx, d)
 }
 
 // Renewal returns what she has to buy to keep a name.
 func (v SiteCustomer) Renewal(d *registry.Domain, years uint32) (registry.PaymentItem, error) {
-	return fsm.OwnRenewalItem(v.tx, d, years)
+	return house.OwnRenewalItem(v.tx, d, years)
 }
 
 // Bill returns what a request of hers asks for.
@@ -99,11 +100,11 @@ func (v SiteCustomer) DueRenewals(c *registry.Contact, limit int) (items []regis
 	}
 	for _, name := range v.tx.ContactUsers(c.ID, limit) {
 		d, found := v.tx.Domain(name)
-		if !found || d.Registrant.Key() != c.ID.Key() || d.Phase != registry.PhaseNone || !fsm.IsDueSoon(v.tx, d) || !fsm.IsOnPortal(v.tx, name) {
+		if !found || d.Registrant.Key() != c.ID.Key() || d.Phase != registry.PhaseNone || !house.IsDueSoon(v.tx, d) || !house.IsOnPortal(v.tx, name) {
 			continue
 		}
 		tld, _ := v.tx.TLD(d.TLD) // a name has its TLD
-		if due, err := v.Renewal(d, 0); err == nil && cmp.Or(currency, tld.Policy.Currency) == tld.Policy.Currency && len(items) < fsm.MaxRequestItems {
+		if due, err := v.Renewal(d, 0); err == nil && cmp.Or(currency, tld.Policy.Currency) == tld.Policy.Currency && len(items) < house.MaxRequestItems {
 			items, currency = append(items, due), tld.Policy.Currency
 		}
 	}

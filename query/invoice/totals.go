@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -102,7 +103,7 @@ func bankWarnings(tx *store.ReadTx, month registry.Month) []string {
 // DryRun returns the totals that closing the month now would give, and refuses what the closing would.
 // A first month long ago needs no confirmation here, but gets a warning.
 func DryRun(ctx context.Context, tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
-	after, err := fsm.PreviewClosing(tx, &fsmpb.BillingClose{Month: month.String(), LongAgo: true}, ctx.Err)
+	after, err := billing.PreviewClosing(fsm.Rules(), tx, &fsmpb.BillingClose{Month: month.String(), LongAgo: true}, ctx.Err)
 	if err != nil {
 		return nil, err
 	}

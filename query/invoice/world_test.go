@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -41,7 +42,7 @@ func newWorldAt(t testing.TB, level uint32) *world {
 	t.Cleanup(func() { _ = st.Close() })
 	w := &world{t: t, store: st, machine: fsm.New(st), now: time.Date(2026, 1, 10, 0, 0, 0, 0, time.UTC)}
 	w.must("operator", "feature_level_raise", `"level": %d`, level)
-	w.must("operator", "tld_put", `"name": "example", "roid": "T", "policy": %s`, protojson.Format(fsm.PolicyToProto(&registry.TLDPolicy{
+	w.must("operator", "tld_put", `"name": "example", "roid": "T", "policy": %s`, protojson.Format(core.PolicyToProto(&registry.TLDPolicy{
 		ROIDSuffix: "EX", Currency: "EUR", CreatePriceMinor: 1001, RenewPriceMinor: 703, TransferPriceMinor: 907, RestorePriceMinor: 4000,
 		MinPeriodYears: 1, MaxPeriodYears: 10, AutoRenew: true, AddGraceDays: 5, RenewGraceDays: 5, AutoRenewGraceDays: 45, TransferGraceDays: 5,
 		RedemptionDays: 30, PendingDeleteDays: 5, TransferPendingDays: 5, RestoreReportDays: 7, MaxNameServers: 4, MaxContacts: 3,

@@ -13,7 +13,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/meter"
 	"cadastre/query/report"
@@ -70,7 +70,7 @@ func TestAttributesCountOnceForEachRegistrar(t *testing.T) {
 	var policy registry.TLDPolicy
 	w.view(func(tx *store.ReadTx) { policy = tx.TLDs()[0].Policy })
 	policy.HostAttributes, policy.SacrificialDomain = true, ""
-	w.must("operator", "tld_put", `"name": "third", "roid": "T3", "policy": %s`, protojson.Format(fsm.PolicyToProto(&policy)))
+	w.must("operator", "tld_put", `"name": "third", "roid": "T3", "policy": %s`, protojson.Format(core.PolicyToProto(&policy)))
 	for i, id := range []string{"reg-1", "reg-1", "reg-2"} {
 		w.must("operator", "registrar_update", `"id": %q, "add_tlds": ["third"]`, id)
 		w.must(id, "domain_create", `"name": "d%d.third", "roid": "D", "host_attributes": [{"name": "ns.provider.com"}, {"name": "ns%[1]d.provider.com"}]`, i)

@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/report"
 	"cadastre/registry"
 	"cadastre/store"
@@ -23,7 +23,7 @@ func newReviewingWorld(t *testing.T) *world {
 	policy.Approval = registry.StaffApproval{NeededFor: []registry.StaffNeed{registry.NeedCreate}, IsGiven: true}
 	w.must("reg-1", "host_create", `"name": "ns.asked.third", "roid": "H"`)
 	w.must("reg-1", "domain_create", `"name": "a.example", "roid": "D", "period_years": 1, "name_servers": ["ns.asked.third"]`)
-	w.must("operator", "tld_put", `"name": "third", "roid": "T3", "policy": %s`, protojson.Format(fsm.PolicyToProto(&policy)))
+	w.must("operator", "tld_put", `"name": "third", "roid": "T3", "policy": %s`, protojson.Format(core.PolicyToProto(&policy)))
 	w.must("operator", "registrar_update", `"id": "reg-1", "add_tlds": ["third"]`)
 	return w
 }

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/report"
 	"cadastre/registry"
@@ -44,7 +45,7 @@ func newWorld(t *testing.T) *world {
 	w := &world{t: t, store: st, machine: fsm.New(st), now: date("2026-01-10")}
 	w.must("operator", "feature_level_raise", `"level": %d`, registry.MaxFeatureLevel)
 	for _, tld := range []string{"example", "other"} {
-		policy := protojson.Format(fsm.PolicyToProto(&registry.TLDPolicy{
+		policy := protojson.Format(core.PolicyToProto(&registry.TLDPolicy{
 			ROIDSuffix: "EX", Currency: "EUR", CreatePriceMinor: 1001, RenewPriceMinor: 703, TransferPriceMinor: 907, RestorePriceMinor: 4000,
 			MinPeriodYears: 1, MaxPeriodYears: 10, AutoRenew: true, AddGraceDays: 5, RenewGraceDays: 5, AutoRenewGraceDays: 45, TransferGraceDays: 5,
 			RedemptionDays: 30, PendingDeleteDays: 5, TransferPendingDays: 5, RestoreReportDays: 7, MaxNameServers: 4, MaxContacts: 3,

@@ -4,7 +4,7 @@ import (
 	"iter"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -26,7 +26,7 @@ func caseOf(file *store.CaseFile) *Case {
 func (c *Case) ROID() registry.ROID { return store.CaseROID(c.ID) }
 
 func (v *View) seesCase(file *store.CaseFile) bool {
-	return v.isStaff() && fsm.SeesCase(v.tx, v.person.Name, v.person.TLDs, file)
+	return v.isStaff() && core.SeesCase(v.tx, v.person.Name, v.person.TLDs, file)
 }
 
 // Case returns the case with the id. A hidden case looks like none.

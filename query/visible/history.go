@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/registry"
@@ -127,10 +128,10 @@ func reasonIn(c *store.Cause) string {
 // reasons, and those that its messages tell it in any case.
 func (v *View) seesReason(c *store.Cause) bool {
 	if v.person.Registrar == "" {
-		return v.isStaff() && fsm.SeesSecret(v.tx, v.person.Name, v.person.TLDs, c.SecretCase)
+		return v.isStaff() && core.SeesSecret(v.tx, v.person.Name, v.person.TLDs, c.SecretCase)
 	}
 	isOwn := fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && c.Actor == string(v.person.Registrar)
-	return isOwn || c.SecretCase == "" && fsm.Describe(fsm.CauseVerb(c)).Has(fsm.TellsReason)
+	return isOwn || c.SecretCase == "" && fsm.Rules().Describe(core.CauseVerb(c)).Has(core.TellsReason)
 }
 
 // isToldOfCase reports whether a registrar got the reason of a case's action in a message. Older
@@ -146,7 +147,7 @@ func (v *View) isToldOfCase(version *store.Version) bool {
 		})
 		return is
 	}
-	return fsm.CauseVerb(&version.Cause) == "case_act" && slices.ContainsFunc(v.CasesOf(registry.DomainName(version.Key)), isItsAction)
+	return core.CauseVerb(&version.Cause) == "case_act" && slices.ContainsFunc(v.CasesOf(registry.DomainName(version.Key)), isItsAction)
 }
 
 // Note is what a member of staff wrote about an object.

@@ -4,7 +4,7 @@ import (
 	"iter"
 	"slices"
 
-	"cadastre/fsm"
+	"cadastre/fsm/house"
 	"cadastre/query/history"
 	"cadastre/query/invoice"
 	"cadastre/registry"
@@ -54,7 +54,7 @@ func (v *View) PaymentRequests(f RequestFilter) (iter.Seq2[string, *registry.Pay
 			if list != store.OpenRequests || p.BalanceMinor() < 0 {
 				return yield(cursor, p)
 			}
-			s := fsm.StandingOf(v.tx, p)
+			s := house.StandingOf(v.tx, p)
 			isLeftOut := len(s.Items) == 0 || f.Show == RequestsOverdue && (s.IsCovered() || !slices.ContainsFunc(s.Items, hasExpired))
 			return isLeftOut || yield(cursor, p)
 		})
@@ -106,7 +106,7 @@ func (v *View) RetailRenewal(name registry.DomainName, years uint32) (item regis
 		return item, "", &registry.Error{Code: registry.CodeParameterPolicy, Field: "names", Value: string(name), Reason: "the name is not registered"}
 	}
 	tld, _ := v.tx.TLD(d.TLD) // a name has its TLD
-	item, err = fsm.RenewalItem(v.tx, d, years)
+	item, err = house.RenewalItem(v.tx, d, years)
 	return item, tld.Policy.Currency, err
 }
 

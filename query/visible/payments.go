@@ -5,7 +5,7 @@ import (
 	"iter"
 	"strings"
 
-	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/store"
@@ -29,7 +29,7 @@ func (v *View) Payments(f PaymentFilter) iter.Seq[invoice.BankPayment] {
 		if !v.seesAllTLDs() {
 			return
 		}
-		twins := fsm.NewTwins(v.tx)
+		twins := billing.NewTwins(v.tx)
 		v.tx.BankPaymentsAfter(f.After, f.OnlyWaiting, func(stored *store.BankPayment) bool {
 			p := invoice.JudgedPaymentOf(twins, stored)
 			isSelected := (f.Month == 0 || f.Month == registry.MonthOf(stored.Day)) && (f.Search == "" || paymentContains(&p, f.Search))
@@ -49,7 +49,7 @@ func (v *View) Payment(number uint64) (*invoice.BankPayment, error) {
 	if !found || !v.seesAllTLDs() {
 		return nil, errNotFound("payment", fmt.Sprint(number), "there is no such payment; see: cadastre billing payments")
 	}
-	return new(invoice.JudgedPaymentOf(fsm.NewTwins(v.tx), stored)), nil
+	return new(invoice.JudgedPaymentOf(billing.NewTwins(v.tx), stored)), nil
 }
 
 // SimilarRows returns the ledger rows that may already be the bank payment, if it is for that registrar.
@@ -58,7 +58,7 @@ func (v *View) SimilarRows(number uint64, id registry.RegistrarID) []uint64 {
 	if !found || !v.seesAllTLDs() {
 		return nil
 	}
-	return fsm.NewTwins(v.tx).BookedRows(stored, id)
+	return billing.NewTwins(v.tx).BookedRows(stored, id)
 }
 
 // CountWaitingPayments returns the number of bank payments that wait for a person.

@@ -1,7 +1,7 @@
 package visible
 
 import (
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/store"
 )
 
@@ -29,7 +29,7 @@ func (v *View) EachPlan(before uint64, fn func(*Plan) bool) {
 }
 
 func (v *View) plan(p *store.Plan) (*Plan, bool) {
-	if !v.isStaff() || !fsm.SeesPlan(v.tx, v.person.Name, v.person.TLDs, p) {
+	if !v.isStaff() || !core.SeesPlan(v.tx, v.person.Name, v.person.TLDs, p) {
 		return nil, false
 	}
 	return &Plan{Plan: p, Reason: takeText(0, "", &p.Reason)}, true

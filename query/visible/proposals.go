@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -25,7 +26,7 @@ type Proposal struct {
 
 // proposalOf returns nil if the proposal is hidden from the viewer.
 func (v *View) proposalOf(stored *registry.Proposal) *Proposal {
-	if !v.isStaff() || !fsm.SeesProposal(v.tx, v.person.Name, v.person.TLDs, stored) {
+	if !v.isStaff() || !fsm.Rules().SeesProposal(v.tx, v.person.Name, v.person.TLDs, stored) {
 		return nil
 	}
 	_, body := history.Proposed(stored)
@@ -100,7 +101,7 @@ func (v *View) OldestUndecided(limit int) iter.Seq[*Proposal] {
 	}
 }
 
-func (v *View) isUndecided(p *registry.Proposal) bool { return p.IsOpen() && !fsm.HasLapsed(v.tx, p) }
+func (v *View) isUndecided(p *registry.Proposal) bool { return p.IsOpen() && !core.HasLapsed(v.tx, p) }
 
 // IsUndecided reports whether a proposal can still be decided.
 func (v *View) IsUndecided(p *Proposal) bool { return v.isUndecided(p.Proposal) }

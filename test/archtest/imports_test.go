@@ -42,7 +42,8 @@ func rules() []rule {
 	types := []string{"registry", "registry/idn"}
 	policy := append(slices.Clip(types), "registry/policy")
 	state := append(slices.Clip(policy), "store")
-	machine := append(slices.Clip(state), "fsm")
+	core := append(slices.Clip(state), "fsm/fsmpb", "fsm/core")
+	machine := append(slices.Clip(core), "fsm", "fsm/zone", "fsm/escrow", "fsm/mail", "fsm/billing", "fsm/privacy", "fsm/house")
 	services := slices.Concat(machine, []string{
 		"registry/policy/document", "zone", "zone/dnssec", "query/lookup", "query/namestate", "query/texts",
 		"query/check", "query/contactcopy", "query/disclose", "query/events", "query/export", "query/history", "query/holds", "query/invoice", "query/ledger", "query/listing", "query/meter", "query/onboarding", "query/report", "query/search",
@@ -50,6 +51,7 @@ func rules() []rule {
 	with := func(base []string, more ...string) []string { return slices.Concat(base, more) }
 	operators := with(services, "cluster/clusterpb", "cluster/health", "admin/bankfile", "admin/diagnose", "admin/labellist", "escrow",
 		"query/followed", "query/visible", "cluster/calls", "admin/plans")
+	const alone = "this subject knows only the core; what it needs of another, it asks for by an interface"
 	const edge = "services import neither each other nor raftnode or cluster"
 	return []rule{
 		{"internal", nil, "a small library knows nothing of a registry"},
@@ -59,7 +61,15 @@ func rules() []rule {
 		{"registry/policy/document", policy, "what operators write and read knows no commands"},
 		{"store", types, "the state knows no commands"},
 		{"dnsedge", types, "the name server gets its zones through an interface"},
-		{"fsm", state, "the state machine knows neither Raft nor any protocol"},
+		{"fsm", machine, "the state machine knows neither Raft nor any protocol"},
+		{"fsm/fsmpb", nil, "clients use the commands too"},
+		{"fsm/core", with(state, "fsm/fsmpb"), "the core knows no subject: it calls them through its hooks"},
+		{"fsm/zone", core, alone},
+		{"fsm/escrow", core, alone},
+		{"fsm/mail", core, alone},
+		{"fsm/billing", core, alone},
+		{"fsm/privacy", core, alone},
+		{"fsm/house", with(core, "fsm/mail", "fsm/billing", "fsm/privacy"), "the house registrar's customers get mail and invoices, and can be erased"},
 		{"raftnode", with(machine, "raftnode/segments"), "replication knows no service"},
 		{"raftnode/segments", nil, "the files of the log know nothing of what is in an entry"},
 		{"zone", state, "zone content is a pure function of objects"},
@@ -110,7 +120,7 @@ func rules() []rule {
 		{
 			"cluster",
 			[]string{
-				"registry", "store", "fsm", "raftnode", "query/meter",
+				"registry", "store", "fsm", "fsm/fsmpb", "fsm/core", "raftnode", "query/meter",
 				"cluster/calls", "cluster/clusterpb", "cluster/identity", "cluster/gossip", "cluster/health", "cluster/seed",
 			},
 			"calls about registry data belong in admin",

@@ -11,7 +11,7 @@ import (
 )
 
 // isConstantTable reports whether spec declares one unexported variable whose value is a filled
-// slice, array or map literal, a regular expression or a replacer.
+// slice, array or map literal, a regular expression, a replacer or the rules of the state machine.
 func isConstantTable(spec *ast.ValueSpec) bool {
 	if len(spec.Names) != 1 || spec.Names[0].IsExported() || len(spec.Values) != 1 {
 		return false
@@ -23,7 +23,7 @@ func isConstantTable(spec *ast.ValueSpec) bool {
 			return len(value.Elts) > 0
 		}
 	case *ast.CallExpr:
-		return slices.Contains([]string{"regexp.MustCompile", "strings.NewReplacer"}, types.ExprString(value.Fun))
+		return slices.Contains([]string{"regexp.MustCompile", "strings.NewReplacer", "core.NewRules"}, types.ExprString(value.Fun))
 	}
 	return false
 }

@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/types"
 	"maps"
-	"path/filepath"
 	"testing"
 )
 
@@ -32,13 +31,13 @@ func TestEveryTaskBelongsToAJob(t *testing.T) {
 					kinds = append(kinds, n.Names[0].Name)
 				}
 			case *ast.CallExpr:
-				if filepath.Base(s.path) == "tick_jobs.go" && types.ExprString(n.Fun) == "tasks" {
+				if fun := types.ExprString(n.Fun); !s.test && (fun == "Tasks" || fun == "core.Tasks") {
 					for _, kind := range n.Args {
 						ofJobs[types.ExprString(kind)] = true
 					}
 				}
 			}
-			return s.pkg == "store" || s.pkg == "fsm"
+			return s.pkg == "store" || within(s.pkg, "fsm")
 		})
 	}
 	stale := maps.Clone(mereNotes)
@@ -46,7 +45,7 @@ func TestEveryTaskBelongsToAJob(t *testing.T) {
 		delete(stale, kind)
 		switch isNote := mereNotes[kind] != ""; {
 		case !isNote && !ofJobs["store."+kind]:
-			t.Errorf("no job does %s: add it to the tasks of a row in fsm/tick_jobs.go, or to mereNotes here if it is no work", kind)
+			t.Errorf("no job does %s: add it to the Tasks of a core.Job, or to mereNotes here if it is no work", kind)
 		case isNote && ofJobs["store."+kind]:
 			t.Errorf("%s belongs to a job: remove it from mereNotes", kind)
 		}

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -51,7 +52,7 @@ func newWorld(t *testing.T, level uint32) *world {
 	t.Cleanup(func() { _ = st.Close() })
 	w := &world{T: t, store: st, machine: fsm.New(st), random: rand.New(rand.NewPCG(1, 2)), now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)}
 	w.raise(level)
-	w.operate(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T1", Policy: fsm.PolicyToProto(&registry.TLDPolicy{
+	w.operate(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T1", Policy: core.PolicyToProto(&registry.TLDPolicy{
 		ROIDSuffix: "EXAMPLE", Currency: "EUR", CreatePriceMinor: 1000, RenewPriceMinor: 1000, TransferPriceMinor: 1000, MinPeriodYears: 1, MaxPeriodYears: 10,
 		AutoRenew: true, AddGraceDays: 5, RenewGraceDays: 5, AutoRenewGraceDays: 45, TransferGraceDays: 5, TransferPendingDays: 5, RedemptionDays: 30, PendingDeleteDays: 5,
 		MaxNameServers: 13, MaxContacts: 4, ApexServers: []registry.ApexServer{{Name: "a.nic.test"}}, SOAMName: "a.nic.test", SOARName: "hostmaster.nic.test",
@@ -80,7 +81,7 @@ func (w *world) apply(commands ...*fsmpb.Command) *fsmpb.Result {
 	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
 	for i, result := range results[0] {
 		if err := fsm.ResultError(result); err != nil {
-			w.Fatalf("%s: %v", fsm.Verb(commands[i]), err)
+			w.Fatalf("%s: %v", core.Verb(commands[i]), err)
 		}
 	}
 	return results[0][0]
@@ -106,7 +107,7 @@ func (w *world) send(registrar string, c *fsmpb.Command) {
 
 func (w *world) tick() (hasMore bool) {
 	result := w.apply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})
-	w.view(func(tx *store.ReadTx) { hasMore = result.GetMoreDue() || fsm.HasWork(tx) })
+	w.view(func(tx *store.ReadTx) { hasMore = result.GetMoreDue() || fsm.Rules().HasWork(tx) })
 	return hasMore
 }
 

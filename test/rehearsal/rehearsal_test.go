@@ -19,6 +19,7 @@ import (
 	"cadastre/admin/rehearsal"
 	"cadastre/cmd/cadastre/rootcmd"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/node"
 	"cadastre/raftnode"
@@ -76,7 +77,7 @@ func newWorld(t *testing.T, s setup) *world {
 	}
 	const staff, registrar = fsmpb.ActorKind_ACTOR_KIND_OPERATOR, fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
 	do(staff, "op", &fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}})
-	do(staff, "op", &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T1", Policy: fsm.PolicyToProto(&w.tld.Policy)}}})
+	do(staff, "op", &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T1", Policy: core.PolicyToProto(&w.tld.Policy)}}})
 	do(staff, "op", &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{Id: "acme", Roid: "R1", Name: "Acme", Currency: "EUR", Tlds: []string{"example"}}}})
 	do(staff, "op", &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: "acme", DepositMinor: new(names*priceMinor + s.leftMinor)}}})
 	do(registrar, "acme", &fsmpb.Command{Body: &fsmpb.Command_HostCreate{HostCreate: &fsmpb.HostCreate{Name: "ns.host.invalid", Roid: "H1"}}})

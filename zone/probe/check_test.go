@@ -17,6 +17,7 @@ import (
 	"github.com/miekg/dns"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -24,8 +25,8 @@ import (
 // requireStorable fails unless the findings could be committed.
 func requireStorable(t *testing.T, findings []registry.Finding) {
 	t.Helper()
-	report := &fsmpb.DelegationReport{Name: "shop.example", Digest: make([]byte, 32), Nodes: []string{"n1"}, Findings: fsm.FindingsToProto(stored(findings))}
-	if err := fsm.Validate(&fsmpb.Command{Body: &fsmpb.Command_DelegationReport{DelegationReport: report}}); err != nil {
+	report := &fsmpb.DelegationReport{Name: "shop.example", Digest: make([]byte, 32), Nodes: []string{"n1"}, Findings: core.FindingsToProto(stored(findings))}
+	if err := fsm.Lookup(&fsmpb.Command{Body: &fsmpb.Command_DelegationReport{DelegationReport: report}}).Validate(); err != nil {
 		t.Errorf("%v: %v", findings, err)
 	}
 }

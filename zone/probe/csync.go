@@ -11,7 +11,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -269,7 +269,7 @@ func (z *verifiedZone) provesAbsence(answer *dns.Msg, name string, rrtype uint16
 func (c *child) serversCommand(w *serversWish, node string, digest []byte) *fsmpb.Command {
 	follow := &fsmpb.ServersFollow{Name: string(c.Name), Digest: digest, SignedAtMs: w.signedAt.UnixMilli()}
 	for _, host := range w.servers {
-		follow.Servers = append(follow.Servers, &fsmpb.HostAttribute{Name: string(host.Name), Addresses: fsm.AddressesToProto(host.Addresses)})
+		follow.Servers = append(follow.Servers, &fsmpb.HostAttribute{Name: string(host.Name), Addresses: core.AddressesToProto(host.Addresses)})
 	}
 	return &fsmpb.Command{
 		Reason: decisionRecord("a CSYNC record asks for these name servers and addresses", w.signedAt, w.addresses, node),

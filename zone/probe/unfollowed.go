@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
@@ -25,7 +26,7 @@ func (p *Prober) unfollowed(ctx context.Context, tld *registry.TLD, d *registry.
 		if present, found := tx.Domain(d.Name); found && describe(zone.DelegationOf(tx, present)) == describe(d) {
 			domain = present
 			sponsor, _ := tx.Registrar(domain.Sponsor)
-			forNow := fsm.CheckMayFollowNow(tx, domain)
+			forNow := core.CheckMayFollowNow(tx, domain)
 			dsObstacle = cmp.Or(policy.CheckFollowDS(tld, sponsor, domain), forNow)
 			removalObstacle = policy.CheckRemoveDS(tx.FeatureLevel(), tld, domain)
 			serversObstacle = cmp.Or(policy.CheckFollowServers(tx.FeatureLevel(), tld, sponsor, domain), forNow)
@@ -49,7 +50,7 @@ func (p *Prober) unfollowed(ctx context.Context, tld *registry.TLD, d *registry.
 	if tld.Policy.Automation.DS {
 		wish, err := c.wishedDS(ctx)
 		if wish != nil {
-			err = cmp.Or(fsm.CheckNotReplayed(domain, wish.signedAt, domain.CDSSignedAt), wish.breaksRule(tld), notYet(tld))
+			err = cmp.Or(core.CheckNotReplayed(domain, wish.signedAt, domain.CDSSignedAt), wish.breaksRule(tld), notYet(tld))
 		}
 		if wish != nil && len(wish.ds) == 0 {
 			dsObstacle = cmp.Or(dsObstacle, removalObstacle)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/zone"
@@ -27,7 +27,7 @@ func (n *signingNode) addHoster(t *testing.T, label string) {
 	hosts := []string{"ns1." + domain, "ns.a.deep." + domain, "ns.b.deep." + domain}
 	for i, host := range hosts {
 		n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_HostCreate{HostCreate: &fsmpb.HostCreate{
-			Name: host, Roid: fmt.Sprintf("H%d%s", i, label), Addresses: fsm.AddressesToProto([]netip.Addr{netip.MustParseAddr("192.0.2.77")})}}})
+			Name: host, Roid: fmt.Sprintf("H%d%s", i, label), Addresses: core.AddressesToProto([]netip.Addr{netip.MustParseAddr("192.0.2.77")})}}})
 	}
 	n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: &fsmpb.DomainCreate{
 		Name: "client-of-" + label + ".example", Roid: "HC" + label, NameServers: hosts}}})

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/zone"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/zone/dnssec"
@@ -58,7 +58,7 @@ func (c *computation) limits(changes []dnssec.Change) error {
 			gone = change.Owner
 		}
 	}
-	limit := fsm.CountRemovals(&guard, c.tld, c.tx.FeatureLevel(), c.tx.Now(), added, removed)
+	limit := zone.CountRemovals(&guard, c.tld, c.tx.FeatureLevel(), c.tx.Now(), added, removed)
 	if limit == "" {
 		return nil
 	}

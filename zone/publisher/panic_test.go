@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"testing"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
 	"cadastre/registry"
@@ -33,7 +33,7 @@ func TestPanicHoldsUpOneZone(t *testing.T) {
 	var policy *fsmpb.TLDPolicy
 	err := n.View(func(tx *store.ReadTx) error {
 		tld, _ := tx.TLD("example")
-		policy = fsm.PolicyToProto(&tld.Policy)
+		policy = core.PolicyToProto(&tld.Policy)
 		return nil
 	})
 	if err != nil {

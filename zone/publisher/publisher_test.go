@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -49,7 +50,7 @@ func newNode(t testing.TB) *node {
 	}
 	t.Cleanup(func() { _ = st.Close() })
 	n := &node{Store: st, machine: fsm.New(st), dirty: make(chan struct{}, 1)}
-	policy := fsm.PolicyToProto(&registry.TLDPolicy{
+	policy := core.PolicyToProto(&registry.TLDPolicy{
 		ROIDSuffix: "EX", Currency: "EUR", MinPeriodYears: 1, MaxPeriodYears: 10, MaxNameServers: 13, AutoRenew: true,
 		ApexServers: []registry.ApexServer{{Name: "a.nic.example", Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}}},
 		SOAMName:    "a.nic.example", SOARName: "h.nic.example", SOARefreshSeconds: 1, SOARetrySeconds: 1, SOAExpireSeconds: 1, SOAMinimumSeconds: 1,

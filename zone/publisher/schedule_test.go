@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -42,7 +42,7 @@ func TestZonesArePublishedSideBySide(t *testing.T) {
 	var policy *fsmpb.TLDPolicy
 	err := n.View(func(tx *store.ReadTx) error {
 		tld, _ := tx.TLD("example")
-		policy = fsm.PolicyToProto(&tld.Policy)
+		policy = core.PolicyToProto(&tld.Policy)
 		return nil
 	})
 	if err != nil {

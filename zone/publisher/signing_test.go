@@ -16,7 +16,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -84,7 +84,7 @@ func (n *signingNode) sign(t testing.TB, signing registry.SigningPolicy) {
 	t.Helper()
 	n.policy.Signing = signing
 	n.mustPropose(t, &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "op"},
-		Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T1", Policy: fsm.PolicyToProto(n.policy)}}})
+		Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "T1", Policy: core.PolicyToProto(n.policy)}}})
 }
 
 // settle publishes until nothing is left to do.

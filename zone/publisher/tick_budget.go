@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
 	"cadastre/registry"
@@ -99,5 +100,5 @@ func (t *Ticker) proposeYielding(ctx context.Context, tick *fsmpb.Tick) (more bo
 func partsWithin(budget time.Duration, works []time.Duration) uint32 {
 	slices.Sort(works)
 	whole := works[(len(works)-1)/2] * time.Duration(len(works))
-	return uint32(min(1+int(whole/budget), 2*len(works), fsm.MaxTickParts))
+	return uint32(min(1+int(whole/budget), 2*len(works), core.MaxTickParts))
 }

@@ -92,7 +92,7 @@ func (t *Ticker) Run(ctx context.Context) error {
 // prepare says whether anything is due, unless that is known, and makes the tick that would do it.
 func (t *Ticker) prepare(isDue bool) (due bool, tick *fsmpb.Tick, err error) {
 	err = t.viewer.View(func(tx *store.ReadTx) error {
-		due = isDue || fsm.HasWork(tx) || tx.ClockMode() == registry.ClockSystem && len(tx.DueUntil(t.now(), 1)) > 0
+		due = isDue || fsm.Rules().HasWork(tx) || tx.ClockMode() == registry.ClockSystem && len(tx.DueUntil(t.now(), 1)) > 0
 		t.level = tx.FeatureLevel()
 		index, _ := tx.Applied()
 		tick = &fsmpb.Tick{HashIndex: index, Hash: tx.StateHash()}

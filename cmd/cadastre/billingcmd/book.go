@@ -9,13 +9,14 @@ import (
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm"
+	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
 )
 
 func newFeeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	return withBooking(a, flags, &fsmpb.BillingBook{Kind: fsm.BookFee}, &cobra.Command{
+	return withBooking(a, flags, &fsmpb.BillingBook{Kind: billing.BookFee}, &cobra.Command{
 		Use:     "fee ID",
 		Short:   "Charge a registrar a fee",
 		Long:    "Takes an amount from the account, even beyond its credit limit. The fee is a line of the month's invoice, which adds the tax.",
@@ -25,7 +26,7 @@ func newFeeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 }
 
 func newCreditCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	book := &fsmpb.BillingBook{Kind: fsm.BookCredit}
+	book := &fsmpb.BillingBook{Kind: billing.BookCredit}
 	cmd := withBooking(a, flags, book, &cobra.Command{
 		Use:   "credit ID",
 		Short: "Credit a registrar, or correct an invoice with a credit note",
@@ -39,7 +40,7 @@ invoice is issued at once, and gives back the tax as well; without --amount it i
 }
 
 func newReverseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	return withBooking(a, flags, &fsmpb.BillingBook{Kind: fsm.BookReversal}, &cobra.Command{
+	return withBooking(a, flags, &fsmpb.BillingBook{Kind: billing.BookReversal}, &cobra.Command{
 		Use:   "reverse ID ROW",
 		Short: "Undo a payment, fee or credit",
 		Long: `Books the opposite of a row that "registrar ledger" shows. Each row can be reversed once. The row and its
@@ -52,7 +53,7 @@ reference stay in the ledger, so the right booking needs a new reference.`,
 // withBooking gives a command the flags and the work that all bookings share.
 func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd *cobra.Command) *cobra.Command {
 	var amount string
-	if book.GetKind() != fsm.BookReversal {
+	if book.GetKind() != billing.BookReversal {
 		cmd.Flags().StringVar(&amount, "amount", "", "amount without tax")
 		cmd.Flags().StringVar(&book.Currency, "currency", "", "currency of the account (default: the main account)")
 	} else {
@@ -74,7 +75,7 @@ func withBooking(a *cli.App, flags *cli.ConnFlags, book *fsmpb.BillingBook, cmd 
 				}
 			}
 			command := &fsmpb.Command{Reason: book.GetText(), Body: &fsmpb.Command_BillingBook{BillingBook: book}}
-			if err := fsm.Validate(command); err != nil {
+			if err := fsm.Lookup(command).Validate(); err != nil {
 				return &cli.UsageError{Reason: err.Error()}
 			}
 			result, err := client.Commit(ctx, command)

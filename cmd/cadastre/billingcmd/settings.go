@@ -111,7 +111,7 @@ func setSettings(ctx context.Context, a *cli.App, client *cli.Client, path, reas
 	command, err := file.Command()
 	if err == nil {
 		command.Reason = reason
-		err = fsm.Validate(command)
+		err = fsm.Lookup(command).Validate()
 	}
 	if err != nil {
 		return &cli.UsageError{Reason: fmt.Sprintf("%s: %v", name, err)}

@@ -95,7 +95,7 @@ func (c *Client) Try(ctx context.Context, commands ...*fsmpb.Command) error {
 			if len(commands) == 1 {
 				return err
 			}
-			return fmt.Errorf("nothing has changed, but after %d of %d were accepted, %s would be refused: %w", i, len(commands), cmp.Or(Printable(fsm.CommandSubject(commands[i])), "the next"), err)
+			return fmt.Errorf("nothing has changed, but after %d of %d were accepted, %s would be refused: %w", i, len(commands), cmp.Or(Printable(fsm.Lookup(commands[i]).Target()), "the next"), err)
 		}
 		report.add(commands[i], result)
 	}
@@ -104,7 +104,7 @@ func (c *Client) Try(ctx context.Context, commands ...*fsmpb.Command) error {
 
 func (r *dryRunReport) add(command *fsmpb.Command, result *fsmpb.Result) {
 	note := func(format string, args ...any) { r.Findings = append(r.Findings, fmt.Sprintf(format, args...)) }
-	if subject := Printable(fsm.CommandSubject(command)); subject != "" {
+	if subject := Printable(fsm.Lookup(command).Target()); subject != "" {
 		note("The registry would accept this for %s.", subject)
 	} else {
 		note("The registry would accept this.")

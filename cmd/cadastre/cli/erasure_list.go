@@ -5,7 +5,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/seed"
-	"cadastre/fsm"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 )
 
@@ -21,7 +21,7 @@ func SaveErasureList(ctx context.Context, client *Client, dir string) (path stri
 	}
 	var erasures []registry.Erasure
 	for _, record := range listed.GetErasures() {
-		erasures = append(erasures, *fsm.ErasureFromProto(record.GetErasure()))
+		erasures = append(erasures, *privacy.ErasureFromProto(record.GetErasure()))
 	}
 	return seed.SaveErasureList(dir, listed.GetClusterId(), erasures)
 }

@@ -20,7 +20,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/internal/pause"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
@@ -265,7 +265,7 @@ func importedTLD(ctx context.Context, client *cli.Client, tld registry.DomainNam
 	if err != nil {
 		return nil, nil, cli.UserError(err)
 	}
-	return &registry.TLD{Name: tld, ROID: registry.ROID(current.GetRoid()), Policy: fsm.PolicyFromProto(current.GetPolicy())}, tlds, nil
+	return &registry.TLD{Name: tld, ROID: registry.ROID(current.GetRoid()), Policy: core.PolicyFromProto(current.GetPolicy())}, tlds, nil
 }
 
 // loadImportState goes on with an earlier import of the same file, or begins with a corrected one, for the same registrar.

@@ -16,7 +16,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/escrow/migration"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/zone"
@@ -101,7 +101,7 @@ func (o *objectImport) options(ctx context.Context) (*migration.Options, error) 
 			return nil, cli.UserError(err)
 		}
 		name := registry.DomainName(tld.GetName())
-		options.TLDs[name] = &registry.TLD{Name: name, Policy: fsm.PolicyFromProto(tld.GetPolicy()), Following: followingOfProto(tld.GetFollowing())}
+		options.TLDs[name] = &registry.TLD{Name: name, Policy: core.PolicyFromProto(tld.GetPolicy()), Following: followingOfProto(tld.GetFollowing())}
 		if ms := tld.GetFollowedUntilMs(); ms != 0 {
 			options.TLDs[name].FollowedUntil = time.UnixMilli(ms).UTC()
 		}

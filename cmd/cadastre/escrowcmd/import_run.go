@@ -95,7 +95,7 @@ func refuseOversized(command *fsmpb.Command, reason string) *fsmpb.Result {
 	for _, host := range domain.GetHosts() {
 		host.Roid = standIn
 	}
-	refused, isRefused := errors.AsType[*registry.Error](fsm.Validate(&fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DomainImport{DomainImport: domain}}))
+	refused, isRefused := errors.AsType[*registry.Error](fsm.Lookup(&fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DomainImport{DomainImport: domain}}).Validate())
 	if !isRefused {
 		return nil
 	}

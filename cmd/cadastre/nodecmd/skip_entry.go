@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/node"
 	"cadastre/raftnode"
 )
@@ -73,7 +73,7 @@ func skipEntry(a *cli.App, cfg *node.Config, skip raftnode.Skip) error {
 	}
 	commands := []skippedCommand{}
 	for _, c := range entry.Commands {
-		commands = append(commands, skippedCommand{Verb: fsm.Verb(c), Actor: c.GetActor().GetId(), CLTRID: c.GetCltrid()})
+		commands = append(commands, skippedCommand{Verb: core.Verb(c), Actor: c.GetActor().GetId(), CLTRID: c.GetCltrid()})
 	}
 	document["commands"] = commands
 	if !entry.IsSkipped {

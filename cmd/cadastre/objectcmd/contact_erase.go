@@ -15,8 +15,8 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/internal/pause"
 )
 
@@ -27,7 +27,7 @@ const erasurePoll = 200 * time.Millisecond
 type erasedContact struct {
 	ID     string `json:"id"`
 	ROID   string `json:"roid"`
-	Erased string `json:"erased"` // a fsm.ErasureExtent
+	Erased string `json:"erased"` // a privacy.ErasureExtent
 }
 
 func newContactEraseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -188,7 +188,7 @@ func erasureRows(records []*clusterpb.ErasureRecord) (rows []jsondoc.Erasure, te
 	for _, r := range records {
 		row := jsondoc.ErasureOf(r)
 		rows = append(rows, row)
-		about, fields := cli.Printable(fsm.ErasureFromProto(r.GetErasure()).About()), strings.Join(row.Fields, ",")
+		about, fields := cli.Printable(privacy.ErasureFromProto(r.GetErasure()).About()), strings.Join(row.Fields, ",")
 		if row.SomeVersions {
 			fields += " (some versions)"
 		}

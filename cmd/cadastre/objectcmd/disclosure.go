@@ -13,8 +13,8 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 )
 
@@ -54,8 +54,8 @@ e-mail address that the provider has verified.`,
   cadastre disclosure grant court --openid-issuer https://idp.example --openid-email clerk@court.example --purpose 'case 7'`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if days < 1 || days > fsm.MaxGrantDays {
-				return &cli.UsageError{Reason: fmt.Sprintf("--days %d: a grant is for 1 to %d days", days, fsm.MaxGrantDays)}
+			if days < 1 || days > privacy.MaxGrantDays {
+				return &cli.UsageError{Reason: fmt.Sprintf("--days %d: a grant is for 1 to %d days", days, privacy.MaxGrantDays)}
 			}
 			grant := &fsmpb.DisclosureGrant{Id: cli.RandomID(), Requester: args[0], Purpose: purpose, Tlds: tlds}
 			if err := setRequester(grant, cert, &openID); err != nil {
@@ -81,7 +81,7 @@ e-mail address that the provider has verified.`,
 	cmd.Flags().StringVar(&openID.Subject, "openid-subject", "", "the user's subject at the OpenID provider")
 	cmd.Flags().StringVar(&openID.Email, "openid-email", "", "e-mail address that the provider has verified, instead of the subject")
 	cmd.Flags().StringVar(&purpose, "purpose", "", "what the data are for")
-	cmd.Flags().Uint32Var(&days, "days", 30, fmt.Sprintf("for how many days, at most %d", fsm.MaxGrantDays))
+	cmd.Flags().Uint32Var(&days, "days", 30, fmt.Sprintf("for how many days, at most %d", privacy.MaxGrantDays))
 	cmd.Flags().StringSliceVar(&tlds, "tld", nil, "only data of this TLD (repeatable; default: all)")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, shown by \"cadastre disclosure list --json\"")
 	return cmd

@@ -9,7 +9,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -202,7 +202,7 @@ func ParseDelegationSigners(name string, values []string) (*fsmpb.DelegationSign
 		return &fsmpb.DelegationSignerSet{}, nil
 	}
 	records, err := cli.ParseDS("ds", name, values)
-	return &fsmpb.DelegationSignerSet{Records: fsm.SignersToProto(records)}, err
+	return &fsmpb.DelegationSignerSet{Records: core.SignersToProto(records)}, err
 }
 
 // decide sends what an operator decided about a domain. The command is made for the name in its

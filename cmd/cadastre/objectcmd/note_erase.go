@@ -12,8 +12,8 @@ import (
 	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 )
 
 func newNoteEraseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -77,6 +77,6 @@ func textToErase(versions []jsondoc.Version, name, which string) (*fsmpb.TextEra
 	if v.Note != 0 {
 		return &fsmpb.TextErase{Subject: v.Name, Note: v.Note}, v, nil
 	}
-	erase, err := fsm.ReasonErase(v.ROID, v.SvTRID)
+	erase, err := privacy.ReasonErase(v.ROID, v.SvTRID)
 	return erase, v, err
 }

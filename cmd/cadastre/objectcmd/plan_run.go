@@ -13,6 +13,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
 	"cadastre/registry"
@@ -75,7 +76,7 @@ func (p *planning) runForNames(a *cli.App, cmd *cobra.Command, flags *cli.ConnFl
 		return err
 	}
 	defer client.Close()
-	return p.run(cmd.Context(), a, client, fsm.ActionOf(command), names, command.GetReason())
+	return p.run(cmd.Context(), a, client, core.ActionOf(fsm.Lookup(command)), names, command.GetReason())
 }
 
 // run shows a plan, asks, starts it and waits for its end.

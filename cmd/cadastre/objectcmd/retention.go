@@ -10,8 +10,8 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/fsm/privacy"
 	"cadastre/registry"
 )
 
@@ -60,7 +60,7 @@ notice, or as long as the period if that is shorter.`,
 			if proto.Size(set) == 0 && !dryRun {
 				return &cli.UsageError{Reason: "name a period: --unused-contacts, --history, --disclosure-log or --messages"}
 			}
-			if _, err := fsm.ChangedRetention(registry.Retention{}, set); err != nil {
+			if _, err := privacy.ChangedRetention(registry.Retention{}, set); err != nil {
 				return &cli.UsageError{Reason: err.Error()}
 			}
 			if dryRun {

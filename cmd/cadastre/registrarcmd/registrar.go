@@ -12,7 +12,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -80,7 +80,7 @@ func readOwnCertificates(files []string) (list []*fsmpb.PinnedCertificate, err e
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, fsm.CertificateToProto(cert))
+		list = append(list, core.CertificateToProto(cert))
 	}
 	return list, nil
 }

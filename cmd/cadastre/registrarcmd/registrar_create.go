@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
 	"cadastre/registry/policy/document"
@@ -50,7 +50,7 @@ certificate, password or deposit.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			spec.ID = args[0]
 			spec.publicMessage = spec.public.message(cmd.Flags().Changed)
-			err := fsm.ParseRegistrarContacts(&spec.Email, spec.publicMessage)
+			err := core.ParseRegistrarContacts(&spec.Email, spec.publicMessage)
 			if err != nil {
 				return &cli.UsageError{Reason: err.Error()}
 			}
@@ -113,7 +113,7 @@ func CreateRegistrar(ctx context.Context, client *cli.Client, spec *RegistrarSpe
 		if err != nil {
 			return nil, err
 		}
-		if spec.Currency, err = fsm.CurrencyOfNewAccount(served, spec.TLDs); err != nil {
+		if spec.Currency, err = core.CurrencyOfNewAccount(served, spec.TLDs); err != nil {
 			return nil, err
 		}
 	}

@@ -140,7 +140,7 @@ func (p *openingPlan) checkRow(ctx context.Context, cells []string, line int) (*
 		update.State = new(uint32(registry.RegistrarActive))
 	}
 	o.command = &fsmpb.Command{Reason: p.reason, Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: update}}
-	return o, fsm.Validate(o.command)
+	return o, fsm.Lookup(o.command).Validate()
 }
 
 // noteSkipped says what is not applied to a registrar that was opened before. cells are those after the balance.

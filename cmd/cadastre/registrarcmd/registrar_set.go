@@ -11,7 +11,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
 	"cadastre/query/disclose"
@@ -140,7 +140,7 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 	}
 	given := cmd.Flags().Changed
 	update.Public = c.public.message(given)
-	if err := fsm.ParseRegistrarContacts(&c.email, update.GetPublic()); err != nil {
+	if err := core.ParseRegistrarContacts(&c.email, update.GetPublic()); err != nil {
 		return nil, &cli.UsageError{Reason: err.Error()}
 	}
 	for flag, field := range map[string]struct {

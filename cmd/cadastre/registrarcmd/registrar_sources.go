@@ -7,7 +7,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 )
 
@@ -23,14 +23,14 @@ func confirmOpenAccount(ctx context.Context, a *cli.App, client *cli.Client, upd
 	}
 	var removed []netip.Prefix
 	for _, text := range update.GetRemoveSources() {
-		network, err := fsm.ParseSource(text)
+		network, err := core.ParseSource(text)
 		if err != nil {
 			return err
 		}
 		removed = append(removed, network)
 	}
 	stays := func(text string) bool {
-		network, err := fsm.ParseSource(text)
+		network, err := core.ParseSource(text)
 		return err != nil || !slices.Contains(removed, network)
 	}
 	for _, r := range list.GetRegistrars() {

@@ -10,7 +10,7 @@ import (
 
 	"cadastre/admin/jsondoc"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
 )
@@ -49,7 +49,7 @@ func withDismissal(a *cli.App, flags *cli.ConnFlags, cmd *cobra.Command, command
 			return err
 		}
 		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-			parts := slices.Collect(slices.Chunk(ids, fsm.MaxDismissed))
+			parts := slices.Collect(slices.Chunk(ids, core.MaxDismissed))
 			commands := make([]*fsmpb.Command, len(parts))
 			for i, part := range parts {
 				commands[i] = commandFor(part)

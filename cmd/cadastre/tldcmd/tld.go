@@ -9,7 +9,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
@@ -96,5 +96,5 @@ func newTLDShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 
 // tldOfProto has the name and the policy of a TLD.
 func tldOfProto(t *clusterpb.TLD) *registry.TLD {
-	return &registry.TLD{Name: registry.DomainName(t.GetName()), Policy: fsm.PolicyFromProto(t.GetPolicy())}
+	return &registry.TLD{Name: registry.DomainName(t.GetName()), Policy: core.PolicyFromProto(t.GetPolicy())}
 }

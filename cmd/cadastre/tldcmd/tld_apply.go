@@ -11,7 +11,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/listing"
 	"cadastre/registry"
@@ -135,7 +135,7 @@ func reportMisfits(ctx context.Context, a *cli.App, client *cli.Client, present,
 	if present == nil || !listing.HasNewRules(&present.Policy, &next.Policy) {
 		return misfits
 	}
-	answer, err := client.CountMisfits(ctx, &clusterpb.CountMisfitsRequest{Tld: string(next.Name), Policy: fsm.PolicyToProto(&next.Policy)})
+	answer, err := client.CountMisfits(ctx, &clusterpb.CountMisfitsRequest{Tld: string(next.Name), Policy: core.PolicyToProto(&next.Policy)})
 	if err != nil {
 		a.Printf("Warning: the names that do not meet the new rules could not be counted: %v.\n", cli.UserError(err))
 		return nil
@@ -211,7 +211,7 @@ func ApplyTLD(ctx context.Context, client *cli.Client, tld *registry.TLD, reason
 
 func putTLD(ctx context.Context, client *cli.Client, tld *registry.TLD, revision *uint64, reason string) (*fsmpb.Result, error) {
 	return client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
-		Name: string(tld.Name), Roid: cli.RandomID(), Policy: fsm.PolicyToProto(&tld.Policy), ExpectedRevision: revision,
+		Name: string(tld.Name), Roid: cli.RandomID(), Policy: core.PolicyToProto(&tld.Policy), ExpectedRevision: revision,
 	}}})
 }
 

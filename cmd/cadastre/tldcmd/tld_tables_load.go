@@ -11,7 +11,7 @@ import (
 	"cadastre/admin/idnfile"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry/idn"
 )
@@ -87,7 +87,7 @@ func (how *tableLoad) run(ctx context.Context, a *cli.App, client *cli.Client, t
 	if how.dryRun {
 		return a.PrintResult(document, fmt.Sprintf("%sThe table %s has %d code points and sequences; nothing was changed.", &text, table.Tag, table.Entries))
 	}
-	for _, part := range fsm.IDNTableParts(table.Tag, table.Data) {
+	for _, part := range core.IDNTableParts(table.Tag, table.Data) {
 		sending, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 		_, err := client.Commit(sending, &fsmpb.Command{Reason: how.reason, Body: &fsmpb.Command_IdnTableLoad{IdnTableLoad: part}})
 		if cancel(); err != nil {

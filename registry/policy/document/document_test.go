@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/registry"
 )
 
@@ -64,7 +64,7 @@ func TestRoundTrip(t *testing.T) {
 	if diff := cmp.Diff(want, got, compareAddr, cmpopts.EquateEmpty()); diff != "" {
 		t.Errorf("round trip (-want +got):\n%s", diff)
 	}
-	again, err := TOML(&registry.TLD{Name: "example", Policy: fsm.PolicyFromProto(fsm.PolicyToProto(&want.Policy))})
+	again, err := TOML(&registry.TLD{Name: "example", Policy: core.PolicyFromProto(core.PolicyToProto(&want.Policy))})
 	if err != nil || again != text {
 		t.Errorf("the document differs after the way through the log: %v\n%s", err, strings.Join(DiffLines(text, again), "\n"))
 	}

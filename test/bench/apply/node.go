@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -89,7 +90,7 @@ func hostName(i int) string { return fmt.Sprintf("ns%d.load.test", i) }
 func (n *node) must(command *fsmpb.Command) {
 	results := n.apply([][]*fsmpb.Command{{command}})
 	if err := fsm.ResultError(results[0][0]); err != nil {
-		panic(fmt.Sprintf("%s: %v", fsm.Verb(command), err)) // a defect of this program
+		panic(fmt.Sprintf("%s: %v", core.Verb(command), err)) // a defect of this program
 	}
 }
 

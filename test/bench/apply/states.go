@@ -16,6 +16,7 @@ import (
 
 	"cadastre/admin/labellist"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/idn"
@@ -222,7 +223,7 @@ func addPatterns(n *node) error {
 
 func (n *node) putTLD(name, roid string, p *registry.TLDPolicy) {
 	n.must(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "operator"},
-		Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: name, Roid: roid, Policy: fsm.PolicyToProto(p)}}})
+		Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: name, Roid: roid, Policy: core.PolicyToProto(p)}}})
 }
 
 func defaultPolicy(name string) *registry.TLDPolicy {

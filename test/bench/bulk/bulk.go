@@ -19,6 +19,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -229,7 +230,7 @@ func (f *filler) apply(commands ...*fsmpb.Command) error {
 	for i, list := range results {
 		for j, r := range list {
 			if err := fsm.ResultError(r); err != nil {
-				return fmt.Errorf("%s: %w", fsm.Verb(commands[i*commandsPerEntry+j]), err)
+				return fmt.Errorf("%s: %w", core.Verb(commands[i*commandsPerEntry+j]), err)
 			}
 		}
 	}

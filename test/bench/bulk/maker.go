@@ -7,7 +7,7 @@ import (
 	"net/netip"
 	"time"
 
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -162,7 +162,7 @@ func firstTLD() *fsmpb.Command {
 		ApexTTLSeconds: 3600, DelegationTTLSeconds: 3600,
 	}
 	return operator(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
-		Name: "example", Roid: "TLD1", Policy: fsm.PolicyToProto(policy),
+		Name: "example", Roid: "TLD1", Policy: core.PolicyToProto(policy),
 	}}})
 }
 

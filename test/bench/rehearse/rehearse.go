@@ -16,6 +16,7 @@ import (
 	"cadastre/admin/calendar"
 	"cadastre/admin/rehearsal"
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/node"
 	"cadastre/raftnode"
@@ -72,7 +73,7 @@ func changePolicy(dir string, change func(*registry.TLDPolicy)) (err error) {
 	change(&tld.Policy)
 	for _, c := range []*fsmpb.Command{
 		{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}},
-		{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: string(tld.Name), Roid: "TLD1", Policy: fsm.PolicyToProto(&tld.Policy)}}},
+		{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: string(tld.Name), Roid: "TLD1", Policy: core.PolicyToProto(&tld.Policy)}}},
 	} {
 		c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "bench"}
 		result, err := raftnode.NewRehearsal(st).Apply(c, time.Now())

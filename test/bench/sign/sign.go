@@ -21,6 +21,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -164,7 +165,7 @@ func processorTime() time.Duration {
 // signZone has the zone signed as a whole, at the publisher's pace.
 func (n *node) signZone(ctx context.Context) error {
 	n.tld.Policy.Signing = registry.SigningPolicy{Denial: registry.DenialNSEC3, OptOut: true}
-	if err := n.do(operator(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: string(n.tld.Name), Roid: "TSIGN", Policy: fsm.PolicyToProto(&n.tld.Policy)}}})); err != nil {
+	if err := n.do(operator(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: string(n.tld.Name), Roid: "TSIGN", Policy: core.PolicyToProto(&n.tld.Policy)}}})); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)

@@ -9,7 +9,7 @@ import (
 	"github.com/miekg/dns"
 
 	"cadastre/dnsedge"
-	"cadastre/fsm"
+	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -52,7 +52,7 @@ func newZone(w *world, name registry.DomainName) *zone {
 
 // put has the policy applied, as "cadastre tld apply" does.
 func (z *zone) put() error {
-	return z.w.do(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: string(z.name), Roid: "T" + string(z.name), Policy: fsm.PolicyToProto(z.policy)}}})
+	return z.w.do(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: string(z.name), Roid: "T" + string(z.name), Policy: core.PolicyToProto(z.policy)}}})
 }
 
 // change applies a changed policy and says why it is refused.

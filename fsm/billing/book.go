@@ -1,0 +1,232 @@
+package billing
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// The kinds of a BillingBook.
+const (
+	BookPayment  = "payment"
+	BookFee      = "fee"
+	BookCredit   = "credit"
+	BookReversal = "reversal"
+)
+
+const (
+	// maxBookedMinor keeps sums over very many bookings far from the end of an int64.
+	maxBookedMinor = 1e15
+)
+
+// billingBook books what staff enters by hand.
+func billingBook(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (*fsmpb.Result, error) {
+	from, err := payerNamed(ctx.Read(), customers, c.GetRegistrar())
+	if err != nil {
+		return nil, err
+	}
+	registrar := from.Registrar
+	if err := cmp.Or(requireNewReference(ctx, c.GetReference()), requireWholeBooking(ctx, c),
+		from.requireBookable(ctx.Read(), c.GetKind(), c.GetInvoice(), c.GetAmountMinor())); err != nil {
+		return nil, err
+	}
+	account, err := from.requireAccount(c.GetCurrency())
+	if err != nil {
+		return nil, err
+	}
+	day, err := givenDay(ctx, c.GetBookedOn())
+	if err != nil {
+		return nil, err
+	}
+	row := store.LedgerRow{
+		From: store.RegistrarAccount(registrar.ID), To: store.AccountRevenue, AmountMinor: c.GetAmountMinor(),
+		Currency: account.Currency, Reference: c.GetReference(), Text: c.GetText(), At: ctx.Now(), Request: from.reference(),
+	}
+	result := core.OK()
+	switch {
+	case c.GetKind() == BookPayment:
+		row.Number, err = bookByHand(ctx, from, payment{
+			currency: account.Currency, amountMinor: c.GetAmountMinor(), reference: c.GetReference(), text: c.GetText(), day: day, differsFrom: c.GetDiffersFromRow(),
+		})
+	case c.GetKind() == BookReversal:
+		err = bookReversal(ctx, from, c, &row, day)
+	case c.GetInvoice() != "":
+		err = issueCreditNote(ctx, from, c, &row)
+	case c.GetKind() == BookCredit:
+		row.Kind, row.AmountMinor = store.LedgerCredit, -row.AmountMinor
+		row.Number = postSigned(ctx, row)
+	default:
+		row.Kind = store.LedgerFee
+		row.Number = postSigned(ctx, row)
+	}
+	if err != nil {
+		return nil, err
+	}
+	result.LedgerRow, result.Invoice, result.Account = row.Number, row.Invoice, ctx.AccountState(registrar, row.Currency)
+	if p, found := ctx.Tx().PaymentRequest(from.reference()); found {
+		result.Account.BalanceMinor = p.BalanceMinor()
+	}
+	return result, nil
+}
+
+// signed returns a row whose amount may be negative as one that moves the other way.
+func signed(row store.LedgerRow) store.LedgerRow {
+	if row.AmountMinor < 0 {
+		row.From, row.To, row.AmountMinor = row.To, row.From, -row.AmountMinor
+	}
+	return row
+}
+
+func postSigned(ctx *core.Context, row store.LedgerRow) uint64 { return ctx.Post(signed(row)) }
+
+// payment is money that was paid in or, if negative, paid back.
+type payment struct {
+	currency        string
+	amountMinor     int64
+	reference, text string
+	// day is the bank's, or zero for the day on which it was entered.
+	day time.Time
+	// isReturn is set if the bank undoes another payment by it.
+	isReturn bool
+	// differsFrom is the last of the rows that look like it, if staff have found that none of them is it.
+	differsFrom uint64
+}
+
+// postPayment is post for a payment or its reversal, of which a direct customer's request has to learn.
+func postPayment(ctx *core.Context, from payer, row store.LedgerRow, isReturn bool) uint64 {
+	if row.Request != "" && row.IsPayment() {
+		from.customers.CountPayment(ctx, &row, isReturn || row.Undoes != 0)
+	}
+	return ctx.Post(row)
+}
+
+// bookPayment returns the ledger row of the payment. An amount of zero books nothing.
+func bookPayment(ctx *core.Context, from payer, p payment) (uint64, error) {
+	account, err := from.requireAccount(p.currency)
+	if err != nil || p.amountMinor == 0 {
+		return 0, err
+	}
+	if err := requireNewReference(ctx, p.reference); err != nil {
+		return 0, err
+	}
+	row := store.LedgerRow{
+		Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount(from.ID), Request: from.reference(),
+		AmountMinor: p.amountMinor, Currency: account.Currency, Reference: p.reference, Text: p.text, At: ctx.Now(),
+	}
+	datePayment(ctx, &row, p.day)
+	return postPayment(ctx, from, signed(row), p.isReturn), nil
+}
+
+// requireNewReference refuses a reference that was ever booked, to whichever registrar.
+func requireNewReference(ctx *core.Context, reference string) error {
+	if reference == "" {
+		return nil
+	}
+	number, isBooked := ctx.Tx().BookedReference(reference)
+	if !isBooked {
+		return nil
+	}
+	what := ""
+	if row, found := ctx.Tx().LedgerRow(number); found {
+		id, _ := row.Registrar()
+		what = fmt.Sprintf(" (%s %s, %s, %s)", registry.FormatAmount(row.AmountMinor, row.Currency), row.Currency, id, core.FormatTime(row.At))
+	}
+	return core.Refuse(registry.CodeObjectExists, "reference", reference, "this reference is already booked as ledger row %d%s; nothing was booked again", number, what)
+}
+
+// bookReversal undoes a row that staff booked, and completes the row that does so.
+func bookReversal(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *store.LedgerRow, day time.Time) error {
+	value := fmt.Sprint(c.GetUndoes())
+	undone, found := ctx.Tx().LedgerRow(c.GetUndoes())
+	if !found || undone.From != row.From && undone.To != row.From || row.Request != "" && row.Request != undone.Request {
+		return core.Refuse(registry.CodeObjectDoesNotExist, "row", value, "the account has no such row; see: cadastre registrar ledger %s", c.GetRegistrar())
+	}
+	if earlier, isReversed := ctx.Tx().ReversalOf(undone.Number); isReversed {
+		return core.Refuse(registry.CodeObjectExists, "row", value, "the row is already reversed by row %d", earlier)
+	}
+	switch {
+	case !undone.IsReversible():
+		return core.Refuse(registry.CodeParameterPolicy, "row", value, "only payments, fees, and credits without a credit note can be reversed; correct this %s with a credit or a fee", undone.Kind)
+	case !day.IsZero() && !undone.IsPayment():
+		return core.Refuse(registry.CodeParameterPolicy, "booked_on", c.GetBookedOn(), "only a payment has a booking day")
+	case c.GetCurrency() != "" && c.GetCurrency() != undone.Currency, c.GetAmountMinor() != 0 && c.GetAmountMinor() != undone.AmountMinor:
+		return core.Refuse(registry.CodeParameterPolicy, "amount", registry.FormatAmount(c.GetAmountMinor(), undone.Currency),
+			"a reversal undoes the whole row, which is of %s %s", registry.FormatAmount(undone.AmountMinor, undone.Currency), undone.Currency)
+	}
+	if undone.Kind == store.LedgerFee {
+		left, invoice := ctx.Tx().UnreturnedMinor(registry.RegistrarID(c.GetRegistrar()), undone.Currency, ctx.Tx().Calendar().MonthOf(undone.At))
+		if invoice != "" && registry.IsMore(undone.AmountMinor, left) {
+			return core.Refuse(registry.CodeParameterRange, "row", value,
+				"this fee of %s %s is on invoice %s, of which only %s %[2]s is left after credit notes and reversals; a credit note can give back what is left",
+				registry.FormatAmount(undone.AmountMinor, undone.Currency), undone.Currency, invoice, registry.FormatAmount(max(0, left), undone.Currency))
+		}
+	}
+	row.Kind, row.From, row.To, row.AmountMinor, row.Currency, row.Undoes = store.LedgerReversal, undone.To, undone.From, undone.AmountMinor, undone.Currency, undone.Number
+	row.Request = undone.Request
+	if undone.IsPayment() && ctx.Has(registry.LevelPaymentIdentity) {
+		return reversePayment(ctx, from, row, undone, day, c.GetDiffersFromRow())
+	}
+	row.Number = postPayment(ctx, from, *row, false)
+	return nil
+}
+
+func checkBillingBook(k *core.Checker, c *fsmpb.BillingBook) {
+	kind, minor := c.GetKind(), c.GetAmountMinor()
+	amount := registry.FormatAmount(minor, c.GetCurrency())
+	k.Require(kind == BookPayment || kind == BookFee || kind == BookCredit || kind == BookReversal, "kind", kind, "want payment, fee, credit or reversal")
+	k.Require(isBookable(minor), "amount", amount, "an amount is at most %s",
+		registry.FormatAmount(maxBookedMinor, c.GetCurrency()))
+	k.Require(minor != 0 || kind == BookReversal || c.GetInvoice() != "", "amount", amount, "give the amount to book")
+	k.Require(minor >= 0 || kind == BookPayment, "amount", amount, "only a payment can be negative; the opposite of a fee is a credit")
+	k.Require(c.GetInvoice() == "" || kind == BookCredit, "invoice", c.GetInvoice(), "only a credit can correct an invoice")
+	k.Require((c.GetUndoes() != 0) == (kind == BookReversal), "row", fmt.Sprint(c.GetUndoes()), "a reversal names the row that it undoes, and nothing else does")
+	k.Require(c.GetText() != "" || kind == BookPayment, "reason", "", "say what the %s is for; the registrar sees this", kind)
+	k.OptionalLine("reason", c.GetText())
+	k.Reference(c.GetReference())
+	k.BookingDay(c.GetBookedOn(), kind == BookPayment || kind == BookReversal)
+	k.DiffersFrom(c.GetDiffersFromRow(), kind == BookPayment || kind == BookReversal)
+}
+
+func isBookable(minor int64) bool { return registry.IsBetween(minor, -maxBookedMinor, maxBookedMinor) }
+
+// CurrencyOfBooking returns the currency that a booking's amount is in: the one that it names, or else
+// that of its invoice, of the row that it undoes, or of the registrar's main account.
+func CurrencyOfBooking(tx *store.ReadTx, c *fsmpb.BillingBook) string {
+	if c.GetCurrency() != "" {
+		return c.GetCurrency()
+	}
+	if request, found := tx.PaymentRequest(c.GetRegistrar()); found {
+		return request.Currency
+	}
+	if invoice, found := tx.Invoice(c.GetInvoice()); found {
+		return invoice.Currency
+	}
+	if row, found := tx.LedgerRow(c.GetUndoes()); found {
+		return row.Currency
+	}
+	if registrar, found := tx.Registrar(registry.RegistrarID(c.GetRegistrar())); found {
+		return registrar.Currency
+	}
+	return ""
+}
+
+// requireWholeBooking is RequireWholeChange for what staff book. A reversal has the amount of its row.
+func requireWholeBooking(ctx *core.Context, c *fsmpb.BillingBook) error {
+	change := c.GetAmountMinor()
+	switch c.GetKind() {
+	case BookReversal:
+		return nil
+	case BookFee:
+		change = -change
+	}
+	currency := CurrencyOfBooking(ctx.Read(), c)
+	if ctx.RequireWholeChange(registry.RegistrarID(c.GetRegistrar()), currency, "amount", change) == nil {
+		return nil
+	}
+	return ctx.Unit(currency).Check("amount", c.GetAmountMinor())
+}

@@ -1,0 +1,283 @@
+package billing
+
+import (
+	"slices"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// A month is closed by ticks. They first add its ledger rows up into lines, and then go through the
+// accounts: each gets its balances recorded and its invoice issued in one step. All progress is in
+// the state, so another leader goes on where the last one stopped.
+
+const (
+	// closeStepWork bounds one tick's share of a closing to a few milliseconds. Reading a ledger row
+	// or a line counts 1.
+	closeStepWork = 500
+	// closeUndoingWork is for looking up the charge that a row undoes.
+	closeUndoingWork = 4
+	// closePaymentWork is for counting a payment that came after the month.
+	closePaymentWork = 4
+	// closeAccountWork is for the rows that closing an account reads and writes.
+	closeAccountWork = 20
+	// longAgoMonths is how many whole months must have passed since a first month for it to need a confirmation.
+	longAgoMonths = 3
+)
+
+// billingClose begins to close a month.
+func billingClose(ctx *core.Context, c *fsmpb.BillingClose) (*fsmpb.Result, error) {
+	month, _ := registry.ParseMonth(c.GetMonth())
+	books := ctx.Tx().Books()
+	wrong := func(code registry.Code, reason string, args ...any) (*fsmpb.Result, error) {
+		return nil, core.Refuse(code, "month", c.GetMonth(), reason, args...)
+	}
+	_, isClosed := ctx.Tx().ClosedMonth(month)
+	end := ctx.Tx().Calendar().End(month)
+	switch {
+	case books.SettingsRevision == 0:
+		return wrong(registry.CodeStatusProhibits, "set the registry's details first: cadastre billing settings -f FILE")
+	case isClosed:
+		return wrong(registry.CodeObjectExists, "the month is already closed")
+	case books.AwaitsResume():
+		return nil, errAwaitsResume()
+	case books.Closing != nil:
+		return wrong(registry.CodeStatusProhibits, "%s is still being closed; see: cadastre billing status", books.Closing.Month)
+	case ctx.Now().Before(end):
+		return wrong(registry.CodeParameterRange, "the month is not over until %s", core.FormatTime(end))
+	case books.Closed != 0 && month != books.Closed.Add(1):
+		return wrong(registry.CodeParameterRange, "months are closed in order, and the next one is %s", books.Closed.Add(1))
+	case books.Closed == 0 && books.FirstRecovered != 0 && month > books.FirstRecovered:
+		return wrong(registry.CodeParameterRange, "invoices were issued for %s before the restore; close that month first", books.FirstRecovered)
+	}
+	if err := requireLikelyFirstMonth(ctx, &books, month, c.GetLongAgo()); err != nil {
+		return nil, err
+	}
+	beginClosing(ctx, &books, month, ctx.Actor().GetId())
+	ctx.Tx().PutBooks(&books)
+	return core.OK(), nil
+}
+
+// requireLikelyFirstMonth refuses a first month that is probably mistyped, since all later ones would
+// have to be closed after it. The month that the status names as the next one is always right.
+func requireLikelyFirstMonth(ctx *core.Context, books *store.Books, month registry.Month, isConfirmed bool) error {
+	if books.Closed != 0 || !ctx.Has(registry.LevelFirstClosing) || month == ctx.Tx().NextMonth(books) {
+		return nil
+	}
+	if first := ctx.Tx().FirstLedgerMonth(); month < first {
+		return core.Refuse(registry.CodeParameterRange, "month", month.String(), "the ledger begins in %s, and no earlier month can be closed", first)
+	}
+	if later := int(ctx.Tx().Calendar().MonthOf(ctx.Now())-month) - 1; later >= longAgoMonths && !isConfirmed {
+		return core.Refuse(registry.CodeParameterPolicy, "long_ago", month.String(),
+			"this would be the first closed month, and the %d months since must then be closed and billed too; if that is meant, confirm it (--long-ago)", later)
+	}
+	return nil
+}
+
+func checkBillingClose(k *core.Checker, c *fsmpb.BillingClose) {
+	_, err := registry.ParseMonth(c.GetMonth())
+	k.Require(err == nil, "month", c.GetMonth(), "a month is written as 2027-03")
+}
+
+func beginClosing(ctx *core.Context, books *store.Books, month registry.Month, by string) {
+	books.Closing = &store.Closing{
+		ClosedMonth: store.ClosedMonth{Month: month, AfterRow: books.LastRow, LastRow: books.LastRow, By: by, HasUnits: ctx.Has(registry.LevelCurrencyUnits)},
+		BegunIndex:  ctx.Tx().At().Index, IsBySale: ctx.Has(registry.LevelTaxOfSale),
+	}
+}
+
+// continueClosing takes one step of closing a month, and reports whether another can follow at once.
+func continueClosing(ctx *core.Context) (more bool) {
+	books := ctx.Tx().Books()
+	switch month := ctx.Tx().MonthToClose(&books); {
+	case month != 0:
+		beginClosing(ctx, &books, month, "")
+	case !books.CanCarryOn():
+		return false
+	case books.Closing.BegunIndex == ctx.Tx().At().Index:
+		return true
+	case !books.Closing.IsSummed:
+		sumLedger(ctx, books.Closing)
+	default:
+		closeAccounts(ctx, &books)
+	}
+	ctx.Tx().PutBooks(&books)
+	return books.CanCarryOn() || ctx.Tx().MonthToClose(&books) != 0
+}
+
+// sumLedger adds the next ledger rows to the lines of the month. Registry time never goes back, so
+// the month's rows end at the first one of a later month.
+func sumLedger(ctx *core.Context, c *store.Closing) {
+	var lines []store.BillingLine
+	places, work := map[store.Product]int{}, 0
+	begin, end := ctx.Tx().Calendar().Begin(c.Month), ctx.Tx().Calendar().End(c.Month)
+	soldFrom := soldFrom(ctx, c.Month)
+	c.IsSummed = true
+	ctx.Tx().LedgerAfter(c.LastRow, func(row *store.LedgerRow) bool {
+		if !row.At.Before(end) {
+			return false
+		}
+		if work >= ctx.Share(closeStepWork) {
+			c.IsSummed = false
+			return false
+		}
+		if c.LastRow = row.Number; row.At.Before(begin) {
+			c.AfterRow = row.Number
+		}
+		if work++; row.Undoes != 0 {
+			work += closeUndoingWork
+		}
+		line, counts := ctx.Tx().LineOf(row, c.Month)
+		if c.IsBySale && line.Group == store.LinesCharges {
+			line.SoldFrom = soldFrom(&line)
+		}
+		if at, isKnown := places[line.Product]; isKnown {
+			lines[at].Quantity, lines[at].SumMinor = lines[at].Quantity+line.Quantity, registry.Sum(lines[at].SumMinor, line.SumMinor)
+		} else if counts {
+			places[line.Product], lines = len(lines), append(lines, line)
+		}
+		return true
+	})
+	for i := range lines {
+		ctx.Tx().AddBillingLine(lines[i])
+	}
+}
+
+// closeAccounts closes the next accounts, and after the last one the month.
+func closeAccounts(ctx *core.Context, books *store.Books) {
+	c, work := books.Closing, 0
+	settings, _ := ctx.Tx().BillingSettings(books.SettingsRevision)
+	if c.IsBySale && !settings.NoInvoices {
+		work = countLaterPayments(ctx, c)
+	}
+	for a := &c.Account; work < ctx.Share(closeStepWork); work += closeAccountWork {
+		if len(c.Line) == 0 {
+			id, currency, found := ctx.Tx().AccountAfter(a.Registrar, a.Currency)
+			if !found {
+				c.ClosedAt = ctx.Now()
+				ctx.Tx().PutClosedMonth(&c.ClosedMonth)
+				books.Closed, books.LastRow, books.Closing = c.Month, c.LastRow, nil
+				return
+			}
+			before, _ := ctx.Tx().AccountMonth(id, currency, c.Month.Add(-1))
+			*a = store.AccountMonth{
+				Month: c.Month, Registrar: id, Currency: currency, OpeningMinor: before.ClosingMinor, ClosingMinor: before.ClosingMinor, PaidMinor: before.PaidMinor,
+			}
+		}
+		a.Customer = customerOf(ctx, a.Registrar, c.Month, settings)
+		ctx.Tx().AccountLinesAfter(c.Month, a.Registrar, a.Currency, c.Line, func(cursor []byte, line *store.BillingLine) bool {
+			c.Add(line)
+			c.Line, work = cursor, work+1
+			return work < ctx.Share(closeStepWork)
+		})
+		if work >= ctx.Share(closeStepWork) || !closeAccount(ctx, books, settings) {
+			return
+		}
+		ctx.Tx().EndUntaxed(a.Registrar, a.Currency, c.Month)
+		c.Line, c.Sales, c.Recovered = nil, nil, nil
+	}
+}
+
+// closeAccount records the account that is under way, takes its tax and issues its documents. It
+// reports false, and writes nothing, if one of them lacks something.
+func closeAccount(ctx *core.Context, books *store.Books, settings *registry.BillingSettings) bool {
+	c, a := books.Closing, &books.Closing.Account
+	if !c.IsBySale {
+		return closeAccountAtOneRate(ctx, books, settings)
+	}
+	registrar, found := ctx.Tx().Registrar(a.Registrar)
+	isCustomer := found && !registrar.House
+	var inForce []registry.TaxChange
+	if isCustomer && (!settings.NoInvoices || books.CountsTaxIn(settings, c.Month)) {
+		inForce = settings.TaxesIn(registrar, c.Month)
+	}
+	taxes := taxesOfAccount(ctx, c, inForce)
+	var documents []*store.Invoice
+	if isCustomer && !settings.NoInvoices {
+		documents = taxes.documents()
+	}
+	if slices.ContainsFunc(documents, func(doc *store.Invoice) bool { return !addressDocument(ctx, settings, registrar, doc) }) {
+		c.WaitsFor = a.Registrar
+		return false
+	}
+	net, tax := taxes.sums.Total()
+	for _, doc := range documents {
+		net, tax = registry.Sum(net, -doc.NetMinor), registry.Sum(tax, -doc.TaxMinor)
+	}
+	ctx.Tx().AddBilled(a.Registrar, a.Currency, registry.Sum(a.EarlierChargesMinor, net, tax)) // what is on no document
+	postTax(ctx, a.Registrar, a.Currency, tax, "")
+	a.Invoice = a.Recovered
+	for _, doc := range documents {
+		owed := registry.Sum(ctx.Tx().BilledMinor(a.Registrar, a.Currency), doc.GrossMinor(), -a.PaidMinor, -taxes.months[0].PaidLaterMinor)
+		doc.DueMinor = max(0, registry.Least(doc.GrossMinor(), owed))
+		if Issue(ctx, books, settings, doc); doc.Undoes == "" || a.Invoice == 0 {
+			a.Invoice = doc.Sequence
+		}
+		c.Invoices++
+	}
+	taxes.record(documents)
+	ctx.Tx().PutAccountMonth(a)
+	c.Accounts++
+	return true
+}
+
+// addressDocument gives a closing's document its buyer and its exchange rate, and reports whether it
+// then has all that it needs.
+func addressDocument(ctx *core.Context, settings *registry.BillingSettings, registrar *registry.Registrar, doc *store.Invoice) bool {
+	if undone, found := ctx.Tx().Invoice(doc.Undoes); found {
+		return addressLike(undone, settings, registrar, doc) == ""
+	}
+	doc.Details, _ = settings.DetailsOf(registrar)
+	doc.Details.Tax, doc.Details.TaxChanges = doc.Sums[0].Tax, nil
+	if slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return s.TaxMinor != 0 }) {
+		rate, isMissing := settings.ExchangeRateOf(doc.Currency, doc.Month)
+		if isMissing {
+			return false
+		}
+		if rate != "" {
+			doc.TaxCurrency, doc.ExchangeRate = settings.TaxCurrency, rate
+		}
+	}
+	return !slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return settings.Lacks(&doc.Details.Party, s.Tax) != "" })
+}
+
+// countLaterPayments adds up what was paid since the end of the month, so that no invoice asks for it.
+// It returns the work that it has done, which is all that a step may do if some payments are left.
+func countLaterPayments(ctx *core.Context, c *store.Closing) (work int) {
+	var payments []store.LedgerRow
+	ctx.Tx().AccountRowsAfter(store.AccountBank, max(c.LastRow, c.PaidRow), func(row *store.LedgerRow) bool {
+		payments, work = append(payments, *row), work+closePaymentWork
+		return work < ctx.Share(closeStepWork)
+	})
+	for _, row := range payments {
+		id, _ := row.Registrar()
+		m := ctx.Tx().TaxedMonth(id, row.Currency, c.Month)
+		if c.PaidRow = row.Number; row.From != store.AccountBank {
+			row.AmountMinor = -row.AmountMinor
+		}
+		m.PaidLaterMinor = registry.Sum(m.PaidLaterMinor, row.AmountMinor)
+		ctx.Tx().PutTaxedMonth(m)
+	}
+	return work
+}
+
+// customerOf returns what a closed month keeps of a registrar, whether or not it gets an invoice.
+func customerOf(ctx *core.Context, id registry.RegistrarID, month registry.Month, settings *registry.BillingSettings) store.Customer {
+	registrar, found := ctx.Tx().Registrar(id)
+	if !found || !ctx.Has(registry.LevelClosedDetails) {
+		return store.Customer{}
+	}
+	details, _ := settings.DetailsOf(registrar)
+	tax := settings.TaxOn(registrar, month.End().AddDate(0, 0, -1))
+	return store.Customer{Name: details.Party.Name, TaxNumber: details.Party.TaxNumber, TaxCategory: tax.Category}
+}
+
+// retryClosing lets a closing that waits for the details of a registrar look at them again.
+func retryClosing(ctx *core.Context, id registry.RegistrarID) {
+	if books := ctx.Tx().Books(); books.Closing != nil && books.Closing.WaitsFor == id {
+		books.Closing.WaitsFor = ""
+		ctx.Tx().PutBooks(&books)
+	}
+}

@@ -1,0 +1,90 @@
+package billing
+
+import (
+	"fmt"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// commands returns the commands about money.
+func commands(customers Customers) map[protoreflect.Name]core.Row {
+	return map[protoreflect.Name]core.Row{
+		"billing_book": {
+			Title: "Money booked", Since: 6, From: core.FromOperator | core.ForFinance,
+			Target:  core.Named((*fsmpb.BillingBook).GetRegistrar),
+			Second:  core.SecondPerson{Request: "Book money for", Groups: groupsOfBooking, Version: versionOfBooking},
+			Handler: core.Handle(checkBillingBook, core.Using(customers, billingBook)),
+		},
+		"billing_settings": {
+			Title: "Billing settings changed", Since: 6, From: core.FromOperator | core.ForFinance,
+			Target:  core.NoTarget(),
+			Second:  core.SecondPerson{Request: "Change the billing settings", Groups: core.Always(registry.ApproveMoney), Version: core.Whole(versionOfBooks)},
+			Handler: core.Handle(checkBillingSettings, billingSettings),
+		},
+		"billing_close": {
+			Title: "Month closed", Since: 6, From: core.FromOperator | core.ForFinance,
+			Target:  core.Named((*fsmpb.BillingClose).GetMonth),
+			Second:  core.SecondPerson{Request: "Close the month", Groups: core.Always(registry.ApproveMoney), Version: core.Whole(versionOfBooks)},
+			Handler: core.Handle(checkBillingClose, billingClose),
+		},
+		"billing_resume": {
+			Title: "Invoices resumed after a restore", Since: 6, From: core.FromOperator | core.ForFinance,
+			Target:  core.NoTarget(),
+			Second:  core.SecondPerson{Request: "Resume invoices after a restore", Groups: core.Always(registry.ApproveMoney), Version: core.Whole(versionOfBooks)},
+			Handler: core.Handle(checkBillingResume, core.Using(customers, billingResume)),
+		},
+		"billing_import": {
+			Title: "Bank statement imported", Since: 6, From: core.FromOperator | core.ForFinance,
+			Target:  core.NoTarget(),
+			Second:  core.SecondPerson{Request: "Import a bank statement", Groups: groupsOfStatement, Version: versionOfStatement, Forget: forgetPayers},
+			Handler: core.Handle(checkBillingImport, core.Using(customers, billingImport)),
+		},
+		"billing_decide": {
+			Title: "Bank payment assigned or dismissed", Since: 6, From: core.FromOperator | core.ForFinance,
+			Target:  core.Named((*fsmpb.BillingDecide).GetRegistrar),
+			Second:  core.SecondPerson{Request: "Assign or dismiss a bank payment", Groups: groupsOfPayment, Version: versionOfPayment},
+			Handler: core.Handle(checkBillingDecide, core.Using(customers, billingDecide)),
+		},
+	}
+}
+
+// groupsOfBooking puts a booking that names no amount under the rule for money, whatever its threshold is.
+func groupsOfBooking(command core.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
+	minor := command.GetBillingBook().GetAmountMinor()
+	return core.GroupsIf(minor == 0 || core.ReachesThreshold(rules, minor), registry.ApproveMoney)
+}
+
+func groupsOfStatement(command core.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
+	return core.GroupsIf(core.ReachesThreshold(rules, importedMinor(command.GetBillingImport())), registry.ApproveMoney)
+}
+
+func groupsOfPayment(command core.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
+	return core.GroupsIf(core.ReachesThreshold(rules, command.GetBillingDecide().GetAmountMinor()), registry.ApproveMoney)
+}
+
+// versionOfBooking depends only on who the registrar is.
+func versionOfBooking(tx *store.ReadTx, command core.Command) string {
+	if registrar, err := payerNamed(tx, nil, command.Target()); err == nil {
+		return string(registrar.ROID)
+	}
+	return core.NoObject
+}
+
+// versionOfStatement never changes: a statement books nothing twice, whatever was imported meanwhile.
+func versionOfStatement(*store.ReadTx, core.Command) string { return "bank statement" }
+
+func versionOfPayment(tx *store.ReadTx, command core.Command) string {
+	if p, found := tx.BankPayment(command.GetBillingDecide().GetNumber()); found {
+		return "payment " + string(p.State)
+	}
+	return core.NoObject
+}
+
+func versionOfBooks(tx *store.ReadTx) string {
+	return fmt.Sprint("billing settings ", tx.Books().SettingsRevision)
+}

@@ -1,0 +1,355 @@
+package billing
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// MaxRecoveredInvoices bounds one BillingResume; more take several.
+const MaxRecoveredInvoices = 2000
+
+// maxRecoveredSums is a tax for each day of a month.
+const maxRecoveredSums = 31
+
+// InvoicingSettings is what a credit note needs of the settings.
+const InvoicingSettings = "settings that issue invoices and have the registry's tax number"
+
+func errAwaitsResume() error {
+	return core.Refuse(registry.CodeStatusProhibits, "invoices", "",
+		"the registry was restored, and may lack invoices or closed months from after the backup; confirm them first: cadastre billing resume")
+}
+
+// nextInvoice returns the place in the sequence of the next document.
+func nextInvoice(books *store.Books, settings *registry.BillingSettings) uint64 {
+	if books.LastInvoice == 0 {
+		return max(1, settings.FirstNumber)
+	}
+	return books.LastInvoice + 1
+}
+
+// Issue gives a document its number and its tax, and books the tax. The caller writes the books.
+func Issue(ctx *core.Context, books *store.Books, settings *registry.BillingSettings, invoice *store.Invoice) {
+	invoice.SetIssued(ctx.Now(), ctx.Tx().Calendar())
+	invoice.Sequence, invoice.SettingsRevision, invoice.Unit = nextInvoice(books, settings), settings.Revision, ctx.Unit(invoice.Currency)
+	invoice.Number = settings.InvoiceNumber(invoice.Sequence, invoice.Day())
+	if _, invoice.TaxMinor = invoice.Sums.Total(); len(invoice.Sums) == 0 {
+		invoice.TaxMinor = invoice.Details.Tax.InUnit(invoice.NetMinor, invoice.Unit)
+	}
+	AddInvoice(ctx, books, invoice)
+}
+
+// AddInvoice is the only place where a number is taken.
+func AddInvoice(ctx *core.Context, books *store.Books, invoice *store.Invoice) {
+	books.LastInvoice = invoice.Sequence
+	ctx.Tx().AddInvoice(invoice)
+	postTax(ctx, invoice.Registrar, invoice.Currency, invoice.TaxMinor, invoice.Number)
+}
+
+// postTax takes tax from an account, or gives it back. number is that of its document, if it has one.
+func postTax(ctx *core.Context, id registry.RegistrarID, currency string, taxMinor int64, number string) {
+	if taxMinor != 0 {
+		postSigned(ctx, store.LedgerRow{
+			Kind: store.LedgerTax, From: store.RegistrarAccount(id), To: store.AccountTax, AmountMinor: taxMinor, Currency: currency, Invoice: number, At: ctx.Now(),
+		})
+	}
+}
+
+// addressLike gives a document the buyer and the exchange rate of the invoice that it names, and
+// returns what it lacks with those.
+func addressLike(invoice *store.Invoice, settings *registry.BillingSettings, registrar *registry.Registrar, doc *store.Invoice) (missing string) {
+	today, missing := settings.DetailsOf(registrar)
+	doc.Details, doc.TaxCurrency, doc.ExchangeRate = invoice.Details, invoice.TaxCurrency, invoice.ExchangeRate
+	doc.Details.Party.Email = today.Party.Email
+	if invoice.IsRecovered { // its address was lost
+		doc.Details.Party, doc.Details.BuyerReference = today.Party, today.BuyerReference
+	}
+	if len(doc.Sums) > 0 {
+		doc.Details.Tax, missing = doc.Sums[0].Tax, ""
+	}
+	for _, s := range doc.Sums {
+		missing = cmp.Or(missing, settings.Lacks(&doc.Details.Party, s.Tax))
+	}
+	if !invoice.IsRecovered && (settings.Seller.TaxNumber != "" || doc.Details.Tax.Category == registry.TaxOutside) {
+		return "" // its buyer passed the rules of its time
+	}
+	if settings.Seller.TaxNumber == "" && doc.Details.Tax.Category != registry.TaxOutside {
+		return cmp.Or(missing, InvoicingSettings)
+	}
+	return missing
+}
+
+// issueCreditNote corrects an invoice at that invoice's tax rates, and completes the row that books it.
+func issueCreditNote(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *store.LedgerRow) error {
+	registrar, books := from.Registrar, ctx.Tx().Books()
+	if books.IsHeld {
+		return errAwaitsResume()
+	}
+	invoice, found := ctx.Tx().Invoice(c.GetInvoice())
+	if !found || invoice.Registrar != registrar.ID || row.Request != "" && (invoice.Direct == nil || invoice.Direct.Request != row.Request) {
+		return core.Refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetInvoice(), "the registrar has no such invoice; see: cadastre billing invoices --registrar %s", registrar.ID)
+	}
+	left := ctx.Tx().ReturnableMinor(invoice)
+	amount := cmp.Or(c.GetAmountMinor(), left)
+	if left <= 0 || registry.IsMore(amount, left) || cmp.Or(c.GetCurrency(), invoice.Currency) != invoice.Currency {
+		return core.Refuse(registry.CodeParameterRange, "amount", registry.FormatAmount(amount, invoice.Currency),
+			"at most %s %s of this invoice can still be credited, without tax; earlier credit notes and reversals of its fees count against it",
+			registry.FormatAmount(left, invoice.Currency), invoice.Currency)
+	}
+	if err := requireNotRecovered(ctx, invoice, c); err != nil {
+		return err
+	}
+	settings, _ := ctx.Tx().BillingSettings(0) // there is an invoice, so there are settings
+	note := &store.Invoice{
+		Registrar: registrar.ID, Currency: invoice.Currency, Month: ctx.Tx().Calendar().MonthOf(ctx.Now()),
+		NetMinor: -amount, Corrects: invoice.Number, Text: c.GetText(),
+	}
+	if invoice.Direct != nil {
+		return from.customers.Credit(ctx, &books, invoice, note, row)
+	}
+	if ctx.Has(registry.LevelTaxOfSale) {
+		note.Sums = splitCredit(ctx, invoice, amount)
+	}
+	if missing := addressLike(invoice, settings, registrar, note); missing != "" || settings.NoInvoices {
+		return core.Refuse(registry.CodeStatusProhibits, "invoice", invoice.Number, "no valid credit note can be issued without %s", cmp.Or(missing, InvoicingSettings))
+	}
+	recordCredit(ctx, invoice, note)
+	Issue(ctx, &books, settings, note)
+	ctx.Tx().PutBooks(&books)
+	BookCreditNote(ctx, note, row)
+	return nil
+}
+
+// requireNotRecovered refuses the amount of a recovered credit note, unless the reason names the newest such note.
+// Its file lacks the reference that would have kept it from being booked twice.
+func requireNotRecovered(ctx *core.Context, invoice *store.Invoice, c *fsmpb.BillingBook) error {
+	if !ctx.Has(registry.LevelCreditNoteOnce) {
+		return nil
+	}
+	number := ""
+	visit := func(i *store.Invoice) bool {
+		if i.IsRecovered && i.Corrects == invoice.Number && i.NetMinor == -c.GetAmountMinor() {
+			number = i.Number
+		}
+		return number == "" && i.Sequence > invoice.Sequence
+	}
+	if invoice.Direct == nil {
+		ctx.Tx().InvoicesBack(invoice.Registrar, visit)
+	} else {
+		for _, i := range ctx.Tx().RequestInvoices(invoice.Direct.Request) {
+			visit(i)
+		}
+	}
+	if number == "" || strings.Contains(c.GetText(), number) {
+		return nil
+	}
+	return core.Refuse(registry.CodeObjectExists, "amount", registry.FormatAmount(c.GetAmountMinor(), invoice.Currency),
+		"the credit note %s of this amount was booked again after a restore; nothing was booked now; if this is another one, write \"in addition to %[1]s\" in the reason", number)
+}
+
+func BookCreditNote(ctx *core.Context, note *store.Invoice, row *store.LedgerRow) {
+	row.Kind, row.From, row.To, row.At = store.LedgerCredit, store.AccountRevenue, store.RegistrarAccount(note.Registrar), ctx.Now()
+	row.AmountMinor, row.Currency, row.Invoice, row.Text = -note.NetMinor, note.Currency, note.Number, note.Text
+	if note.Direct != nil { // it may name the buyer, and goes with her name
+		row.Text = ""
+	}
+	row.Number = ctx.Post(*row)
+}
+
+// stopInvoices keeps a restored registry from issuing documents: the lost part of the log may have
+// given out their numbers. It also closes no month, which may have been exported with other figures.
+func stopInvoices(ctx *core.Context) {
+	books := ctx.Tx().Books()
+	books.IsHeld, books.HoldsMonths = true, ctx.Has(registry.LevelRestoreHolds)
+	ctx.Tx().PutBooks(&books)
+}
+
+// billingResume takes in the documents that were issued after the backup, and lets the numbers go on
+// once all up to the last one are there.
+func billingResume(ctx *core.Context, customers Customers, c *fsmpb.BillingResume) (*fsmpb.Result, error) {
+	books := ctx.Tx().Books()
+	settings, found := ctx.Tx().BillingSettings(0)
+	switch {
+	case !books.IsHeld:
+		return nil, core.Refuse(registry.CodeStatusProhibits, "invoices", "", "invoices are not on hold; this is needed only after a restore")
+	case !found:
+		return nil, core.Refuse(registry.CodeStatusProhibits, "settings", "", "set the registry's details for invoices first: cadastre billing settings -f FILE")
+	}
+	for _, lost := range c.GetInvoices() {
+		if next := nextInvoice(&books, settings); registry.InvoiceSequence(lost.GetNumber()) != next {
+			return nil, errInvoiceMissing(next)
+		}
+		if err := recoverInvoice(ctx, customers, &books, settings, lost); err != nil {
+			return nil, err
+		}
+	}
+	switch next := nextInvoice(&books, settings); {
+	case c.GetLastNumber() < books.LastInvoice:
+		return nil, core.Refuse(registry.CodeParameterRange, "last", fmt.Sprint(c.GetLastNumber()), "the registry knows documents up to number %d", books.LastInvoice)
+	case c.GetLastNumber() < next:
+		books.IsHeld, books.HoldsMonths = false, false
+	case len(c.GetInvoices()) < MaxRecoveredInvoices:
+		return nil, errInvoiceMissing(next)
+	}
+	ctx.Tx().PutBooks(&books)
+	return core.OK(), nil
+}
+
+func errInvoiceMissing(sequence uint64) error {
+	return core.Refuse(registry.CodeParameterMissing, "invoice", fmt.Sprint(sequence),
+		"this is the next number, and the restore lost it; supply its UBL file, or declare it void if nobody has the document")
+}
+
+// recoverInvoice enters a lost document again, with its tax. A month's invoice is taken off the one
+// that closing the month again would issue, so that nothing is billed twice.
+func recoverInvoice(ctx *core.Context, customers Customers, books *store.Books, settings *registry.BillingSettings, c *fsmpb.RecoveredInvoice) error {
+	invoice := &store.Invoice{Sequence: registry.InvoiceSequence(c.GetNumber()), Number: c.GetNumber(), Month: ctx.Tx().Calendar().MonthOf(ctx.Now()), IsRecovered: true}
+	if c.GetRegistrar() == "" {
+		invoice.SetIssued(ctx.Now(), ctx.Tx().Calendar())
+		AddInvoice(ctx, books, invoice)
+		return nil
+	}
+	registrar, found := ctx.Tx().Registrar(registry.RegistrarID(c.GetRegistrar()))
+	if !found || !registrar.HasAccount(c.GetCurrency()) {
+		return core.Refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetNumber(), "it is to %s in %s, and there is no such account; create it again first", c.GetRegistrar(), c.GetCurrency())
+	}
+	invoice.Registrar, invoice.Currency, invoice.IssuedAt, invoice.SettingsRevision = registrar.ID, c.GetCurrency(), time.UnixMilli(c.GetIssuedAtMs()).UTC(), settings.Revision
+	invoice.NetMinor, invoice.TaxMinor, invoice.DueMinor, invoice.Corrects, invoice.Text = c.GetNetMinor(), c.GetTaxMinor(), c.GetDueMinor(), c.GetCorrects(), c.GetText()
+	invoice.Details = registry.BillingDetails{Tax: core.TaxFromProto(c.GetTax()), TermsDays: c.GetTermsDays()}
+	invoice.Unit = recoveredUnit(ctx.Level(), c)
+	if c.GetPaymentRequest() != "" {
+		customers.Recover(ctx, books, invoice, c)
+		return nil
+	}
+	if invoice.Corrects != "" {
+		if ctx.Has(registry.LevelTaxOfSale) { // its tax was declared for the month of its date, which is given as a day
+			invoice.Month = min(invoice.Month, max(registry.MonthOf(invoice.IssuedAt), books.Closed.Add(1)))
+		}
+		recoverSums(ctx, invoice, c)
+		AddInvoice(ctx, books, invoice)
+		BookCreditNote(ctx, invoice, &store.LedgerRow{})
+		return nil
+	}
+	invoice.Month, _ = registry.ParseMonth(c.GetMonth())
+	if ctx.Tx().Calendar().End(invoice.Month).After(ctx.Now()) {
+		return core.Refuse(registry.CodeParameterRange, "invoice", c.GetNumber(), "it is for %s, which is not over", invoice.Month)
+	}
+	recoverSums(ctx, invoice, c)
+	AddInvoice(ctx, books, invoice)
+	deductRecovered(ctx, books, invoice)
+	return nil
+}
+
+// recoverSums gives a recovered document its parts, which are of the sales on the invoice that it names.
+func recoverSums(ctx *core.Context, invoice *store.Invoice, c *fsmpb.RecoveredInvoice) {
+	if !ctx.Has(registry.LevelTaxOfSale) {
+		return
+	}
+	invoice.Undoes, invoice.TaxCurrency, invoice.ExchangeRate = c.GetUndoes(), c.GetTaxCurrency(), c.GetExchangeRate()
+	soldIn := invoice.Month
+	named, found := ctx.Tx().Invoice(invoice.Named())
+	if found = found && named.Registrar == invoice.Registrar && named.Currency == invoice.Currency; found {
+		soldIn = named.TaxedSums()[0].SoldIn
+	} else if invoice.Undoes != "" { // that one is void, and most refunds are of the month before
+		soldIn = soldIn.Add(-1)
+	}
+	for _, s := range recoveredSums(c) {
+		invoice.Sums.Add(store.TaxedSum{SoldIn: soldIn, Tax: core.TaxFromProto(s.GetTax()), NetMinor: s.GetNetMinor(), TaxMinor: s.GetTaxMinor()})
+	}
+	if found && invoice.Corrects != "" { // closing their month takes in the other documents
+		recordCredit(ctx, named, invoice)
+	}
+}
+
+func recoveredSums(c *fsmpb.RecoveredInvoice) []*fsmpb.RecoveredSum {
+	if len(c.GetSums()) > 0 {
+		return c.GetSums()
+	}
+	return []*fsmpb.RecoveredSum{{Tax: c.GetTax(), NetMinor: c.GetNetMinor(), TaxMinor: c.GetTaxMinor()}}
+}
+
+// checkRecoveredTax reports whether the tax of a lost document follows from its net amounts.
+func checkRecoveredTax(k *core.Checker, lost *fsmpb.RecoveredInvoice) bool {
+	if k.Level < registry.LevelTaxOfSale {
+		return lost.GetTaxMinor() == core.TaxFromProto(lost.GetTax()).On(lost.GetNetMinor())
+	}
+	k.Count("sums", len(lost.GetSums()), maxRecoveredSums)
+	isNamed := lost.GetUndoes() == "" || isNumberText(lost.GetUndoes()) && lost.GetCorrects() == ""
+	k.Require(isNamed, "undoes", lost.GetUndoes(), "this is no number of an invoice, or the document also corrects one")
+	if lost.GetTaxCurrency()+lost.GetExchangeRate() != "" {
+		checkTaxCurrency(k, "tax_currency", lost.GetTaxCurrency())
+		checkExchangeRate(k, lost.GetExchangeRate())
+	}
+	net, tax := lost.GetNetMinor(), lost.GetTaxMinor()
+	for _, s := range recoveredSums(lost) {
+		checkIssuedTax(k, s.GetTax())
+		isInRange := isBookable(s.GetNetMinor())
+		if !isInRange || k.Err != nil || s.GetTax().GetCategory() == "" || !core.TaxFromProto(s.GetTax()).Allows(s.GetNetMinor(), s.GetTaxMinor()) {
+			return false
+		}
+		net, tax = registry.Sum(net, -s.GetNetMinor()), registry.Sum(tax, -s.GetTaxMinor())
+	}
+	return net == 0 && tax == 0
+}
+
+// recoveredUnit returns the unit that a lost document was issued in: that of its currency, unless its
+// tax shows that it is from the time when all currencies had hundredths.
+func recoveredUnit(level uint32, c *fsmpb.RecoveredInvoice) registry.Unit {
+	if unit := registry.UnitAt(level, c.GetCurrency()); unit.Holds(c.GetTaxMinor()) {
+		return unit
+	}
+	return registry.Hundredths
+}
+
+// deductRecovered gives a recovered invoice a line in its month, or in the next one that its account
+// still has to close.
+func deductRecovered(ctx *core.Context, books *store.Books, invoice *store.Invoice) {
+	month := max(invoice.Month, books.Closed.Add(1))
+	if c := books.Closing; c != nil {
+		month = max(month, c.Month)
+		// For the account that is under way, the new line comes after all that was read.
+		order := cmp.Or(cmp.Compare(invoice.Registrar, c.Account.Registrar), cmp.Compare(invoice.Currency, c.Account.Currency))
+		if month == c.Month && (order < 0 || order == 0 && len(c.Line) == 0) {
+			month = month.Add(1)
+		}
+		c.WaitsFor = ""
+	}
+	books.FirstRecovered = min(month, cmp.Or(books.FirstRecovered, month))
+	ctx.Tx().OpenBalance(invoice.Registrar, invoice.Currency)
+	line := store.BillingLine{Quantity: -1, SumMinor: -invoice.NetMinor, Product: store.Product{
+		Month: month, Registrar: invoice.Registrar, Currency: invoice.Currency, Group: store.LinesRecovered,
+		UnitMinor: max(invoice.NetMinor, -invoice.NetMinor), Row: invoice.Sequence, Invoice: invoice.Number,
+	}}
+	if invoice.NetMinor < 0 {
+		line.Quantity = 1
+	}
+	ctx.Tx().AddBillingLine(line)
+}
+
+func checkBillingResume(k *core.Checker, c *fsmpb.BillingResume) {
+	k.Count("invoices", len(c.GetInvoices()), MaxRecoveredInvoices)
+	for _, lost := range c.GetInvoices() {
+		number, net, gross := lost.GetNumber(), lost.GetNetMinor(), registry.Sum(lost.GetNetMinor(), lost.GetTaxMinor())
+		k.Require(isNumberText(number) && registry.InvoiceSequence(number) != 0, "invoice", number, "this is no number of an invoice")
+		if lost.GetRegistrar() == "" {
+			continue
+		}
+		_, notMonth := registry.ParseMonth(lost.GetMonth())
+		k.Require(lost.GetCorrects() == "" && notMonth == nil || isNumberText(lost.GetCorrects()) && net < 0, "invoice", number, "it neither covers a month nor credits an invoice")
+		k.Require(lost.GetPaymentRequest() == "" || registry.IsRequestReference(lost.GetPaymentRequest()) && len(lost.GetSums()) == 0 && lost.GetDueMinor() == 0,
+			"invoice", number, "that of a direct customer has the reference of its payment request, one tax and nothing due")
+		checkIssuedTax(k, lost.GetTax())
+		k.Require(len(lost.GetCurrency()) == 3 && lost.GetTax().GetCategory() != "", "invoice", number, "it lacks a currency or a tax category")
+		k.Require(isBookable(net) && checkRecoveredTax(k, lost) &&
+			registry.IsBetween(lost.GetDueMinor(), 0, max(0, gross)), "invoice", number, "its totals do not add up")
+		k.TermsDays(lost.GetTermsDays())
+		k.OptionalLine("text", lost.GetText())
+		k.TimeInRange("issued", lost.GetIssuedAtMs())
+	}
+}

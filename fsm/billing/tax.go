@@ -1,0 +1,235 @@
+package billing
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"cadastre/fsm/core"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Tax belongs to the sale. A closing taxes the month's sales by their days, and records that. What
+// undoes the sale of an earlier month takes its tax from that record, on a document of its own.
+
+// accountMonth names a month of an account.
+type accountMonth struct {
+	id       registry.RegistrarID
+	currency string
+	month    registry.Month
+}
+
+// soldFrom returns the function that gives a line of the month that is being closed its Product.SoldFrom.
+func soldFrom(ctx *core.Context, closing registry.Month) func(*store.BillingLine) time.Time {
+	settings, _ := ctx.Tx().BillingSettings(0)
+	calendar, known := ctx.Tx().Calendar(), map[accountMonth][]registry.TaxChange{}
+	return func(line *store.BillingLine) time.Time {
+		day := calendar.Day(line.SoldAt)
+		k := accountMonth{line.Registrar, line.Currency, registry.MonthOf(day)}
+		taxes, isKnown := known[k]
+		if !isKnown {
+			if k.month != closing {
+				taxes = ctx.Tx().TaxedMonth(k.id, k.currency, k.month).Taxes
+			} else if registrar, found := ctx.Tx().Registrar(k.id); found {
+				taxes = settings.TaxesIn(registrar, closing)
+			}
+			known[k] = taxes
+		}
+		change, _ := registry.ChangeOn(taxes, day)
+		return cmp.Or(change.From, k.month.Begin())
+	}
+}
+
+// taxOn returns the tax on a change of what is left of a month's sales. It is the difference between
+// the rounded tax before and after, so that when all is taken back, in whatever parts, so is all the tax.
+func taxOn(m *store.TaxedMonth, tax registry.Tax, netMinor int64) int64 {
+	left, unit := m.Left.Of(m.Month, tax), registry.UnitOf(m.Currency)
+	taxMinor := registry.Sum(tax.InUnit(registry.Sum(left.NetMinor, netMinor), unit), -left.TaxMinor)
+	// An old invoice has its tax in hundredths, and that rounding must not outweigh a credit of a few thousandths.
+	isOutweighed := unit == registry.Thousandths && netMinor < 0 && taxMinor > 0 && left.TaxMinor >= 0
+	if netMinor == 0 || isOutweighed || !tax.Allows(netMinor, taxMinor) {
+		return tax.InUnit(netMinor, unit)
+	}
+	return taxMinor
+}
+
+// accountTaxes works out the tax of the account that a closing has under way. It writes nothing.
+type accountTaxes struct {
+	tx *store.Tx
+	// months has the month that is being closed, and then those whose sales it undoes.
+	months []*store.TaxedMonth
+	// sums is what is to be booked, less what recovered documents have billed.
+	sums store.TaxedSums
+	// recovered is what those have billed.
+	recovered store.TaxedSums
+}
+
+// taxesOfAccount takes the taxes of the month's own sales, which are none if those are not taxed.
+func taxesOfAccount(ctx *core.Context, c *store.Closing, taxes []registry.TaxChange) *accountTaxes {
+	own := ctx.Tx().TaxedMonth(c.Account.Registrar, c.Account.Currency, c.Month)
+	t := &accountTaxes{tx: ctx.Tx(), months: []*store.TaxedMonth{own}}
+	for _, number := range c.Recovered {
+		if invoice, found := ctx.Tx().Invoice(number); found {
+			for _, s := range invoice.TaxedSums() {
+				t.recovered.Add(s)
+			}
+		}
+	}
+	own.Taxes = taxes
+	seen := slices.DeleteFunc(slices.Clone(t.recovered), func(s store.TaxedSum) bool { return s.SoldIn != c.Month })
+	if len(seen) == 1 && len(taxes) <= 1 { // the restore may have lost the details that it was issued with
+		own.Taxes = []registry.TaxChange{{From: c.Month.Begin(), Tax: seen[0].Tax}}
+	}
+	for _, sales := range c.Sales {
+		m := t.month(registry.MonthOf(sales.Day))
+		t.sums.Add(store.TaxedSum{SoldIn: m.Month, Tax: m.TaxOn(sales.Day), NetMinor: sales.NetMinor})
+	}
+	for _, s := range t.recovered {
+		t.month(s.SoldIn).Left.Add(s)
+		t.sums.Add(store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, NetMinor: -s.NetMinor})
+	}
+	for _, m := range t.months {
+		if m != own || len(seen) > 0 {
+			t.limitToLeft(m)
+		}
+	}
+	for n := range t.sums {
+		s := &t.sums[n]
+		s.TaxMinor = taxOn(t.month(s.SoldIn), s.Tax, s.NetMinor)
+	}
+	return t
+}
+
+// limitToLeft keeps the undoing of invoiced sales from giving back the tax that a credit note
+// of staff has given back. Such a note names no line, so what it has not left at the rate of a sale
+// comes off the month's other rates, and the rest has no tax. What is charged again makes up for that rest first.
+func (t *accountTaxes) limitToLeft(m *store.TaxedMonth) {
+	if !t.tx.IsMonthCorrected(m) {
+		return
+	}
+	untaxed := m.Left.Of(m.Month, registry.Tax{})
+	excess := -untaxed.NetMinor
+	for n, s := range t.sums {
+		if least := -max(0, m.Left.Of(m.Month, s.Tax).NetMinor); s.SoldIn == m.Month && s.Tax.Category != "" && registry.IsLess(s.NetMinor, least) {
+			t.sums[n].NetMinor, excess = least, registry.Sum(excess, least, -s.NetMinor)
+		}
+	}
+	for _, left := range m.Left {
+		if part := registry.Least(excess, registry.Sum(left.NetMinor, t.sums.Of(m.Month, left.Tax).NetMinor)); part > 0 && left.Tax.Category != "" {
+			t.sums.Add(store.TaxedSum{SoldIn: m.Month, Tax: left.Tax, NetMinor: -part})
+			excess = registry.Sum(excess, -part)
+		}
+	}
+	if untaxed.NetMinor = registry.Sum(-excess, -untaxed.NetMinor); untaxed.NetMinor != 0 {
+		t.sums.Add(untaxed)
+		m.Left.Add(untaxed)
+	}
+}
+
+func (t *accountTaxes) month(month registry.Month) *store.TaxedMonth {
+	if at := slices.IndexFunc(t.months, func(m *store.TaxedMonth) bool { return m.Month == month }); at >= 0 {
+		return t.months[at]
+	}
+	m := t.tx.TaxedMonth(t.months[0].Registrar, t.months[0].Currency, month)
+	t.months = append(t.months, m)
+	return m
+}
+
+// documents returns what is to be issued, without parties and totals. The month's own sales need a
+// second one only if some are outside the scope of VAT, which EN 16931 mixes with nothing. Those that
+// give the most back come first, so that the others do not ask for it.
+func (t *accountTaxes) documents() (all []*store.Invoice) {
+	own := t.months[0]
+	for _, s := range t.sums {
+		doc := &store.Invoice{Registrar: own.Registrar, Currency: own.Currency, Month: own.Month}
+		isLost := s.NetMinor < 0 && t.recovered.Of(s.SoldIn, s.Tax).NetMinor > 0 // invoiced, but missing since a restore
+		if s.SoldIn != own.Month || isLost || s.Tax.Category == "" && len(t.recovered) > 0 {
+			undone, found := t.tx.InvoiceAt(t.month(s.SoldIn).Left.Of(s.SoldIn, s.Tax).Invoice)
+			if !found {
+				continue
+			}
+			doc.Undoes = undone.Number
+		}
+		at := slices.IndexFunc(all, func(other *store.Invoice) bool {
+			return other.Undoes == doc.Undoes && (other.Sums[0].Tax.Category == registry.TaxOutside) == (s.Tax.Category == registry.TaxOutside)
+		})
+		if at < 0 {
+			at, all = len(all), append(all, doc)
+		}
+		all[at].Sums.Add(s)
+	}
+	all = slices.DeleteFunc(all, func(doc *store.Invoice) bool {
+		isEmpty := !slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return s.NetMinor != 0 })
+		return isEmpty && (doc.Undoes != "" || len(t.recovered) > 0)
+	})
+	for _, doc := range all {
+		doc.NetMinor, doc.TaxMinor = doc.Sums.Total()
+	}
+	slices.SortStableFunc(all, func(a, b *store.Invoice) int { return registry.CompareAmounts(a.GrossMinor(), b.GrossMinor()) })
+	return all
+}
+
+// record writes what was booked, and what is now left of each month.
+func (t *accountTaxes) record(issued []*store.Invoice) {
+	var documented store.TaxedSums
+	for _, doc := range issued {
+		documented = append(documented, doc.TaxedSums()...)
+	}
+	own := t.months[0]
+	for _, s := range t.sums {
+		s.Invoice = documented.Of(s.SoldIn, s.Tax).Invoice
+		if s.Invoice == 0 && s.NetMinor == 0 {
+			s.Invoice = t.recovered.Of(s.SoldIn, s.Tax).Invoice
+		}
+		own.Booked = append(own.Booked, s)
+		if s.Tax.Category != "" {
+			t.month(s.SoldIn).Left.Add(s)
+		}
+	}
+	for _, m := range t.months {
+		if len(m.Left) > 0 || len(m.Booked) > 0 {
+			t.tx.PutTaxedMonth(m)
+		}
+	}
+}
+
+// splitCredit returns the parts of a credit note of a net amount. A part of an invoice with several
+// rates is spread over them in proportion to what is left of each.
+func splitCredit(ctx *core.Context, invoice *store.Invoice, amountMinor int64) (parts store.TaxedSums) {
+	left := ctx.Tx().UncreditedSums(invoice)
+	rest, _ := left.Total()
+	if amountMinor != rest {
+		left = slices.DeleteFunc(left, func(s store.TaxedSum) bool { return s.NetMinor <= 0 })
+		rest, _ = left.Total()
+	}
+	m := ctx.Tx().TaxedMonth(invoice.Registrar, invoice.Currency, ctx.Tx().SoldIn(invoice))
+	for n, s := range left {
+		share := s.NetMinor
+		if amountMinor != rest {
+			share = amountMinor
+			if n < len(left)-1 {
+				share = registry.Least(amountMinor, s.NetMinor, ctx.Unit(invoice.Currency).Share(amountMinor, s.NetMinor, rest))
+			}
+		}
+		amountMinor, rest = registry.Sum(amountMinor, -share), registry.Sum(rest, -s.NetMinor)
+		if share != 0 {
+			parts = append(parts, store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, NetMinor: -share, TaxMinor: taxOn(m, s.Tax, -share)})
+		}
+	}
+	return parts
+}
+
+// recordCredit takes a credit note off what is left of the sales on its invoice. It comes before the
+// note is stored.
+func recordCredit(ctx *core.Context, invoice, note *store.Invoice) {
+	if len(note.Sums) == 0 { // before registry.LevelTaxOfSale
+		return
+	}
+	m := ctx.Tx().TaxedMonth(invoice.Registrar, invoice.Currency, note.Sums[0].SoldIn)
+	for _, s := range note.Sums {
+		s.Invoice = invoice.Sequence
+		m.Left.Add(s)
+	}
+	ctx.Tx().PutTaxedMonth(m)
+}

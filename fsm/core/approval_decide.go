@@ -1,0 +1,167 @@
+package core
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// approvalDecide approves or refuses a proposal. Whoever may send a command may decide on it,
+// except its author, who may take back what is not done yet. An approval of what cannot be done any
+// more is no refusal: it ends the proposal, and the result says how (see DecisionError).
+func (r *Context) approvalDecide(c *fsmpb.ApprovalDecide) (*fsmpb.Result, error) {
+	if r.tx.FeatureLevel() < registry.LevelProposalLife {
+		return r.approvalDecideAtLevel5(c)
+	}
+	p, found := r.tx.Proposal(c.GetNumber())
+	if !found {
+		return nil, Refuse(registry.CodeObjectDoesNotExist, "proposal", fmt.Sprint(c.GetNumber()), "there is no such proposal; see: cadastre approval list")
+	}
+	if err := r.requireDecidable(p, c); err != nil {
+		return nil, err
+	}
+	result, err := OK(), error(nil)
+	switch {
+	case p.Group == registry.ApproveRegistration:
+		err = r.reviewRegistration(p, c.GetApprove())
+	case p.IsUnsettled():
+		result.Confirmed, err = c.GetApprove(), r.settleUrgent(p, c)
+	case c.GetApprove():
+		result = r.approveProposal(p)
+	default:
+		r.moveProposal(p, registry.ProposalRefused, registry.CodeOK)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if now, found := r.tx.Proposal(p.Number); found {
+		result.ProposalState, result.ProposalCode = uint32(now.State), uint32(now.Code)
+	}
+	result.Proposal = p.Number
+	return result, nil
+}
+
+// requireDecidable refuses a decision that the actor may not make, or that comes too late.
+func (r *Context) requireDecidable(p *registry.Proposal, c *fsmpb.ApprovalDecide) error {
+	tx, number, isAuthor := &r.tx.ReadTx, fmt.Sprint(p.Number), IsAuthor(p, r.actor.GetId())
+	if !isAuthor {
+		if err := r.rules.requireRoleToDecide(tx, r.actor.GetId(), p); err != nil {
+			return err
+		}
+	}
+	switch {
+	case p.State == registry.ProposalApproved, p.State == registry.ProposalRefused:
+		return Refuse(registry.CodeStatusProhibits, "proposal", number, "%s has already decided on this proposal", p.DecidedBy)
+	case !p.IsOpen():
+		return Refuse(registry.CodeStatusProhibits, "proposal", number, "it ended at %s (%s), and nothing was done", p.DecidedAt.Format(time.RFC3339), p.State)
+	case isAuthor && (c.GetApprove() || p.IsUnsettled()):
+		return Refuse(registry.CodeAuthorization, "proposal", number, "a second person must decide, because the proposal's author is %s", p.Author)
+	case IsExecuting(tx, p):
+		return Refuse(registry.CodeStatusProhibits, "proposal", number, "%s has approved the proposal, and it is running", p.DecidedBy)
+	case HasLapsed(tx, p):
+		return Refuse(registry.CodeStatusProhibits, "proposal", number, "the proposal expired at %s: send the command again", LapsesAt(tx, p).Format(time.RFC3339))
+	case c.GetUndone() && (c.GetApprove() || !p.IsUnsettled()):
+		return Refuse(registry.CodeParameterPolicy, "undone", "", "--undone applies only when an urgent command is refused")
+	case c.GetApprove() && p.Group != registry.ApproveRegistration:
+		return r.requireOtherHolder(p)
+	}
+	return nil
+}
+
+// requireRoleToDecide refuses an operator who could not have made the proposal.
+func (rules *Rules) requireRoleToDecide(tx *store.ReadTx, operator string, p *registry.Proposal) error {
+	if p.Method != "" {
+		person, found := tx.StaffPerson(operator)
+		switch {
+		case found && !person.Has(p.Group.Role()):
+			return Refuse(registry.CodeAuthorization, "role", p.Group.Role().String(), "this needs the role %s, which %s does not have", p.Group.Role(), operator)
+		case found && len(person.TLDs) > 0: // calls are about the whole cluster
+			return Refuse(registry.CodeAuthorization, "role", p.Group.Role().String(), "the roles of %s are for %s only, but this command affects more than that", operator, joinTLDs(person.TLDs))
+		}
+		return nil
+	}
+	command := rules.Proposed(p)
+	if p.Group == registry.ApproveRegistration {
+		return requireRoleOf(tx, operator, command, ForSupport)
+	}
+	return requireRoleOf(tx, operator, command, command.row.From)
+}
+
+// mayStillDecide reports whether the earlier consent of an operator to the proposal still counts.
+func (r *Context) mayStillDecide(operator string, p *registry.Proposal) bool {
+	return !r.tx.IsRevokedAfter(operator, p.At) && r.rules.requireRoleToDecide(&r.tx.ReadTx, operator, p) == nil
+}
+
+// reviewRegistration takes one decision of staff about a registrar's change.
+func (r *Context) reviewRegistration(p *registry.Proposal, approve bool) error {
+	isDecided, err := r.decideRegistration(p, approve)
+	switch {
+	case err != nil || !isDecided:
+	case approve:
+		r.endProposal(p.Number, registry.ProposalApproved, registry.CodeOK)
+	default:
+		r.endProposal(p.Number, registry.ProposalRefused, registry.CodeOK)
+	}
+	return err
+}
+
+// approveProposal judges a proposal of staff again and does it, or lets the approver's node make
+// the call. If it cannot be done, the result has the reason.
+func (r *Context) approveProposal(p *registry.Proposal) *fsmpb.Result {
+	state, err := registry.ProposalVoid, r.requireStillValid(p)
+	if err == nil && p.Method != "" {
+		r.moveProposal(p, registry.ProposalRunning, registry.CodeOK)
+		return OK()
+	}
+	if err == nil {
+		var result *fsmpb.Result
+		if result, err = r.applyProposed(p); err == nil {
+			r.moveProposal(p, registry.ProposalApproved, registry.CodeOK)
+			return result
+		}
+		r.Drop()
+		state = registry.ProposalFailed
+	}
+	result := Refusal(err)
+	r.moveProposal(p, state, registry.Code(result.GetCode()))
+	result.Code = uint32(registry.CodeOK)
+	return result
+}
+
+// requireStillValid refuses a proposal of staff whose author or object is no longer what it was.
+func (r *Context) requireStillValid(p *registry.Proposal) error {
+	switch tx := &r.tx.ReadTx; {
+	case r.tx.IsRevokedAfter(p.Author, p.At):
+		return Refuse(registry.CodeAuthentication, "author", p.Author, "a certificate of its author has been revoked since")
+	case r.rules.IsOutdated(tx, p):
+		return cmp.Or(RequireUnchanged(tx, p.Bindings),
+			Refuse(registry.CodeConflict, "proposal", fmt.Sprint(p.Number), "the object has changed since the proposal was made: review it and send the command again"))
+	default:
+		return r.rules.requireRoleToDecide(tx, p.Author, p)
+	}
+}
+
+// applyProposed does what the author wanted, in the author's name.
+func (r *Context) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
+	command := r.rules.Proposed(p)
+	cause := r.tx.Cause()
+	defer r.tx.SetCause(cause)
+	cause.Approver, cause.Actor, cause.Reason = r.actor.GetId(), p.Author, p.Reason
+	causeVerb(&cause, command, r.tx.FeatureLevel())
+	cause.Case, cause.SecretCase = casesOfCause(&r.tx.ReadTx, command)
+	r.tx.SetCause(cause)
+	approver, reason := r.actor, r.reason
+	defer func() {
+		r.actor, r.reason, r.behalf, r.isApproved, r.proposedOn = approver, reason, "", false, time.Time{}
+	}()
+	r.actor, r.reason, r.proposedOn = command.GetActor(), command.GetReason(), p.Day
+	r.isApproved = r.tx.FeatureLevel() >= registry.LevelProposalLife
+	if err := r.admit(command, command.row.From); err != nil { // the author's rights count when it takes effect
+		return nil, err
+	}
+	return r.run(command)
+}

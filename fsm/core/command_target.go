@@ -1,0 +1,106 @@
+package core
+
+import (
+	"cmp"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Target says what a command is about.
+type Target struct {
+	// kind is set if the name is that of an object with a history.
+	kind registry.ObjectKind
+	name func(body proto.Message) string
+}
+
+// About is the target of a command about one object.
+func About[C proto.Message](kind registry.ObjectKind, name func(C) string) Target {
+	return Target{kind: kind, name: func(body proto.Message) string { return name(bodyAs[C](body)) }}
+}
+
+// Named is a target that lists and the audit log show, and from which no right follows.
+func Named[C proto.Message](name func(C) string) Target { return About(0, name) }
+
+func NoTarget() Target { return Target{name: func(proto.Message) string { return "" }} }
+
+// Target returns the name or id of what a command is about, "" for nothing.
+func (command Command) Target() string {
+	if command.row.Target.name == nil {
+		return ""
+	}
+	return command.row.Target.name(command.body)
+}
+
+// storedTarget is Command.Target for the audit log and for results. Older levels took the first field
+// of any command for its subject.
+func storedTarget(tx *store.ReadTx, command Command) string {
+	if tx.FeatureLevel() >= registry.LevelStatedSubjects {
+		return command.Target()
+	}
+	return cmp.Or(command.Target(), command.GetRegistrarPassword().GetPasswordHash(), command.GetRetentionSet().GetUnusedContacts())
+}
+
+// roidOfTarget returns the object that a command is about, "" if there is none.
+func roidOfTarget(tx *store.ReadTx, command Command) registry.ROID {
+	switch name := command.Target(); command.row.Target.kind {
+	case registry.KindDomain:
+		if d, found := tx.Domain(registry.DomainName(name)); found {
+			return d.ROID
+		}
+	case registry.KindHost:
+		if h, found := tx.Host(registry.DomainName(name)); found {
+			return h.ROID
+		}
+	case registry.KindContact:
+		if c, found := tx.Contact(registry.ContactID(name)); found {
+			return c.ROID
+		}
+	case registry.KindOrg:
+		if o, found := tx.Org(registry.OrgID(name)); found {
+			return o.ROID
+		}
+	case registry.KindRegistrar:
+		if g, found := tx.Registrar(registry.RegistrarID(name)); found {
+			return g.ROID
+		}
+	case registry.KindTLD:
+		if t, found := tx.TLD(registry.DomainName(name)); found {
+			return t.ROID
+		}
+	case registry.KindCase:
+		return store.CaseROID(name)
+	case registry.KindApplication:
+		return registry.ROID(name)
+	default:
+	}
+	return ""
+}
+
+// tldOf returns the one TLD that a command reaches, false if it reaches further: what belongs to no
+// TLD belongs to all.
+func tldOf(tx *store.ReadTx, command Command) (tld registry.DomainName, isAboutOne bool) {
+	switch row := command.row; {
+	case row.tld != nil:
+		tld = row.tld(tx, command)
+	case row.Target.kind == registry.KindTLD:
+		tld = registry.DomainName(command.Target())
+	case row.Target.kind == registry.KindDomain, row.Target.kind == registry.KindHost:
+		tld = tldAbove(tx, command.Target())
+	}
+	return tld, tld != ""
+}
+
+// tldAbove returns the TLD of the registry in which the name lies, "" for none.
+func tldAbove(tx *store.ReadTx, name string) registry.DomainName {
+	if tld, found := tx.TLDOf(registry.DomainName(name)); found {
+		return tld.Name
+	}
+	return ""
+}
+
+func tldField[C interface{ GetTld() string }](_ *store.ReadTx, command Command) registry.DomainName {
+	return registry.DomainName(bodyOf[C](command).GetTld())
+}

@@ -1,0 +1,149 @@
+package core
+
+import (
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Command is a command of the log together with its row.
+type Command struct {
+	*fsmpb.Command
+	rules *Rules
+	// row is zero, and body and field are nil, for a command that this program does not know.
+	row   *Row
+	body  proto.Message
+	field protoreflect.FieldDescriptor
+	paid  *Paid
+}
+
+// Lookup finds the row of a command.
+func (rules *Rules) Lookup(command *fsmpb.Command) Command {
+	message := command.ProtoReflect()
+	field := message.WhichOneof(message.Descriptor().Oneofs().Get(0)) // a command has this one only
+	if field == nil {
+		return Command{Command: command, rules: rules, row: &Row{}}
+	}
+	return Command{Command: command, rules: rules, row: rules.rowNamed(field.Name()), body: message.Get(field).Message().Interface(), field: field}
+}
+
+func (rules *Rules) rowNamed(verb protoreflect.Name) *Row {
+	if row := rules.rows[verb]; row != nil {
+		return row
+	}
+	return &Row{}
+}
+
+// bodyOf returns the body of a command that is known to be a C.
+func bodyOf[C any](command Command) C { return bodyAs[C](command.body) }
+
+// Senders are those who may send a command. What is admitted by no row is refused; which objects a registrar may touch is
+// decided by each command from the sponsor.
+type Senders uint16
+
+const (
+	// FromCluster: the nodes themselves and the leader's own loops.
+	FromCluster Senders = 1 << iota
+	// FromOperatorCall: an operator, through a call that is for this command.
+	FromOperatorCall
+	// viaExecute: the tools of operators and of registrars' people send the command as it is.
+	viaExecute
+	// fromRegistrar: an active registrar, by its software or by those of its people who look after
+	// its names.
+	fromRegistrar
+	// FromSuspended: a suspended one too, because nothing changes but its own queue or count of
+	// failures.
+	FromSuspended
+
+	// FromPerson: one of a registrar's people.
+	FromPerson
+	// FromOffline: whoever restores or recovers the cluster from a data directory.
+	FromOffline
+
+	FromOperator = FromOperatorCall | viaExecute
+
+	// What an operator sends is for the staff of one role: keepers, unless the row names another.
+	ForSupport Senders = 1 << 8
+	ForPolicy  Senders = 1 << 9
+	// ForAnyStaff: what is sent says itself which role it takes.
+	ForAnyStaff Senders = 1 << 10
+	ForFinance  Senders = 1 << 13
+)
+
+// Row says everything about a command that does not follow from its effects. It is zero for an
+// unknown one. TestTableOfCommands says which answers a row still lacks.
+type Row struct {
+	// Title says what was done, for the audit log and the history.
+	Title string
+	// Since is the feature level from which on the command exists; 4 is the first release.
+	Since uint32
+	From  Senders
+	// Relay tells when another node than the leader may send a command that is FromCluster.
+	Relay Relay
+	// roles replaces the role in From, where the roles depend on what the command says.
+	roles func(Command) []registry.PersonRole
+	// Person reports whether one of a registrar's people may send the command. Without it, those who
+	// look after names may send what the registrar's software may.
+	Person func(registry.RegistrarID, *registry.Person, Command) bool
+	Traits Traits
+
+	Target Target
+	// tld returns the one TLD that the command reaches, where that is not the TLD of its target.
+	tld func(*store.ReadTx, Command) registry.DomainName
+	// within reports whether staff of some TLDs may send a command that has no single TLD.
+	within func(tx *store.ReadTx, operator string, tlds []registry.DomainName, command Command) bool
+	// Event is set if the command changes how the registry as a whole behaves.
+	Event ClusterEvent
+
+	Second  SecondPerson
+	Handler Handler
+}
+
+// Handler checks and applies the body of a command.
+type Handler struct {
+	// check finds what is wrong with the shape of a body: all that can be said without the state.
+	check func(*Checker, proto.Message)
+	// apply does what a body says.
+	apply func(*Context, proto.Message, *Paid) (*fsmpb.Result, error)
+}
+
+// Handle returns the handler for a body that is a C. A nil check has nothing to look at.
+func Handle[C proto.Message](check func(*Checker, C), apply func(*Context, C) (*fsmpb.Result, error)) Handler {
+	return handlePayable(check, func(r *Context, c C, _ *Paid) (*fsmpb.Result, error) { return apply(r, c) })
+}
+
+// handlePayable is Handle for a command that can be the order of a direct customer who has paid for it.
+func handlePayable[C proto.Message](check func(*Checker, C), apply func(*Context, C, *Paid) (*fsmpb.Result, error)) Handler {
+	return Handler{
+		check: func(k *Checker, body proto.Message) {
+			if c := bodyAs[C](body); check != nil {
+				check(k, c)
+			}
+		},
+		apply: func(r *Context, body proto.Message, paid *Paid) (*fsmpb.Result, error) {
+			return apply(r, bodyAs[C](body), paid)
+		},
+	}
+}
+
+// Using gives the function of a command what it needs of another subject.
+func Using[T, C any](other T, apply func(*Context, T, C) (*fsmpb.Result, error)) func(*Context, C) (*fsmpb.Result, error) {
+	return func(r *Context, c C) (*fsmpb.Result, error) { return apply(r, other, c) }
+}
+
+func bodyAs[C any](body proto.Message) C {
+	c, is := body.(C)
+	if !is {
+		panic("a row of the table of commands has a function for another command")
+	}
+	return c
+}
+
+// commandFamilies have the rows of the core's own commands.
+var commandFamilies = []map[protoreflect.Name]Row{
+	domainCommands, importCommands, contactCommands, hostCommands, delegationCommands, planCommands,
+	registrarCommands, accessCommands, tldCommands, launchCommands, caseCommands, clusterCommands,
+}

@@ -1,0 +1,184 @@
+package core
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Context is what the rules of one command work with: the transaction, the time, the actor, and the gated writes.
+type Context struct {
+	rules *Rules
+	tx    *store.Tx
+	now   time.Time // registry time
+	// level is the cluster's feature level.
+	level  uint32
+	actor  *fsmpb.Actor
+	reason string // why an operator does it
+	// behalf is the registrar for whom an operator acts; "": the actor acts for itself.
+	behalf  registry.RegistrarID
+	clTRID  string
+	effects *Effects
+	watched []watchedBalance
+	// extraWork is the work that a due item took beyond the usual amount.
+	extraWork int
+	// parts is over how many entries the running job spreads its step; 0 means 1.
+	parts int
+	// createdCount counts the objects that the command created as a side effect, which keeps their
+	// identifiers distinct.
+	createdCount uint64
+	// isApproved is set if staff has approved the change.
+	isApproved bool
+	// proposedOn is the Day of the proposal that is being applied, and otherwise zero.
+	proposedOn time.Time
+	// isDeferred is set if a due item can only continue with the next tick.
+	isDeferred bool
+	// isSecret keeps change messages from registrars, because the command is about a secret case.
+	isSecret bool
+
+	// party is on whose authority objects are changed at the moment.
+	party Party
+	// isMirroring is set for an import into a following TLD, which decides itself what it may change.
+	isMirroring bool
+	// obeysLocks is set while staff undo changes, which passes no lock.
+	obeysLocks bool
+	// refusal is the first one of the gate.
+	refusal error
+	// staffEffects are the effects of all that staff has changed.
+	staffEffects Effect
+	// counted holds the names that have counted against a change limit.
+	counted map[registry.DomainName]bool
+	// isSharingRegistrant is set while the variants of a name get its new registrant.
+	isSharingRegistrant bool
+	// checkedName has passed the rules on labels in this command, so the gate need not ask them again.
+	checkedName registry.DomainName
+	// isClockStopped keeps a manual clock from moving on in this tick.
+	isClockStopped bool
+	// observe, if it is set, sees each change before the gate writes it. Previews and moves set it.
+	observe func(change)
+}
+
+// Has reports whether the rule of the feature level holds.
+func (r *Context) Has(level uint32) bool { return r.level >= level }
+
+// setLevel raises the feature level.
+func (r *Context) setLevel(level uint32) {
+	r.level = level
+	r.tx.SetFeatureLevel(level)
+}
+
+// Apply applies one command of the log at the registry time now. A refusal is a result too, and then nothing is written.
+func (rules *Rules) Apply(tx *store.Tx, logged *fsmpb.Command, now time.Time, effects *Effects) *fsmpb.Result {
+	command := rules.Lookup(logged)
+	at := tx.At()
+	level := tx.FeatureLevel()
+	r := &Context{
+		rules: rules, tx: tx, now: now, level: level, effects: effects,
+		actor: command.GetActor(), party: partyOf(command.GetActor()), reason: command.GetReason(), clTRID: command.GetCltrid(),
+	}
+	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: personOrAgent(r.actor), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}
+	causeVerb(&cause, command, level)
+	if level >= registry.LevelCauseDetails {
+		cause.Node = cmp.Or(command.GetRequestId().GetViaNode(), command.GetRequestId().GetOriginNode())
+	}
+	cause.Case, cause.SecretCase = casesOfCause(&tx.ReadTx, command)
+	tx.SetCause(cause)
+	result, err := r.apply(command)
+	if err != nil {
+		tx.Drop()
+		result = Refusal(err)
+	} else {
+		r.forgetCopies()
+		r.warnOfDelegation(command.GetDelegationWarning())
+		r.tellLowBalances()
+		recordClusterChange(tx, command, result.GetProposal())
+	}
+	result.Term, result.Index, result.Position = at.Term, at.Index, at.InEntry
+	result.TimeMs, result.RequestDigest = tx.Now().UnixMilli(), command.GetRequestId().GetDigest()
+	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
+		queue := tx.PollQueue(r.RegistrarID())
+		result.QueueCount, result.QueueHead = queue.Count, queue.Head
+	}
+	return result
+}
+
+// TrialContext returns a context in which the registry itself acts, on a transaction that is never committed.
+func (rules *Rules) TrialContext(trial *store.Tx, now time.Time) *Context {
+	return &Context{rules: rules, tx: trial, now: now, level: trial.FeatureLevel(), effects: &Effects{}}
+}
+
+// apply checks the command's shape and the actor's kind, and does what it says. A
+// *registry.Error means that the rules refuse it; whatever was written is dropped then.
+func (r *Context) apply(command Command) (*fsmpb.Result, error) {
+	if len(command.ProtoReflect().GetUnknown()) > 0 || command.GetBody() == nil {
+		panic(&Halt{Index: r.tx.At().Index, Reason: "it holds a command that this program does not know"})
+	}
+	if err := command.validate(r.tx.FeatureLevel()); err != nil {
+		return nil, err
+	}
+	if err := r.admit(command, command.row.From); err != nil {
+		return nil, err
+	}
+	if err := r.checkBaseVersion(command.GetSeen()); err != nil {
+		return nil, err
+	}
+	if rules, applies := r.approvalRulesFor(command); applies {
+		return r.runOrHold(command, &rules)
+	}
+	if r.actor.GetContact() != "" {
+		return r.runForContact(command)
+	}
+	return r.run(command)
+}
+
+// run does what a command says, unless it or the gate refuses.
+func (r *Context) run(command Command) (*fsmpb.Result, error) {
+	result, err := command.row.Handler.apply(r, command.body, command.paid)
+	if err == nil {
+		err = r.refusal
+	}
+	r.refusal = nil
+	return result, err
+}
+
+// Drop forgets all that the command has written so far.
+func (r *Context) Drop() {
+	r.tx.Drop()
+	r.watched, r.createdCount = nil, 0
+}
+
+// Refusal turns an error of the rules into a result. Any other error is a defect and stops the
+// node.
+func Refusal(err error) *fsmpb.Result {
+	var refused *registry.Error
+	if !errors.As(err, &refused) {
+		panic(err)
+	}
+	detail := &fsmpb.FieldError{Field: refused.Field, Value: refused.Value, Reason: refused.Reason}
+	if rule := refused.Rule; rule != nil {
+		detail.Rule = append([]string{rule.Key}, rule.Values...)
+	}
+	return &fsmpb.Result{Code: uint32(refused.Code), Errors: []*fsmpb.FieldError{detail}}
+}
+
+// OK returns a result that says only that it is done.
+func OK() *fsmpb.Result { return &fsmpb.Result{Code: uint32(registry.CodeOK)} }
+
+// Refuse makes a refusal by the rules.
+func Refuse(code registry.Code, field, value, reason string, args ...any) error {
+	return &registry.Error{Code: code, Field: field, Value: value, Reason: fmt.Sprintf(reason, args...)}
+}
+
+// Effects says what applying a batch may have made necessary elsewhere on the node.
+type Effects struct {
+	Published bool // a zone has a new serial
+	Dirty     bool // names await publication
+	// HashComparedIndex is the index at which the state hash was last found equal to the
+	// leader's, 0 if no entry compared them.
+	HashComparedIndex uint64
+}

@@ -1,0 +1,103 @@
+package core
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// CurrencyOfNewAccount returns the currency of a new registrar for which none was given: that of the
+// first TLD that it is accredited for or, without one, that of all TLDs. served has the currency of each TLD.
+func CurrencyOfNewAccount(served map[string]string, tlds []string) (string, error) {
+	if len(tlds) > 0 {
+		if currency, found := served[tlds[0]]; found {
+			return currency, nil
+		}
+		return "", Refuse(registry.CodeObjectDoesNotExist, "tld", tlds[0], "there is no such TLD here; see: cadastre tld list")
+	}
+	if all := slices.Compact(slices.Sorted(maps.Values(served))); len(all) == 1 {
+		return all[0], nil
+	}
+	return "", Refuse(registry.CodeParameterMissing, "currency", "", "give the currency of the account, or a TLD whose currency it takes")
+}
+
+// TLDCurrencies returns the currency of each TLD.
+func TLDCurrencies(tx *store.ReadTx) map[string]string {
+	served := map[string]string{}
+	for _, tld := range tx.TLDs() {
+		served[string(tld.Name)] = tld.Policy.Currency
+	}
+	return served
+}
+
+// requireCurrency refuses a code that is not on the list, unless a TLD had it before codes were checked.
+func requireCurrency(tx *store.ReadTx, level uint32, code string) error {
+	if err := policy.CheckCurrency(code); err != nil || level < registry.LevelListedCodes {
+		return err
+	}
+	err := registry.CheckCurrency(code)
+	if err != nil && slices.ContainsFunc(tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.Currency == code }) {
+		return nil
+	}
+	return err
+}
+
+// requireWholePrices refuses prices of a policy that are finer than its currency. Those that the
+// policy had before may stay, so that no other change has to wait for new prices. old is nil for a new TLD.
+func (r *Context) requireWholePrices(old, next *registry.TLD) error {
+	unit, had := r.Unit(next.Policy.Currency), map[int64]bool{}
+	if old != nil && old.Policy.Currency == next.Policy.Currency {
+		for _, minor := range old.Policy.Amounts() {
+			had[minor] = true
+		}
+	}
+	for key, minor := range next.Policy.Amounts() {
+		if err := unit.Check(key, minor); err != nil && !had[minor] {
+			return err
+		}
+	}
+	return nil
+}
+
+// RequireWholeChange refuses a change of a balance that is finer than the currency, unless it settles
+// a fraction that the account has from earlier prices or tax.
+func (r *Context) RequireWholeChange(id registry.RegistrarID, currency, field string, changeMinor int64) error {
+	unit := r.Unit(currency)
+	err := unit.Check(field, changeMinor)
+	if err != nil && unit.Holds(registry.Sum(r.tx.BalanceMinor(store.RegistrarAccount(id), currency), changeMinor)) {
+		return nil
+	}
+	return err
+}
+
+// requireWholeTerms checks the currencies that an update adds, and its amounts.
+func (r *Context) requireWholeTerms(old *registry.Registrar, c *fsmpb.RegistrarUpdate) error {
+	for _, code := range c.GetAddCurrencies() {
+		if err := requireCurrency(&r.tx.ReadTx, r.level, code); err != nil && !old.HasAccount(code) {
+			return err
+		}
+	}
+	currency := cmp.Or(c.GetAccountCurrency(), old.Currency)
+	return cmp.Or(r.Unit(currency).Check("credit_limit", c.GetCreditLimitMinor()), r.Unit(currency).Check("low_balance", c.GetLowBalanceMinor()),
+		r.RequireWholeChange(old.ID, currency, "deposit", c.GetDepositMinor()))
+}
+
+// requireFirstAccount checks the account of a new registrar.
+func (r *Context) requireFirstAccount(c *fsmpb.RegistrarCreate, tlds []registry.DomainName) error {
+	for _, name := range tlds {
+		if currency := r.tx.CurrencyOf(name); currency != c.GetCurrency() && r.Has(registry.LevelWorkableSettings) {
+			return Refuse(registry.CodeParameterPolicy, "tld", string(name),
+				"prices under this TLD are in %s, and the registrar's account is in %s; "+
+					"give it that currency, or leave the TLD out and add it later with an account of its own",
+				currency, c.GetCurrency())
+		}
+	}
+	unit := r.Unit(c.GetCurrency())
+	return cmp.Or(unit.Check("credit_limit", c.GetCreditLimitMinor()), unit.Check("low_balance", c.GetLowBalanceMinor()),
+		unit.Check("deposit", c.GetOpeningDepositMinor()))
+}

@@ -1,0 +1,204 @@
+package core
+
+import (
+	"time"
+
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// The steps in the life of a name. Registrars, staff, cases, ticks and imports all take them
+// through these functions.
+
+// extension is a further term of a registration.
+type extension struct {
+	until time.Time
+	years uint32
+	// row is the ledger row that paid for it, 0 if it was free.
+	row uint64
+	// grace is the period, from at on, in which a deletion takes it back; 0 for none.
+	grace registry.GraceKind
+	at    time.Time
+	paid  *Paid
+}
+
+// extendTerm gives the new version of a domain a later expiry. A name that had expired no longer
+// has.
+func (r *Context) extendTerm(tld *registry.TLD, next *registry.Domain, by extension) {
+	if by.grace != 0 && by.paid == nil {
+		next.Graces = append(runningGraces(next.Graces, by.at), registry.Grace{
+			Kind: by.grace, EndsAt: policy.AddDays(by.at, graceDays(tld, by.grace)), ChargeRow: by.row,
+			RevertsTo: r.revertsTo(next.ExpiresAt, by.until, by.years),
+		})
+	}
+	next.ExpiresAt = by.until
+	if by.grace == registry.GraceRenew && !by.until.After(r.now) && r.Has(registry.LevelPausedPeriods) {
+		return // it had expired for longer, under a lock, and still has
+	}
+	next.ExpiryGraceEndsAt, next.ExpiryWaits = time.Time{}, false
+	if by.grace == registry.GraceTransfer && !by.until.After(by.at) && r.Has(registry.LevelPausedPeriods) {
+		r.giveTimeToRenew(tld, next, by.at)
+	}
+}
+
+// giveTimeToRenew is for a name that is back, or with a new registrar, although its term has ended.
+func (r *Context) giveTimeToRenew(tld *registry.TLD, next *registry.Domain, at time.Time) {
+	if RenewsItself(&r.tx.ReadTx, tld, next) {
+		next.PeriodsAsOf = at // the grace period of the next tick's renewal begins then
+		return
+	}
+	next.ExpiryGraceEndsAt = Later(policy.AddDays(at, tld.Policy.ExpiryGraceDays), at.Add(timeToRenew))
+}
+
+func graceDays(tld *registry.TLD, kind registry.GraceKind) uint32 {
+	switch kind {
+	case registry.GraceAdd:
+		return tld.Policy.AddGraceDays
+	case registry.GraceRenew:
+		return tld.Policy.RenewGraceDays
+	case registry.GraceAutoRenew:
+		return tld.Policy.AutoRenewGraceDays
+	default:
+		return tld.Policy.TransferGraceDays
+	}
+}
+
+// renew charges the sponsor for further years and returns the new version of the domain.
+func (r *Context) renew(tld *registry.TLD, d *registry.Domain, until time.Time, years uint32, priceMinor int64, paid *Paid) *registry.Domain {
+	next := *d
+	row := r.charge(tld, d.Sponsor, store.LedgerRenew, d, years, priceMinor, paid)
+	r.extendTerm(tld, &next, extension{until: until, years: years, row: row, grace: registry.GraceRenew, at: r.now, paid: paid})
+	return &next
+}
+
+// changeSponsor gives a domain and the hosts below it to another registrar. What the former one
+// asked for ends, and its transfer code is void. finish completes the new version.
+func (r *Context) changeSponsor(old *registry.Domain, to registry.RegistrarID, at time.Time, finish func(next *registry.Domain)) *registry.Domain {
+	old = r.voidUpdate(old)
+	r.tellHolderOfEvent(old, registry.NoticeTransferred, registry.NoticeEvent{Losing: old.Sponsor, Gaining: to, Date: at})
+	next := *old
+	next.Sponsor, next.TransferredAt, next.AuthInfo = to, at, registry.AuthInfo{}
+	if r.Has(registry.LevelRequestLife) {
+		next.UnlockAsk = nil
+	}
+	finish(&next)
+	r.touched(&next.Provenance, at)
+	r.putDomain(old, &next)
+	r.moveSubordinateHosts(&next, at)
+	return &next
+}
+
+// ending says how a name ends.
+type ending struct {
+	at time.Time
+	// refunds gives back what the running grace periods allow. In that of the create, the name is
+	// purged.
+	refunds bool
+	// purges skips the redemption period.
+	purges bool
+	// atOnce purges in this command where no hosts lie below the name. Otherwise the next ticks do.
+	atOnce bool
+}
+
+// endName deletes a domain, together with all that is pending for it. It returns the refunds in
+// minor units, and whether the name is free already.
+func (r *Context) endName(tld *registry.TLD, d *registry.Domain, how ending) (refundedMinor int64, isGone bool) {
+	if d.Transfer.IsPending() {
+		d = r.FailDomainTransfer(d, registry.TransferServerCancelled, how.at)
+	}
+	if d.Pending != nil && r.Has(registry.LevelRequestLife) {
+		d = r.closeRequest(d, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
+	}
+	if IsUngranted(d) && r.Has(registry.LevelRequestLife) {
+		if r.hasOnlyWaitingHosts(d) {
+			r.putDomain(d, nil)
+			return 0, true
+		}
+		how = ending{at: how.at, purges: true}
+	}
+	if d.Phase == registry.PhaseNone {
+		expiresAt := d.ExpiresAt
+		var inAddGrace bool
+		if how.refunds {
+			expiresAt = r.expiryWithoutRefunds(d)
+			refundedMinor, inAddGrace = r.refundForDeletion(d)
+			how.purges = how.purges || inAddGrace
+		}
+		if !inAddGrace && !IsUngranted(d) {
+			r.countEndedTerm(d.TLD, expiresAt, 1)
+		}
+		if how.purges && how.atOnce && !r.hasServersBelow(d) {
+			r.purgeDomain(d)
+			return refundedMinor, true
+		}
+		r.redeem(tld, d, expiresAt, how.at)
+	}
+	if how.purges {
+		r.purgeSoon(d.Name)
+	}
+	return refundedMinor, false
+}
+
+// countEndedTerm keeps the count from which the renewal rate is computed.
+func (r *Context) countEndedTerm(tld registry.DomainName, endsAt time.Time, by int64) {
+	if r.Has(registry.LevelRenewalRate) {
+		r.tx.CountEndedTerm(tld, registry.MonthOf(endsAt), by)
+	}
+}
+
+// hasServersBelow reports whether the purge of a domain has hosts, or delegations of others, to see
+// to.
+func (r *Context) hasServersBelow(d *registry.Domain) bool {
+	return len(r.tx.SubordinateHosts(d.Name, 1)) > 0 || r.Has(registry.LevelGate) && len(r.usersBelow(d, 1)) > 0
+}
+
+// hasOnlyWaitingHosts reports whether nothing hangs on a name that was never granted. Hosts that
+// were known before it, without addresses, go on waiting for its next holder.
+func (r *Context) hasOnlyWaitingHosts(d *registry.Domain) bool {
+	hosts := r.tx.SubordinateHosts(d.Name, purgeSubordinateLimit)
+	if len(hosts) == 0 {
+		return len(r.usersBelow(d, 1)) == 0
+	}
+	for _, name := range hosts {
+		if host, found := r.tx.Host(name); found && len(host.Addresses) > 0 {
+			return false
+		}
+	}
+	_, waits := r.tx.Task(store.TaskHostsWait, string(d.Name))
+	return waits
+}
+
+// redeem takes the domain out of the zone. It can be restored until the redemption period ends.
+func (r *Context) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, at time.Time) {
+	next := *domain
+	next.ExpiresAt = expiresAt
+	next.Statuses = domain.Statuses.With(registry.StatusPendingDelete)
+	if r.Has(registry.LevelRequestLife) {
+		next.Statuses, next.ExpiryWaits = next.Statuses.Without(registry.StatusPendingCreate), false
+		next.EndedUngranted = IsUngranted(domain)
+	}
+	next.Phase = registry.PhaseRedemption
+	next.PhaseEndsAt = policy.AddDays(at, tld.Policy.RedemptionDays)
+	next.Graces = nil
+	next.ExpiryGraceEndsAt = time.Time{}
+	r.touched(&next.Provenance, at)
+	r.setDelegation(domain, &next)
+}
+
+// restored returns the new version of a deleted domain that is back. One that has expired is
+// renewed by the next tick where its TLD does that, and can otherwise be renewed for some days.
+func (r *Context) restored(tld *registry.TLD, d *registry.Domain, renewal *extension) *registry.Domain {
+	next := *d
+	r.countEndedTerm(d.TLD, d.ExpiresAt, -1)
+	next.Phase, next.PhaseEndsAt = registry.PhaseNone, time.Time{}
+	next.RedemptionEndsAt, next.RestoreRequestedAt, next.RestoreAgreed = time.Time{}, time.Time{}, registry.AgreedPrices{}
+	next.Statuses = d.Statuses.Without(registry.StatusPendingDelete)
+	if renewal != nil {
+		r.extendTerm(tld, &next, *renewal)
+	}
+	if r.Has(registry.LevelAgreedRestore) && !next.ExpiresAt.After(r.now) {
+		r.giveTimeToRenew(tld, &next, r.now)
+	}
+	return &next
+}

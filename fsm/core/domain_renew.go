@@ -1,0 +1,49 @@
+package core
+
+import (
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// domainRenew extends a registration. The expiry date that the registrar believes in must
+// be right, so that a repeated command does not renew twice (RFC 5731 section 3.2.3).
+func (r *Context) domainRenew(c *fsmpb.DomainRenew, paid *Paid) (*fsmpb.Result, error) {
+	domain, tld, err := r.ownDomain(c.GetName())
+	if err != nil {
+		return nil, err
+	}
+	registrar, err := r.requireAccredited(tld.Name)
+	if err != nil {
+		return nil, err
+	}
+	if forbidding := FirstOf(domain.Statuses, registry.StatusClientRenewProhibited, registry.StatusServerRenewProhibited,
+		registry.StatusPendingDelete, registry.StatusPendingTransfer, registry.StatusPendingCreate); forbidding != "" {
+		return nil, Refuse(registry.CodeStatusProhibits, "status", string(forbidding), "the status forbids renewal")
+	}
+	if current := domain.ExpiresAt.Format(time.DateOnly); current != c.GetCurrentExpiryDate() {
+		return nil, Refuse(registry.CodeParameterPolicy, "curExpDate", c.GetCurrentExpiryDate(), "the registration expires on another date (RFC 5731 section 3.2.3)")
+	}
+	years, err := policy.PeriodYears(tld, c.GetPeriodYears())
+	if err != nil {
+		return nil, err
+	}
+	until := policy.AddYears(domain.ExpiresAt, years)
+	if err := policy.CheckTerm(r.now, until); err != nil {
+		return nil, err
+	}
+	quote := r.price(tld, policy.Renewal(domain, years, r.now), paid)
+	prices, price := quote.List, quote.Minor
+	if err := r.requirePayment(tld, registrar, &prices, c.GetFee(), price); err != nil {
+		return nil, err
+	}
+	next := r.renew(tld, domain, until, years, price, paid)
+	r.updated(&next.Provenance)
+	r.putDomain(domain, next)
+	result := OK()
+	result.ExpiresAtMs = next.ExpiresAt.UnixMilli()
+	r.settled(result, tld, price, years)
+	return result, nil
+}

@@ -1,0 +1,209 @@
+package core
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// What happens to a name at the end of its deletion, from registry.LevelDrops on: it is free at its
+// announced time, unless it is held for an auction, and then has a falling price.
+
+// purgeStepsOfCreate bounds the steps of a purge that a create takes, and with them the delegations
+// that it changes. Ticks do the rest of a larger purge within a second.
+const purgeStepsOfCreate = 10
+
+// announcedPurgeWork is what a purge in a TLD with a drop list counts in a tick beyond the usual. Such
+// purges come all at once and at the busiest moment, and creates do not wait for them, so that short
+// ticks serve better than few.
+const announcedPurgeWork = 19
+
+// waitingVariants is how many registered variants of a released name are looked at. If there are that
+// many, the record of the release is kept as if one of them waited for review.
+const waitingVariants = 100
+
+// checkName is policy.CheckName for one who takes the name. If the time of its purge has come and no
+// tick has done that yet, it is done first.
+func (r *Context) checkName(request *policy.NameRequest) (registry.IDN, error) {
+	named, err := r.checkFreeName(request)
+	if policy.ReasonOf(err) != policy.UnavailableRegistered || !r.Has(registry.LevelDrops) {
+		return named, err
+	}
+	d, _ := r.tx.Domain(request.Name)
+	at := policy.ScheduledPurge(r.tx, request.TLD, d)
+	if at.IsZero() || at.After(r.now) {
+		return named, err
+	}
+	if !r.purgeAsTick(request.TLD, d, at) {
+		return named, Refuse(registry.CodeObjectExists, "name", string(d.Name), "many delegations use hosts below the name, and its purge has not finished: try again in a second")
+	}
+	return r.checkFreeName(request)
+}
+
+// purgeAsTick purges the domain on the registry's own authority, so that neither the rules for
+// registrars apply nor the history of the former holder names the next one. It reports whether the
+// domain is gone.
+func (r *Context) purgeAsTick(tld *registry.TLD, d *registry.Domain, at time.Time) bool {
+	const mostUsers = purgeStepsOfCreate * releaseStep
+	if len(r.usersBelow(d, mostUsers+1)) > mostUsers {
+		return false
+	}
+	actor := &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}
+	cause := store.Cause{ActorKind: uint32(actor.GetKind()), Actor: actor.GetId()}
+	causeVerb(&cause, r.rules.Lookup(&fsmpb.Command{Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}), r.level)
+	defer r.actAs(&cause)()
+	tick := &Context{rules: r.rules, tx: r.tx, now: r.now, level: r.level, effects: r.effects, actor: actor, party: ByRegistry}
+	for range purgeStepsOfCreate {
+		if tick.endPendingDelete(tld, d, at); !r.tx.HasDomain(d.Name) {
+			return true
+		}
+	}
+	return false
+}
+
+// releaseName purges a domain whose deletion ended at a time, and begins what its TLD has for names
+// that become free. A name that was purged early, or that nobody could register, has no auction.
+func (r *Context) releaseName(tld *registry.TLD, d *registry.Domain, at time.Time) {
+	p := &tld.Policy
+	if p.DropList {
+		r.extraWork += announcedPurgeWork
+	}
+	if r.tx.IsPurgeOrdered(d) {
+		r.tx.ForgetPurgeOrder(d)
+	} else if p.AuctionDays > 0 || len(p.DropFees) > 0 {
+		released := &registry.ReleasedName{Name: d.Name, VariantKey: r.currentVariantKey(d), PurgedAt: at, FreeAt: at, AsOf: at}
+		if until := policy.AddDays(at, p.AuctionDays); p.AuctionDays > 0 && policy.IsOpenAfterDrop(r.tx, tld, d.Name, until) {
+			released.FreeAt = until
+			cause := r.tx.Cause()
+			cause.AuctionUntil = until
+			defer r.actAs(&cause)()
+		}
+		r.tx.PutReleasedName(released)
+	}
+	r.purgeDomain(d)
+}
+
+// awardName makes the token the only one that opens a name which is held for an auction. The name
+// stays held for as long as the token is valid, and never becomes free earlier than was announced.
+func (r *Context) awardName(token *registry.AllocationToken) error {
+	name := token.Name
+	tld, _ := r.tx.TLDOf(name) // the caller has seen that there is one
+	held, until := policy.HeldName(r.tx, name)
+	switch {
+	case r.tx.HasDomain(name):
+		return Refuse(registry.CodeObjectExists, "name", string(name), "the name is registered: ask for a token after the event auction.opened, and before the winner has registered it")
+	case held == nil:
+		return Refuse(registry.CodeStatusProhibits, "name", string(name), "the name is not held for an auction, or no longer")
+	case !policy.IsOpenAfterDrop(r.tx, tld, name, r.now) || len(policy.KeptByCases(r.tx, tld, name)) > 0:
+		return Refuse(registry.CodeStatusProhibits, "name", string(name), "the registry has withdrawn the name, so that the winner could not register it")
+	case token.ValidUntil.After(policy.AddDays(r.now, policy.MaxAuctionDays)):
+		return Refuse(registry.CodeParameterRange, "valid_until", token.ValidUntil.Format(time.RFC3339), "a winner's token is valid for at most %d days", policy.MaxAuctionDays)
+	case token.ValidUntil.IsZero():
+		token.ValidUntil = until
+	}
+	if !token.ValidFrom.Before(token.ValidUntil) {
+		return Refuse(registry.CodeParameterRange, "valid_from", token.ValidFrom.Format(time.RFC3339), "the name is free by then: give valid_until as well")
+	}
+	if former, found := r.tx.AllocationToken(held.WinnerSHA256); found && former.RevokedAt.IsZero() && !former.IsSpent() {
+		revoked := *former
+		revoked.RevokedAt = r.now
+		r.tx.PutAllocationToken(&revoked)
+	}
+	held.FreeAt, held.AsOf, held.WinnerSHA256 = Later(until, token.ValidUntil), r.now, token.SHA256
+	r.tx.PutReleasedName(held)
+	return nil
+}
+
+// namesWinnerOnly reports whether a token gives nothing but a name that is held for an auction.
+func namesWinnerOnly(c *fsmpb.AllocationTokenCreate) bool {
+	return c.GetAuction() && c.PriceMinor == nil && c.GetDiscountPercent() == 0 && !c.GetUnlocksReserved()
+}
+
+// requireDropFeeAgreed refuses a create that would be charged a drop fee without naming any fee.
+func requireDropFeeAgreed(o *offer, c *fsmpb.DomainCreate) error {
+	if o.dropFee == 0 || c.GetFee() != nil {
+		return nil
+	}
+	return Refuse(registry.CodeParameterMissing, "fee", "", "the name has just become free and has a drop fee; agree to %s %s with the fee extension (RFC 8748)",
+		registry.FormatAmount(registry.Sum(o.price, o.dropFee), o.tld.Policy.Currency), o.tld.Policy.Currency)
+}
+
+// chargeDropFee charges the sponsor of a new domain, whose only grace period is that of its create.
+func (r *Context) chargeDropFee(tld *registry.TLD, d *registry.Domain, amountMinor int64, paid *Paid) {
+	if amountMinor == 0 {
+		return
+	}
+	row := r.charge(tld, d.Sponsor, store.LedgerDropFee, d, 0, amountMinor, paid)
+	if tld.Policy.RefundDropFee {
+		d.Graces[0].DropFeeRow = row
+	}
+}
+
+// postponeRelease gives the auction of a name, or its drop fee and that of its variants, back the time
+// for which a create has waited that now comes to nothing. Nobody else could register them meanwhile.
+func (r *Context) postponeRelease(d *registry.Domain) {
+	if d.Pending.Need != registry.NeedCreate || !r.Has(registry.LevelDropFeeWaits) {
+		return
+	}
+	withFreezes, _ := r.tx.Postponed(d.TLD, d.CreatedAt, r.now)
+	waited := max(0, r.now.Sub(d.CreatedAt)-withFreezes.Sub(r.now)) // a freeze postpones both by itself
+	if won, found := r.tx.ReleasedName(d.Name); found && len(won.WinnerSHA256) > 0 && !d.CreatedAt.Before(won.PurgedAt) {
+		if until, _ := policy.HeldUntil(r.tx, won); until.After(d.CreatedAt) {
+			won.FreeAt = won.FreeAt.Add(waited)
+			r.tx.PutReleasedName(won)
+		}
+	}
+	if d.Pending.DropFeeMinor == 0 {
+		return
+	}
+	var names []registry.DomainName
+	r.tx.EachReleasedVariant(d.TLD, policy.VariantKey(d.Name, d.IDN), func(name registry.DomainName) bool {
+		names = append(names, name)
+		return true
+	})
+	for _, name := range names {
+		if released, found := r.tx.ReleasedName(name); found {
+			released.WaitedMs += waited.Milliseconds()
+			r.tx.PutReleasedName(released)
+		}
+	}
+}
+
+// holdsUpDropFee reports whether a create of the name or of a variant waits, so that its fee may go on.
+func (r *Context) holdsUpDropFee(n *registry.ReleasedName) bool {
+	if !r.Has(registry.LevelDropFeeWaits) {
+		return false
+	}
+	variants := r.tx.RegisteredVariants(n.Name.Parent(), n.Name, n.VariantKey, waitingVariants)
+	return len(variants) == waitingVariants || slices.ContainsFunc(append(variants, n.Name), func(name registry.DomainName) bool {
+		d, found := r.tx.Domain(name)
+		return found && IsUngranted(d)
+	})
+}
+
+// forgetReleases goes on with the daily walk over released names, and reports whether there are more.
+func (r *Context) forgetReleases() (more bool) {
+	return r.tx.WalkReleasedNames(r.now, tickRetentionLimit, func(n *registry.ReleasedName) {
+		if tld, found := r.tx.TLD(n.Name.Parent()); !found || policy.ForgetsRelease(r.tx, tld, n) && !r.holdsUpDropFee(n) {
+			r.tx.DeleteReleasedName(n)
+		}
+	})
+}
+
+func dropFeesFromProto(fees []*fsmpb.DropFee) (out []registry.DropFee) {
+	for _, fee := range fees {
+		out = append(out, registry.DropFee{Days: fee.GetDays(), AmountMinor: fee.GetAmountMinor()})
+	}
+	return out
+}
+
+func dropFeesToProto(fees []registry.DropFee) (out []*fsmpb.DropFee) {
+	for _, fee := range fees {
+		out = append(out, &fsmpb.DropFee{Days: fee.Days, AmountMinor: fee.AmountMinor})
+	}
+	return out
+}

@@ -1,0 +1,147 @@
+package core
+
+import (
+	"cmp"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// A following TLD is a copy of one that another registry still runs. This file begins and ends that
+// state. mirror.go makes the copy, and gate_following.go keeps everybody else from changing it.
+
+// forgetFollowedStep bounds the rows that one tick deletes after a TLD has stopped following.
+const forgetFollowedStep = 2000
+
+func (r *Context) importFollow(c *fsmpb.ImportFollow) (*fsmpb.Result, error) {
+	tld, err := r.RequireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	_, isForgetting := r.tx.Task(store.TaskFollowed, c.GetTld())
+	switch {
+	case tld.IsFollowing():
+		return nil, Refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "the TLD follows another registry already")
+	case !tld.FollowedUntil.IsZero():
+		return nil, Refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "the TLD has been live since %s, and cannot follow again", FormatTime(tld.FollowedUntil))
+	case !r.tx.HasNameCounts() || isForgetting:
+		return nil, Refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "the registry is still counting names, or clearing away a removed TLD: try again in a minute")
+	case r.tx.HasNames(tld.Name):
+		return nil, Refuse(registry.CodeAssociationForbids, "tld", c.GetTld(),
+			"only an empty TLD can follow another registry, and this one has names or open applications; see: cadastre domain list --tld %s", tld.Name)
+	}
+	r.putFollowing(tld, &registry.Following{Since: r.now})
+	r.tldChanged(tld, nil)
+	return OK(), nil
+}
+
+func (r *Context) putFollowing(tld *registry.TLD, state *registry.Following) {
+	next := *tld
+	if next.Following = state; state == nil {
+		next.FollowedUntil = r.now
+	}
+	r.tx.PutTLD(&next)
+}
+
+// FollowingTLD returns the TLD of the name, or a refusal unless it follows another registry.
+func FollowingTLD(tx *store.ReadTx, name string) (*registry.TLD, error) {
+	switch tld, found := tx.TLD(registry.DomainName(name)); {
+	case !found:
+		return nil, Refuse(registry.CodeObjectDoesNotExist, "tld", name, "there is no such TLD")
+	case !tld.IsFollowing():
+		return nil, Refuse(registry.CodeStatusProhibits, "tld", name, "the TLD does not follow another registry; see: cadastre import follow --help")
+	default:
+		return tld, nil
+	}
+}
+
+func errOtherRun(tld *registry.TLD) error {
+	return Refuse(registry.CodeStatusProhibits, "tld", string(tld.Name), "another import has begun or ended meanwhile; see: cadastre import status")
+}
+
+// importRun begins or ends an import. One that begins takes the place of any that has not ended.
+func (r *Context) importRun(c *fsmpb.ImportRun) (*fsmpb.Result, error) {
+	tld, err := FollowingTLD(&r.tx.ReadTx, c.GetTld())
+	if err != nil {
+		return nil, err
+	}
+	state, asOf := *tld.Following, importedTime(c.GetAsOfMs())
+	switch {
+	case c.GetEnds() && c.GetRun() == state.Run && state.RunAsOf.Equal(asOf):
+		state.RunAsOf, state.AsOf, state.Deposit, state.Misfits = time.Time{}, asOf, c.GetDeposit(), c.GetMisfits()
+		state.Resend = c.GetResend()
+	case c.GetEnds() || c.GetRun() != state.Run+1:
+		return nil, errOtherRun(tld)
+	case c.GetContinues() != "" && (c.GetContinues() != state.Deposit || asOf.Before(Later(state.AsOf, state.RunAsOf))):
+		return nil, Refuse(registry.CodeStatusProhibits, "deposit", c.GetContinues(),
+			"the deposits do not lead from the last import to %s or later: name all that are missing, or a full one", FormatTime(Later(state.AsOf, state.RunAsOf)))
+	default:
+		state.Run, state.RunAsOf, state.Deposit = c.GetRun(), asOf, c.GetContinues()
+	}
+	r.putFollowing(tld, &state)
+	return OK(), nil
+}
+
+// importFinish does no work for each name: ticks deal with those that are overdue.
+func (r *Context) importFinish(c *fsmpb.ImportFinish) (*fsmpb.Result, error) {
+	tld, err := FollowingTLD(&r.tx.ReadTx, c.GetTld())
+	switch {
+	case err != nil:
+		return nil, err
+	case c.GetRun() != tld.Following.Run,
+		c.GetAsOfMs() != 0 && (c.GetAsOfMs() != tld.Following.AsOf.UnixMilli() || c.GetMisfits() != tld.Following.Misfits):
+		return nil, errOtherRun(tld)
+	case !tld.Following.RunAsOf.IsZero():
+		return nil, Refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "the last import has not ended, so the data are partly old: wait for it, or run it again")
+	}
+	r.putFollowing(tld, nil)
+	r.endFollowing(tld)
+	return OK(), nil
+}
+
+// endFollowing has ticks clear up after a TLD that goes live or is removed.
+func (r *Context) endFollowing(tld *registry.TLD) {
+	if tld.IsFollowing() {
+		r.tx.PutTask(store.TaskFollowed, string(tld.Name), "")
+		r.tx.PutTask(store.TaskThaw, "", "")
+	}
+}
+
+func (r *Context) forgetFollowed() {
+	task, found := r.tx.FirstTask(store.TaskFollowed)
+	if !found {
+		return
+	}
+	if cursor := r.tx.ForgetFollowed(registry.DomainName(task.Subject), task.Cursor, r.Bound(forgetFollowedStep)); cursor != "" {
+		r.tx.PutTask(store.TaskFollowed, task.Subject, cursor)
+		return
+	}
+	r.tx.EndTask(store.TaskFollowed, task.Subject)
+}
+
+// takeOverOverdue treats a name that fell due while its TLD followed as if it were imported now, so
+// that going live purges nothing. It reports whether the name is such a one; it is then due anew.
+// The imports have announced this with reportOverdue.
+func (r *Context) takeOverOverdue(tld *registry.TLD, d *registry.Domain, due store.Due) bool {
+	if !due.At.Before(tld.FollowedUntil) || !d.PeriodsAsOf.Before(tld.FollowedUntil) {
+		return false
+	}
+	next := *d
+	(&importer{tx: &r.tx.ReadTx, now: r.now, result: OK()}).beginOverdue(tld, &next)
+	if next.PeriodsAsOf = r.now; d.Pending != nil {
+		pending := *d.Pending
+		pending.EndsAt, next.Pending = policy.AddDays(r.now, cmp.Or(tld.Policy.Approval.Days, defaultStaffDays)), &pending
+	}
+	r.putDomain(d, &next)
+	return true
+}
+
+func (k *Checker) importRun(c *fsmpb.ImportRun) {
+	k.Name("tld", c.GetTld())
+	k.Require(c.GetAsOfMs() > 0, "as_of", "", "an import says which time its source describes")
+	k.TimeInRange("as_of", c.GetAsOfMs())
+	k.lines("deposit", c.GetContinues(), c.GetDeposit())
+}

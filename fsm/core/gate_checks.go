@@ -1,0 +1,90 @@
+package core
+
+import (
+	"cmp"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// What a change of a contact means for its checks and for the deadlines of its names follows from
+// its two versions, whichever command made it. followRegistrant does the same for a domain.
+
+// PutContact writes a contact. old is nil for a new one, and next is nil for one that is deleted.
+// The reports are about the values of next. An import brings checks and deadlines as they are.
+func (r *Context) PutContact(old, next *registry.Contact, reports ...*fsmpb.CheckReport) {
+	if old == nil || next == nil || r.party == ByImport {
+		r.WriteContact(old, next)
+		return
+	}
+	if err := r.completeChecks(old, next, reports); err != nil {
+		r.refusal = cmp.Or(r.refusal, err)
+		return
+	}
+	recheck := r.fieldsToRecheck(old, next)
+	for _, field := range recheck {
+		if next.Checks.Of(field).Answers(r.now) { // one of this very instant would settle the new request
+			next.Checks = next.Checks.With(registry.ContactCheck{Field: field})
+		}
+	}
+	r.WriteContact(old, next)
+	if len(recheck) > 0 || !slices.Equal(old.Checks, next.Checks) {
+		r.followChecks(next, checksProgress{recheck: append(recheck, r.unfinishedRecheck(old, next)...)})
+	}
+	if old.MailAddress() != next.MailAddress() {
+		r.EndLinks(next.ID)
+	}
+	r.contactChanged(old, next)
+}
+
+// WriteContact passes a contact through the gate, and leaves its checks and its names as they are.
+func (r *Context) WriteContact(old, next *registry.Contact) {
+	if old != nil && next != nil {
+		r.changeContact(old, next)
+	} else {
+		r.gate(&contactChange{old: old, next: next})
+	}
+	r.followLinks(old, next)
+}
+
+// completeChecks ends the checks of the values that change, and records those that are reported.
+func (r *Context) completeChecks(old, next *registry.Contact, reports []*fsmpb.CheckReport) error {
+	if err := r.followWrongValues(old, next); err != nil {
+		return err
+	}
+	if !keepsIdentity(old, next) || getsFirstNumber(old, next) && r.Has(registry.LevelChecksFollowValues) {
+		next.Verified = registry.Verification{}
+	}
+	endChangedChecks(&r.tx.ReadTx, old, next)
+	return r.RecordReports(next, reports)
+}
+
+// endChangedChecks ends the checks of the values that an update has changed. A field that was
+// requested is requested again as long as the rest of its request is open.
+func endChangedChecks(tx *store.ReadTx, old, next *registry.Contact) {
+	open, _ := old.Checks.Open()
+	_, isFollowed := tx.Task(store.TaskVerification, old.ID.Key())
+	for _, check := range old.Checks {
+		if check.State == registry.CheckRequested || check.State == registry.CheckEnded || outlivesChange(tx, old, next, check) {
+			continue
+		}
+		ended := registry.ContactCheck{Field: check.Field} // so that it ends the deadline of no name that comes later
+		switch {
+		case len(open) > 0 && !check.RequestedAt.IsZero():
+			ended.State, ended.At, ended.RequestedAt = registry.CheckRequested, check.RequestedAt, check.RequestedAt
+		case isFollowed && check.State == registry.CheckVerified: // some names have yet to learn of it
+			ended.State, ended.At = registry.CheckEnded, check.At
+		}
+		next.Checks = next.Checks.With(ended)
+	}
+}
+
+// outlivesChange reports whether the result of a check still holds for the new version of a contact.
+func outlivesChange(tx *store.ReadTx, old, next *registry.Contact, check registry.ContactCheck) bool {
+	if isFirstNumberUnchecked(old, next, check) && tx.FeatureLevel() >= registry.LevelChecksFollowValues {
+		return false
+	}
+	return keepsField(old, next, check.Field) || keepsWrongValue(tx, old, next, check.Field)
+}

@@ -1,0 +1,29 @@
+package core
+
+import "fmt"
+
+// Halt is the panic value for a committed entry that this program cannot apply: going on
+// would make this node differ from the others.
+type Halt struct {
+	Index  uint64
+	Reason string
+	// Digest is EntryDigest of an entry that every node can skip, "" where that is no way out.
+	Digest string
+	// Stack is where applying it panicked, for the log.
+	Stack []byte
+	// Diverged says that the state itself is wrong, not only this entry: starting again
+	// changes nothing.
+	Diverged bool
+}
+
+// Error says why the node stops.
+func (h *Halt) Error() string {
+	if h.Diverged {
+		return fmt.Sprintf("at entry %d of the log: %s; the node stops rather than diverge", h.Index, h.Reason)
+	}
+	text := fmt.Sprintf("entry %d of the log cannot be applied: %s; the node stops rather than diverge", h.Index, h.Reason)
+	if h.Digest != "" {
+		text += fmt.Sprintf(". If most nodes stop at it, have all of them skip it (docs/operators/recovery.md, \"An entry that stops the registry\"): `cadastre node skip-entry --config FILE --index %d --digest %s`", h.Index, h.Digest)
+	}
+	return text
+}

@@ -1,0 +1,195 @@
+package core
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// Hooks are the only way in which the core calls a subject. Each may be nil. They run in the order of
+// the subjects, up to the first that returns an error or an answer.
+type Hooks struct {
+	// PolicyChanging may refuse the next policy of a TLD, before the core looks at its currency and its own names.
+	PolicyChanging func(ctx *Context, old, next *registry.TLD) error
+	// TLDChanging is the last that may refuse a TLD. old is nil for a new one, and next is nil if staff begin to remove it with its names.
+	TLDChanging func(ctx *Context, old, next *registry.TLD) error
+	// TLDChanged comes after a TLD is written. old is nil for a new one, and next is nil if the registry no longer runs it:
+	// it is removed, or mirrors another registry from now on.
+	TLDChanged func(ctx *Context, old, next *registry.TLD)
+	// RegistrarChanging may refuse an update of a registrar.
+	RegistrarChanging func(ctx *Context, old, next *registry.Registrar) error
+	// RegistrarChanged comes after a registrar is written, and may still refuse. For a new one, the update has only its first deposit.
+	RegistrarChanged func(ctx *Context, next *registry.Registrar, update *fsmpb.RegistrarUpdate) error
+	// DomainChanged comes after each write of a domain. old is nil for a new one, and next is nil for one that is removed.
+	DomainChanged func(ctx *Context, old, next *registry.Domain, on Occasion)
+	// ContactChanged comes after an update of a contact, unless an import or an erasure made it.
+	ContactChanged func(ctx *Context, old, next *registry.Contact)
+	// ReviewEnded comes after the manual review of the request that d still has.
+	ReviewEnded func(ctx *Context, d *registry.Domain, isGranted bool)
+	// OfferEnded comes before the core deletes a holder's offer of her name that has become void.
+	OfferEnded func(ctx *Context, offer *registry.PortalRequest)
+	// Polled comes before a message goes into a registrar's queue. d is set for the events in the life of a name.
+	Polled func(ctx *Context, m *registry.PollMessage, d *registry.Domain)
+	// TellHolder comes for what the holder of d should learn whatever the registrars are told: a deadline for her
+	// verification, and a new sponsor.
+	TellHolder func(ctx *Context, d *registry.Domain, kind string, event registry.NoticeEvent)
+	// Restored comes once after a restore, which may have lost changes that others have seen.
+	Restored func(ctx *Context)
+	// LevelRaised comes as soon as the new feature level holds.
+	LevelRaised func(ctx *Context, formerLevel uint32)
+	// KeepName is asked before time deletes a name or ends its redemption period. It changes nothing, and
+	// returns nil or what the core does instead.
+	KeepName func(ctx *Context, tld *registry.TLD, d *registry.Domain) func()
+	// ContactOrder is asked whether a contact may give a command for the house registrar. It changes nothing, and returns
+	// nil for no, or what the core calls once the command has succeeded.
+	ContactOrder func(ctx *Context, house *registry.Registrar, by registry.ContactID, command Command) func(*fsmpb.Result)
+}
+
+// Occasion tells some writes of a domain from the rest.
+type Occasion uint8
+
+// The occasions.
+const (
+	OnAnyOther Occasion = iota
+	// OnPaidRestore is the end of a restore that a direct customer has paid for.
+	OnPaidRestore
+	// OnTLDRemoval is the removal of a name with its TLD.
+	OnTLDRemoval
+)
+
+func (r *Context) policyChanging(old, next *registry.TLD) error {
+	for _, h := range r.rules.hooks {
+		if h.PolicyChanging != nil {
+			if err := h.PolicyChanging(r, old, next); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *Context) tldChanging(old, next *registry.TLD) error {
+	for _, h := range r.rules.hooks {
+		if h.TLDChanging != nil {
+			if err := h.TLDChanging(r, old, next); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *Context) tldChanged(old, next *registry.TLD) {
+	for _, h := range r.rules.hooks {
+		if h.TLDChanged != nil {
+			h.TLDChanged(r, old, next)
+		}
+	}
+}
+
+func (r *Context) registrarChanging(old, next *registry.Registrar) error {
+	for _, h := range r.rules.hooks {
+		if h.RegistrarChanging != nil {
+			if err := h.RegistrarChanging(r, old, next); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *Context) registrarChanged(next *registry.Registrar, update *fsmpb.RegistrarUpdate) error {
+	for _, h := range r.rules.hooks {
+		if h.RegistrarChanged != nil {
+			if err := h.RegistrarChanged(r, next, update); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *Context) domainChanged(old, next *registry.Domain, on Occasion) {
+	for _, h := range r.rules.hooks {
+		if h.DomainChanged != nil {
+			h.DomainChanged(r, old, next, on)
+		}
+	}
+}
+
+func (r *Context) contactChanged(old, next *registry.Contact) {
+	for _, h := range r.rules.hooks {
+		if h.ContactChanged != nil {
+			h.ContactChanged(r, old, next)
+		}
+	}
+}
+
+func (r *Context) reviewEnded(d *registry.Domain, isGranted bool) {
+	for _, h := range r.rules.hooks {
+		if h.ReviewEnded != nil {
+			h.ReviewEnded(r, d, isGranted)
+		}
+	}
+}
+
+func (r *Context) offerEnded(offer *registry.PortalRequest) {
+	for _, h := range r.rules.hooks {
+		if h.OfferEnded != nil {
+			h.OfferEnded(r, offer)
+		}
+	}
+}
+
+func (r *Context) polled(m *registry.PollMessage, d *registry.Domain) {
+	for _, h := range r.rules.hooks {
+		if h.Polled != nil {
+			h.Polled(r, m, d)
+		}
+	}
+}
+
+func (r *Context) tellHolderOfEvent(d *registry.Domain, kind string, event registry.NoticeEvent) {
+	for _, h := range r.rules.hooks {
+		if h.TellHolder != nil {
+			h.TellHolder(r, d, kind, event)
+		}
+	}
+}
+
+func (r *Context) onRestored() {
+	for _, h := range r.rules.hooks {
+		if h.Restored != nil {
+			h.Restored(r)
+		}
+	}
+}
+
+func (r *Context) levelRaised(formerLevel uint32) {
+	for _, h := range r.rules.hooks {
+		if h.LevelRaised != nil {
+			h.LevelRaised(r, formerLevel)
+		}
+	}
+}
+
+func (r *Context) keepName(tld *registry.TLD, d *registry.Domain) func() {
+	for _, h := range r.rules.hooks {
+		if h.KeepName != nil {
+			if keep := h.KeepName(r, tld, d); keep != nil {
+				return keep
+			}
+		}
+	}
+	return nil
+}
+
+func (r *Context) contactOrder(house *registry.Registrar, by registry.ContactID, command Command) func(*fsmpb.Result) {
+	for _, h := range r.rules.hooks {
+		if h.ContactOrder != nil {
+			if done := h.ContactOrder(r, house, by, command); done != nil {
+				return done
+			}
+		}
+	}
+	return nil
+}

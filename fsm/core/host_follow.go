@@ -1,0 +1,79 @@
+package core
+
+import (
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// From registry.LevelHostsFollow on the hosts below a domain follow it to its sponsor (RFC 5732
+// section 2) in steps: a hosting company may have as many as it likes. The rights to a host are
+// those to the domain above it all the while.
+
+// followStep bounds the hosts that one command gives to the sponsor of the domain above them.
+const followStep = 100
+
+// haveHostsFollow gives the hosts below the domain, from the one after the given on, to its
+// sponsor. What is too much for one command the next ticks do.
+func (r *Context) haveHostsFollow(d *registry.Domain, after registry.DomainName) {
+	hosts := r.tx.SubordinateHostsAfter(d.Name, after, r.Bound(followStep))
+	for _, name := range hosts {
+		if host, found := r.tx.Host(name); found {
+			r.follow(d, host)
+			if len(host.Addresses) > 0 && r.Has(registry.LevelDerivedPublication) {
+				r.markHostDirty(name) // if it was imported before its domain, it had no glue until now
+			}
+		}
+	}
+	r.extraWork += len(hosts)
+	if len(hosts) < r.Bound(followStep) {
+		r.tx.EndTask(store.TaskHostsFollow, string(d.Name))
+		return
+	}
+	r.tx.PutTask(store.TaskHostsFollow, string(d.Name), string(hosts[len(hosts)-1]))
+}
+
+// follow gives a host to the sponsor of the domain above it, and returns it as it is then.
+func (r *Context) follow(d *registry.Domain, host *registry.Host) *registry.Host {
+	if host.Sponsor == d.Sponsor {
+		return host
+	}
+	next := *host
+	next.Sponsor, next.TransferredAt, next.Orgs = d.Sponsor, d.TransferredAt, r.orgsOf(host.Orgs, d.Sponsor)
+	if next.TransferredAt.IsZero() { // the domain was registered above a host that was there
+		next.TransferredAt = d.CreatedAt
+	}
+	if r.isMirroring || r.party == ByImport && r.Has(registry.LevelImportCorrection) && isUntouched(&r.tx.ReadTx, host.ROID) {
+		next.TransferredAt = host.TransferredAt // the files disagreed, and nothing was transferred
+	} else if next.TransferredAt.After(next.UpdatedAt) {
+		next.UpdatedAt = next.TransferredAt
+	}
+	defer r.asFollowUp()()
+	r.putHost(host, &next)
+	return &next
+}
+
+// followed returns a host that may not have followed its domain yet as it has to be.
+func (r *Context) followed(host *registry.Host) *registry.Host {
+	if host.Superordinate == "" || !r.Has(registry.LevelHostsFollow) {
+		return host
+	}
+	if d, found := r.tx.Domain(host.Superordinate); found && (!IsUngranted(d) || !r.Has(registry.LevelGate)) {
+		return r.follow(d, host)
+	}
+	return host
+}
+
+// carryOnFollowing carries on with the hosts of one domain.
+func (r *Context) carryOnFollowing() {
+	task, found := r.tx.FirstTask(store.TaskHostsFollow)
+	if !found {
+		return
+	}
+	d, found := r.tx.Domain(registry.DomainName(task.Subject))
+	if !found { // its hosts went with it
+		r.tx.EndTask(store.TaskHostsFollow, task.Subject)
+		return
+	}
+	defer r.actAs(r.causeOfSponsor(d))()
+	r.haveHostsFollow(d, registry.DomainName(task.Cursor))
+}

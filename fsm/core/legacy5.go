@@ -1,0 +1,85 @@
+package core
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Rules of feature level 5 that level 6 has replaced. Logs of that level are still replayed, and a
+// cluster stays there until its operators raise the level.
+
+// staffNeedOfCommand is staffNeedOf below registry.LevelGate.
+func (r *Context) staffNeedOfCommand(tld *registry.TLD, old, next *registry.Domain, setsAuthInfo bool) registry.StaffNeed {
+	if r.isApproved || !r.Has(registry.LevelRoles) {
+		return 0
+	}
+	changesRegistrant := old.Registrant.Key() != next.Registrant.Key()
+	changesDelegation := !sameNameServers(old, next) || !sameSecurity(old, next)
+	switch {
+	case changesRegistrant && r.needsStaff(tld, registry.NeedRegistrant, next.Registrant):
+		return registry.NeedRegistrant
+	case changesDelegation && r.needsStaff(tld, registry.NeedDelegation, next.Registrant):
+		return registry.NeedDelegation
+	case (changesRegistrant || changesDelegation || setsAuthInfo) && r.exceedsChangeLimit(old.Sponsor):
+		return registry.NeedDelegation
+	default:
+		return 0
+	}
+}
+
+// exceedsChangeLimit counts a change of a registrar that has a limit, and reports whether it is one
+// too many.
+func (r *Context) exceedsChangeLimit(id registry.RegistrarID) bool {
+	registrar, found := r.tx.Registrar(id)
+	if !found || registrar.ChangeLimit == 0 {
+		return false
+	}
+	count := r.tx.ChangeCount(id)
+	if r.now.Sub(count.Since) >= changeWindow {
+		count = store.ChangeCount{Since: r.now}
+	}
+	count.Changes++
+	r.tx.PutChangeCount(id, count)
+	return count.Changes > uint64(registrar.ChangeLimit)
+}
+
+// widensHold reports whether names come into a case that takes its names out of the zone, or
+// redirects them.
+func (r *Context) widensHold(c *fsmpb.CaseOpen) bool {
+	file := r.widenedCase(c)
+	return file != nil && (file.Holds || file.Redirect != nil)
+}
+
+// withPending returns the version that level 5 took for the old one when it held a transfer back.
+// It was never stored, so the due row of the stored one could stay behind.
+func withPending(d *registry.Domain, pending *registry.PendingAction) *registry.Domain {
+	held := *d
+	held.Pending = pending
+	return &held
+}
+
+// requireCase refuses a command that names an unknown case by its id alone. From
+// registry.LevelCitedCase on, requireCitedCase has done so before.
+func (r *Context) requireCase(about *fsmpb.Case) error {
+	if about == nil || about.GetType() != "" {
+		return nil
+	}
+	if _, found := r.tx.CaseFile(about.GetId()); !found {
+		return noSuchCase(about.GetId())
+	}
+	return nil
+}
+
+// setDelegation is putDomain for the commands that, below registry.LevelDerivedPublication, had the
+// domain published again themselves. New commands call putDomain.
+func (r *Context) setDelegation(old, next *registry.Domain) {
+	r.putDomain(old, next)
+	switch {
+	case r.Has(registry.LevelDerivedPublication):
+	case next == nil:
+		r.markDelegationDirty(old, nil)
+	default:
+		r.markDelegationDirty(next, old)
+	}
+}

@@ -1,0 +1,163 @@
+package core
+
+import (
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// The source decides about all hosts below the following TLD. Of the others it decides only about
+// those that it brought, and that no live TLD uses.
+
+func (m *mirror) isInside(h *registry.Host) bool { return h.Superordinate.Parent() == m.tld.Name }
+
+func (m *mirror) takeHost(o *fsmpb.ImportedObject) (ImportOutcome, error) {
+	have, found := m.tx.Host(registry.DomainName(o.GetKey()))
+	if found && ImportFacts(o.GetUntold()) == AllFacts { // a domain only names it
+		return ImportPresent, nil
+	}
+	told, _, err := m.toldHost(o, m.identifyHost)
+	if err != nil {
+		return 0, err
+	}
+	above, isBelow := m.tx.Domain(told.Superordinate)
+	if isBelow && !IsUngranted(above) {
+		told.Sponsor = above.Sponsor // if that changes too, the host follows it
+	}
+	if told.Superordinate != "" && !m.isInside(told) {
+		if found {
+			return ImportPresent, nil
+		}
+		told.Addresses, told.TTLs, told.Statuses = nil, nil, nil // they are for its own TLD to say
+	}
+	if !found {
+		return m.addHost(o, told), nil
+	}
+	known, _ := m.followed(o)
+	if !m.isInside(told) && (have.ROID != known.ROID && have.ROID != told.ROID || !m.cameByFollowing(have.ROID)) {
+		return ImportPresent, nil
+	}
+	isReplaced := o.GetRoid() != "" && have.ROID != told.ROID && m.cameByFollowing(have.ROID)
+	facts := append(hostFacts(), valueFact(FactState, func(h *registry.Host) *registry.DomainName { return &h.FormerName }))
+	next, changed := mirrored(facts, have, completedHost(o, have, told), untoldFacts(o))
+	outcome := ImportPresent
+	switch {
+	case changed == 0 && !isReplaced:
+	case !m.isInside(told) && mayHaveLiveUser(m.tx, hostLink(have)):
+		m.remark("it stays as it is, because names of a live TLD use it, or too many names to tell")
+	case isReplaced:
+		if m.writer != nil {
+			m.writer.putHost(have, nil) // its users keep the name
+		}
+		return m.addHost(o, told), nil
+	default:
+		next.Superordinate, outcome = told.Superordinate, ImportCorrected
+		m.putHost(have, next)
+	}
+	return m.remember(o, store.Followed{ROID: have.ROID}, outcome), nil
+}
+
+// identifyHost lets a host keep its ROID under another name, unless it has to stay under the former.
+func (m *mirror) identifyHost(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error) {
+	roid := registry.ROID(o.GetRoid())
+	if IsImportableROID(o.GetRoid()) {
+		former, first := m.hostByROID(roid), m.firstVersion(roid)
+		switch {
+		case first == nil || first.Kind != registry.KindHost:
+		case former == nil && m.cameByFollowing(roid), former != nil && (string(former.Name) == o.GetKey() || m.mayRename(former)):
+			return roid, first, nil
+		case former != nil:
+			own := registry.ROID(derivedID(o) + "-" + suffix)
+			m.lose(LossROID, "its ROID is %s here: %s has %s and cannot be renamed; if the source renamed it, import a full deposit", own, former.Name, roid)
+			return own, nil, nil
+		}
+	}
+	return m.identify(o, suffix)
+}
+
+func (m *mirror) hostByROID(roid registry.ROID) (host *registry.Host) {
+	if kind, name, found := m.tx.ROID(roid); found && kind == registry.KindHost {
+		host, _ = m.tx.Host(registry.DomainName(name))
+	}
+	return host
+}
+
+// mayRename reports whether one command can move all users of a host, and all are this TLD's.
+func (m *mirror) mayRename(h *registry.Host) bool {
+	users := m.tx.HostUsers(h.Name, maxRenameUsers+1)
+	return slices.Equal(m.tx.Followers(registry.KindHost, string(h.Name), h.ROID), []registry.DomainName{m.tld.Name}) && m.isOwnHost(h) &&
+		len(users) <= maxRenameUsers && !slices.ContainsFunc(users, func(user registry.DomainName) bool { return user.Parent() != m.tld.Name })
+}
+
+// isOwnHost reports whether the source may delete or rename a host that no other TLD uses.
+func (m *mirror) isOwnHost(h *registry.Host) bool {
+	return m.isInside(h) || len(h.Addresses) == 0 && m.cameByFollowing(h.ROID)
+}
+
+// addHost writes a host under a name that is free. If it had another name, its users move with it:
+// a differential deposit need not list them.
+func (m *mirror) addHost(o *fsmpb.ImportedObject, host *registry.Host) ImportOutcome {
+	former, outcome := m.hostByROID(host.ROID), ImportCreated
+	if former != nil {
+		outcome = ImportCorrected
+	}
+	r := m.writer
+	if r == nil {
+		return outcome
+	}
+	m.putHost(former, host)
+	r.markHostDirty(host.Name)
+	if former != nil {
+		r.tx.DeleteFollowed(m.tld.Name, registry.KindHost, string(former.Name))
+		for _, user := range r.tx.HostUsers(former.Name, maxRenameUsers) {
+			d, _ := r.tx.Domain(user) // the index has it
+			next := *d
+			next.NameServers = slices.DeleteFunc(slices.Clone(d.NameServers), func(name registry.DomainName) bool { return name == host.Name })
+			next.NameServers[slices.Index(next.NameServers, former.Name)] = host.Name
+			r.putDomain(d, &next)
+		}
+	}
+	return m.remember(o, store.Followed{ROID: host.ROID}, outcome)
+}
+
+func (m *mirror) removeHost(o *fsmpb.ImportedObject) ImportOutcome {
+	known, isKnown := m.followed(o)
+	if !isKnown {
+		return ImportPresent
+	}
+	have, found := m.tx.Host(registry.DomainName(o.GetKey()))
+	if !found || have.ROID != known.ROID || !m.isOwnHost(have) {
+		return m.forget(o)
+	}
+	isShared := len(m.tx.Followers(registry.KindHost, o.GetKey(), have.ROID)) > 1
+	if len(m.tx.HostUsers(have.Name, 1)) > 0 || isShared && len(have.Addresses) > 0 {
+		return m.keepUsedHost(o, have)
+	}
+	if r := m.writer; r != nil && !isShared {
+		r.putHost(have, nil)
+		if have.Superordinate != "" && len(r.tx.SubordinateHosts(have.Superordinate, 1)) == 0 {
+			r.tx.EndTask(store.TaskHostsWait, string(have.Superordinate))
+		}
+	}
+	return m.forget(o)
+}
+
+// keepUsedHost keeps a host that domains name although the source has no such object. It loses its
+// addresses, unless the source has no hosts at all and its domain is still there.
+func (m *mirror) keepUsedHost(o *fsmpb.ImportedObject, have *registry.Host) ImportOutcome {
+	if len(have.Addresses) == 0 || ImportFacts(o.GetUntold())&FactAddresses != 0 && m.tx.HasDomain(have.Superordinate) {
+		return ImportPresent
+	}
+	next := *have
+	next.Addresses, next.TTLs = nil, nil
+	m.putHost(have, &next)
+	const text = "the source no longer has it; it stays without addresses for as long as names use it"
+	if m.isDryRun { // the import may take it from all its users first
+		m.remark(text)
+	} else {
+		m.lose(LossAddresses, text)
+	}
+	return ImportCorrected
+}

@@ -1,0 +1,34 @@
+package core
+
+import (
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// mayOpenAccount reports whether imports may give the registrar another account: one of them made it,
+// and staff have not taken it over.
+func (m *importer) mayOpenAccount(r *registry.Registrar) bool {
+	return m.has(registry.LevelBilling) && r.AwaitsActivation && len(r.OtherAccounts)+1 < MaxAccounts
+}
+
+// openAccount gives a registrar the account that pays for the imported TLDs, and returns the
+// registrar with it; nil if it gets none. Each deposit names only that account, so a registry with
+// TLDs in several currencies gets its accounts back one by one.
+func (m *importer) openAccount(have *registry.Registrar, c *fsmpb.RegistrarCreate) *registry.Registrar {
+	isNeeded := slices.ContainsFunc(c.GetTlds(), func(name string) bool {
+		tld, found := m.tx.TLD(registry.DomainName(name))
+		return found && tld.Policy.Currency == c.GetCurrency()
+	})
+	if !isNeeded || have.HasAccount(c.GetCurrency()) || !m.mayOpenAccount(have) {
+		return nil
+	}
+	next := *have
+	next.OtherAccounts = append(slices.Clone(have.OtherAccounts), registry.Account{Currency: c.GetCurrency()})
+	if m.writer != nil {
+		m.writer.tx.PutRegistrar(&next)
+	}
+	m.remark("corrected: it gets an account in %s", c.GetCurrency())
+	return &next
+}

@@ -1,0 +1,261 @@
+package core
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// From registry.LevelImportCorrection on, an object that only imports have touched takes the values
+// of a corrected file. Its ROID stays, and so does what the file says nothing about.
+
+func untoldFacts(o *fsmpb.ImportedObject) ImportFacts {
+	untold := ImportFacts(o.GetUntold())
+	if o.GetCreatedAtMs() == 0 {
+		untold |= FactCreation
+	}
+	return untold
+}
+
+// partlyTaken returns the facts that a domain keeps because some of the file's values for them were
+// left out. The remainder must not replace a delegation that works.
+func (m *importer) partlyTaken(o *fsmpb.ImportedObject, have, told *registry.Domain) (kept ImportFacts) {
+	if !m.has(registry.LevelWholeCorrections) {
+		return 0
+	}
+	servers := told.NameServerNames()
+	lacksServer := func(name string) bool { return !slices.Contains(servers, registry.DomainName(name)) }
+	if have.HasNameServers() && slices.ContainsFunc(o.GetDomain().GetNameServers(), lacksServer) {
+		kept |= FactNameServers
+	}
+	lacksSigner := func(ds *fsmpb.DelegationSigner) bool { return !hasSigner(told.DS, ds) }
+	if len(have.DS)+len(have.Keys) > 0 && slices.ContainsFunc(o.GetDomain().GetDs(), lacksSigner) {
+		kept |= FactSecurity
+	}
+	if kept != 0 {
+		m.remark("it keeps what it has here, because the file's values cannot all be taken: %s", kept)
+	}
+	return kept
+}
+
+// isImportedObject reports whether the object came by an import of objects.
+func (m *importer) isImportedObject(roid registry.ROID) bool {
+	first := m.firstVersion(roid)
+	return first != nil && isImported(first)
+}
+
+// wasImportedAs reports whether an import once made the object as it is told now, so that what
+// differs has happened since.
+func wasImportedAs[T any](m *importer, roid registry.ROID, isAsTold func(*T) bool, read func(*store.Version) *T) (was bool) {
+	m.tx.History(roid, func(v *store.Version) bool {
+		was = isImported(v) && isAsTold(read(v))
+		return !was && isImported(v)
+	})
+	return was
+}
+
+// stays is the outcome for an object that is protected against a correction.
+func (m *importer) stays(changed ImportFacts, why string) ImportOutcome {
+	m.lose(LossOtherData, "it is here already with other data (%s), which stays: %s", changed, why)
+	return ImportPresent
+}
+
+const changedHere = "it has been changed here since it was imported"
+
+func (m *importer) wasCorrected(changed ImportFacts) ImportOutcome {
+	m.remark("corrected: %s", changed)
+	return ImportCorrected
+}
+
+// correctDomain finds that a domain is here as told, or makes it so.
+func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, have, told *registry.Domain) (ImportOutcome, error) {
+	if o.GetRoid() != "" && have.ROID != told.ROID {
+		m.lose(LossROID, "it keeps the ROID %s of the first import", have.ROID)
+	}
+	m.keepDeadline(have, told)
+	facts, untold := m.domainFacts(), untoldFacts(o)|m.partlyTaken(o, have, told)
+	if told.PriceClass != "" {
+		untold &^= FactPrices
+	}
+	if have.Transfer.IsPending() && have.Sponsor != told.Sponsor { // the transfer was away from another registrar
+		untold &^= FactState
+	}
+	next, changed := corrected(facts, have, completedDomain(o, have, told), untold)
+	if changed == 0 {
+		m.reportUnpriced(tld, o, have)
+		if !have.ExpiryGraceEndsAt.IsZero() && !have.ExpiryGraceEndsAt.Equal(told.ExpiryGraceEndsAt) && told.PausedAt.IsZero() && m.isUntouched(have.ROID) {
+			m.reportExpired(have.ExpiresAt, have.ExpiryGraceEndsAt) // as the first run did, whose report this one replaces
+		}
+		if o.GetVariantOrigin() != "" && m.isUntouched(have.ROID) && checkImportMayChange(m.tx, have) == nil && m.linkVariants(o, have) {
+			return m.wasCorrected(FactIDN), nil
+		}
+		return ImportPresent, nil
+	}
+	isAsTold := func(d *registry.Domain) bool {
+		_, changed := corrected(facts, d, completedDomain(o, d, told), untold)
+		return changed == 0
+	}
+	switch protection := checkImportMayChange(m.tx, have); {
+	case !m.isUntouched(have.ROID) && wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Domain):
+		return ImportPresent, nil
+	case !m.isUntouched(have.ROID):
+		return m.stays(changed, changedHere), nil
+	case have.Pending != nil || IsUngranted(next):
+		return m.stays(changed, "a request for it waits for staff, here or in the file"), nil
+	case protection != nil:
+		return m.stays(changed, errorRule(protection)), nil
+	}
+	if err := cmp.Or(m.requireCurrency(tld, next.Sponsor), checkGlueMayChange(m.tx, have, next), checkOnePersonMayCorrect(m.tx, tld, have, next)); err != nil {
+		return m.stays(changed, errorRule(err)), nil
+	}
+	if next.Phase != registry.PhaseNone {
+		next.ExpiryGraceEndsAt = time.Time{}
+	}
+	m.reportUnpriced(tld, o, next)
+	m.beginOverdue(tld, next)
+	m.linkVariants(o, have)
+	if m.writer != nil {
+		return m.wasCorrected(changed), m.writer.putImportedDomain(tld, have, next)
+	}
+	return m.wasCorrected(changed), nil
+}
+
+// checkGlueMayChange refuses other addresses for name servers that are attributes of the domain, if
+// protected names use them.
+func checkGlueMayChange(tx *store.ReadTx, have, next *registry.Domain) error {
+	for _, link := range (&domainChange{old: have, next: next}).reach(nil, effectDelegation).links {
+		if err := checkUsersMayChange(tx, link); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkOnePersonMayCorrect refuses a correction whose effects need a second person, such as lifting a
+// server status or taking the name out of the zone.
+func checkOnePersonMayCorrect(tx *store.ReadTx, tld *registry.TLD, have, next *registry.Domain) error {
+	unmoved := *next
+	unmoved.Sponsor = have.Sponsor // the effect of a transfer would hide the others
+	effects, rules := domainEffects(have, &unmoved)|parkingEffects(tx, have, next), tx.ApprovalRules()
+	if registrant, found := tx.Contact(next.Registrant); found && have.Registrant.Key() != next.Registrant.Key() { // its checks can bring or end a hold
+		wasHeld, isHeld := have.Verification.Holds(), policy.DeadlineOf(tld, next.Verification, registrant.Checks, tx.Now()).Holds()
+		effects |= When(wasHeld && !isHeld, EffectUnlock) | When(isHeld && !wasHeld, effectHold)
+	}
+	if slices.ContainsFunc(groupsOfEffects(effects), rules.Asks) && !isBeingImported(tx, have) {
+		return Refuse(registry.CodeStatusProhibits, "name", string(have.Name), "the correction needs a second person's approval")
+	}
+	return nil
+}
+
+// checkUsersMayChange refuses an import's change of a host or contact that a protected name uses.
+func checkUsersMayChange(tx *store.ReadTx, link registry.ObjectLink) (err error) {
+	if name, found := tx.LockedUser(link); found {
+		return Refuse(registry.CodeStatusProhibits, "name", link.ID, "%s uses the %s and is locked", name, link.Kind)
+	}
+	if rules := tx.ApprovalRules(); !rules.Asks(registry.ApproveNames) {
+		return nil
+	}
+	users := 0
+	tx.EachUser(link, func(name registry.DomainName) bool {
+		d, found := tx.Domain(name)
+		if users++; users > maxAffectedRead || found && !isBeingImported(tx, d) {
+			err = Refuse(registry.CodeStatusProhibits, "name", link.ID, "%s uses the %s, and a change of that name takes a second person", name, link.Kind)
+		}
+		return err == nil
+	})
+	return err
+}
+
+// correctContact finds that a contact is here as told, or makes it so.
+func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.Contact) ImportOutcome {
+	m.reportLostWishes(o, have, told)
+	facts, untold := contactFacts(o), untoldFacts(o)
+	if have.Transfer.IsPending() && have.Sponsor != told.Sponsor {
+		untold &^= FactState
+	}
+	next, changed := corrected(facts, have, completedContact(o, have, told), untold)
+	isAsTold := func(c *registry.Contact) bool {
+		_, changed := corrected(facts, c, completedContact(o, c, told), untold)
+		return changed == 0
+	}
+	switch {
+	case changed == 0, !m.isUntouched(have.ROID) && wasImportedAs(m, have.ROID, isAsTold, (*store.Version).Contact):
+		return ImportPresent
+	case !m.isUntouched(have.ROID):
+		return m.stays(changed, changedHere)
+	case m.hasErasedVersion(have.ROID):
+		return m.stays(changed, "former values of it have been erased, and the file may have those")
+	}
+	if err := checkUsersMayChange(m.tx, contactLink(have)); err != nil {
+		return m.stays(changed, errorRule(err))
+	}
+	if lacksChecks(o) {
+		endChangedChecks(m.tx, have, next)
+	}
+	m.reportDueTransfer(next.Transfer)
+	if m.writer != nil {
+		m.writer.PutContact(have, next)
+	}
+	return m.wasCorrected(changed)
+}
+
+// isCorrectionOf reports whether a host of the file stands for the one that is here. One without
+// addresses under another ROID may be another registry's note of the same server.
+func (m *importer) isCorrectionOf(have, told *registry.Host) bool {
+	return m.has(registry.LevelImportCorrection) && (have.ROID == told.ROID || len(have.Addresses) > 0 && len(told.Addresses) > 0) &&
+		have.Superordinate == told.Superordinate && (len(have.Addresses) > 0 || len(told.Addresses) == 0) && m.isUntouched(have.ROID)
+}
+
+// correctHost finds that a host is here as told, or makes it so. It never takes all addresses
+// away: a registry of another TLD knows the same host without any.
+func (m *importer) correctHost(o *fsmpb.ImportedObject, have, told *registry.Host) ImportOutcome {
+	untold := untoldFacts(o)
+	if len(told.Addresses) == 0 {
+		untold |= FactAddresses | FactTTLs
+	}
+	above, isBelow := m.tx.Domain(have.Superordinate)
+	if isBelow { // the host follows its domain, which comes later
+		untold |= FactSponsor
+	}
+	next, changed := corrected(hostFacts(), have, completedHost(o, have, told), untold)
+	if changed == 0 {
+		return ImportPresent
+	}
+	err := checkUsersMayChange(m.tx, registry.ObjectLink{Kind: registry.KindHost, ID: string(have.Name)})
+	if isBelow {
+		if err = cmp.Or(checkImportMayChange(m.tx, above), err); above.Sponsor != told.Sponsor && !m.isUntouched(above.ROID) {
+			return m.stays(changed, string(above.Name)+" is registered here for another registrar")
+		}
+	}
+	if err != nil {
+		return m.stays(changed, errorRule(err))
+	}
+	m.putHost(have, next)
+	return m.wasCorrected(changed)
+}
+
+// correctRegistrar gives a registrar that an import made, and nobody has changed, what the file has
+// about it. It takes nothing away: most registrars are only named by their objects.
+func (m *importer) correctRegistrar(have *registry.Registrar, c *fsmpb.RegistrarCreate) ImportOutcome {
+	next := *have
+	next.Name, next.Email, next.URL = cmp.Or(c.GetName(), have.Name), cmp.Or(c.GetEmail(), have.Email), cmp.Or(c.GetUrl(), have.URL)
+	next.IANAID = cmp.Or(c.GetIanaId(), have.IANAID)
+	changePublic(&next.Public, c.GetPublic())
+	isSame := next.Name == have.Name && next.Email == have.Email && next.URL == have.URL && next.IANAID == have.IANAID &&
+		proto.Equal(PublicToProto(&next.Public), PublicToProto(&have.Public))
+	if isSame || !m.has(registry.LevelImportCorrection) || !m.isUntouched(have.ROID) {
+		return ImportPresent
+	}
+	if m.writer != nil {
+		m.writer.tx.PutRegistrar(&next)
+	}
+	m.remark("corrected: name, number or addresses")
+	return ImportCorrected
+}

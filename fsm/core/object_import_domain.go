@@ -1,0 +1,302 @@
+package core
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
+	name := registry.DomainName(o.GetKey())
+	tld, found := m.tx.TLD(name.Parent())
+	if !found {
+		return 0, Refuse(registry.CodeParameterPolicy, "name", o.GetKey(), ".%s is no TLD of this registry", name.Parent())
+	}
+	d, first, err := m.toldDomain(tld, o)
+	if err != nil {
+		return 0, err
+	}
+	roid := d.ROID
+	have, found := m.tx.Domain(name)
+	switch {
+	case found && m.has(registry.LevelImportCorrection) && (have.ROID == roid || m.isImportedObject(have.ROID)):
+		return m.correctDomain(tld, o, have, d)
+	case first != nil && !found && m.has(registry.LevelRecreatedTLDLoss) && m.predatesTLD(first, tld.Name):
+		m.lose(LossOtherData, "it was here before its TLD was removed, and comes back only into a following TLD: see cadastre import follow")
+		return ImportDeleted, nil
+	case first != nil && (!found || have.ROID != roid):
+		return m.deletedDomain(roid), nil
+	case first != nil:
+		return m.domainAgainAtLevel5(first, have, d), nil
+	case !found && m.wasImportedAndDeleted(o):
+		return m.staysDeleted(), nil
+	}
+	if err := cmp.Or(m.requireFree(tld, d), m.requireCurrency(tld, d.Sponsor)); err != nil {
+		return 0, err
+	}
+	m.reportUnpriced(tld, o, d)
+	m.beginOverdue(tld, d)
+	m.linkVariants(o, d)
+	if m.writer != nil {
+		return ImportCreated, m.writer.putImportedDomain(tld, nil, d)
+	}
+	return ImportCreated, nil
+}
+
+// deletedDomain is the outcome for a name that has been here. If an import deleted it, its files
+// contradict these, and nobody here has decided which are right.
+func (m *importer) deletedDomain(roid registry.ROID) ImportOutcome {
+	if last := m.tx.LastVersionOf(roid); last == nil || !last.Deleted || !isImported(last) {
+		return m.deleted()
+	}
+	m.lose(LossOtherData, "an import deleted it while its TLD was following, and it is not imported again: if these files are right, have its registrar create it")
+	return ImportDeleted
+}
+
+// toldDomain returns the domain as the source has it, and its first version if it has been here.
+func (m *importer) toldDomain(tld *registry.TLD, o *fsmpb.ImportedObject) (*registry.Domain, *store.Version, error) {
+	name := registry.DomainName(o.GetKey())
+	roid, first, err := m.identify(o, tld.Policy.ROIDSuffix)
+	if err != nil {
+		return nil, nil, err
+	}
+	c := o.GetDomain()
+	d := &registry.Domain{
+		Provenance: m.provenance(o, roid), Name: name, TLD: tld.Name, ExpiresAt: importedTime(o.GetExpiresAtMs()), Statuses: m.statuses(o),
+		Transfer: m.transfer(o), ExpiryGraceEndsAt: importedTime(o.GetExpiryGraceEndsAtMs()), TTLs: m.ttls(tld, registry.KindDomain, c.GetTtls()),
+		IDN: m.label(lenientForm(tld), name, c.GetIdnTable()),
+	}
+	if err := m.setPeriods(tld, d, o); err != nil {
+		return nil, nil, err
+	}
+	if d.HasRegistryLock = o.GetHasRegistryLock(); d.HasRegistryLock { // one that was lifted for a while holds again
+		locks := registry.CaseLocks()
+		d.SetStatuses(slices.DeleteFunc(d.Statuses, func(s registry.Status) bool { return locks.Has(s) }), locks)
+	}
+	d.PausedAt = Earlier(importedTime(o.GetPausedAtMs()), m.now) // without a lock here, the periods go on from now
+	m.linkContacts(tld, d, c)
+	m.importDeadline(d, o.GetDeadline())
+	m.linkServers(tld, d, c)
+	m.setSecurity(tld, d, c)
+	m.remarkOnEligibility(tld, d)
+	m.setPrices(tld, d, o)
+	return d, first, nil
+}
+
+// label returns what the name is registered as. One that fits no table still keeps others from its
+// variants.
+func (m *importer) label(tld *registry.TLD, name registry.DomainName, table string) registry.IDN {
+	m.tolerate(policy.CheckRegistrable(m.tx, m.tx.FeatureLevel(), tld, name))
+	for _, other := range m.tx.TLDs() {
+		if own := policy.OwnName(&other.Policy, name); own != "" {
+			m.remark("taken over although the zone of .%s needs %s: see that the name is the registry's own", other.Name, own)
+		}
+	}
+	if !idn.HasPrefix(name.FirstLabel()) {
+		return registry.IDN{}
+	}
+	named, err := policy.IDNOf(tld, name, table, "")
+	if err == nil {
+		return named
+	}
+	m.tolerate(err)
+	if named, err = policy.IDNOf(tld, name, "", ""); err == nil {
+		return named
+	}
+	named = registry.IDN{Table: table}
+	if set, err := policy.IDNSet(tld); err == nil {
+		if label, err := idn.ULabel(name.FirstLabel()); err == nil {
+			named.Key = set.Key(label)
+		}
+	}
+	return named
+}
+
+// requireCurrency refuses a name for a registrar that could not pay for its renewals.
+func (m *importer) requireCurrency(tld *registry.TLD, sponsor registry.RegistrarID) error {
+	registrar, found := m.tx.Registrar(sponsor)
+	if found && m.writer == nil && m.mayOpenAccount(registrar) { // a dry run has not opened it
+		return nil
+	}
+	if found && !registrar.HasAccount(tld.Policy.Currency) && m.tx.FeatureLevel() >= registry.LevelGate {
+		return Refuse(registry.CodeBilling, "currency", registrar.Currency, "the registrar's account is not in %s, the currency of .%s", tld.Policy.Currency, tld.Name)
+	}
+	return nil
+}
+
+// requireFree refuses a name to which somebody has a right here.
+func (m *importer) requireFree(tld *registry.TLD, d *registry.Domain) error {
+	_, isTLD := m.tx.TLD(d.Name)
+	held, _ := policy.HeldName(m.tx, d.Name)
+	var reason string
+	switch {
+	case m.tx.HasDomain(d.Name):
+		reason = "the name is registered here as another object"
+	case isTLD || d.Name == tld.Policy.SacrificialDomain:
+		reason = "the name is a TLD here, or kept for hosts of purged domains"
+	case policy.OwnRecordUnder(&tld.Policy, d.Name) != "":
+		reason = "the policy of the TLD has records at or below the name, which its delegation would hide: remove them from [[records]] first"
+	case held != nil:
+		reason = "the name is held for an auction"
+	case m.tx.IsInCase(d.Name):
+		reason = "an open case keeps the name from being registered"
+	case m.tx.IsAppliedFor(tld.Name, policy.VariantKey(d.Name, d.IDN)):
+		reason = "an application for the name, or a variant of it, is not decided"
+	default:
+		if variants := policy.VariantsOf(m.tx, tld, d.Name, d.IDN); len(variants) > 0 {
+			m.tolerate(policy.CheckVariant(tld, d.Name, d.Sponsor, variants))
+		}
+		return nil
+	}
+	return Refuse(registry.CodeObjectExists, "name", string(d.Name), "%s", reason)
+}
+
+func importedPeriod(p *fsmpb.ImportedPeriod) (grace registry.GraceKind, phase registry.DeletionPhase) {
+	switch registry.RGPStatus(p.GetStatus()) {
+	case registry.RGPAddPeriod:
+		grace = registry.GraceAdd
+	case registry.RGPRenewPeriod:
+		grace = registry.GraceRenew
+	case registry.RGPAutoRenewPeriod:
+		grace = registry.GraceAutoRenew
+	case registry.RGPTransferPeriod:
+		grace = registry.GraceTransfer
+	case registry.RGPRedemptionPeriod:
+		phase = registry.PhaseRedemption
+	case registry.RGPPendingRestore:
+		phase = registry.PhasePendingRestore
+	case registry.RGPPendingDelete:
+		phase = registry.PhasePendingDelete
+	}
+	return grace, phase
+}
+
+// setPeriods sets what runs. The grace periods have no charge here that a deletion would give back.
+func (m *importer) setPeriods(tld *registry.TLD, d *registry.Domain, o *fsmpb.ImportedObject) error {
+	before := d.ExpiresAt // a transfer undoes automatic renewals
+	for _, p := range o.GetPeriods() {
+		grace, phase := importedPeriod(p)
+		switch {
+		case grace != 0:
+			d.Graces = append(d.Graces, registry.Grace{Kind: grace, EndsAt: importedTime(p.GetEndsAtMs())})
+		case d.Phase == registry.PhaseNone || d.Phase == registry.PhasePendingDelete || phase == registry.PhasePendingRestore: // of several, the mildest
+			d.Phase, d.PhaseEndsAt = phase, importedTime(p.GetEndsAtMs())
+		}
+		if grace == registry.GraceAutoRenew {
+			before = policy.WithdrawYears(before, autoRenewYears)
+		}
+	}
+	isDeleted, isRequested := d.Phase != registry.PhaseNone, d.Statuses.Has(registry.StatusPendingCreate)
+	switch {
+	case isDeleted && isRequested, d.Transfer.IsPending() && (isDeleted || isRequested):
+		return Refuse(registry.CodeStatusProhibits, "statuses", "", "only one of a create, a transfer and a deletion can be pending (RFC 5731 section 2.3)")
+	case isDeleted:
+		d.Statuses, d.Graces, d.ExpiryGraceEndsAt = d.Statuses.With(registry.StatusPendingDelete), nil, time.Time{}
+	case d.Statuses.Has(registry.StatusPendingDelete):
+		return Refuse(registry.CodeParameterMissing, "deletion_phase", "", "a domain that is being deleted is in one of the phases of RFC 3915")
+	case d.Transfer.IsPending():
+		d.Transfer.PeriodYears = yearsBetween(before, d.Transfer.ExpiresAt)
+		m.reportAddedYear(before, d.Transfer)
+	}
+	if d.Phase == registry.PhasePendingRestore {
+		d.RestoreRequestedAt = cmp.Or(importedTime(o.GetRestoreRequestedAtMs()), m.now)
+		d.RedemptionEndsAt = cmp.Or(importedTime(o.GetRedemptionEndsAtMs()), policy.AddDays(d.RestoreRequestedAt, tld.Policy.RedemptionDays))
+	}
+	return nil
+}
+
+// reportAddedYear reports a transfer that would not have extended the term, unless the longest term explains that.
+// It is no loss: the date is a forecast from the time of the request, and the source may add the year too.
+func (m *importer) reportAddedYear(expiry time.Time, t *registry.Transfer) {
+	isCapped := expiry.After(policy.AddYears(t.RequestedAt, policy.MaxTermYears-1))
+	if m.has(registry.LevelImportedTransferYear) && !t.ExpiresAt.IsZero() && t.ExpiresAt.Year() <= expiry.Year() && !isCapped {
+		m.remark("its pending transfer adds no year in the files; here it adds one, which is not charged")
+	}
+}
+
+// yearsBetween is the period that leads from one expiry to another: a year at least.
+func yearsBetween(from, to time.Time) uint32 {
+	return uint32(min(max(1, to.Year()-from.Year()), policy.MaxTermYears))
+}
+
+// setSecurity keeps DS records of algorithms that new delegations cannot have, but none at which
+// secondaries would refuse the zone.
+func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
+	d.MaxSigLifeSeconds = c.GetMaxSigLifeSeconds()
+	for _, input := range c.GetDs() {
+		switch ds := delegationSignerFromProto(input); {
+		case ds.DigestType == 0 || !ds.IsWellFormed(): // type 0 is reserved
+			m.lose(LossDS, "without the DS record of key tag %d, whose digest has not the length of type %d", ds.KeyTag, ds.DigestType)
+		case !hasSigner(d.DS, input):
+			m.tolerate(policy.CheckDelegationSigner(tld, &ds))
+			d.DS = append(d.DS, ds)
+		}
+	}
+	for _, input := range c.GetKeys() {
+		if key := publicKeyFromProto(input); !slices.ContainsFunc(d.Keys, func(have registry.PublicKey) bool { return have.SameAs(&key) }) {
+			m.tolerate(policy.CheckPublicKey(tld, &key))
+			d.Keys = append(d.Keys, key)
+		}
+	}
+}
+
+// putImportedDomain writes a domain; old is nil for a new one. What waited for the staff of the
+// other registry waits for ours.
+func (r *Context) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) (err error) {
+	pend := func(need registry.StaffNeed, by registry.RegistrarID, request *fsmpb.Command) {
+		r.behalf, request.Actor = by, &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(by)}
+		d.Pending, err = r.pend(tld, need, request)
+		r.behalf = ""
+	}
+	switch {
+	case r.isMirroring && d.Pending != nil: // it waits as before
+	case d.Statuses.Has(registry.StatusPendingCreate):
+		create := &fsmpb.DomainCreate{Name: string(d.Name), Registrant: string(d.Registrant), PeriodYears: yearsBetween(d.CreatedAt, d.ExpiresAt)}
+		pend(registry.NeedCreate, d.Sponsor, &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}})
+		if err == nil {
+			d.Pending.Years = create.GetPeriodYears()
+		}
+	case d.Statuses.Has(registry.StatusPendingUpdate):
+		pend(registry.NeedDelegation, d.Sponsor, &fsmpb.Command{Body: &fsmpb.Command_DomainUpdate{DomainUpdate: &fsmpb.DomainUpdate{Name: string(d.Name)}}})
+	case d.Transfer.IsPending() && r.needsStaff(tld, registry.NeedTransfer, d.Registrant):
+		request := &fsmpb.DomainTransferRequest{Name: string(d.Name), PeriodYears: d.Transfer.PeriodYears}
+		pend(registry.NeedTransfer, d.Transfer.Requester, &fsmpb.Command{Body: &fsmpb.Command_DomainTransferRequest{DomainTransferRequest: request}})
+	}
+	if err != nil {
+		return err
+	}
+	if len(r.FrozenTimes(d.TLD, d.CreatedAt)) > 0 { // it was not here then
+		d.PeriodsAsOf = r.now
+	}
+	r.tx.AvoidROID(d.ROID)
+	r.setDelegation(old, d)
+	if old != nil && old.Sponsor != d.Sponsor {
+		r.haveHostsFollow(d, "")
+	}
+	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited || IsUngranted(d) && r.Has(registry.LevelGate) { // they wait for staff too
+		return nil
+	}
+	r.adoptHosts(d)
+	for _, host := range r.tx.SubordinateHosts(d.Name, purgeSubordinateLimit) { // their glue waited for the domain
+		r.MarkDirty(d.TLD, host)
+	}
+	return nil
+}
+
+// ImportedDelegation returns as much of a domain that is taken over as decides what the zone has of
+// it.
+func ImportedDelegation(tld *registry.TLD, o *fsmpb.ImportedObject) *registry.Domain {
+	m := &importer{result: OK()}
+	d := &registry.Domain{Name: registry.DomainName(o.GetKey()), Statuses: m.statuses(o)}
+	if m.setPeriods(tld, d, o) == nil {
+		m.linkServers(tld, d, o.GetDomain())
+		m.setSecurity(tld, d, o.GetDomain())
+	}
+	return d
+}

@@ -1,0 +1,132 @@
+package core
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// An import recognises an object by its ROID, registrar and date of creation, and a corrected file
+// may change each of them. So from registry.LevelImportCorrection on, it also looks among the objects
+// that earlier imports brought under the same name, including those that have been deleted since.
+
+// earlierImports returns the ROIDs of the imported objects that had the name, the latest first. It
+// leaves out those that came with another ROID than the file has now.
+func (m *importer) earlierImports(o *fsmpb.ImportedObject, key string) []registry.ROID {
+	if !m.has(registry.LevelImportCorrection) {
+		return nil
+	}
+	roids := slices.DeleteFunc(m.tx.ROIDsOf(registry.ObjectKind(o.GetKind()), key), func(roid registry.ROID) bool {
+		first := m.firstVersion(roid)
+		return first == nil || !isImported(first) || first.Key != o.GetKey() || o.GetRoid() != "" && o.GetRoid() != string(roid) && !isDerivedROID(roid)
+	})
+	slices.Reverse(roids)
+	return roids
+}
+
+// isDerivedROID reports whether the ROID has the form that derivedID gives.
+func isDerivedROID(roid registry.ROID) bool {
+	unique, _, _ := strings.Cut(string(roid), "-")
+	return len(unique) == 1+derivedROIDChars && unique[0] == 'I'
+}
+
+// existedAt reports whether the object of the file can be the one that was imported under the ROID:
+// it cannot if the other registry created it only after that import.
+func (m *importer) existedAt(o *fsmpb.ImportedObject, roid registry.ROID) bool {
+	return !importedTime(o.GetCreatedAtMs()).After(m.firstVersion(roid).At)
+}
+
+// wasImportedAndDeleted reports whether an earlier file had a domain or host that is not here.
+func (m *importer) wasImportedAndDeleted(o *fsmpb.ImportedObject) bool {
+	return slices.ContainsFunc(m.earlierImports(o, o.GetKey()), func(roid registry.ROID) bool { return m.existedAt(o, roid) })
+}
+
+// staysDeleted is the outcome for an object that only its name connects with a deleted one. That
+// may be wrong, so it is a loss and not only a remark.
+func (m *importer) staysDeleted() ImportOutcome {
+	m.lose(LossOtherData, "it was imported before, with another registrar, ROID or date, and has been deleted since: it is not imported again")
+	return ImportDeleted
+}
+
+// earlierContact returns the ROID of the contact that an earlier file had under the same id, or "",
+// and whether that contact is still here. The e-mail address tells it from a stranger of another
+// registry. Where that is erased, a deleted contact counts as the same, and so does one with the
+// same registrar or date.
+func (m *importer) earlierContact(o *fsmpb.ImportedObject) (_ registry.ROID, isHere bool) {
+	id := registry.ContactID(o.GetKey())
+	for _, roid := range m.earlierImports(o, id.Key()) {
+		have, found := m.tx.Contact(id)
+		isHere := found && have.ROID == roid
+		isSame := func(c *registry.Contact) bool {
+			return hasToldEmail(c, o) && !m.isOtherPerson(c, o) || c.Email == registry.ErasedEmail &&
+				(!isHere || string(c.Sponsor) == o.GetSponsor() || c.CreatedAt.UnixMilli() == o.GetCreatedAtMs())
+		}
+		if isHere && isSame(have) || (isHere || m.existedAt(o, roid)) && wasImportedAs(m, roid, isSame, (*store.Version).Contact) {
+			return roid, isHere
+		}
+	}
+	return "", false
+}
+
+// hasErasedVersion reports whether an erasure or a retention period has taken values out of the
+// history of the object. A file may still have them.
+func (m *importer) hasErasedVersion(roid registry.ROID) (has bool) {
+	m.tx.History(roid, func(v *store.Version) bool {
+		has = v.IsErased
+		return !has
+	})
+	return has
+}
+
+// scrubAgain has this entry leave the log as an erasure does, if it may bring a contact's erased values.
+func (m *importer) scrubAgain(roid registry.ROID) {
+	if m.writer != nil && m.has(registry.LevelErasure) && (m.hasErasedVersion(roid) || len(m.tx.UnmetErasures(roid)) > 0) {
+		m.writer.tx.NoteErased(m.now)
+	}
+}
+
+// staysErased reports whether a contact that is new to this state was imported and erased in a log that
+// a restore has lost, and makes the remark if so.
+func (m *importer) staysErased(roid registry.ROID) bool {
+	isErased := slices.ContainsFunc(m.tx.UnmetErasures(roid), func(e registry.Erasure) bool { return e.IsWhole() })
+	if isErased {
+		m.remark("it has been erased here, and stays so")
+	}
+	return isErased
+}
+
+// withoutErased puts placeholders into the fields of which such a log has erased values, as a restore
+// does. Nothing tells which values those were, so only a row that is newer than the erasure is spared.
+func (m *importer) withoutErased(told *registry.Contact) *registry.Contact {
+	for _, e := range m.tx.UnmetErasures(told.ROID) {
+		var fields []registry.PersonalField
+		for _, f := range e.Fields {
+			fields = append(fields, f.Field)
+		}
+		if !told.UpdatedAt.After(e.At) && told.HasValuesIn(fields...) {
+			told = told.Without(fields...)
+			m.lose(LossOtherData, "without its values in %s, which may be those that were erased before a restore; give it an updated_at after %s, or have its registrar update it",
+				strings.Join(e.FieldNames(), ", "), e.At.UTC().Format(time.RFC3339))
+		}
+	}
+	return told
+}
+
+// isByAnyImport reports whether an import of objects or of a zone file wrote the version.
+func isByAnyImport(v *store.Version) bool {
+	return isImported(v) || CauseVerb(&v.Cause) == "domain_import"
+}
+
+// predatesTLD reports whether the version is from before the TLD was removed and created again.
+func (m *importer) predatesTLD(v *store.Version, name registry.DomainName) bool {
+	tld, found := m.tx.TLD(name)
+	if !found || v.At.After(tld.CreatedAt) {
+		return false
+	}
+	created := m.firstVersion(tld.ROID) // under a manual clock both can have the same time
+	return created != nil && v.Index < created.Index
+}

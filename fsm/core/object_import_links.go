@@ -1,0 +1,270 @@
+package core
+
+import (
+	"net/netip"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
+	remarks := len(m.result.GetErrors())
+	roid, first, err := m.identify(o, repositorySuffixOf(m.tx))
+	if err != nil {
+		return 0, err
+	}
+	if first == nil {
+		if earlier, isHere := m.earlierContact(o); earlier != "" {
+			roid, first, m.result.Errors = earlier, m.firstVersion(earlier), m.result.GetErrors()[:remarks]
+			if !isHere {
+				m.scrubAgain(roid)
+				return m.staysDeleted(), nil
+			}
+			if o.GetRoid() != "" && o.GetRoid() != string(roid) {
+				m.lose(LossROID, "it keeps the ROID %s of the first import", roid)
+			}
+		}
+	}
+	if m.scrubAgain(roid); first == nil && m.staysErased(roid) {
+		return ImportDeleted, nil
+	}
+	id, err := registry.ParseContactID(o.GetKey())
+	switch {
+	case first != nil:
+		id = registry.ContactID(first.Key)
+	case err != nil || m.tx.HasContact(id):
+		if id = OtherContactID(o); m.tx.HasContact(id) {
+			return 0, Refuse(registry.CodeObjectExists, "id", string(id), "the contact id is taken")
+		}
+	}
+	var other ImportOutcome
+	if string(id) != o.GetKey() {
+		other = ImportOtherID
+		m.lose(LossContactID, "its id is %s here: its own is taken, or not 3 to 16 printable ASCII characters", id)
+	}
+	contact := m.toldContact(o, roid, id)
+	if first != nil {
+		have, found := m.tx.Contact(id)
+		if !found || have.ROID != roid {
+			return m.deleted(), nil
+		}
+		if m.has(registry.LevelImportCorrection) {
+			return other | m.correctContact(o, have, contact), nil
+		}
+		return other | m.present(sameImportedContact(have, contact) || sameImportedContact(first.Contact(), contact)), nil
+	}
+	m.reportDueTransfer(contact.Transfer)
+	if m.writer != nil {
+		m.writer.tx.AvoidROID(roid)
+		m.writer.PutContact(nil, contact)
+	}
+	return other | ImportCreated, nil
+}
+
+// toldContact returns the contact as the source has it, apart from what must stay erased.
+func (m *importer) toldContact(o *fsmpb.ImportedObject, roid registry.ROID, id registry.ContactID) *registry.Contact {
+	c := o.GetContact()
+	contact := &registry.Contact{
+		Provenance: m.provenance(o, roid), ID: id, Statuses: m.statuses(o), Transfer: m.transfer(o), Voice: PhoneFromProto(c.GetVoice()),
+		Fax: PhoneFromProto(c.GetFax()), Email: c.GetEmail(), AdditionalEmail: additionalEmailFromProto(c.GetAdditionalEmail()), Disclose: discloseFromProto(c.GetDisclose()),
+		Kind: registry.ContactKind(c.GetKind()), Identity: IdentityFromProto(c.GetIdentity()), Checks: importedChecks(o),
+		HasUnconfirmedEmail: o.GetHasUnconfirmedEmail(),
+	}
+	for _, p := range c.GetPostal() {
+		contact.Postal = append(contact.Postal, PostalFromProto(p))
+	}
+	return m.withoutErased(contact)
+}
+
+// host comes before the domain above it, which may be delegated to it, and waits for that like one
+// known before its TLD.
+func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
+	host, first, err := m.toldHost(o, m.identify)
+	if err != nil {
+		return 0, err
+	}
+	have, found := m.tx.Host(host.Name)
+	switch {
+	case found && m.tx.IsFollowing(have.Superordinate.Parent()):
+		return ImportPresent, nil
+	case first != nil && !found:
+		return m.deleted(), nil
+	case found && m.isCorrectionOf(have, host):
+		return m.correctHost(o, have, host), nil
+	case first != nil && slices.Equal(first.Host().Addresses, host.Addresses):
+		return ImportPresent, nil
+	case found:
+		return m.sharedHost(o, have, host), nil
+	case m.wasImportedAndDeleted(o):
+		return m.staysDeleted(), nil
+	}
+	if above, found := m.tx.Domain(host.Superordinate); found && above.IsLockInForce() {
+		if err := checkImportMayChange(m.tx, above); err != nil {
+			return 0, err
+		}
+	}
+	m.yieldToDomain(host)
+	m.putHost(nil, host)
+	return ImportCreated, nil
+}
+
+// identifier is importer.identify, or a function like it.
+type identifier func(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error)
+
+// toldHost returns the host as the source has it, and its first version if it has been here.
+func (m *importer) toldHost(o *fsmpb.ImportedObject, identify identifier) (*registry.Host, *store.Version, error) {
+	name, suffix := registry.DomainName(o.GetKey()), repositorySuffixOf(m.tx)
+	if _, isTLD := m.tx.TLD(name); isTLD {
+		return nil, nil, Refuse(registry.CodeParameterPolicy, "name", o.GetKey(), "a TLD is not a host name")
+	}
+	tld, inside := m.tx.TLDOf(name)
+	if inside = inside && !tld.Policy.HostAttributes; inside {
+		suffix = tld.Policy.ROIDSuffix
+	}
+	roid, first, err := identify(o, suffix)
+	if err != nil {
+		return nil, nil, err
+	}
+	host := &registry.Host{Provenance: m.provenance(o, roid), Name: name, Statuses: m.statuses(o)}
+	if inside {
+		host.Superordinate = name.AncestorWithLabels(tld.Name.Labels() + 1)
+		host.Addresses, host.TTLs = m.addresses(tld, o.GetHost().GetAddresses()), m.ttls(tld, registry.KindHost, o.GetHost().GetTtls())
+		if host.Superordinate == tld.Policy.SacrificialDomain {
+			host.FormerName = registry.DomainName(o.GetFormerName())
+		}
+	} else if len(o.GetHost().GetAddresses()) > 0 {
+		m.remark("without its addresses: no zone of this registry would hold them")
+	}
+	return host, first, nil
+}
+
+// sharedHost lets a host that is here serve for one of its name. It gets addresses only if it has
+// none.
+func (m *importer) sharedHost(o *fsmpb.ImportedObject, have, host *registry.Host) ImportOutcome {
+	if o.GetRoid() != "" && have.ROID != host.ROID {
+		m.remark("the host %s of this name is here already and serves in its place", have.ROID)
+	}
+	if len(have.Addresses) > 0 || len(host.Addresses) == 0 {
+		return m.present(len(host.Addresses) == 0 || slices.Equal(have.Addresses, host.Addresses))
+	}
+	if m.yieldToDomain(host); len(host.Addresses) == 0 {
+		return ImportPresent
+	}
+	host.ROID, host.Creator, host.CreatedAt = have.ROID, have.Creator, have.CreatedAt
+	for _, status := range have.Statuses {
+		host.Statuses = host.Statuses.With(status)
+	}
+	m.putHost(have, host)
+	return ImportCreated
+}
+
+// yieldToDomain keeps an import from giving addresses to names below a domain that somebody else
+// has here, or that is locked.
+func (m *importer) yieldToDomain(host *registry.Host) {
+	above, found := m.tx.Domain(host.Superordinate)
+	if !found || above.Sponsor == host.Sponsor && !above.IsLocked() && checkImportMayChange(m.tx, above) == nil {
+		return
+	}
+	if IsUngranted(above) && len(host.Addresses) == 0 && m.has(registry.LevelGate) {
+		return // it gets the hosts when it is granted
+	}
+	if m.has(registry.LevelImportCorrection) && checkImportMayChange(m.tx, above) == nil && m.isUntouched(above.ROID) {
+		host.Sponsor = above.Sponsor // the file may be about to correct the domain's
+		return
+	}
+	if len(host.Addresses) > 0 {
+		m.lose(LossAddresses, "without its addresses: %s is registered here for another registrar, or locked", above.Name)
+	}
+	host.Sponsor, host.Addresses, host.TTLs, host.Statuses = above.Sponsor, nil, nil, nil
+}
+
+func (m *importer) putHost(old, host *registry.Host) {
+	r := m.writer
+	if r == nil {
+		return
+	}
+	r.tx.AvoidROID(host.ROID)
+	r.putHost(old, host)
+	above, found := r.tx.Domain(host.Superordinate)
+	if host.Superordinate != "" && host.FormerName == "" && (!found || IsUngranted(above) && r.Has(registry.LevelGate)) {
+		r.tx.PutTask(store.TaskHostsWait, string(host.Superordinate), "")
+	}
+	if old != nil {
+		r.markHostDirty(host.Name)
+	}
+}
+
+func (m *importer) addresses(tld *registry.TLD, input [][]byte) []netip.Addr {
+	addresses := addressesFromProto(input)
+	slices.SortFunc(addresses, netip.Addr.Compare)
+	addresses = slices.Compact(addresses)
+	for _, addr := range addresses {
+		m.tolerate(policy.CheckAddress(tld, addr))
+	}
+	return addresses
+}
+
+// linkContacts gives a domain the contacts that are there. One of another registrar must have been
+// imported: nobody gets to a stranger's data by an id that happens to be the same.
+func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
+	find := func(id string) registry.ContactID {
+		if id != "" && m.mirror != nil {
+			return m.mirror.contactOf(d.Name, id)
+		}
+		if id == "" || id == string(d.Registrant) || m.writer == nil {
+			return registry.ContactID(id)
+		}
+		if contact, found := m.tx.Contact(registry.ContactID(id)); found {
+			if contact.Sponsor == d.Sponsor {
+				return contact.ID
+			}
+			if first := m.firstVersion(contact.ROID); first != nil && isImported(first) {
+				return contact.ID
+			}
+		}
+		m.lose(LossContacts, "without its contact %s, which is not here", id)
+		return ""
+	}
+	d.Registrant = find(c.GetRegistrant())
+	for _, input := range c.GetContacts() {
+		link := registry.DomainContact{Role: registry.ContactRole(input.GetRole()), ID: find(input.GetId())}
+		if link.ID != "" && !slices.Contains(d.Contacts, link) {
+			d.Contacts = append(d.Contacts, link)
+		}
+	}
+	switch model := tld.Policy.DataModel; {
+	case model == registry.DataModelThin && (d.Registrant != "" || len(d.Contacts) > 0):
+		m.remark("taken over with its contacts although this TLD is thin")
+	case model == registry.DataModelThick && tld.Policy.RegistrantRequired && d.Registrant == "":
+		m.remark("taken over although a registrant is required under this TLD")
+	case len(d.Contacts) > 0:
+		m.tolerate(policy.CheckContactCount(tld, len(d.Contacts)))
+	}
+}
+
+// linkServers gives a domain its name servers, in the form that the TLD has.
+func (m *importer) linkServers(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
+	for _, input := range c.GetNameServers() {
+		switch name := registry.DomainName(input); {
+		case slices.Contains(d.NameServerNames(), name):
+		case tld.Policy.HostAttributes:
+			attribute := registry.HostAttribute{Name: name}
+			for _, glue := range c.GetHostAttributes() {
+				if glue.GetName() == input && isInOrBelow(name, d.Name) {
+					attribute.Addresses = m.addresses(tld, glue.GetAddresses())
+				}
+			}
+			d.HostAttributes = append(d.HostAttributes, attribute)
+		case m.assumesLinks() || m.tx.HasHost(name):
+			d.NameServers = append(d.NameServers, name)
+		default:
+			m.lose(LossNameServers, "without its name server %s, which is not here", name)
+		}
+	}
+	if d.HasNameServers() {
+		m.tolerate(policy.CheckNameServerCount(tld, len(d.NameServerNames())))
+	}
+}

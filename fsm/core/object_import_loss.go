@@ -1,0 +1,26 @@
+package core
+
+// ImportLoss names a way in which an object is not here as it was in the other registry. It is the
+// field of a finding in the result of an import, and operators accept losses by these names.
+type ImportLoss string
+
+// The losses that the registry finds.
+const (
+	LossAddresses   ImportLoss = "addresses"
+	LossContactID   ImportLoss = "contact_id"
+	LossContacts    ImportLoss = "contacts"
+	LossDeletion    ImportLoss = "overdue_deletion"
+	LossDisclosure  ImportLoss = "disclosure"
+	LossDS          ImportLoss = "ds"
+	LossDueTransfer ImportLoss = "overdue_transfer"
+	LossExpired     ImportLoss = "expired"
+	LossNameServers ImportLoss = "name_servers"
+	LossOtherData   ImportLoss = "other_data"
+	LossPolicy      ImportLoss = "policy"
+	LossPremium     ImportLoss = "premium"
+	LossRenewal     ImportLoss = "charged"
+	LossROID        ImportLoss = "roid"
+	LossStatuses    ImportLoss = "statuses"
+	LossTransfer    ImportLoss = "transfer"
+	LossTTLs        ImportLoss = "ttls"
+)

@@ -1,0 +1,58 @@
+package core
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// Paid is what a direct customer has paid for an order. The order costs just that, and has no grace
+// period: only a credit note undoes what she was invoiced. It is nil for any other command.
+type Paid struct {
+	// Reference is that of her payment request.
+	Reference string
+	Years     uint32
+	// NetMinor is the whole price without tax, and FeeMinor the part of it for a restore itself.
+	NetMinor, FeeMinor int64
+}
+
+func (p *Paid) request() string {
+	if p == nil {
+		return ""
+	}
+	return p.Reference
+}
+
+// price is policy.Price, unless another price was paid.
+func (r *Context) price(tld *registry.TLD, sale policy.Sale, paid *Paid) policy.Quote {
+	quote := policy.Price(r.tx, tld, sale)
+	switch {
+	case paid == nil:
+	case sale.Operation == registry.OperationRestore:
+		quote.Minor = paid.FeeMinor
+	default:
+		quote.Minor = registry.Sum(paid.NetMinor, -paid.FeeMinor)
+	}
+	return quote
+}
+
+// Order applies a command of the acting registrar as a part of the present one.
+func (r *Context) Order(order *fsmpb.Command, paid *Paid) (*fsmpb.Result, error) {
+	order.Actor = &fsmpb.Actor{Kind: r.actor.GetKind(), Id: r.actor.GetId()}
+	command := r.rules.Lookup(order)
+	if err := command.validate(r.level); err != nil {
+		return nil, err
+	}
+	if err := r.requireThawed(command, command.row.From); err != nil {
+		return nil, err
+	}
+	if err := r.requireActiveRegistrar(command.row.From); err != nil {
+		return nil, err
+	}
+	if cause := r.tx.Cause(); paid != nil { // the history shows the order, not the tick
+		causeVerb(&cause, command, r.level)
+		r.tx.SetCause(cause)
+	}
+	command.paid = paid
+	return r.run(command)
+}

@@ -1,0 +1,132 @@
+package core
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// maxOpenProposals bounds the open proposals of one author, a registrar or an operator. It
+	// leaves room for two days of a large TLD's registrations, and for the parts of a list of a
+	// million labels.
+	maxOpenProposals = 10_000
+	// tickLapseLimit bounds the proposals that lapse in one tick.
+	tickLapseLimit = 200
+)
+
+// addProposal numbers and keeps a new proposal, unless its author has too many open ones.
+func (r *Context) addProposal(p *registry.Proposal) error {
+	if r.tx.OpenProposalsOfAuthor(p) >= maxOpenProposals {
+		return Refuse(registry.CodeParameterPolicy, "author", p.Author,
+			"%d of your requests are already waiting for a decision, which is the limit: send this one again when some are decided", maxOpenProposals)
+	}
+	r.tx.AddProposal(p, maxProposals)
+	return nil
+}
+
+// endProposal records how an open proposal ended. code says why it failed or is void. Only the
+// first end counts, and none below registry.LevelProposalLife.
+func (r *Context) endProposal(number uint64, state registry.ProposalState, code registry.Code) {
+	if r.tx.FeatureLevel() < registry.LevelProposalLife {
+		return
+	}
+	if p, found := r.tx.Proposal(number); found && p.IsOpen() {
+		r.moveProposal(p, state, code)
+	}
+}
+
+// moveProposal gives a proposal another state, and records who did so and when.
+func (r *Context) moveProposal(p *registry.Proposal, state registry.ProposalState, code registry.Code) {
+	p.State, p.Code, p.DecidedBy, p.DecidedAt = state, code, r.actor.GetId(), r.tx.LeaderNow()
+	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_SYSTEM {
+		p.DecidedBy = ""
+	}
+	if !p.IsOpen() {
+		p.Bindings = nil // their digests are of personal data
+		r.forgetData(p)
+	}
+	r.tx.PutProposal(p)
+}
+
+// lapseProposals ends the proposals of staff whose time is over, and reports whether there may be
+// more. Those of registrars end with what waits at their domains.
+func (r *Context) lapseProposals() bool {
+	var lapsed []*registry.Proposal
+	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
+		if !HasLapsed(&r.tx.ReadTx, p) {
+			return false
+		}
+		if !IsExecuting(&r.tx.ReadTx, p) {
+			lapsed = append(lapsed, p)
+		}
+		return len(lapsed) < tickLapseLimit
+	})
+	for _, p := range lapsed {
+		r.endUndecided(p, registry.ProposalLapsed, p.Code)
+	}
+	return len(lapsed) == tickLapseLimit
+}
+
+// ProposalLapsed is the subject in the audit log of the change that ends a proposal without a decision.
+const ProposalLapsed = "lapsed proposal"
+
+// endUndecided ends a proposal of staff that nobody has decided, and puts that into the history.
+func (r *Context) endUndecided(p *registry.Proposal, state registry.ProposalState, code registry.Code) {
+	r.moveProposal(p, state, code)
+	if r.Has(registry.LevelAllEffects) {
+		r.tx.RecordProposal(ProposalLapsed, p.Number)
+	}
+}
+
+// voidProposalsOf ends what a revoked operator has proposed. What was done at once stays to be
+// settled.
+func (r *Context) voidProposalsOf(operator string) {
+	if r.tx.FeatureLevel() < registry.LevelProposalLife {
+		return
+	}
+	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
+		if p.Author == operator && !IsExecuting(&r.tx.ReadTx, p) {
+			r.endUndecided(p, registry.ProposalVoid, registry.CodeAuthentication)
+		}
+		return true
+	})
+}
+
+// beginProposalLife indexes the proposals of earlier levels. It ends those of registrars for which
+// nothing waits any more, and ties those of staff that had no version to the present one.
+// Calls that wait are void: what they were about when they were proposed is not known. The call that
+// raises the level is approved or urgent by now, so it is not among them.
+func (r *Context) beginProposalLife() {
+	tx := &r.tx.ReadTx
+	r.tx.BeginProposalQueues()
+	r.tx.EachOpenProposal(store.QueueOfRegistrars, 0, func(p *registry.Proposal) bool {
+		d, found := r.tx.Domain(registry.DomainName(r.rules.Proposed(p).Target()))
+		if !found || d.Pending == nil || d.Pending.Proposal != p.Number {
+			r.moveProposal(p, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
+		}
+		return true
+	})
+	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
+		if p.Method != "" {
+			r.moveProposal(p, registry.ProposalVoid, registry.CodeConflict)
+			return true
+		}
+		if command := r.rules.Proposed(p); versionAtLevel5(tx, command) == p.Seen {
+			p.Seen, p.Bindings = versionToKeep(tx, command), r.Bind(command)
+			r.tx.PutProposal(p)
+		}
+		return true
+	})
+}
+
+func (r *Context) forgetData(p *registry.Proposal) {
+	if p.Method != "" {
+		return
+	}
+	command := r.rules.Proposed(p)
+	if forget := command.row.Second.Forget; forget != nil {
+		forget(command.Command)
+		p.Command = Marshal(command)
+	}
+}

@@ -1,0 +1,91 @@
+package core
+
+import (
+	"fmt"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// A proposal keeps the version of what it is about, and is void once that is another. Versions are
+// stored, so their form must not change.
+
+// NoObject is the version of what does not exist.
+const NoObject = "none"
+
+// baseVersion names the version of what a command is about, "" for a command that is never held.
+func baseVersion(tx *store.ReadTx, command Command) string {
+	if tx.FeatureLevel() < registry.LevelProposalLife {
+		return versionAtLevel5(tx, command)
+	}
+	if version := command.row.Second.Version; version != nil {
+		return version(tx, command)
+	}
+	return ""
+}
+
+// versionOfSubject changes with every change of the object that a command is about.
+func versionOfSubject(tx *store.ReadTx, command Command) string {
+	return LastVersionOf(tx, roidOfTarget(tx, command))
+}
+
+// Whole is the version of a command about something that the registry has once.
+func Whole(version func(*store.ReadTx) string) func(*store.ReadTx, Command) string {
+	return func(tx *store.ReadTx, _ Command) string { return version(tx) }
+}
+
+func LastVersionOf(tx *store.ReadTx, roid registry.ROID) string {
+	if roid == "" {
+		return NoObject
+	}
+	version := string(roid)
+	tx.HistoryBack(roid, func(v *store.Version) bool {
+		version = fmt.Sprintf("%s %d.%d", roid, v.Index, v.InEntry)
+		return false
+	})
+	return version
+}
+
+// identityOfTLD tells a TLD from a later one of the same name.
+func identityOfTLD(tx *store.ReadTx, name registry.DomainName) string {
+	if tld, found := tx.TLD(name); found {
+		return string(tld.ROID) + "/"
+	}
+	return NoObject
+}
+
+// currencyOfPrices is part of the version for a command whose amounts are in the currency of its TLD.
+func currencyOfPrices(tx *store.ReadTx, command Command) string {
+	if command.GetPremiumLoad() == nil || tx.FeatureLevel() < registry.LevelPricesKeepCurrency {
+		return ""
+	}
+	if tld, found := tx.TLD(registry.DomainName(command.Target())); found {
+		return " in " + tld.Policy.Currency
+	}
+	return ""
+}
+
+// VersionOfKeys changes when a zone gets or loses a key. The states of keys change by themselves.
+func VersionOfKeys(tx *store.ReadTx, tld registry.DomainName) string {
+	parts := []string{identityOfTLD(tx, tld)}
+	for _, key := range tx.ZoneKeys(tld) {
+		parts = append(parts, key.ID)
+	}
+	return strings.Join(parts, " ")
+}
+
+// versionOfCall names the version of the node or the keys that a call is about, "" for other calls.
+func versionOfCall(tx *store.ReadTx, p *registry.Proposal) string {
+	switch {
+	case p.TLD != "":
+		return VersionOfKeys(tx, p.TLD)
+	case p.NodeID == "":
+		return ""
+	}
+	node, found := tx.Node(p.NodeID)
+	if !found {
+		return NoObject
+	}
+	return fmt.Sprintf("node/%s %d", node.ID, node.JoinedAt.UnixMilli())
+}

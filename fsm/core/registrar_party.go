@@ -1,0 +1,61 @@
+package core
+
+import (
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+func (k *Checker) Party(p *fsmpb.BillingParty) {
+	k.Count("street", len(p.GetStreet()), maxStreetLines)
+	for _, line := range p.GetStreet() {
+		k.Require(line != "", "street", "", "leave out empty lines")
+		k.OptionalLine("street", line)
+	}
+	for _, f := range [...][2]string{
+		{"name", p.GetName()}, {"postal_code", p.GetPostalCode()}, {"city", p.GetCity()}, {"region", p.GetRegion()}, {"tax_number", p.GetTaxNumber()},
+		{"registration_number", p.GetRegistrationNumber()}, {"email", p.GetEmail()}, {"electronic_address", p.GetElectronicAddress()},
+	} {
+		k.OptionalLine(f[0], f[1])
+	}
+	if k.Level < registry.LevelListedCodes {
+		k.partyBeforeLists(p)
+		return
+	}
+	k.Accept(new(PartyFromProto(p)).Check())
+}
+
+// buyer is party for the details of a registrar.
+func (k *Checker) buyer(details *fsmpb.BillingDetails) {
+	if k.Party(details.GetParty()); k.Level >= registry.LevelListedCodes {
+		k.Accept(new(PartyFromProto(details.GetParty())).CheckBuyer(registry.TaxCategory(details.GetTax().GetCategory())))
+	}
+}
+
+// partyBeforeLists has the rules of the levels below registry.LevelListedCodes, by which old entries replay.
+func (k *Checker) partyBeforeLists(p *fsmpb.BillingParty) {
+	hasAddress := len(p.GetStreet()) > 0 || p.GetPostalCode()+p.GetCity()+p.GetRegion()+p.GetCountry() != ""
+	k.Require(!hasAddress || registry.IsAssignedCountry(p.GetCountry()), "country", p.GetCountry(),
+		"an address needs its country as two capital letters, such as NL")
+	local, host, _ := strings.Cut(p.GetEmail(), "@")
+	k.Require(p.GetEmail() == "" || local != "" && host != "" && !strings.ContainsAny(local+host, " @,;<>"), "email", p.GetEmail(),
+		"want one address, such as billing@example.com")
+	scheme, id, _ := strings.Cut(p.GetElectronicAddress(), ":")
+	k.Require(p.GetElectronicAddress() == "" || len(scheme) == 4 && IsMadeOf(scheme, DecimalDigits) && id != "",
+		"electronic_address", p.GetElectronicAddress(), "want a scheme of four digits and an identifier, such as 0208:0123456749")
+}
+
+func PartyFromProto(p *fsmpb.BillingParty) registry.Party {
+	return registry.Party{
+		Name: p.GetName(), Street: p.GetStreet(), PostalCode: p.GetPostalCode(), City: p.GetCity(), Region: p.GetRegion(), Country: p.GetCountry(),
+		TaxNumber: p.GetTaxNumber(), RegistrationNumber: p.GetRegistrationNumber(), Email: p.GetEmail(), ElectronicAddress: p.GetElectronicAddress(),
+	}
+}
+
+func IsMadeOf(text, characters string) bool { return strings.Trim(text, characters) == "" }
+
+const (
+	DecimalDigits  = "0123456789"
+	CapitalLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+)

@@ -1,0 +1,66 @@
+package core
+
+import (
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// republishStep is how many owner names one tick has computed anew. With five ticks a second
+// a million take two minutes, which leaves publications time for what registrars do.
+const republishStep = 2000
+
+// maxWaitingZones bounds the zones that one tick passes over because their publications are behind.
+const maxWaitingZones = 1000
+
+// republish carries on with a zone whose records all may have changed, such as by another
+// TTL. A zone waits while its publisher is behind, so that the queue of dirty names does not grow
+// with it; one that is held must not keep others waiting, as it did below registry.LevelRepublishFairly.
+func (r *Context) republish() {
+	limit := maxWaitingZones
+	if !r.Has(registry.LevelRepublishFairly) {
+		limit = 1
+	}
+	for _, task := range r.tx.Tasks(store.TaskRepublish, limit) {
+		if !r.tx.IsDirty(registry.DomainName(task.Subject), registry.DomainName(task.Cursor)) {
+			r.republishMore(task)
+			return
+		}
+	}
+}
+
+// republishMore has further owner names of a zone computed anew. Only what is published can be outdated.
+func (r *Context) republishMore(task store.Task) {
+	tld := registry.DomainName(task.Subject)
+	owners := r.tx.PublishedAfter(tld, task.Cursor, republishStep)
+	for _, owner := range owners {
+		r.MarkDirty(tld, owner)
+	}
+	if len(owners) < republishStep {
+		r.tx.EndTask(store.TaskRepublish, task.Subject)
+		return
+	}
+	r.tx.PutTask(store.TaskRepublish, task.Subject, string(owners[len(owners)-1]))
+}
+
+// hostsStep is the number of hosts that one tick marks for publishing again. With five ticks a
+// second a million take seven minutes.
+const hostsStep = 500
+
+// carryOnHosts has the addresses of further hosts published again.
+func (r *Context) carryOnHosts() {
+	cursor, found := r.tx.Task(store.TaskHostsPublish, "")
+	if !found {
+		return
+	}
+	hosts := r.tx.HostsAfter(registry.DomainName(cursor), hostsStep)
+	for _, host := range hosts {
+		if len(host.Addresses) > 0 {
+			r.markHostDirty(host.Name)
+		}
+	}
+	if len(hosts) < hostsStep {
+		r.tx.EndTask(store.TaskHostsPublish, "")
+		return
+	}
+	r.tx.PutTask(store.TaskHostsPublish, "", string(hosts[len(hosts)-1].Name))
+}

@@ -1,0 +1,105 @@
+package core
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// RequireRole reports whether the acting operator has the roles that the command needs, for the TLD
+// that it is about. Without a person of that name, and without a word on all others, every operator
+// may do everything.
+func (r *Context) RequireRole(command Command, from Senders) error {
+	return requireRoleOf(&r.tx.ReadTx, r.actor.GetId(), command, from)
+}
+
+// requireRoleOf is RequireRole for any operator.
+func requireRoleOf(tx *store.ReadTx, operator string, command Command, from Senders) error {
+	if tx.FeatureLevel() < registry.LevelRoles {
+		return nil
+	}
+	person, found := tx.StaffPerson(operator)
+	if !found {
+		return nil
+	}
+	if isTokenForOther(command) { // also for whoever approves it
+		from &^= ForAnyStaff
+	}
+	if person.ReadsZoneOnly() {
+		return Refuse(registry.CodeAuthorization, "role", operator, "the role zone allows no command")
+	}
+	needed := rolesFor(command, from)
+	if person.Has(registry.AuctionRole) {
+		if !namesWinnerOnly(command.GetAllocationTokenCreate()) {
+			return Refuse(registry.CodeAuthorization, "role", operator, "the role auction allows only a token for the winner of an auction, at the usual price and without opening reserved names")
+		}
+		needed = nil
+	}
+	for _, role := range needed {
+		if !person.Has(role) {
+			return Refuse(registry.CodeAuthorization, "role", role.String(), "this needs the role %s, which %s does not have; see: cadastre person list", role, operator)
+		}
+	}
+	if len(person.TLDs) == 0 || from&ForAnyStaff != 0 || staysWithin(tx, operator, person.TLDs, command) {
+		return nil
+	}
+	tld, _ := tldOf(tx, command)
+	return Refuse(registry.CodeAuthorization, "tld", string(tld), "the roles of %s are for %s only, but this command affects more than that", operator, joinTLDs(person.TLDs))
+}
+
+// staysWithin reports whether all that an operator's command reaches lies in the TLDs.
+func staysWithin(tx *store.ReadTx, operator string, tlds []registry.DomainName, command Command) bool {
+	if within := command.row.within; within != nil {
+		return within(tx, operator, tlds, command)
+	}
+	tld, isAboutOne := tldOf(tx, command)
+	return isAboutOne && slices.Contains(tlds, tld)
+}
+
+// SeesCase reports whether a member of staff may see and work on a case. For those whose roles are
+// limited to some TLDs, all names that it ever had lie there, or it has none yet and is their own.
+func SeesCase(tx *store.ReadTx, operator string, tlds []registry.DomainName, file *store.CaseFile) bool {
+	if len(tlds) == 0 {
+		return true
+	}
+	reached := tx.CaseTLDs(file.ID)
+	if len(reached) == 0 {
+		return file.Names == 0 && file.OpenedBy == operator
+	}
+	return !slices.ContainsFunc(reached, func(tld registry.DomainName) bool { return !slices.Contains(tlds, tld) })
+}
+
+func joinTLDs(tlds []registry.DomainName) string {
+	var names []string
+	for _, tld := range tlds {
+		names = append(names, "."+string(tld))
+	}
+	return strings.Join(names, ", ")
+}
+
+// rolesFor returns the roles that an operator needs to send the command.
+func rolesFor(command Command, from Senders) []registry.PersonRole {
+	if roles := command.row.roles; roles != nil {
+		return roles(command)
+	}
+	switch {
+	case from&ForAnyStaff != 0:
+		return nil
+	case from&ForSupport != 0:
+		return []registry.PersonRole{registry.SupportRole}
+	case from&ForFinance != 0:
+		return []registry.PersonRole{registry.FinanceRole}
+	case from&ForPolicy != 0:
+		return []registry.PersonRole{registry.PolicyRole}
+	default:
+		return []registry.PersonRole{registry.KeeperRole}
+	}
+}
+
+// tldOfCommand returns the one TLD to which a command reaches, false if it reaches further: what
+// belongs to no TLD belongs to all.
+func (r *Context) tldOfCommand(command Command) (registry.DomainName, bool) {
+	return tldOf(&r.tx.ReadTx, command)
+}

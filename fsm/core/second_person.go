@@ -1,0 +1,98 @@
+package core
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// approvalRulesFor returns the two-person rules, and whether they apply to the command. What a
+// second person approves is not asked about again.
+func (r *Context) approvalRulesFor(command Command) (rules registry.ApprovalRules, applies bool) {
+	if r.actor.GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || !r.Has(registry.LevelRoles) || command.GetApprovalDecide() != nil {
+		return rules, false
+	}
+	rules = r.tx.ApprovalRules()
+	return rules, len(rules.Groups) > 0
+}
+
+// runOrHold does an operator's command, or keeps it for a second person if it or its effects come
+// under a rule. What would be refused is refused at once. An urgent one is done all the same, where
+// that is allowed, and is to be confirmed.
+func (r *Context) runOrHold(command Command, rules *registry.ApprovalRules) (*fsmpb.Result, error) {
+	groups, later := command.row.Second.groupsOf(command, rules), r.laterEffects(command)
+	if !r.Has(registry.LevelGate) && r.widensHold(command.GetCaseOpen()) {
+		groups = []registry.ApprovalGroup{registry.ApproveHold}
+	}
+	seen := versionToKeep(&r.tx.ReadTx, command)
+	result, err := r.run(command)
+	if err != nil {
+		return nil, err
+	}
+	effects := r.staffEffects | later
+	request := slices.DeleteFunc(append(groupsOfEffects(effects), groups...), func(g registry.ApprovalGroup) bool { return !rules.Asks(g) })
+	if len(request) == 0 {
+		return result, nil
+	}
+	kept := &fsmpb.Command{Actor: command.GetActor(), Reason: command.GetReason(), Body: command.GetBody()}
+	p := &registry.Proposal{
+		Group: request[0], State: registry.ProposalUrgent, Author: r.actor.GetId(), Reason: r.reason, At: r.tx.LeaderNow(), Command: Marshal(kept), Seen: seen,
+	}
+	if r.Has(registry.LevelDayOfProposal) {
+		p.Day = r.tx.Calendar().Day(r.now)
+	}
+	if p.TokenCreator, err = r.tokenCreator(); err != nil {
+		return nil, err
+	}
+	if !command.GetUrgent() || !slices.Contains(urgentGroups, p.Group) || effects.has(decisionEffects) {
+		r.Drop()
+		result, p.State = &fsmpb.Result{Code: uint32(registry.CodeOKPending)}, registry.ProposalWaits
+		p.Bindings = r.Bind(kept)
+	}
+	if err := r.addProposal(p); err != nil {
+		return nil, err
+	}
+	result.Proposal = p.Number
+	return result, nil
+}
+
+// urgentGroups are the rules under which a command can be done at once and confirmed afterwards.
+var urgentGroups = []registry.ApprovalGroup{registry.ApproveHold, registry.ApproveKeys, registry.ApproveNodes}
+
+// Marshal returns the same bytes for a message on every node.
+func Marshal(m proto.Message) []byte {
+	data, err := proto.MarshalOptions{Deterministic: true}.Marshal(m)
+	if err != nil {
+		panic(err) // it was unmarshalled before
+	}
+	return data
+}
+
+// groupsOfEffects returns the rules under which the effects come, those that allow no urgency
+// first. A redirect changes the delegation, overrides holds, and takes the name from its holder.
+func groupsOfEffects(e Effect) []registry.ApprovalGroup {
+	var groups []registry.ApprovalGroup
+	if e.has(decisionEffects) {
+		groups = append(groups, registry.ApproveNames)
+	}
+	if e.has(EffectUnlock | effectRedirect) {
+		groups = append(groups, registry.ApproveUnlock)
+	}
+	if e.has(effectHold | effectRedirect) {
+		groups = append(groups, registry.ApproveHold)
+	}
+	return groups
+}
+
+// laterEffects returns what a command has the following ticks do, which the gate does not see while
+// the command runs.
+func (r *Context) laterEffects(command Command) Effect {
+	later := command.row.Second.Later
+	if later == nil || !r.Has(registry.LevelGate) {
+		return 0
+	}
+	return later(r, command)
+}

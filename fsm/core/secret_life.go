@@ -1,0 +1,112 @@
+package core
+
+import (
+	"slices"
+
+	"cadastre/registry"
+)
+
+// A secret ends for good when its maker, its holder or its object changes: it is deleted, so that it
+// cannot come back with the old values. This file does that for tokens, invitations and the links in
+// a contact's mail.
+
+// secretMaker made a token or an invitation, and so has seen it or has chosen who gets it.
+type secretMaker struct {
+	// registrar is empty for staff.
+	registrar registry.RegistrarID
+	name      string
+}
+
+func makerFor(owner *registry.Logins, name string, isStaff bool) secretMaker {
+	if isStaff {
+		return secretMaker{name: name}
+	}
+	return secretMaker{registrar: owner.Registrar, name: name}
+}
+
+// endSecretsCreatedBy ends all tokens, invitations and transfer codes that the person has made.
+func (r *Context) endSecretsCreatedBy(registrar registry.RegistrarID, name string) {
+	r.endCodesMadeBy(registrar, name)
+	r.endSecretsOfMakers(func(_ *registry.Logins, m secretMaker) bool { return m == secretMaker{registrar, name} })
+}
+
+// endSecretsBeyondRoles ends the tokens and invitations that their makers could no longer make.
+func (r *Context) endSecretsBeyondRoles() {
+	r.endSecretsOfMakers(func(owner *registry.Logins, m secretMaker) bool {
+		maker, found := r.tx.Person(m.registrar, m.name)
+		if m.registrar == "" {
+			maker, found = r.tx.ConsolePerson("", m.name)
+		}
+		return !found || !maker.ManagesLoginsOf(owner.Registrar, owner.Name)
+	})
+}
+
+func (r *Context) endSecretsOfMakers(ends func(owner *registry.Logins, m secretMaker) bool) {
+	if !r.Has(registry.LevelAPI) {
+		return
+	}
+	r.changeLogins(func(l *registry.Logins) {
+		l.APITokens = slices.DeleteFunc(l.APITokens, func(t registry.APIToken) bool { return ends(l, makerFor(l, t.CreatedBy, t.IsByStaff)) })
+		if i := l.Invitation; i != nil && i.CreatedBy != "" && ends(l, makerFor(l, i.CreatedBy, i.IsByStaff)) {
+			l.Invitation = nil
+		}
+	})
+}
+
+// followRegistrarState ends the sessions, tokens and invitations of the people of a registrar that is
+// disabled. They would otherwise work again when it is enabled.
+func (r *Context) followRegistrarState(old, next *registry.Registrar) {
+	// Those of a registrar that was disabled at a lower level end when it is enabled.
+	if (old.State == registry.RegistrarDisabled) == (next.State == registry.RegistrarDisabled) || !r.Has(registry.LevelSecretsEnd) {
+		return
+	}
+	r.changeLogins(func(l *registry.Logins) {
+		if l.Registrar == next.ID {
+			l.Sessions, l.APITokens, l.Invitation = nil, nil, nil
+		}
+	})
+}
+
+// changeLogins lets remove take sessions, tokens and invitations from everybody, and reports whether
+// it took any. maxPeople bounds the work.
+func (r *Context) changeLogins(remove func(*registry.Logins)) (isChanged bool) {
+	var all []*registry.Logins // what is written is not to disturb the scan
+	r.tx.EachLogins(func(l *registry.Logins) { all = append(all, l) })
+	for _, l := range all {
+		sessions, tokens, invitation := len(l.Sessions), len(l.APITokens), l.Invitation
+		if remove(l); len(l.Sessions) < sessions || len(l.APITokens) < tokens || l.Invitation != invitation {
+			r.tx.PutLogins(l)
+			isChanged = true
+		}
+	}
+	return isChanged
+}
+
+// followLinks ends the links in a contact's mail when it is deleted or gets another address, and those
+// that verify the address when that is settled in another way. Otherwise they would answer a later request.
+func (r *Context) followLinks(old, next *registry.Contact) {
+	switch {
+	case old == nil || !r.Has(registry.LevelSecretsEnd):
+	case next == nil || old.MailAddress() != next.MailAddress():
+		r.EndLinks(old.ID)
+	case old.Checks.Of(registry.CheckedEmail) != next.Checks.Of(registry.CheckedEmail) && !MayConfirmByLink(&r.tx.ReadTx, next):
+		r.endLinksOfKind(registry.ContactRecipient(next.ID), registry.SecretVerificationLink)
+	}
+}
+
+// endLinksOfKind ends the recipient's links to log in, or those to verify its address, and reports
+// whether it had any.
+func (r *Context) endLinksOfKind(to registry.Recipient, kind registry.SecretKind) bool {
+	var linked []*registry.Notice
+	r.tx.EachNoticeOf(to, func(n *registry.Notice) bool {
+		if has, _, hasLink := n.HasLinkAt(r.tx.LeaderNow()); hasLink && has == kind {
+			linked = append(linked, n)
+		}
+		return true
+	})
+	for _, n := range linked {
+		n.Links = nil
+		r.tx.PutNotice(n)
+	}
+	return len(linked) > 0
+}

@@ -1,0 +1,175 @@
+package core
+
+import (
+	"bytes"
+	"fmt"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// Bounds of the work of one tick, so that a clock that jumps ahead by years catches up in
+// entries that each take milliseconds.
+const (
+	tickDueLimit    = 200
+	tickPurgeLimit  = 2000
+	tickTokensLimit = 100
+	// tickAddGraceLimit bounds the rows of the limit of refunds that one tick looks at.
+	tickAddGraceLimit = 500
+)
+
+// resultWindow is how long results are kept by request id. A forwarder gives up after half
+// a minute, so this leaves room for a node that is paused in between.
+const resultWindow = 15 * time.Minute
+
+// autoRenewYears is by how much an expired registration is extended.
+const autoRenewYears = 1
+
+// tick compares state hashes and runs the jobs.
+func (r *Context) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
+	if c.GetActivity() != nil {
+		return r.addActivity(c.GetActivity()), nil
+	}
+	mine, known := r.tx.StateHashAt(c.GetHashIndex())
+	known = known && len(c.GetHash()) > 0
+	if known && !bytes.Equal(mine, c.GetHash()) {
+		panic(&Halt{Index: r.tx.At().Index, Diverged: true,
+			Reason: fmt.Sprintf("this node's state differs from the leader's: its state hash at index %d is another one", c.GetHashIndex())})
+	}
+	if known {
+		r.effects.HashComparedIndex = c.GetHashIndex()
+	}
+	more, err := r.runJobs(int(c.GetPart()), max(1, int(c.GetParts())))
+	if err != nil {
+		return nil, err
+	}
+	result := OK()
+	result.MoreDue = more
+	return result, nil
+}
+
+// domainDue does the one thing that is due for the domain, as of the instant at which it
+// fell due.
+func (r *Context) domainDue(due store.Due) error {
+	d, found := r.tx.Domain(due.Domain)
+	if !found && r.Has(registry.LevelRepair) { // level 5 could leave a due row behind
+		r.tx.ForgetDue(due)
+		return nil
+	}
+	if !found {
+		return Refuse(registry.CodeInternal, "domain", string(due.Domain), "something is due for a domain that does not exist")
+	}
+	tld, err := r.RequireTLD(d.TLD)
+	if err != nil {
+		return err
+	}
+	if r.Has(registry.LevelPausedPeriods) {
+		if r.StandsStill(AllPeriods, d) && (tld.IsFollowing() || !r.isPurgeDecided(d)) {
+			r.tx.Park(due)
+			return nil
+		}
+		if r.takeOverOverdue(tld, d, due) {
+			return nil
+		}
+		if d = r.WithStoppedTime(d); !d.FirstDueAt().Equal(due.At) {
+			r.tx.ForgetDue(due)
+			return nil
+		}
+	}
+	r.takeDueStep(tld, d, due)
+	return nil
+}
+
+// takeDueStep is domainDue for a name whose periods run.
+func (r *Context) takeDueStep(tld *registry.TLD, d *registry.Domain, due store.Due) {
+	at := Later(due.At, d.PeriodsAsOf) // a period that follows does not begin in a freeze
+	switch {
+	case d.Verification.DueAt().Equal(due.At):
+		r.verificationDue(tld, d)
+	case r.StandsStill(reviewPeriod, d):
+		r.extendReview(d)
+	case d.Pending != nil && (!d.Pending.EndsAt.After(due.At) || IsUngranted(d) && r.Has(registry.LevelRequestLife)):
+		r.refuseRequest(tld, d, registry.ProposalLapsed, registry.CodeOK)
+	case d.Transfer.IsPending() && !d.Transfer.ActAt.After(due.At):
+		r.endDomainTransfer(tld, d)
+	case d.Phase == registry.PhasePendingRestore:
+		r.endPendingRestore(d, at)
+	case d.Phase == registry.PhaseRedemption:
+		r.endRedemption(tld, d, at)
+	case d.Phase == registry.PhasePendingDelete:
+		r.endPendingDelete(tld, d, due.At)
+	case !d.ExpiryGraceEndsAt.IsZero(): // what the registrar was told holds, whatever the policy is by now
+		r.expire(tld, d, at)
+	case RenewsItself(&r.tx.ReadTx, tld, d):
+		r.AutoRenew(tld, d, due.At)
+	case tld.Policy.ExpiryGraceDays > 0 || r.RenewableUntil(d.TLD, due.At).After(due.At):
+		r.beginExpiryGrace(tld, d, Later(at, r.RenewableUntil(d.TLD, due.At)))
+	default:
+		r.expire(tld, d, at)
+	}
+}
+
+// endRedemption begins the last period of a deleted name, in which nothing brings it back.
+func (r *Context) endRedemption(tld *registry.TLD, d *registry.Domain, at time.Time) {
+	if keep := r.keepName(tld, d); keep != nil {
+		keep()
+		return
+	}
+	next := *d
+	next.Phase = registry.PhasePendingDelete
+	next.PhaseEndsAt = policy.PurgeAt(tld, policy.AddDays(at, tld.Policy.PendingDeleteDays))
+	r.touched(&next.Provenance, at)
+	r.putDomain(d, &next)
+}
+
+// AutoRenew extends an expired registration. The charge is always made: the registrar has
+// the auto-renew grace period to delete the domain and get it back.
+func (r *Context) AutoRenew(tld *registry.TLD, d *registry.Domain, at time.Time) {
+	next := *d
+	row := r.charge(tld, d.Sponsor, store.LedgerAutoRen, d, autoRenewYears, policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, at)).Minor, nil)
+	r.extendTerm(tld, &next, extension{
+		until: policy.AddYears(d.ExpiresAt, autoRenewYears), years: autoRenewYears, row: row, grace: registry.GraceAutoRenew, at: Later(at, d.PeriodsAsOf),
+	})
+	r.touched(&next.Provenance, at)
+	r.putDomain(d, &next)
+	r.notifyDomain(d.Sponsor, &next, registry.PollMessage{Kind: registry.PollAutoRenew, ExpiresAt: next.ExpiresAt, ActAt: at})
+}
+
+// beginExpiryGrace leaves an expired domain as it is for a while, in which it can be renewed.
+func (r *Context) beginExpiryGrace(tld *registry.TLD, d *registry.Domain, at time.Time) {
+	next := *d
+	next.ExpiryGraceEndsAt = policy.AddDays(at, tld.Policy.ExpiryGraceDays)
+	r.putDomain(d, &next)
+	r.notifyDomain(d.Sponsor, &next, registry.PollMessage{Kind: registry.PollExpired, ExpiresAt: next.ExpiresAt, ActAt: next.ExpiryGraceEndsAt})
+}
+
+// expire deletes a domain whose TLD does not renew by itself, unless a transfer is pending or a case locks it. Below
+// registry.LevelExpiryAwaitsTransfer the transfer ends: it has nothing left to transfer.
+func (r *Context) expire(tld *registry.TLD, d *registry.Domain, at time.Time) {
+	if d.Transfer.IsPending() && r.Has(registry.LevelExpiryAwaitsTransfer) || r.StandsStill(gracePeriods, d) {
+		r.deferExpiry(d)
+		return
+	}
+	if keep := r.keepName(tld, d); keep != nil {
+		keep()
+		return
+	}
+	r.endName(tld, d, ending{at: at})
+	r.notifyDomain(d.Sponsor, d, registry.PollMessage{
+		Kind: registry.PollRedemption, ExpiresAt: d.ExpiresAt, ActAt: policy.AddDays(at, tld.Policy.RedemptionDays),
+	})
+}
+
+// MoveDeadline gives a name that has expired, or that is in its redemption period, more time.
+func (r *Context) MoveDeadline(d *registry.Domain, to time.Time) {
+	next := *d
+	if d.Phase == registry.PhaseRedemption {
+		next.PhaseEndsAt = to
+	} else {
+		next.ExpiryGraceEndsAt = to
+	}
+	r.putDomain(d, &next)
+}

@@ -1,0 +1,148 @@
+package core
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// removalStep bounds the objects that one tick deletes, like tickDueLimit.
+	removalStep = 200
+	// removalScan bounds the names of all TLDs that it reads to find them.
+	removalScan = 5000
+)
+
+// The stages of a removal, with which the cursor of its task begins. The last name follows. Stored.
+const (
+	removingDomains = "domains "
+	removingHosts   = "hosts "
+	removingRest    = "rest "
+)
+
+// continueRemoval takes one step, and reports whether the next one can follow at once.
+func (r *Context) continueRemoval() (more bool) {
+	task, found := r.tx.FirstTask(store.TaskRemoveTLD)
+	if !found {
+		return false
+	}
+	tld, found := r.tx.TLD(registry.DomainName(task.Subject))
+	if _, isReturning := r.tx.FirstTask(store.TaskHostReturn); isReturning || !found { // such a host has two names
+		return false
+	}
+	var cursor string
+	if after, is := strings.CutPrefix(task.Cursor, removingDomains); is {
+		cursor = removingHosts
+		if last, isDone := r.removeSome(tld, after, r.tx.EachDomainFrom, r.removeDomain); !isDone {
+			cursor = removingDomains + last
+		}
+	} else if after, is := strings.CutPrefix(task.Cursor, removingHosts); is {
+		cursor = removingRest
+		if last, isDone := r.removeSome(tld, after, r.tx.EachHostFrom, r.removeHost); !isDone {
+			cursor = removingHosts + last
+		}
+	} else {
+		r.finishRemoval(tld)
+		return true
+	}
+	r.tx.PutTask(store.TaskRemoveTLD, task.Subject, cursor)
+	return true
+}
+
+// removeSome calls remove for the next names that lie in the TLD, and returns the last name that it is
+// done with. remove reports false if its object has to wait for the next tick.
+func (r *Context) removeSome(
+	tld *registry.TLD, after string, each func(prefix, after string, fn func(registry.DomainName) bool), remove func(registry.DomainName) bool,
+) (last string, isDone bool) {
+	var names []registry.DomainName
+	read, isDone := 0, true
+	each("", after, func(name registry.DomainName) bool {
+		if above, inside := r.tx.TLDOf(name); inside && above.Name == tld.Name {
+			names = append(names, name)
+		}
+		read, last = read+1, string(name)
+		isDone = read < r.Bound(removalScan) && len(names) < r.Bound(removalStep)
+		return isDone
+	})
+	for _, name := range names {
+		if !remove(name) {
+			return after, false
+		}
+		after = string(name)
+	}
+	return last, isDone
+}
+
+// removeDomain gives back what was set aside for the domain and deletes it. Unlike endName it refunds
+// nothing and touches no other delegation, because the name may live on at another registry.
+func (r *Context) removeDomain(name registry.DomainName) bool {
+	d, found := r.tx.Domain(name)
+	if !found {
+		return true
+	}
+	if r.HasVersion(d.ROID) {
+		return false
+	}
+	if d.Transfer.IsPending() {
+		d = r.FailDomainTransfer(d, registry.TransferServerCancelled, r.now)
+	}
+	if d.Pending != nil {
+		d = r.closeRequest(d, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
+	}
+	if r.tx.IsPurgeOrdered(d) {
+		r.tx.ForgetPurgeOrder(d)
+	}
+	r.putDomainOn(OnTLDRemoval, d, nil)
+	return true
+}
+
+// removeHost deletes a host, or makes it an external one if names of other TLDs use it.
+func (r *Context) removeHost(name registry.DomainName) bool {
+	host, found := r.tx.Host(name)
+	if !found || host.Superordinate == "" {
+		return true
+	}
+	if r.HasVersion(host.ROID) {
+		return false
+	}
+	r.tx.EndTask(store.TaskHostsWait, string(host.Superordinate))
+	next := *host
+	if host.FormerName != "" {
+		r.tx.DropMovedHost(formerSuperordinate(host), host.Name)
+		if !host.WasLocked {
+			next.Statuses = host.Statuses.Without(registry.StatusServerUpdateProhibited)
+		}
+	}
+	if len(r.tx.HostUsers(name, 1)) == 0 {
+		r.putHost(host, nil)
+		return true
+	}
+	next.Superordinate, next.Addresses, next.TTLs, next.FormerName, next.WasLocked = "", nil, nil, "", false
+	r.ServerUpdated(&next.Provenance)
+	r.putHost(host, &next)
+	return true
+}
+
+// finishRemoval deletes some records of released names or, after the last, the TLD and its freeze.
+func (r *Context) finishRemoval(tld *registry.TLD) {
+	var released []*registry.ReleasedName
+	r.tx.EachReleasedName(tld.Name, "", func(n *registry.ReleasedName) bool {
+		released = append(released, n)
+		return len(released) < r.Bound(removalStep)
+	})
+	for _, n := range released {
+		r.tx.DeleteReleasedName(n)
+	}
+	if len(released) > 0 {
+		return
+	}
+	r.tx.EndTask(store.TaskRemoveTLD, string(tld.Name))
+	r.dropTLD(tld)
+	r.tx.PutFrozen(slices.DeleteFunc(slices.Clone(r.tx.Frozen()), func(name registry.DomainName) bool { return name == tld.Name }))
+	r.endFreeze(func(f store.Freeze) bool { return f.TLD == tld.Name && !f.IsRestore })
+	if _, isNested := r.tx.TLDOf(tld.Name); isNested { // the hosts that stay lie in the TLD above now
+		r.tx.PutTask(store.TaskHostsAdopt, "", "")
+	}
+}

@@ -1,0 +1,108 @@
+package core
+
+import (
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Some versions are the work of an undo's actor although the history names another author.
+
+// grantsRequest reports whether a version carries out an update of the actor that had waited for review.
+func grantsRequest(tx *store.ReadTx, u *fsmpb.Undo, roid registry.ROID, v *store.Version) bool {
+	if v.Kind != registry.KindDomain || v.Deleted || v.Domain().Pending.IsUpdate() {
+		return false
+	}
+	var request *store.Version
+	var number uint64
+	walked := 0
+	tx.VersionsBack(roid, v.Index, v.InEntry, func(earlier *store.Version) bool {
+		pending := earlier.Domain().Pending
+		if walked++; !pending.IsUpdate() || request != nil && pending.Proposal != number {
+			return false
+		}
+		request, number = earlier, pending.Proposal
+		return walked < maxVersionsWalked
+	})
+	if request == nil || !isToUndo(u, request) {
+		return false
+	}
+	if p, found := tx.Proposal(number); found {
+		return p.State == registry.ProposalApproved
+	}
+	return CauseVerb(&v.Cause) == "approval_decide"
+}
+
+// isOfShorterUndo reports whether a version was written by an undo that covered no more than this one,
+// such as that of a later time or of one token. What it has restored may be an earlier value of the actor.
+func isOfShorterUndo(tx *store.ReadTx, u *fsmpb.Undo, roid registry.ROID, v *store.Version) bool {
+	if v.Plan == 0 {
+		return false
+	}
+	p, found := tx.Plan(v.Plan)
+	if !found {
+		return false
+	}
+	other := ActionOfPlan(p).GetUndo()
+	if other == nil {
+		return false
+	}
+	if other.GetActor() == u.GetActor() {
+		return other.GetSinceMs() >= u.GetSinceMs()
+	}
+	isCovered, walked := false, 0
+	tx.VersionsBack(roid, v.Index, v.InEntry, func(earlier *store.Version) bool {
+		if walked++; walked > maxVersionsWalked {
+			isCovered = false
+			return false
+		}
+		if isToUndo(other, earlier) {
+			isCovered = isToUndo(u, earlier)
+			return isCovered
+		}
+		return earlier.At.UnixMilli() >= other.GetSinceMs() || len(actorsOf(&earlier.Cause)) == 0 // timers can date their versions back
+	})
+	return isCovered
+}
+
+func isStaffTransfer(v *store.Version) bool { return CauseVerb(&v.Cause) == "domain_server_transfer" }
+
+// isActors reports whether a version goes back to the actor, directly or not.
+func (c *itemChange) isActors(roid registry.ROID, v *store.Version) bool {
+	u := c.action.GetUndo()
+	return isToUndo(u, v) || isOfShorterUndo(c.past, u, roid, v) || grantsRequest(c.past, u, roid, v)
+}
+
+// usage describes how domains refer to one host or contact.
+type usage struct {
+	// users has one more than maxRenameUsers if there are too many to examine.
+	users []registry.DomainName
+	// roles returns what the object is to a domain, nothing if the domain does not use it.
+	roles func(*registry.Domain) []string
+	// allowsNewNames is set if a name that the actor registered with the object may be affected.
+	allowsNewNames bool
+}
+
+// isUsedByActorOnly reports whether all links to an object are the actor's. Anybody else who has
+// linked it meant it as it is now.
+func (c *itemChange) isUsedByActorOnly(use usage) bool {
+	return len(use.users) <= maxRenameUsers && !slices.ContainsFunc(use.users, func(name registry.DomainName) bool {
+		d, found := c.tx.Domain(name)
+		return !found || !c.isLinkedByActor(d.ROID, use)
+	})
+}
+
+func (c *itemChange) isLinkedByActor(roid registry.ROID, use usage) bool {
+	var newer *store.Version
+	var roles []string
+	isOwn := true
+	isComplete := c.walkBack(roid, func(v *store.Version) bool {
+		earlier := use.roles(v.Domain())
+		isOwn = newer == nil || slices.Equal(earlier, roles) || c.isActors(roid, newer)
+		newer, roles = v, earlier
+		return isOwn && len(roles) > 0
+	})
+	return isComplete && isOwn && (len(roles) == 0 || use.allowsNewNames && c.isActors(roid, newer))
+}

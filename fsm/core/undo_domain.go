@@ -1,0 +1,351 @@
+package core
+
+import (
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// domainUndo takes back the changes of one domain.
+type domainUndo struct {
+	*itemChange
+	tld *registry.TLD
+	// old is the domain as it is stored, and next what it becomes.
+	old       *registry.Domain
+	next      registry.Domain
+	operation registry.ChangeOperation
+	// dsRemoval is set if the former DS records cannot return.
+	dsRemoval *fsmpb.UndoPart
+	// hasDoubtfulDS is set if DS records stay that may have been made for the actor's servers.
+	hasDoubtfulDS bool
+}
+
+func (c *itemChange) undoDomain() error {
+	old, tld, err := c.pendingDomain(c.item.GetName())
+	if err != nil || old.ROID != c.roid() {
+		return staysError(registry.LeftGone)
+	}
+	c.behalf = old.Sponsor
+	u := &domainUndo{itemChange: c, tld: tld, old: old, next: *old, operation: registry.ChangeUpdate}
+	u.dsRemoval = findPart(c.item.GetParts(), PartDSRemoval)
+	u.noteReplacedContacts()
+	u.noteGrantedRequest()
+	undoDomains().takeBack(c, &u.next, u.prepare)
+	u.removeActorsDS()
+	if u.hasDoubtfulDS && findPart(c.undone, partNameServers) != nil {
+		c.left = append(c.left, leftPart{partDS, staysError(registry.LeftConflict)})
+	}
+	if c.isChanged = len(c.undone) > 0; !c.isChanged {
+		return nil
+	}
+	if part := c.undone[0].GetPart(); len(c.undone) == 1 &&
+		(part == partNameServers && sameNameServers(old, &u.next) || part == partRegistrant && old.Registrant == u.next.Registrant) {
+		return nil // the rename of its host, or the item of a variant, has done it
+	}
+	var variants []*registry.Domain
+	if changesRegistrantOnly(u.old, &u.next) {
+		variants = policy.HeldVariants(c.tx, u.old)
+	}
+	c.ServerUpdated(&u.next.Provenance)
+	c.putDomain(u.old, &u.next)
+	if u.operation == registry.ChangeDelete {
+		c.endName(tld, &u.next, ending{at: c.now})
+	}
+	c.notifyChangeBy(registry.KindDomain, &u.next.Provenance, string(old.Name), c.changeBy(u.operation, nil))
+	for _, variant := range variants {
+		c.notifyChange(registry.KindDomain, &variant.Provenance, string(variant.Name), nil)
+	}
+	return nil
+}
+
+func (u *domainUndo) prepare(part string, former *registry.Domain, v PartVersions) error {
+	switch part {
+	case partTransfer:
+		u.continueWith(u.FailDomainTransfer(u.old, registry.TransferServerCancelled, u.now))
+	case partRequest:
+		u.continueWith(u.voidUpdate(u.old))
+	case partCode: // a transfer may have been requested with it since the preview; a name with one has no deletion to undo
+		if u.old.Transfer.IsPending() && !samePendingTransfer(u.old.Transfer, v.Last.Domain().Transfer) {
+			u.continueWith(u.FailDomainTransfer(u.old, registry.TransferServerCancelled, u.now))
+		}
+	case partDeletion:
+		return u.prepareDeletion(v)
+	case partNameServers:
+		if !former.HasNameServers() && IsNewObject(u.item) {
+			return staysError(registry.LeftConflict) // many names get their first servers in a second step, which glue requires
+		}
+		u.hasDoubtfulDS = u.old.HasNameServers() && u.keepsDSOfOtherServers(v)
+		if u.hasDoubtfulDS && fsmpb.ActorKind(v.First.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_OPERATOR && isToUndo(u.action.GetUndo(), v.First) { // the registrar was told of staff's servers, while a thief's must go in any case
+			return staysError(registry.LeftConflict)
+		}
+		return u.prepareNameServers(former, v.First)
+	case partDS:
+		if len(former.DS)+len(former.Keys) > 0 && !u.hasServersOf(v.Before) {
+			u.dsRemoval = &fsmpb.UndoPart{Part: PartDSRemoval, First: placeOfVersion(v.First), Last: placeOfVersion(v.Last)}
+			return staysError(registry.LeftConflict) // other servers may lack the key, and the name would not validate
+		}
+	case partRegistrant:
+		return u.prepareRegistrant(former.Registrant, v.First)
+	case partContacts:
+		for _, link := range former.Contacts {
+			if err := u.requireSameContact(link.ID, v.First); err != nil {
+				return err
+			}
+		}
+	}
+	return requireStatusFits(part, u.next.Statuses)
+}
+
+func (u *domainUndo) prepareRegistrant(id registry.ContactID, change *store.Version) (err error) {
+	if id == "" {
+		err = u.setRegistrant(u.tld, &registry.Domain{}, "")
+	} else {
+		err = u.requireSameContact(id, change)
+	}
+	if err == nil && id.Key() != u.old.Registrant.Key() {
+		u.continueWith(u.endRequestsOfHolder(u.old))
+	}
+	return err
+}
+
+// noteGrantedRequest lists a conflict if the actor's update has passed review since the preview, which
+// could not list the values that it changed.
+func (u *domainUndo) noteGrantedRequest() {
+	part := findPart(u.item.GetParts(), partRequest)
+	if part == nil {
+		return
+	}
+	v, err := u.versionsOf(part)
+	if err != nil || v.Last.Deleted || !v.Last.Domain().Pending.IsUpdate() {
+		return
+	}
+	if p, found := u.tx.Proposal(v.Last.Domain().Pending.Proposal); found && p.State == registry.ProposalApproved {
+		u.left = append(u.left, leftPart{partRequest, staysError(registry.LeftConflict)})
+	}
+}
+
+// keepsDSOfOtherServers reports whether the name would end up with DS records of which it had none
+// while it had its former servers. These may lack the key, and the name would not validate.
+func (u *domainUndo) keepsDSOfOtherServers(servers PartVersions) bool {
+	former, signed := servers.Before.Domain(), u.old
+	if v, isFound := u.actorsDS(partDS); isFound {
+		if !servers.First.Place().Precedes(v.First.Place()) {
+			return false // the records that return are older than the actor's servers
+		}
+		signed = v.Before.Domain()
+	}
+	if _, isRemoved := u.actorsDS(PartDSRemoval); isRemoved || len(signed.DS)+len(signed.Keys) == 0 || hasAllServersOf(u.old, former) {
+		return false
+	}
+	hadKey, walked := false, 0
+	u.past.VersionsBack(u.roid(), servers.First.Index, servers.First.InEntry, func(v *store.Version) bool {
+		earlier := v.Domain()
+		if walked++; walked > maxVersionsWalked || !sameNameServers(earlier, former) {
+			return false
+		}
+		hadKey = sharesKey(earlier, signed)
+		return !hadKey
+	})
+	return !hadKey
+}
+
+// actorsDS returns the versions of one of the item's parts for DS records, if those are still as the actor left them.
+func (u *domainUndo) actorsDS(name string) (v PartVersions, isFound bool) {
+	part := findPart(u.item.GetParts(), name)
+	if part == nil {
+		return v, false
+	}
+	v, err := u.versionsOf(part)
+	return v, err == nil && !v.Last.Deleted && sameSecurity(u.old, v.Last.Domain())
+}
+
+func hasAllServersOf(d, other *registry.Domain) bool {
+	names := d.NameServerNames()
+	return !slices.ContainsFunc(other.NameServerNames(), func(name registry.DomainName) bool {
+		return !slices.Contains(names, name) || !slices.Equal(attributeAddresses(d.HostAttributes, name), attributeAddresses(other.HostAttributes, name))
+	})
+}
+
+func sharesKey(a, b *registry.Domain) bool {
+	return slices.ContainsFunc(a.DS, func(ds registry.DelegationSigner) bool {
+		return slices.ContainsFunc(b.DS, func(other registry.DelegationSigner) bool { return other.SameAs(&ds) })
+	}) || slices.ContainsFunc(a.Keys, func(key registry.PublicKey) bool {
+		return slices.ContainsFunc(b.Keys, func(other registry.PublicKey) bool { return other.SameAs(&key) })
+	})
+}
+
+// removeActorsDS leaves a name unsigned rather than with a key of the actor. No record stays, since
+// the name would not validate if its present servers use only a key that is removed.
+func (u *domainUndo) removeActorsDS() {
+	if u.dsRemoval == nil {
+		return
+	}
+	v, err := u.versionsOf(u.dsRemoval)
+	if err != nil || v.Last.Deleted { // the item lists the DS records as a conflict already
+		return
+	}
+	if former := v.Before.Domain(); former.Sponsor == u.next.Sponsor && sameSecurity(&u.next, v.Last.Domain()) && hasFurtherKey(&u.next, former) {
+		u.next.DS, u.next.Keys, u.undone = nil, nil, append(u.undone, u.dsRemoval)
+	}
+}
+
+// hasFurtherKey reports whether a domain has a DS record or a key that its former version lacks.
+func hasFurtherKey(d, former *registry.Domain) bool {
+	return slices.ContainsFunc(d.DS, func(ds registry.DelegationSigner) bool {
+		return !slices.ContainsFunc(former.DS, func(other registry.DelegationSigner) bool { return other.SameAs(&ds) })
+	}) || slices.ContainsFunc(d.Keys, func(key registry.PublicKey) bool {
+		return !slices.ContainsFunc(former.Keys, func(other registry.PublicKey) bool { return other.SameAs(&key) })
+	})
+}
+
+// noteReplacedContacts lists a conflict where the actor has left a former contact id that now stands for somebody else.
+func (u *domainUndo) noteReplacedContacts() {
+	for _, part := range u.item.GetParts() {
+		ids := linkedContacts(u.old, part.GetPart())
+		if len(ids) == 0 {
+			continue
+		}
+		v, err := u.versionsOf(part)
+		if err == nil && slices.ContainsFunc(linkedContacts(v.Before.Domain(), part.GetPart()), func(id registry.ContactID) bool {
+			contact, found := u.tx.Contact(id)
+			return found && slices.Contains(ids, id) && u.creationAfter(&contact.Provenance, v.First) != nil && !u.isSuccessor(contact, v.First)
+		}) {
+			u.left = append(u.left, leftPart{part.GetPart(), staysError(registry.LeftConflict)})
+		}
+	}
+}
+
+// continueWith goes on from a version in which a request has ended, and keeps the values that have gone back so far.
+func (u *domainUndo) continueWith(written *registry.Domain) {
+	if written == u.old {
+		return
+	}
+	next := *written
+	for _, part := range domainParts() {
+		if part.take != nil && findPart(u.undone, part.name) != nil {
+			part.take(&next, &u.next)
+		}
+	}
+	u.old, u.next = written, next
+}
+
+// hasServersOf reports whether the name ends up with the servers that it had in a version, leaving
+// aside what the actor had done to them by then.
+func (u *domainUndo) hasServersOf(version *store.Version) bool {
+	serversOf := func(d *registry.Domain) []registry.DomainName {
+		return slices.Sorted(slices.Values(d.NameServerNames()))
+	}
+	servers, wanted, walked := serversOf(version.Domain()), serversOf(&u.next), 0
+	u.past.VersionsBack(u.roid(), version.Index, version.InEntry, func(v *store.Version) bool {
+		earlier := serversOf(v.Domain())
+		isOwn := slices.Equal(earlier, servers) || u.isActors(u.roid(), version) || followsZone(version) && !slices.Equal(servers, wanted)
+		if walked++; !isOwn || version.At.UnixMilli() < u.action.GetUndo().GetSinceMs() {
+			return false
+		}
+		version, servers = v, earlier
+		return walked < maxVersionsWalked
+	})
+	return slices.Equal(servers, wanted)
+}
+
+// prepareDeletion restores a name, or has one deleted again that staff have restored.
+func (u *domainUndo) prepareDeletion(v PartVersions) error {
+	isSame := true
+	isComplete := u.walkBack(u.roid(), func(later *store.Version) bool {
+		isSame = sameDeletion(later.Domain(), u.old)
+		return isSame && v.Last.Place().Precedes(later.Place())
+	})
+	switch {
+	case !isSame || !isComplete || u.old.Phase == registry.PhasePendingRestore:
+		return staysError(registry.LeftConflict)
+	case u.old.Phase == registry.PhaseRedemption:
+		u.next, u.operation = *u.restored(u.tld, u.old, nil), registry.ChangeRestore
+	case u.old.Phase != registry.PhaseNone:
+		return Refuse(registry.CodeStatusProhibits, "name", "", "its redemption period is over; until its purge, use: cadastre domain restore")
+	case fsmpb.ActorKind(v.Last.ActorKind) != fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
+		return staysError(registry.LeftMoney)
+	case isWantedSince(u.old, v.Last.Domain()):
+		return staysError(registry.LeftConflict)
+	default:
+		u.operation = registry.ChangeDelete
+	}
+	return nil
+}
+
+// isWantedSince reports whether somebody has come to rely on a name since it was restored.
+func isWantedSince(d, restored *registry.Domain) bool {
+	isNew := func(status registry.Status) bool { return d.Statuses.Has(status) && !restored.Statuses.Has(status) }
+	return !d.ExpiresAt.Equal(restored.ExpiresAt) || d.Transfer.IsPending() || d.Registrant.Key() != restored.Registrant.Key() ||
+		isNew(registry.StatusClientDeleteProhibited) || isNew(registry.StatusServerDeleteProhibited)
+}
+
+// prepareNameServers refuses servers that are gone or may be a stranger's by now. Their number need not
+// meet today's policy, or the name would stay redirected.
+func (u *domainUndo) prepareNameServers(former *registry.Domain, change *store.Version) error {
+	if err := requireHostModel(u.tld, len(former.NameServers), len(former.HostAttributes)); err != nil {
+		return err
+	}
+	var missing []string
+	for _, server := range former.NameServerNames() {
+		if slices.Contains(u.old.NameServerNames(), server) {
+			continue
+		}
+		if err := u.requireSameParent(server, change); err != nil {
+			return err
+		}
+		_, isInside := u.tx.TLDOf(server)
+		switch host, found := u.tx.SharedHost(server); {
+		case u.tld.Policy.HostAttributes:
+		case found:
+			if err := u.requireResolvable(u.tld, host); err != nil {
+				return err
+			}
+		case isInside:
+			return Refuse(registry.CodeObjectDoesNotExist, "ns", string(server), "the host is gone; have it created, and undo again")
+		default:
+			missing = append(missing, string(server))
+		}
+	}
+	return u.createExternalHosts(missing)
+}
+
+// requireSameParent refuses a server below a name of this registry that has been purged since a change.
+func (c *itemChange) requireSameParent(server registry.DomainName, change *store.Version) error {
+	name, isInside := NameAbove(&c.tx.ReadTx, server)
+	if !isInside {
+		return nil
+	}
+	if d, found := c.tx.Domain(name); !found || d.Phase == registry.PhasePendingDelete || c.creationAfter(&d.Provenance, change) != nil {
+		return Refuse(registry.CodeObjectDoesNotExist, "ns", string(server), "the registration of %s has ended since", name)
+	}
+	return nil
+}
+
+// creationAfter returns the first version of an object that is younger than a change, and otherwise nil.
+func (c *itemChange) creationAfter(p *registry.Provenance, change *store.Version) *store.Version {
+	if p.CreatedAt.Before(change.At) {
+		return nil
+	}
+	if first := c.past.FirstVersionOf(p.ROID); first != nil && change.Place().Precedes(first.Place()) {
+		return first
+	}
+	return nil
+}
+
+// requireSameContact refuses a contact that is gone, or whose id has passed to somebody else since a change.
+func (u *domainUndo) requireSameContact(id registry.ContactID, change *store.Version) error {
+	contact, found := u.tx.Contact(id)
+	if !found {
+		return Refuse(registry.CodeObjectDoesNotExist, "contact", string(id), "the contact is gone")
+	}
+	first := u.creationAfter(&contact.Provenance, change)
+	isOther := first != nil && !u.isSuccessor(contact, change)
+	if isOther || contact.Sponsor != u.old.Sponsor && (first != nil || !contact.TransferredAt.Before(change.At)) {
+		return Refuse(registry.CodeConflict, "contact", string(id), "the id has passed to another contact or registrar since")
+	}
+	registrar, _ := u.tx.Registrar(u.old.Sponsor)
+	return policy.CheckContactsAllowed(u.tld, registrar, "contact", string(id))
+}

@@ -1,0 +1,175 @@
+package core
+
+import (
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// The parts that other code refers to. The names of all parts are stored.
+const (
+	partNameServers = "name_servers"
+	partRegistrant  = "registrant"
+	partContacts    = "contacts"
+	partDeletion    = "deletion"
+	partTransfer    = "pending_transfer"
+	partRequest     = "pending_update"
+	partCode        = "transfer_code"
+	partDS          = "ds"
+	partName        = "name"
+)
+
+// PartDSRemoval takes the place of the DS part in an item whose former DS records cannot return.
+const PartDSRemoval = "ds_removal"
+
+func isLinkPart(part string) bool { return part == partRegistrant || part == partContacts }
+
+// linkedContacts returns the contacts that a part of a domain names.
+func linkedContacts(d *registry.Domain, part string) (ids []registry.ContactID) {
+	if part == partRegistrant && d.Registrant != "" {
+		ids = append(ids, d.Registrant)
+	}
+	if part == partContacts {
+		for _, link := range d.Contacts {
+			ids = append(ids, link.ID)
+		}
+	}
+	return ids
+}
+
+// objectPart is a value of a domain, host or contact that goes back, or stays, as a whole.
+type objectPart[T any] struct {
+	name string
+	same func(a, b *T) bool
+	// take copies the value. It is nil where more has to happen, which the file of the kind does.
+	take func(to, from *T)
+	// onlyEnds is for what is cleared rather than set to its former value.
+	onlyEnds bool
+	// stays is set for a part that an undo only lists, and says why.
+	stays string
+}
+
+// isValue reports whether the part goes back by getting its former value.
+func (p objectPart[T]) isValue() bool { return p.take != nil && !p.onlyEnds }
+
+func valuePart[T any, V comparable](name string, of func(*T) *V) objectPart[T] {
+	return objectPart[T]{name: name, same: func(a, b *T) bool { return *of(a) == *of(b) }, take: func(to, from *T) { *of(to) = *of(from) }}
+}
+
+func listPart[T any, S ~[]V, V comparable](name string, of func(*T) *S) objectPart[T] {
+	return objectPart[T]{name: name, same: func(a, b *T) bool { return slices.Equal(*of(a), *of(b)) }, take: func(to, from *T) { *of(to) = *of(from) }}
+}
+
+// statusParts returns a part for each client status of the kind, and one that lists all server statuses.
+func statusParts[T any](kind registry.ObjectKind, of func(*T) *registry.Statuses) (parts []objectPart[T]) {
+	for _, status := range []registry.Status{
+		registry.StatusClientHold, registry.StatusClientUpdateProhibited, registry.StatusClientDeleteProhibited,
+		registry.StatusClientTransferProhibited, registry.StatusClientRenewProhibited,
+	} {
+		parts = append(parts, objectPart[T]{
+			name: string(status), same: func(a, b *T) bool { return of(a).Has(status) == of(b).Has(status) },
+			take: func(to, from *T) {
+				if *of(to) = of(to).Without(status); of(from).Has(status) {
+					*of(to) = of(to).With(status)
+				}
+			},
+		})
+	}
+	return append(parts, objectPart[T]{name: "server_statuses", stays: registry.LeftUncovered, same: func(a, b *T) bool {
+		return !slices.ContainsFunc(slices.Concat(*of(a), *of(b)), func(status registry.Status) bool {
+			return registry.IsServerStatus(kind, status) && of(a).Has(status) != of(b).Has(status)
+		})
+	}})
+}
+
+// domainParts are in the order in which they go back: what is pending ends before a status forbids it.
+func domainParts() []objectPart[registry.Domain] {
+	return append([]objectPart[registry.Domain]{
+		{name: partTransfer, onlyEnds: true, same: func(a, b *registry.Domain) bool { return samePendingTransfer(a.Transfer, b.Transfer) }},
+		{name: partRequest, onlyEnds: true, same: func(a, b *registry.Domain) bool {
+			return a.Pending.IsUpdate() == b.Pending.IsUpdate() && (!a.Pending.IsUpdate() || a.Pending.Proposal == b.Pending.Proposal)
+		}},
+		{name: partDeletion, same: sameDeletion},
+		{
+			name: partCode, onlyEnds: true, same: func(a, b *registry.Domain) bool { return isSameCode(a.AuthInfo, b.AuthInfo) },
+			take: func(to, from *registry.Domain) { to.AuthInfo = from.AuthInfo },
+		},
+		{
+			name: partNameServers, same: sameNameServers,
+			take: func(to, from *registry.Domain) {
+				to.NameServers, to.HostAttributes = from.NameServers, from.HostAttributes
+			},
+		},
+		{name: partDS, same: sameSecurity, take: func(to, from *registry.Domain) { to.DS, to.Keys = from.DS, from.Keys }},
+		valuePart("max_sig_life", func(d *registry.Domain) *uint32 { return &d.MaxSigLifeSeconds }),
+		listPart("ttls", func(d *registry.Domain) *registry.TTLs { return &d.TTLs }),
+		valuePart(partRegistrant, func(d *registry.Domain) *registry.ContactID { return &d.Registrant }),
+		listPart(partContacts, func(d *registry.Domain) *[]registry.DomainContact { return &d.Contacts }),
+		{name: "term", stays: registry.LeftMoney, same: func(a, b *registry.Domain) bool { return a.ExpiresAt.Equal(b.ExpiresAt) }},
+		{name: "price_class", stays: registry.LeftMoney, same: func(a, b *registry.Domain) bool { return a.PriceClass == b.PriceClass }},
+		{name: "redirect", stays: registry.LeftUncovered, same: func(a, b *registry.Domain) bool { return sameRedirect(a.Redirect, b.Redirect) }},
+		{name: "organisations", stays: registry.LeftUncovered, same: func(a, b *registry.Domain) bool { return slices.Equal(a.Orgs, b.Orgs) }},
+	}, statusParts(registry.KindDomain, func(d *registry.Domain) *registry.Statuses { return &d.Statuses })...)
+}
+
+func hostParts() []objectPart[registry.Host] {
+	return append([]objectPart[registry.Host]{
+		valuePart(partName, func(h *registry.Host) *registry.DomainName { return &h.Name }),
+		{
+			name: "addresses", same: func(a, b *registry.Host) bool { return slices.Equal(a.Addresses, b.Addresses) },
+			take: func(to, from *registry.Host) { to.Addresses = from.Addresses },
+		},
+		listPart("ttls", func(h *registry.Host) *registry.TTLs { return &h.TTLs }),
+		{name: "organisations", stays: registry.LeftUncovered, same: func(a, b *registry.Host) bool { return slices.Equal(a.Orgs, b.Orgs) }},
+	}, statusParts(registry.KindHost, func(h *registry.Host) *registry.Statuses { return &h.Statuses })...)
+}
+
+func contactParts() []objectPart[registry.Contact] {
+	return append([]objectPart[registry.Contact]{
+		{name: partTransfer, onlyEnds: true, same: func(a, b *registry.Contact) bool { return samePendingTransfer(a.Transfer, b.Transfer) }},
+		{
+			name: partCode, onlyEnds: true, same: func(a, b *registry.Contact) bool { return isSameCode(a.AuthInfo, b.AuthInfo) },
+			take: func(to, from *registry.Contact) { to.AuthInfo = from.AuthInfo },
+		},
+		{
+			name: "name_and_address", same: func(a, b *registry.Contact) bool { return slices.EqualFunc(a.Postal, b.Postal, sameForm) },
+			take: func(to, from *registry.Contact) { to.Postal = from.Postal },
+		},
+		{
+			name: "email", same: func(a, b *registry.Contact) bool { return a.Email == b.Email && a.AdditionalEmail == b.AdditionalEmail },
+			take: func(to, from *registry.Contact) { // an address that gave no control of names gives none when it is back
+				to.Email, to.AdditionalEmail, to.HasUnconfirmedEmail = from.Email, from.AdditionalEmail, to.HasUnconfirmedEmail || from.HasUnconfirmedEmail
+			},
+		},
+		valuePart("phone", func(c *registry.Contact) *registry.Phone { return &c.Voice }),
+		valuePart("fax", func(c *registry.Contact) *registry.Phone { return &c.Fax }),
+		{
+			name: "identity", same: func(a, b *registry.Contact) bool { return a.Kind == b.Kind && a.Identity == b.Identity },
+			take: func(to, from *registry.Contact) { to.Kind, to.Identity = from.Kind, from.Identity },
+		},
+		{
+			name: "disclosure", same: func(a, b *registry.Contact) bool { return sameWishes(a.Disclose, b.Disclose) },
+			take: func(to, from *registry.Contact) { to.Disclose = from.Disclose },
+		},
+		{name: "verification", stays: registry.LeftUncovered, same: hasSameChecks},
+		{name: "organisations", stays: registry.LeftUncovered, same: func(a, b *registry.Contact) bool { return slices.Equal(a.Orgs, b.Orgs) }},
+	}, statusParts(registry.KindContact, func(c *registry.Contact) *registry.Statuses { return &c.Statuses })...)
+}
+
+func sameDeletion(a, b *registry.Domain) bool {
+	return (a.Phase == registry.PhaseNone) == (b.Phase == registry.PhaseNone)
+}
+
+func samePendingTransfer(a, b *registry.Transfer) bool {
+	return a.IsPending() == b.IsPending() && (!a.IsPending() || a.Requester == b.Requester && a.RequestedAt.Equal(b.RequestedAt))
+}
+
+func findPart(parts []*fsmpb.UndoPart, name string) *fsmpb.UndoPart {
+	for _, part := range parts {
+		if part.GetPart() == name {
+			return part
+		}
+	}
+	return nil
+}

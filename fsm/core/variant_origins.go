@@ -1,0 +1,89 @@
+package core
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// Variants that were registered below registry.LevelVariantSets get their origins when the level is
+// raised. That is a first phase of store.TaskVariantKeys, so it sees no variants that a later table brings about.
+
+// originsPhase begins the task's cursor during that phase. The last name that is done follows it.
+const originsPhase = "origins "
+
+func (r *Context) beginVariantOrigins() {
+	for _, tld := range r.tx.TLDs() {
+		if tld.Policy.IDNVariantsForRegistrar && r.tx.HasIDNs(tld.Name) {
+			r.continueVariantOrigins(tld, "")
+		}
+	}
+}
+
+// continueVariantOrigins takes one step. Unless that is the last, it stores where the next begins.
+func (r *Context) continueVariantOrigins(tld *registry.TLD, after string) (isDone bool) {
+	var sets [][]*registry.Domain
+	budget := r.Bound(rekeyStep)
+	r.tx.EachDomainFrom(idn.Prefix, after, func(name registry.DomainName) bool {
+		if d, found := r.tx.Domain(name); found && d.TLD == tld.Name {
+			variants := policy.VariantsOf(r.tx, tld, name, d.IDN)
+			sets, budget = append(sets, append(variants, d)), budget-len(variants)
+		}
+		after, budget = string(name), budget-1
+		return budget > 0
+	})
+	for _, set := range sets {
+		r.giveOrigins(tld, set)
+	}
+	if budget <= 0 {
+		r.tx.PutTask(store.TaskVariantKeys, string(tld.Name), originsPhase+after)
+	}
+	return budget > 0
+}
+
+// giveOrigins does for a set what noteVariantOrigin would have done at each registration.
+func (r *Context) giveOrigins(tld *registry.TLD, set []*registry.Domain) {
+	if !slices.ContainsFunc(set, func(d *registry.Domain) bool { return d.Registrant == "" }) {
+		return
+	}
+	slices.SortFunc(set, policy.OldestFirst)
+	for i, d := range set {
+		older := slices.IndexFunc(set[:i], func(other *registry.Domain) bool { return policy.MayShareHolder(r.tx, tld, d, other) })
+		if older < 0 {
+			continue
+		}
+		if first := r.tx.FirstVersionOf(d.ROID); first != nil && !strings.Contains(CauseVerb(&first.Cause), "import") {
+			r.tx.PutVariantOrigin(d, r.tx.VariantOrigin(set[older]))
+		}
+	}
+}
+
+// linkVariants gives a domain the origin that its source names, and reports whether that is a change.
+func (m *importer) linkVariants(o *fsmpb.ImportedObject, d *registry.Domain) bool {
+	origin := registry.ROID(o.GetVariantOrigin())
+	if origin == "" && m.mayBeRenumberedOrigin(o, d) {
+		origin = registry.ROID(o.GetRoid())
+	}
+	if origin == "" || !m.has(registry.LevelVariantSets) || origin == m.tx.VariantOrigin(d) {
+		return false
+	}
+	if m.writer != nil {
+		m.writer.tx.AvoidROID(origin) // that name may be gone, and no new one must be taken for it
+		m.writer.tx.PutVariantOrigin(d, origin)
+	}
+	return true
+}
+
+// mayBeRenumberedOrigin reports whether a domain got another ROID here, while variants may point to it by that of the source.
+func (m *importer) mayBeRenumberedOrigin(o *fsmpb.ImportedObject, d *registry.Domain) bool {
+	if string(d.ROID) == o.GetRoid() || !isDerivedROID(d.ROID) || !IsImportableROID(o.GetRoid()) {
+		return false
+	}
+	tld, found := m.tx.TLD(d.TLD)
+	return found && tld.Policy.IDNVariantsForRegistrar && m.tx.VariantOrigin(d) == d.ROID
+}

@@ -1,0 +1,72 @@
+package house
+
+import (
+	"cmp"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+)
+
+// commands are the commands about the site for registrants.
+var commands = map[protoreflect.Name]core.Row{
+	"portal_link": {
+		Title: "Login link asked for", Since: 6, From: core.FromCluster, Relay: core.AnyNode(),
+		Target:  core.Named((*fsmpb.PortalLink).GetContact),
+		Handler: core.Handle(checkPortalLink, portalLink),
+	},
+	"portal_login": {
+		Title: "Registrant logged in", Since: 6, From: core.FromCluster, Relay: core.AnyNode(),
+		Target:  core.Named((*fsmpb.PortalLogin).GetContact),
+		Handler: core.Handle(checkPortalLogin, portalLogin),
+	},
+	"portal_logout": {
+		Title: "Registrant logged out", Since: 6, From: core.FromCluster, Relay: core.AnyNode(),
+		Target:  core.NoTarget(),
+		Handler: core.Handle(checkPortalLogout, portalLogout),
+	},
+	"portal_verify": {
+		Title: "E-mail address confirmed", Since: 6, From: core.FromCluster, Relay: core.AnyNode(),
+		Target:  core.Named((*fsmpb.PortalVerify).GetContact),
+		Handler: core.Handle(checkPortalVerify, portalVerify),
+	},
+	"portal_request": {
+		Title: "Request made on the site", Since: 6, From: core.FromCluster, Relay: core.AnyNode(),
+		Target:  core.Named((*fsmpb.PortalRequest).GetId),
+		Handler: core.Handle(checkPortalRequest, portalRequest),
+	},
+	"portal_confirm": {
+		Title: "Confirmed by mail", Since: 6, From: core.FromCluster, Relay: core.AnyNode(),
+		Target:  core.Named((*fsmpb.PortalConfirm).GetId),
+		Handler: core.Handle(checkPortalConfirm, portalConfirm),
+	},
+	"portal_renew": {
+		Title: "Payment request asked for on the site", Since: 7, From: core.FromCluster, Relay: core.AnyNode(),
+		Target:  core.NoTarget(),
+		Handler: core.Handle(checkPortalRenew, portalRenew),
+	},
+	"portal_withdraw": {
+		Title: "Request withdrawn", Since: 6, From: core.FromCluster, Relay: core.AnyNode(),
+		Target:  core.Named((*fsmpb.PortalWithdraw).GetId),
+		Handler: core.Handle(checkPortalWithdraw, portalWithdraw),
+	},
+	"applications_dismiss": {
+		Title: "Applications dismissed", Since: 7, From: core.FromOperator | core.ForSupport,
+		Target:  core.Named(core.DismissedText[*fsmpb.ApplicationsDismiss]),
+		Second:  core.Never(core.ChangesNoObject),
+		Handler: core.Handle(checkApplicationsDismiss, applicationsDismiss),
+	},
+	"portal_decide": {
+		Title: "Request from the site decided", Since: 6, From: core.FromOperator | core.ForSupport,
+		Target:  core.Named((*fsmpb.PortalDecide).GetId),
+		Second:  core.Never("like any registration, it comes under manual review"),
+		Handler: core.Handle(checkPortalDecide, portalDecide),
+	},
+	"billing_request": {
+		Title: "Payment request made", Since: 7, From: core.FromOperator | core.ForSupport,
+		Target:  core.Named(func(c *fsmpb.BillingRequest) string { return cmp.Or(c.GetNames()...) }),
+		Second:  core.Never(core.ChangesNoObject),
+		Handler: core.Handle(checkBillingRequest, billingRequest),
+	},
+}

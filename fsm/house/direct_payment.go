@@ -1,0 +1,201 @@
+package house
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/fsm/billing"
+	"cadastre/fsm/core"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxCreditSources bounds the requests whose credit one sale uses, and the open ones that new credit is tried on.
+const maxCreditSources = 20
+
+// Standing is what a payment request asks for at this moment.
+type Standing struct {
+	// Items are those that can still be bought, and PriceMinor is their sum.
+	Items      []registry.PaymentItem
+	PriceMinor int64
+	// DueMinor is the part of the price that neither its payments nor the customer's credit cover. Without
+	// items, it is what the bank has taken back after it was spent.
+	DueMinor int64
+}
+
+// IsCovered reports whether something is to be sold, and paid for.
+func (s Standing) IsCovered() bool { return len(s.Items) > 0 && s.DueMinor == 0 }
+
+// StandingOf judges a request by the present state of its names.
+func StandingOf(tx *store.ReadTx, p *registry.PaymentRequest) (s Standing) {
+	for _, item := range p.Items {
+		if isForSale(tx, p, &item) {
+			s.Items, s.PriceMinor = append(s.Items, item), registry.Sum(s.PriceMinor, item.GrossMinor)
+		}
+	}
+	if len(s.Items) == 0 {
+		return Standing{DueMinor: max(0, -p.BalanceMinor())}
+	}
+	s.DueMinor = registry.Sum(s.PriceMinor, -p.SpendableMinor())
+	for _, source := range creditFor(tx, p) {
+		s.DueMinor = registry.Sum(s.DueMinor, -source.SpendableMinor())
+	}
+	s.DueMinor = max(0, s.DueMinor)
+	return s
+}
+
+// hasOwnMoney reports whether a request can pay for its open items without credit.
+func hasOwnMoney(p *registry.PaymentRequest) bool {
+	return !registry.IsLess(p.SpendableMinor(), p.SumMinor(registry.ItemOpen))
+}
+
+func creditFor(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
+	return tx.PaymentRequestsIf(store.CreditOf(p.Customer, p.Currency), maxCreditSources, func(source *registry.PaymentRequest) bool {
+		return source.Reference != p.Reference && !hasFormerMoney(tx, source)
+	})
+}
+
+// isForSale reports whether an item is open, and its name is still as it was when the request was made.
+func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
+	house, hasHouse := tx.HouseRegistrar()
+	tld, hasTLD := tx.TLDOf(item.Name)
+	if item.State != registry.ItemOpen || !hasHouse || house.ID != p.Registrar || !hasTLD || tld.Policy.Currency != p.Currency {
+		return false
+	}
+	d, isRegistered := tx.Domain(item.Name)
+	if item.Operation == registry.OperationCreate {
+		application, found := tx.PortalRequest(p.Application)
+		return found && application.State == registry.RequestWaiting && application.Payment == p.Reference && !isRegistered
+	}
+	if !isRegistered || d.ROID != item.ROID || d.Sponsor != p.Registrar || !d.ExpiresAt.Equal(item.ExpiresAt) {
+		return false
+	}
+	if holder, found := tx.Contact(d.Registrant); !found || holder.ROID != p.Customer {
+		return false
+	}
+	if item.Operation == registry.OperationRestore {
+		return d.Phase == registry.PhaseRedemption
+	}
+	return d.Phase == registry.PhaseNone
+}
+
+// CountPayment implements billing.Customers. The next tick acts on the payment.
+func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, isUndoing bool) {
+	if p, found := ctx.Tx().PaymentRequest(row.Request); found {
+		addPayment(ctx, p, row, isUndoing)
+		p.HasNewPayment = p.HasNewPayment || billing.PaidIn(row) > 0
+		checkSoon(ctx, p)
+	}
+}
+
+// checkSoon writes a request, and has the next tick look at it before anything else falls due.
+func checkSoon(ctx *core.Context, p *registry.PaymentRequest) {
+	p.CheckAt = ctx.Now()
+	ctx.StopClock()
+	ctx.Tx().PutPaymentRequest(p)
+}
+
+// moveMoney gives p up to an amount from other requests of its customer. The caller writes p.
+func moveMoney(ctx *core.Context, p *registry.PaymentRequest, minor int64, sources []*registry.PaymentRequest) {
+	for _, source := range sources {
+		if moved := registry.Least(source.SpendableMinor(), minor); moved > 0 {
+			source.MovedMinor, p.MovedMinor, minor = registry.Sum(source.MovedMinor, -moved), registry.Sum(p.MovedMinor, moved), registry.Sum(minor, -moved)
+			ctx.Tx().PutPaymentRequest(source)
+		}
+	}
+}
+
+func spendableOf(requests []*registry.PaymentRequest) (minor int64) {
+	for _, p := range requests {
+		minor = registry.Sum(minor, p.SpendableMinor())
+	}
+	return minor
+}
+
+// partPaymentsFor returns the customer's credit and her payments on the listed requests, which are too
+// small to buy anything there. It reports whether they add up to what p lacks.
+func partPaymentsFor(ctx *core.Context, p *registry.PaymentRequest, lists ...store.RequestList) (sources []*registry.PaymentRequest, isEnough bool) {
+	sources = unspentFor(ctx, p, lists...)
+	return sources, !registry.IsLess(spendableOf(sources), lackingMinor(p))
+}
+
+func lackingMinor(p *registry.PaymentRequest) int64 {
+	return registry.Sum(p.SumMinor(registry.ItemOpen), -p.SpendableMinor())
+}
+
+// cover gives p what it lacks from the sources. The caller writes p.
+func cover(ctx *core.Context, p *registry.PaymentRequest, sources []*registry.PaymentRequest) {
+	moveMoney(ctx, p, lackingMinor(p), sources)
+}
+
+// unspentFor returns the other requests whose money p can have: the listed ones with a part payment, and those with credit.
+func unspentFor(ctx *core.Context, p *registry.PaymentRequest, lists ...store.RequestList) []*registry.PaymentRequest {
+	var sources []*registry.PaymentRequest
+	isSeen := map[string]bool{p.Reference: true}
+	for _, list := range lists {
+		sources = append(sources, ctx.Tx().PaymentRequestsIf(list, maxCreditSources, func(other *registry.PaymentRequest) bool {
+			if isSeen[other.Reference] || other.Customer != p.Customer || other.Currency != p.Currency || other.SpendableMinor() <= 0 {
+				return false
+			}
+			isSeen[other.Reference] = true
+			ctx.AddWork(len(other.Items))
+			return !StandingOf(ctx.Read(), other).IsCovered() && !wasLastPaidByFormerPerson(ctx.Read(), other)
+		})...)
+	}
+	return append(sources, creditFor(ctx.Read(), p)...)
+}
+
+// settleDebts sets the credit notes and the credit of p against what its customer owes, before they are paid back
+// or buy anything else, and her credit notes against a debt of p. The caller writes p.
+func settleDebts(ctx *core.Context, p *registry.PaymentRequest) {
+	tx := ctx.Read()
+	if p.BalanceMinor() < 0 {
+		for _, source := range ofSamePerson(tx, p, store.RefundsOf(p.Customer, p.Currency)) {
+			if cancelDebt(p, source) {
+				checkSoon(ctx, source)
+			}
+		}
+	}
+	if p.CreditedRefundMinor() > 0 {
+		for _, debt := range ofSamePerson(tx, p, store.DebtsOf(p.Customer, p.Currency)) {
+			if cancelDebt(debt, p) {
+				checkSoon(ctx, debt)
+			}
+		}
+	}
+	if p.Has(registry.ItemOpen) || p.SpendableMinor() <= 0 || hasFormerMoney(tx, p) {
+		return
+	}
+	isHers := func(debt *registry.PaymentRequest) bool {
+		return debt.Reference != p.Reference && !IsOfFormerPerson(tx, debt)
+	}
+	for _, debt := range tx.PaymentRequestsIf(store.DebtsOf(p.Customer, p.Currency), maxCreditSources, isHers) {
+		if p.SpendableMinor() > 0 {
+			moveMoney(ctx, debt, -debt.BalanceMinor(), []*registry.PaymentRequest{p})
+			checkSoon(ctx, debt)
+		}
+	}
+}
+
+// DebtDueAt returns by when a payment that the bank took back is to be made again.
+func DebtDueAt(tx *store.ReadTx, p *registry.PaymentRequest) time.Time {
+	since := p.CreatedAt
+	for _, row := range tx.RequestPayments(p.Reference) {
+		if billing.PaidIn(row) < 0 {
+			since = row.At
+		}
+	}
+	return since.Add(registry.PaymentTime)
+}
+
+// offerCredit has the customer's open requests sold that the credit of p now covers. It reports whether there is any.
+func offerCredit(ctx *core.Context, p *registry.PaymentRequest) (isUsed bool) {
+	for _, other := range ctx.Tx().PaymentRequests(store.OpenRequestsOf(p.Customer), maxCreditSources) {
+		ctx.AddWork(len(other.Items))
+		if standing := StandingOf(ctx.Read(), other); other.Currency == p.Currency && standing.IsCovered() {
+			checkSoon(ctx, other)
+			isUsed = isUsed || slices.ContainsFunc(standing.Items, func(i registry.PaymentItem) bool { return !givesWay(ctx, other, &i) })
+		}
+	}
+	return isUsed
+}

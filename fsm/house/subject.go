@@ -1,0 +1,79 @@
+package house
+
+import (
+	"cadastre/fsm/core"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Subject is what this package adds to the state machine.
+func Subject() core.Subject {
+	return core.Subject{
+		Commands: commands,
+		Jobs: []core.Job{
+			{
+				Name: "direct_sales", Title: "carrying out the orders that direct customers have paid for",
+				After: "thaw", Since: registry.LevelDirectSales, Pending: hasRequestToCheck, PrecedesDue: true, InEveryPart: true,
+				Run: core.Exclusive(runSales),
+			},
+			{
+				Name: "restored_codes", Title: "ending the transfer codes of the house registrar's names after a restore",
+				After: "person_codes", Since: registry.LevelRestoreEndsCodes, Tasks: core.Tasks(store.TaskRestoredCodes), Run: core.Step(continueRestoredCodes),
+			},
+			{
+				Name: "direct_invoices", Title: "issuing the invoices of direct customers that had to wait, or removing the buyers from old ones",
+				After: "deadline_index", Since: registry.LevelDirectSales, Pending: hasInvoiceWork, Run: core.Batch(continueDirectInvoices),
+			},
+			{
+				Name: "details_reminders", Title: "asking holders to check their data",
+				After: "contact_address_index", Since: registry.LevelDetailsReminders, Tasks: core.Tasks(store.TaskDetailsReminders), Pending: areDetailsRemindersDue,
+				Run: core.Step(continueDetailsReminders),
+			},
+			{
+				Name: "portal", Routine: "the sessions and requests of the site last for much longer",
+				After: "address_keys", Since: registry.LevelPortal, Run: core.Batch(expirePortal),
+			},
+		},
+		Hooks: core.Hooks{
+			TLDChanging:       checkTLDChange,
+			TLDChanged:        beginDetailsReminders,
+			RegistrarChanging: requireDirectSalesClosed,
+			DomainChanged:     onDomainChanged,
+			ReviewEnded:       endReview,
+			OfferEnded:        tellOfVoidOffer,
+			Restored:          endAccess,
+			KeepName:          keepBilledName,
+			ContactOrder:      siteOrderOf,
+		},
+	}
+}
+
+func checkTLDChange(ctx *core.Context, old, next *registry.TLD) error {
+	if next == nil {
+		return requireNothingPaidFor(ctx, old)
+	}
+	return requireBooksForDirect(ctx, old, next)
+}
+
+func onDomainChanged(ctx *core.Context, old, next *registry.Domain, on core.Occasion) {
+	switch on {
+	case core.OnPaidRestore: // sell does what is needed
+	case core.OnTLDRemoval:
+		checkRequestsOfName(ctx, old)
+	default:
+		askForChangedName(ctx, old, next)
+	}
+}
+
+func endReview(ctx *core.Context, d *registry.Domain, isGranted bool) {
+	tellSiteOfReview(ctx, d)
+	endReviewOfSale(ctx, d, isGranted)
+}
+
+func endAccess(ctx *core.Context) {
+	endPortalAccess(ctx)
+	endHouseCodes(ctx)
+}
+
+// Customers does for the packages billing, mail and privacy what concerns the house registrar's customers.
+type Customers struct{}

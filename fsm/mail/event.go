@@ -1,0 +1,141 @@
+package mail
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"cadastre/fsm/core"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// A notice to a contact tells of something that has happened, and goes to the address that the
+// contact had before. Whoever takes a name, or changes or deletes a contact, cannot keep it back.
+
+// tellHolder queues a notice of an event for the registrant of d, if the TLD wants that. Equal events
+// of one day share a notice. One that is still open stays as it is, so repeating an event does not put
+// off its mail.
+func tellHolder(ctx *core.Context, d *registry.Domain, kind string, event registry.NoticeEvent) {
+	if !mailsRegistrant(ctx, d, kind) {
+		return
+	}
+	c, _ := ctx.Tx().Contact(d.Registrant) // mailsRegistrant has found it
+	event.Contact, event.Place = c.ROID, ctx.Tx().Place()
+	var changed registry.LogPlace
+	ctx.Tx().VersionsBack(c.ROID, event.Place.Index, event.Place.InEntry, func(v *store.Version) bool {
+		changed = v.Place()
+		return false
+	})
+	key := fmt.Sprintf("%s/%s/%d.%d/%s/%s", d.Name, ctx.Now().UTC().Format(time.DateOnly), changed.Index, changed.InEntry, event.Losing, event.Gaining)
+	n := &registry.Notice{Recipient: registry.ContactRecipient(c.ID), Kind: kind, Key: key, Subject: string(d.Name), Event: &event}
+	if old, found := ctx.Tx().Notice(n.Recipient, kind, key); !found || !old.IsOpen() {
+		ctx.QueueNotice(n, ctx.Tx().LeaderNow())
+	}
+}
+
+// passOnMessage mails what a poll message says, where that concerns a registrant or a registrar's money. The end
+// of a transfer is told by tellOfEvent.
+func passOnMessage(ctx *core.Context, customers Payers, m *registry.PollMessage, d *registry.Domain) {
+	isAboutExpiry := m.Kind == registry.PollExpiryNotice || m.Kind == registry.PollExpired || m.Kind == registry.PollRedemption
+	switch {
+	case m.Kind == registry.PollLowBalance:
+		repeatLowBalance(ctx, m.Registrar, m.LowBalance.Currency)
+	case d == nil:
+	case !ctx.Has(registry.LevelFixedRecipients):
+		tellRegistrantOf(ctx, d, m)
+	case isAboutExpiry && customers.IsPayable(ctx.Read(), d.Name):
+		customers.Remind(ctx, d.Name)
+	case m.Kind == registry.PollExpiryNotice:
+		tellHolder(ctx, d, registry.NoticeExpiry, registry.NoticeEvent{})
+	case m.Kind == registry.PollExpired, m.Kind == registry.PollRedemption:
+		tellHolder(ctx, d, registry.NoticeExpired, registry.NoticeEvent{})
+	case m.Kind == registry.PollTransfer && m.Transfer.IsPending() && ctx.Tx().Cause().SecretCase == "":
+		tld, _ := ctx.Tx().TLD(d.TLD) // a TLD with names cannot be removed
+		for _, moved := range append([]*registry.Domain{d}, ctx.VariantsInTransfer(tld, d)...) {
+			tellHolder(ctx, moved, registry.NoticeTransferRequested, registry.NoticeEvent{Losing: d.Sponsor, Gaining: m.Transfer.Requester, Date: m.Transfer.ActAt})
+		}
+	}
+}
+
+// tellOfEvent tells a holder of a deadline for her verification, or that her name is about to go to
+// another registrar. A secret case may be against the holder, who is then not told of the latter.
+func tellOfEvent(ctx *core.Context, d *registry.Domain, kind string, event registry.NoticeEvent) {
+	switch {
+	case kind == registry.NoticeVerification:
+		tellRegistrant(ctx, d, kind)
+	case ctx.Has(registry.LevelFixedRecipients) && ctx.Tx().Cause().SecretCase == "":
+		tellHolder(ctx, d, kind, event)
+	}
+}
+
+// tellNewAddress sends the open requests for verification to a contact's new address.
+func tellNewAddress(ctx *core.Context, old, next *registry.Contact) {
+	if old.MailAddress() != next.MailAddress() {
+		tellOfDeadlines(ctx, next.ID)
+	}
+}
+
+// hasLeftNotices reports whether the recipient is a contact with notices, which may have outlived it.
+func hasLeftNotices(tx *store.ReadTx, to registry.Recipient) (found bool) {
+	if kind, _ := to.Parts(); kind == registry.ToContact {
+		tx.EachNoticeOf(to, func(*registry.Notice) bool {
+			found = true
+			return false
+		})
+	}
+	return found
+}
+
+// mailsRegistrant reports whether the name has a registrant, and its TLD wants notices of the kind.
+func mailsRegistrant(ctx *core.Context, d *registry.Domain, kind string) bool {
+	if !ctx.Has(registry.LevelMail) || d.Registrant == "" || ctx.Party() == core.ByImport {
+		return false
+	}
+	tld, found := ctx.Tx().TLD(d.TLD)
+	return found && !tld.IsFollowing() && policy.MailsRegistrants(tld, kind) && ctx.Tx().HasContact(d.Registrant)
+}
+
+// tellRegistrant queues a notice about the present state of a name, if its TLD wants that. A second
+// one of the same day takes the place of the first, and keeps its links.
+func tellRegistrant(ctx *core.Context, d *registry.Domain, kind string) {
+	if !mailsRegistrant(ctx, d, kind) {
+		return
+	}
+	n := &registry.Notice{Recipient: registry.ContactRecipient(d.Registrant), Kind: kind, Key: string(d.Name) + "/" + ctx.Now().UTC().Format(time.DateOnly), Subject: string(d.Name)}
+	if old, found := ctx.Tx().Notice(n.Recipient, n.Kind, n.Key); found {
+		n = old
+	}
+	ctx.QueueNotice(n, ctx.Tx().LeaderNow())
+}
+
+// tellOfDeadlines queues the notices about the first deadlines of a contact's names again, and
+// returns their number. They bring a new link.
+func tellOfDeadlines(ctx *core.Context, id registry.ContactID) (told uint32) {
+	wants := func(tld *registry.TLD) bool { return policy.MailsRegistrants(tld, registry.NoticeVerification) }
+	if !ctx.Has(registry.LevelMail) || !slices.ContainsFunc(ctx.Tx().TLDs(), wants) {
+		return 0
+	}
+	namesOf := ctx.Tx().ContactUsers
+	if ctx.Tx().KnowsAwaitedChecks() {
+		namesOf = ctx.Tx().NamesWithDeadline
+	}
+	for _, name := range namesOf(id, ctx.Bound(core.VerificationStep)) {
+		if d, found := ctx.Tx().Domain(name); found && d.Verification != nil && d.Registrant.Key() == id.Key() {
+			if tld, found := ctx.Tx().TLD(d.TLD); found && wants(tld) {
+				tellRegistrant(ctx, d, registry.NoticeVerification)
+				told++
+			}
+		}
+	}
+	return told
+}
+
+// repeatLowBalance has a registrar mailed again whose balance has recovered and fallen since the
+// last mail, but at most once a day. The sender queues the first notice.
+func repeatLowBalance(ctx *core.Context, id registry.RegistrarID, currency string) {
+	if n, found := ctx.Tx().Notice(registry.RegistrarRecipient(id), registry.NoticeLowBalance, currency); found && !n.IsOpen() {
+		ctx.QueueNotice(n, core.Later(ctx.Tx().LeaderNow(), n.At.Add(core.Day)))
+	}
+}

@@ -1,0 +1,41 @@
+package privacy
+
+import (
+	"cadastre/fsm/core"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Subject is what this package adds to the state machine.
+func Subject(site SiteRequests) core.Subject {
+	return core.Subject{
+		Commands: commands(site),
+		Jobs: []core.Job{
+			{
+				Name: "erasures", Title: "erasing personal data",
+				After: "former_use_index", Since: registry.LevelErasure, Tasks: core.Tasks(store.TaskErase), Run: core.Step(continueErasures),
+			},
+			{
+				Name: "kept_texts", Title: "erasing the personal data that a closed case had kept",
+				After: "former_use_index", Since: registry.LevelKeptTexts, Tasks: core.Tasks(store.TaskKeptTexts),
+				Run: core.Step(continueKeptTexts),
+			},
+			{
+				Name: "retention", Title: "looking for data whose retention period is over",
+				After: "ledger_text_index", Since: registry.LevelErasure, Tasks: core.Tasks(store.TaskRetention), Pending: (*store.ReadTx).IsRetentionDue,
+				Run: core.Step(continueRetention),
+			},
+		},
+	}
+}
+
+// SiteRequests is the part of an erasure that concerns what people have asked for on the site for registrants.
+// The methods that take a function call it for each request that has to go.
+type SiteRequests interface {
+	// EraseOfContact finds the requests of a contact that was always the same person's.
+	EraseOfContact(ctx *core.Context, contact registry.ROID, erase func(*registry.PortalRequest))
+	// EraseOfVersions finds those of one of the several people whose contact it has been.
+	EraseOfVersions(ctx *core.Context, e *registry.Erasure, erase func(*registry.PortalRequest))
+	// EraseOrigin finds the application from which a contact was made, if only backups still have it.
+	EraseOrigin(ctx *core.Context, planned *PlannedErasure, erase func(*registry.PortalRequest))
+}

@@ -1,0 +1,206 @@
+package zone
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+func checkZoneKeysAdopt(k *core.Checker, c *fsmpb.ZoneKeysAdopt) {
+	k.Name("tld", c.GetTld())
+	k.Count("keys", len(c.GetKeys()), maxZoneKeys)
+	k.Count("missing", len(c.GetMissing()), maxZoneKeys)
+	for _, key := range c.GetKeys() {
+		checkZoneKeyID(k, "id", key.GetId())
+		checkPublicHalf(k, key)
+	}
+	for _, id := range c.GetMissing() {
+		checkZoneKeyID(k, "missing", id)
+	}
+}
+
+// zoneKeysAdopt brings the keys of a restored zone to where the private keys on the disk show that
+// they had come. A private key is deleted when its rollover has ended, so a missing key with a
+// successor on the disk was replaced. Where both are there, the parent may point to either, and both
+// sign the DNSKEY set. A zone whose first keys are there is signed, because the parent may point to them.
+func zoneKeysAdopt(ctx *core.Context, c *fsmpb.ZoneKeysAdopt) (*fsmpb.Result, error) {
+	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	known := len(forgetRemoved(ctx, tld))
+	a := &keyAdoption{now: ctx.Now(), keys: presentKeys(ctx, tld), missing: c.GetMissing(), isSigned: tld.Policy.Signing.Denial != registry.DenialNone}
+	before := slices.Clone(a.keys)
+	for _, found := range c.GetKeys() {
+		if _, exists := ctx.Tx().ZoneKey(tld.Name, found.GetId()); !exists && keyWithID(a.keys, found.GetId()) == nil {
+			a.keys, a.found = append(a.keys, importedKey(ctx, tld, found, registry.KeyStandby)), append(a.found, found.GetId())
+		}
+	}
+	if known+len(a.found) > maxZoneKeys {
+		return nil, core.Refuse(registry.CodeParameterRange, "tld", c.GetTld(), "a zone has at most %d keys; those removed are forgotten after a month", maxZoneKeys)
+	}
+	if first := a.firstKeys(); first != nil {
+		tld = signWith(ctx, tld, first)
+		a.begin(first)
+	}
+	for _, role := range []registry.KeyRole{registry.KeyCSK, registry.KeyKSK, registry.KeyZSK} {
+		if !a.isSigned || slices.Contains(tld.Policy.Signing.Layout.Roles(), role) {
+			a.advance(role)
+		}
+	}
+	for i := range a.keys {
+		k := &a.keys[i]
+		if i >= len(before) {
+			dropForeignKeys(ctx, tld, k.SameAs)
+			if err := requireFreeTag(ctx, tld, k); err != nil {
+				return nil, err
+			}
+		} else if k.State == before[i].State {
+			continue
+		}
+		ctx.Tx().PutZoneKey(k)
+		ctx.MarkDirty(tld.Name, tld.Name)
+	}
+	return core.OK(), nil
+}
+
+// signWith returns the TLD with a policy under which the keys sign its zone. The lost policy's way
+// of denial is not known, and resolvers accept any, so it is that of a new TLD.
+func signWith(ctx *core.Context, old *registry.TLD, keys []*registry.ZoneKey) *registry.TLD {
+	tld := *old
+	signing := &tld.Policy.Signing
+	if signing.Denial == registry.DenialNone {
+		signing.Denial, signing.OptOut = registry.DenialNSEC3, true
+	}
+	if signing.Layout = registry.LayoutSplit; len(keys) == 1 {
+		signing.Layout, signing.ZSKLifetimeDays = registry.LayoutCSK, 0
+	}
+	if policy.ZoneAlgorithm(old) != keys[0].Algorithm {
+		signing.Algorithm = keys[0].Algorithm
+	}
+	forgetDSGone(ctx, old)
+	if *signing != old.Policy.Signing {
+		tld.Revision, tld.UpdatedAt = old.Revision+1, ctx.Now()
+		ctx.Tx().PutTLD(&tld)
+	}
+	return &tld
+}
+
+// keyAdoption is the work on the keys of one zone.
+type keyAdoption struct {
+	now time.Time
+	// keys are those that the state had, followed by those that were found, the oldest first.
+	keys           []registry.ZoneKey
+	found, missing []string
+	isSigned       bool
+	// algorithm is that of an entry point that has taken over, 0 if none has.
+	algorithm uint8
+}
+
+func (a *keyAdoption) isMissing(k *registry.ZoneKey) bool { return slices.Contains(a.missing, k.ID) }
+
+// matching returns the keys of the role for which is reports true.
+func (a *keyAdoption) matching(role registry.KeyRole, is func(*registry.ZoneKey) bool) (keys []*registry.ZoneKey) {
+	for i := range a.keys {
+		if k := &a.keys[i]; k.Role == role && k.State != registry.KeyRemoved && is(k) {
+			keys = append(keys, k)
+		}
+	}
+	return keys
+}
+
+func (a *keyAdoption) move(k *registry.ZoneKey, to registry.KeyState) {
+	k.State, k.StateAt, k.ObservedAt = to, a.now, time.Time{}
+}
+
+// firstKeys returns the keys with which signing began after the backup: the oldest entry point that
+// was to sign and, for a KSK, the oldest ZSK of its algorithm. It returns nil if the zone has a key in
+// use, or if those that are here cannot sign it.
+func (a *keyAdoption) firstKeys() []*registry.ZoneKey {
+	if slices.ContainsFunc(a.keys, func(k registry.ZoneKey) bool { return k.State != registry.KeyStandby }) {
+		return nil
+	}
+	wasToSign := func(k *registry.ZoneKey) bool { return slices.Contains(a.found, k.ID) || k.Rolling && !a.isMissing(k) }
+	if combined := a.matching(registry.KeyCSK, wasToSign); len(combined) > 0 {
+		return combined[:1]
+	}
+	for _, ksk := range a.matching(registry.KeyKSK, wasToSign) {
+		if zsks := a.matching(registry.KeyZSK, func(k *registry.ZoneKey) bool { return wasToSign(k) && k.Algorithm == ksk.Algorithm }); len(zsks) > 0 {
+			return []*registry.ZoneKey{ksk, zsks[0]}
+		}
+	}
+	return nil
+}
+
+// begin makes the first keys active. Other keys that were to be the first are given up, and only those
+// found after an active one may follow it.
+func (a *keyAdoption) begin(first []*registry.ZoneKey) {
+	for _, k := range first {
+		a.move(k, registry.KeyActive)
+		k.Rolling, a.isSigned = true, true
+		passed := a.found[:slices.Index(a.found, k.ID)+1]
+		a.found = slices.DeleteFunc(slices.Clone(a.found), func(id string) bool {
+			return slices.Contains(passed, id) && keyWithID(a.keys, id).Role == k.Role
+		})
+	}
+	for i := range a.keys {
+		if k := &a.keys[i]; k.State == registry.KeyStandby && k.Rolling {
+			a.move(k, registry.KeyRemoved)
+		}
+	}
+}
+
+// advance decides which key of the role signs, and which one follows it. Others stand by.
+func (a *keyAdoption) advance(role registry.KeyRole) {
+	found := a.matching(role, func(k *registry.ZoneKey) bool { return slices.Contains(a.found, k.ID) })
+	coming := a.matching(role, func(k *registry.ZoneKey) bool { return k.Rolling && k.State < registry.KeyActive && !a.isMissing(k) })
+	actives := a.matching(role, func(k *registry.ZoneKey) bool { return k.State == registry.KeyActive })
+	if len(actives) == 0 || !a.isSigned { // signing began after the backup, and a key is lacking
+		if len(found) > 0 && len(coming) == 0 {
+			a.removeMissing(role)
+			found[0].Rolling = true
+		}
+		return
+	}
+	active := actives[0]
+	if a.isMissing(active) || a.algorithm != 0 && a.algorithm != active.Algorithm {
+		spares := a.matching(role, func(k *registry.ZoneKey) bool {
+			return k.State == registry.KeyStandby && !k.Rolling && !a.isMissing(k) && !k.CreatedAt.Before(active.CreatedAt)
+		})
+		heirs := slices.Concat(coming, found, spares)
+		if len(heirs) == 0 {
+			return
+		}
+		a.removeMissing(role)
+		a.takeOver(heirs[0], active)
+		active, coming, found = heirs[0], nil, slices.DeleteFunc(found, func(k *registry.ZoneKey) bool { return k == heirs[0] })
+	}
+	if len(found) > 0 && len(coming) == 0 {
+		a.removeMissing(role)
+		coming = found[:1]
+		coming[0].Rolling, coming[0].Replaces = true, active.ID
+	}
+	if len(coming) > 0 && coming[0].State < registry.KeyPublished { // the parent may have followed it meanwhile
+		a.move(coming[0], registry.KeyPublished)
+	}
+}
+
+func (a *keyAdoption) removeMissing(role registry.KeyRole) {
+	for _, k := range a.matching(role, a.isMissing) {
+		a.move(k, registry.KeyRemoved)
+	}
+}
+
+// takeOver makes a key active in the place of one whose rollover has ended.
+func (a *keyAdoption) takeOver(k, old *registry.ZoneKey) {
+	a.move(old, registry.KeyRemoved)
+	a.move(k, registry.KeyActive)
+	k.Rolling, k.Replaces = true, old.ID
+	if k.Role.IsEntryPoint() {
+		k.DSSeenAt, k.DSMissingAt, a.algorithm = a.now, time.Time{}, k.Algorithm
+	}
+}

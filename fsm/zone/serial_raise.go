@@ -1,0 +1,21 @@
+package zone
+
+import (
+	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// zoneSerialRaise has the serials of a zone go on behind one that others have seen: after a
+// restore, or where the zone was served elsewhere before. A zone that is published already is
+// published again, so that its secondaries follow at once.
+func zoneSerialRaise(ctx *core.Context, c *fsmpb.ZoneSerialRaise) (*fsmpb.Result, error) {
+	tld, err := ctx.RequireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	if ctx.Tx().RaiseSerial(tld.Name, c.GetBeyond()) {
+		ctx.MarkDirty(tld.Name, tld.Name)
+	}
+	return core.OK(), nil
+}
