@@ -277,7 +277,7 @@ func recoveredSums(c *fsmpb.RecoveredInvoice) []*fsmpb.RecoveredSum {
 // checkRecoveredTax reports whether the tax of a lost document follows from its net amounts.
 func checkRecoveredTax(k *core.Checker, lost *fsmpb.RecoveredInvoice) bool {
 	if k.Level < registry.LevelTaxOfSale {
-		return lost.GetTaxMinor() == core.TaxFromProto(lost.GetTax()).On(lost.GetNetMinor())
+		return hasOneRate(lost)
 	}
 	k.Count("sums", len(lost.GetSums()), maxRecoveredSums)
 	isNamed := lost.GetUndoes() == "" || isNumberText(lost.GetUndoes()) && lost.GetCorrects() == ""

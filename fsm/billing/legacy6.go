@@ -2,6 +2,7 @@ package billing
 
 import (
 	"cadastre/fsm/core"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -34,4 +35,18 @@ func closeAccountAtOneRate(ctx *core.Context, books *store.Books, settings *regi
 	ctx.Tx().PutAccountMonth(a)
 	c.Accounts++
 	return true
+}
+
+// hasOneRate is checkRecoveredTax below registry.LevelTaxOfSale.
+func hasOneRate(lost *fsmpb.RecoveredInvoice) bool {
+	return lost.GetTaxMinor() == core.TaxFromProto(lost.GetTax()).On(lost.GetNetMinor())
+}
+
+// beginAccruedTax leaves it to the staff of a registry that has a ledger when tax begins to count.
+func beginAccruedTax(ctx *core.Context, formerLevel uint32) {
+	if formerLevel < registry.LevelAccruedTax && ctx.Has(registry.LevelAccruedTax) && ctx.Tx().LedgerLength() > 0 {
+		books := ctx.Tx().Books()
+		books.PredatesAccruedTax, books.UncountedRows = true, ctx.Tx().LedgerLength()
+		ctx.Tx().PutBooks(&books)
+	}
 }

@@ -15,15 +15,6 @@ const (
 	maxRateDigits = 10
 )
 
-// beginAccruedTax leaves it to the staff of a registry that has a ledger when tax begins to count.
-func beginAccruedTax(ctx *core.Context, formerLevel uint32) {
-	if formerLevel < registry.LevelAccruedTax && ctx.Has(registry.LevelAccruedTax) && ctx.Tx().LedgerLength() > 0 {
-		books := ctx.Tx().Books()
-		books.PredatesAccruedTax, books.UncountedRows = true, ctx.Tx().LedgerLength()
-		ctx.Tx().PutBooks(&books)
-	}
-}
-
 func checkTaxSettings(k *core.Checker, c *fsmpb.BillingSettings) {
 	k.TaxChanges(c.GetTaxChanges())
 	for _, change := range c.GetTaxChanges() {

@@ -104,10 +104,7 @@ func (r *Context) redirectOf(file *store.CaseFile, c *fsmpb.CaseAct) (*registry.
 		redirect.NameServers = append(redirect.NameServers, registry.DomainName(name))
 	}
 	if !r.Has(registry.LevelCaseRules) {
-		for _, input := range c.GetDs() {
-			redirect.DS = append(redirect.DS, delegationSignerFromProto(input))
-		}
-		return redirect, nil
+		return withUncheckedDS(redirect, c), nil
 	}
 	for i, name := range redirect.NameServers {
 		if err := r.requireHostName("ns", name); err != nil {
@@ -324,7 +321,7 @@ func (r *Context) layCases(d *registry.Domain, change registry.Change, isSecret 
 // other DS records alone made no other redirect.
 func (r *Context) showsRedirect(d *registry.Domain, redirect *registry.Redirect) bool {
 	if !r.Has(registry.LevelCaseRules) && redirect != nil && d.Redirect != nil {
-		return redirect.At.Equal(d.Redirect.At) && slices.Equal(redirect.NameServers, d.Redirect.NameServers)
+		return sameRedirectAtLevel5(redirect, d.Redirect)
 	}
 	return sameRedirect(redirect, d.Redirect)
 }

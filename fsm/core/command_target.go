@@ -1,8 +1,6 @@
 package core
 
 import (
-	"cmp"
-
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/registry"
@@ -34,13 +32,12 @@ func (command Command) Target() string {
 	return command.row.Target.name(command.body)
 }
 
-// storedTarget is Command.Target for the audit log and for results. Older levels took the first field
-// of any command for its subject.
+// storedTarget is Command.Target for the audit log and for results.
 func storedTarget(tx *store.ReadTx, command Command) string {
-	if tx.FeatureLevel() >= registry.LevelStatedSubjects {
-		return command.Target()
+	if tx.FeatureLevel() < registry.LevelStatedSubjects {
+		return targetAtLevel6(command)
 	}
-	return cmp.Or(command.Target(), command.GetRegistrarPassword().GetPasswordHash(), command.GetRetentionSet().GetUnusedContacts())
+	return command.Target()
 }
 
 // roidOfTarget returns the object that a command is about, "" if there is none.

@@ -55,11 +55,18 @@ func (r *Context) markDelegationDirty(domain, old *registry.Domain) {
 			continue
 		}
 		for _, host := range d.NameServerNames() {
-			if r.Has(registry.LevelGlueOfOtherTLDs) {
-				r.markHostDirty(host)
-			} else if host.IsBelow(d.TLD) {
-				r.MarkDirty(d.TLD, host)
+			if !r.Has(registry.LevelGlueOfOtherTLDs) {
+				r.markGlueAtLevel4(d.TLD, host)
+				continue
 			}
+			r.markHostDirty(host)
 		}
+	}
+}
+
+// setDelegation is putDomain for the commands that are older than registry.LevelDerivedPublication. New ones call putDomain.
+func (r *Context) setDelegation(old, next *registry.Domain) {
+	if r.putDomain(old, next); !r.Has(registry.LevelDerivedPublication) {
+		r.markDelegationAtLevel5(old, next)
 	}
 }

@@ -149,3 +149,33 @@ func (r *Context) repairZones() {
 		}
 	}
 }
+
+// markGlueAtLevel4 has a name server's addresses published only in the zone that names it.
+func (r *Context) markGlueAtLevel4(tld, server registry.DomainName) {
+	if server.IsBelow(tld) {
+		r.MarkDirty(tld, server)
+	}
+}
+
+// hostsStep is the number of hosts that one tick marks for publishing again. With five ticks a
+// second a million take seven minutes.
+const hostsStep = 500
+
+// carryOnHosts has the addresses of further hosts published again.
+func (r *Context) carryOnHosts() {
+	cursor, found := r.tx.Task(store.TaskHostsPublish, "")
+	if !found {
+		return
+	}
+	hosts := r.tx.HostsAfter(registry.DomainName(cursor), hostsStep)
+	for _, host := range hosts {
+		if len(host.Addresses) > 0 {
+			r.markHostDirty(host.Name)
+		}
+	}
+	if len(hosts) < hostsStep {
+		r.tx.EndTask(store.TaskHostsPublish, "")
+		return
+	}
+	r.tx.PutTask(store.TaskHostsPublish, "", string(hosts[len(hosts)-1].Name))
+}

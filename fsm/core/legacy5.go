@@ -1,6 +1,8 @@
 package core
 
 import (
+	"slices"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -71,15 +73,23 @@ func (r *Context) requireCase(about *fsmpb.Case) error {
 	return nil
 }
 
-// setDelegation is putDomain for the commands that, below registry.LevelDerivedPublication, had the
-// domain published again themselves. New commands call putDomain.
-func (r *Context) setDelegation(old, next *registry.Domain) {
-	r.putDomain(old, next)
-	switch {
-	case r.Has(registry.LevelDerivedPublication):
-	case next == nil:
-		r.markDelegationDirty(old, nil)
-	default:
-		r.markDelegationDirty(next, old)
+// markDelegationAtLevel5 does for a command what putDomain does from registry.LevelDerivedPublication on.
+func (r *Context) markDelegationAtLevel5(old, next *registry.Domain) {
+	if next == nil {
+		old, next = nil, old
 	}
+	r.markDelegationDirty(next, old)
+}
+
+// withUncheckedDS completes a redirect below registry.LevelCaseRules.
+func withUncheckedDS(redirect *registry.Redirect, c *fsmpb.CaseAct) *registry.Redirect {
+	for _, input := range c.GetDs() {
+		redirect.DS = append(redirect.DS, delegationSignerFromProto(input))
+	}
+	return redirect
+}
+
+// sameRedirectAtLevel5 does not look at DS records.
+func sameRedirectAtLevel5(a, b *registry.Redirect) bool {
+	return a.At.Equal(b.At) && slices.Equal(a.NameServers, b.NameServers)
 }

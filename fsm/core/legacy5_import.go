@@ -49,3 +49,15 @@ func sameImportedContact(a, b *registry.Contact) bool {
 		a.Email == b.Email && a.Voice == b.Voice && a.Fax == b.Fax && a.Kind == b.Kind && a.Identity == b.Identity &&
 		slices.EqualFunc(a.Postal, b.Postal, samePostal)
 }
+
+// reportOverdueAtLevel5 is beginOverdue below registry.LevelImportedPeriods.
+func (m *importer) reportOverdueAtLevel5(d *registry.Domain) {
+	if due := d.NextDueAt(); !due.IsZero() && !due.After(m.now) {
+		m.lose(LossExpired, "its term, transfer or deletion fell due at %s: at this feature level the registry acts on that at once, "+
+			"and may charge for the name or purge it; run first: cadastre cluster raise-level", FormatTime(due))
+	}
+}
+
+func (m *importer) contactAgainAtLevel5(have, first, imported *registry.Contact) ImportOutcome {
+	return m.present(sameImportedContact(have, imported) || sameImportedContact(first, imported))
+}

@@ -107,22 +107,6 @@ func (r *Context) orderNeededSecondPersonAtLevel6(c change) bool {
 	return false
 }
 
-// versionToKeep returns what a new proposal keeps of the object of its command.
-func versionToKeep(tx *store.ReadTx, command Command) string {
-	if level := tx.FeatureLevel(); level >= registry.LevelProposalLife && level < registry.LevelBindings {
-		return baseVersion(tx, command) + identitiesAtLevel6(tx, command)
-	}
-	return baseVersion(tx, command) + currencyOfPrices(tx, command)
-}
-
-// isKeptVersion reports whether the object of a proposal still has the version that was kept, in the
-// form of this level or of level 6.
-func (rules *Rules) isKeptVersion(tx *store.ReadTx, p *registry.Proposal) bool {
-	command := rules.Proposed(p)
-	return p.Seen == versionToKeep(tx, command) ||
-		tx.FeatureLevel() >= registry.LevelBindings && p.Seen == baseVersion(tx, command)+identitiesAtLevel6(tx, command)
-}
-
 // identitiesAtLevel6 returns what the version of a proposal ended with: the ROIDs of the registrant
 // that its command sets and of the domains above the name servers that it sets, each after a space.
 func identitiesAtLevel6(tx *store.ReadTx, command Command) string {

@@ -23,10 +23,7 @@ func (m *importer) isOverdue(end time.Time) bool {
 // and reports that and all else that is due.
 func (m *importer) beginOverdue(tld *registry.TLD, d *registry.Domain) {
 	if !m.has(registry.LevelImportedPeriods) {
-		if due := d.NextDueAt(); !due.IsZero() && !due.After(m.now) {
-			m.lose(LossExpired, "its term, transfer or deletion fell due at %s: at this feature level the registry acts on that at once, "+
-				"and may charge for the name or purge it; run first: cadastre cluster raise-level", FormatTime(due))
-		}
+		m.reportOverdueAtLevel5(d)
 		return
 	}
 	// The ends of paused periods are as they were when the pause began.

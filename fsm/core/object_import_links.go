@@ -51,10 +51,10 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		if !found || have.ROID != roid {
 			return m.deleted(), nil
 		}
-		if m.has(registry.LevelImportCorrection) {
-			return other | m.correctContact(o, have, contact), nil
+		if !m.has(registry.LevelImportCorrection) {
+			return other | m.contactAgainAtLevel5(have, first.Contact(), contact), nil
 		}
-		return other | m.present(sameImportedContact(have, contact) || sameImportedContact(first.Contact(), contact)), nil
+		return other | m.correctContact(o, have, contact), nil
 	}
 	m.reportDueTransfer(contact.Transfer)
 	if m.writer != nil {

@@ -93,33 +93,6 @@ func (r *Context) voidProposalsOf(operator string) {
 	})
 }
 
-// beginProposalLife indexes the proposals of earlier levels. It ends those of registrars for which
-// nothing waits any more, and ties those of staff that had no version to the present one.
-// Calls that wait are void: what they were about when they were proposed is not known. The call that
-// raises the level is approved or urgent by now, so it is not among them.
-func (r *Context) beginProposalLife() {
-	tx := &r.tx.ReadTx
-	r.tx.BeginProposalQueues()
-	r.tx.EachOpenProposal(store.QueueOfRegistrars, 0, func(p *registry.Proposal) bool {
-		d, found := r.tx.Domain(registry.DomainName(r.rules.Proposed(p).Target()))
-		if !found || d.Pending == nil || d.Pending.Proposal != p.Number {
-			r.moveProposal(p, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
-		}
-		return true
-	})
-	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
-		if p.Method != "" {
-			r.moveProposal(p, registry.ProposalVoid, registry.CodeConflict)
-			return true
-		}
-		if command := r.rules.Proposed(p); versionAtLevel5(tx, command) == p.Seen {
-			p.Seen, p.Bindings = versionToKeep(tx, command), r.Bind(command)
-			r.tx.PutProposal(p)
-		}
-		return true
-	})
-}
-
 func (r *Context) forgetData(p *registry.Proposal) {
 	if p.Method != "" {
 		return

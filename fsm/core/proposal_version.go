@@ -89,3 +89,19 @@ func versionOfCall(tx *store.ReadTx, p *registry.Proposal) string {
 	}
 	return fmt.Sprintf("node/%s %d", node.ID, node.JoinedAt.UnixMilli())
 }
+
+// versionToKeep returns what a new proposal keeps of the object of its command.
+func versionToKeep(tx *store.ReadTx, command Command) string {
+	if level := tx.FeatureLevel(); level >= registry.LevelProposalLife && level < registry.LevelBindings {
+		return baseVersion(tx, command) + identitiesAtLevel6(tx, command)
+	}
+	return baseVersion(tx, command) + currencyOfPrices(tx, command)
+}
+
+// isKeptVersion reports whether the object of a proposal still has the version that was kept, in the
+// form of this level or of level 6.
+func (rules *Rules) isKeptVersion(tx *store.ReadTx, p *registry.Proposal) bool {
+	command := rules.Proposed(p)
+	return p.Seen == versionToKeep(tx, command) ||
+		tx.FeatureLevel() >= registry.LevelBindings && p.Seen == baseVersion(tx, command)+identitiesAtLevel6(tx, command)
+}

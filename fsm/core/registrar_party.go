@@ -33,19 +33,6 @@ func (k *Checker) buyer(details *fsmpb.BillingDetails) {
 	}
 }
 
-// partyBeforeLists has the rules of the levels below registry.LevelListedCodes, by which old entries replay.
-func (k *Checker) partyBeforeLists(p *fsmpb.BillingParty) {
-	hasAddress := len(p.GetStreet()) > 0 || p.GetPostalCode()+p.GetCity()+p.GetRegion()+p.GetCountry() != ""
-	k.Require(!hasAddress || registry.IsAssignedCountry(p.GetCountry()), "country", p.GetCountry(),
-		"an address needs its country as two capital letters, such as NL")
-	local, host, _ := strings.Cut(p.GetEmail(), "@")
-	k.Require(p.GetEmail() == "" || local != "" && host != "" && !strings.ContainsAny(local+host, " @,;<>"), "email", p.GetEmail(),
-		"want one address, such as billing@example.com")
-	scheme, id, _ := strings.Cut(p.GetElectronicAddress(), ":")
-	k.Require(p.GetElectronicAddress() == "" || len(scheme) == 4 && IsMadeOf(scheme, DecimalDigits) && id != "",
-		"electronic_address", p.GetElectronicAddress(), "want a scheme of four digits and an identifier, such as 0208:0123456749")
-}
-
 func PartyFromProto(p *fsmpb.BillingParty) registry.Party {
 	return registry.Party{
 		Name: p.GetName(), Street: p.GetStreet(), PostalCode: p.GetPostalCode(), City: p.GetCity(), Region: p.GetRegion(), Country: p.GetCountry(),

@@ -41,26 +41,3 @@ func (r *Context) republishMore(task store.Task) {
 	}
 	r.tx.PutTask(store.TaskRepublish, task.Subject, string(owners[len(owners)-1]))
 }
-
-// hostsStep is the number of hosts that one tick marks for publishing again. With five ticks a
-// second a million take seven minutes.
-const hostsStep = 500
-
-// carryOnHosts has the addresses of further hosts published again.
-func (r *Context) carryOnHosts() {
-	cursor, found := r.tx.Task(store.TaskHostsPublish, "")
-	if !found {
-		return
-	}
-	hosts := r.tx.HostsAfter(registry.DomainName(cursor), hostsStep)
-	for _, host := range hosts {
-		if len(host.Addresses) > 0 {
-			r.markHostDirty(host.Name)
-		}
-	}
-	if len(hosts) < hostsStep {
-		r.tx.EndTask(store.TaskHostsPublish, "")
-		return
-	}
-	r.tx.PutTask(store.TaskHostsPublish, "", string(hosts[len(hosts)-1].Name))
-}

@@ -11,9 +11,7 @@ import (
 // for them.
 func (r *Context) noteShorterTTLs(old, next *registry.TLD) {
 	if !r.Has(registry.LevelParkingTTL) {
-		was, is := *old, *next
-		was.Policy.Parking, is.Policy.Parking = registry.ParkingPolicy{}, registry.ParkingPolicy{}
-		old, next = &was, &is
+		old, next = withoutParking(*old), withoutParking(*next)
 	}
 	guard, changed := r.tx.ZoneGuard(next.Name), false
 	extend := func(until *time.Time, was, is time.Duration) {

@@ -283,9 +283,7 @@ func (r *Context) markApexDirty(tld *registry.TLD) {
 	r.MarkDirty(tld.Name, tld.Name)
 	for _, server := range tld.Policy.ApexServers {
 		if !r.Has(registry.LevelGlueOfOtherTLDs) {
-			if server.Name.IsBelow(tld.Name) {
-				r.MarkDirty(tld.Name, server.Name)
-			}
+			r.markGlueAtLevel4(tld.Name, server.Name)
 			continue
 		}
 		for zone, found := r.tx.TLDOf(server.Name); found; zone, found = r.tx.TLDOf(zone.Name) {

@@ -180,22 +180,3 @@ func (r *Context) indexCaseName(tld *registry.TLD, name registry.DomainName) {
 		r.tx.PutCaseVariantKey(name, policy.VariantKeyOf(tld, name))
 	}
 }
-
-// raiseVariants begins what variants need at a level that has just been reached.
-func (r *Context) raiseVariants(formerLevel uint32) {
-	if formerLevel < registry.LevelVariantSets && r.Has(registry.LevelVariantSets) {
-		r.beginVariantOrigins()
-	}
-	if formerLevel < registry.LevelReservedVariants && r.Has(registry.LevelReservedVariants) {
-		r.beginReservedVariants()
-	}
-}
-
-// beginReservedVariants indexes the lists and cases of earlier levels.
-func (r *Context) beginReservedVariants() {
-	for _, tld := range r.tx.TLDs() {
-		if (tld.HasReservedList || r.tx.HasIDNsInCases()) && policy.OffersIDNs(tld) {
-			r.beginRekeying(nil, tld)
-		}
-	}
-}

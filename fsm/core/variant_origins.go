@@ -17,14 +17,6 @@ import (
 // originsPhase begins the task's cursor during that phase. The last name that is done follows it.
 const originsPhase = "origins "
 
-func (r *Context) beginVariantOrigins() {
-	for _, tld := range r.tx.TLDs() {
-		if tld.Policy.IDNVariantsForRegistrar && r.tx.HasIDNs(tld.Name) {
-			r.continueVariantOrigins(tld, "")
-		}
-	}
-}
-
 // continueVariantOrigins takes one step. Unless that is the last, it stores where the next begins.
 func (r *Context) continueVariantOrigins(tld *registry.TLD, after string) (isDone bool) {
 	var sets [][]*registry.Domain

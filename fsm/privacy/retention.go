@@ -114,13 +114,8 @@ func retireContact(ctx *core.Context, c *registry.Contact, period registry.Reten
 // not act on it.
 func afterFreezes(ctx *core.Context, end time.Time, notice time.Duration) time.Time {
 	begin := end.Add(-notice)
-	if ctx.Has(registry.LevelRestoreHolds) { // a freeze and a hold can overlap
-		return store.Postpone(end, ctx.FrozenTimes("", begin))
+	if !ctx.Has(registry.LevelRestoreHolds) {
+		return afterFreezesAtLevel6(ctx, begin, end)
 	}
-	for _, freeze := range ctx.Tx().Freezes() {
-		if freeze.TLD == "" && freeze.From.Before(end) && freeze.Until.After(begin) {
-			end = end.Add(freeze.Until.Sub(core.Later(freeze.From, begin)))
-		}
-	}
-	return end
+	return store.Postpone(end, ctx.FrozenTimes("", begin)) // a freeze and a hold can overlap
 }

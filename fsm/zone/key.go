@@ -346,18 +346,10 @@ func zoneKeyRetire(ctx *core.Context, c *fsmpb.ZoneKeyRetire) (*fsmpb.Result, er
 	switch {
 	case !found:
 		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "the zone has no such key")
-	case ctx.Has(registry.LevelEmergencyRollover):
-		return giveUp(ctx, tld, k)
-	case k.State == registry.KeyStandby, k.State == registry.KeyPublished && !policy.IsNewAlgorithm(ctx.Tx().ZoneKeys(tld.Name), k.Algorithm):
-	case k.State == registry.KeyActive:
-		return nil, core.Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the zone rests on the key; roll it: cadastre key roll")
-	default:
-		return nil, core.Refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the key is %s; its rollover goes on by itself", k.State)
+	case !ctx.Has(registry.LevelEmergencyRollover):
+		return retireAtLevel4(ctx, tld, k, c)
 	}
-	k.State, k.StateAt, k.ObservedAt = registry.KeyRemoved, ctx.Now(), time.Time{}
-	ctx.Tx().PutZoneKey(k)
-	ctx.MarkDirty(tld.Name, tld.Name)
-	return core.OK(), nil
+	return giveUp(ctx, tld, k)
 }
 
 // giveUp ends the rollover to a key in whatever state it is. Keys of a new algorithm are of use together only, and go

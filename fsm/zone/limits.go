@@ -17,12 +17,10 @@ import (
 const removalsStep = 5 * time.Minute
 
 // MoveWindow has the guard forget the removals that no longer count: those from before the window, and
-// those that a release has let pass. Below registry.LevelRemovalWindow one window begins when the other has ended.
+// those that a release has let pass.
 func MoveWindow(guard *store.ZoneGuard, level uint32, now time.Time) {
 	if level < registry.LevelRemovalWindow {
-		if now.Sub(guard.WindowAt) >= policy.PublicationWindow {
-			guard.WindowAt, guard.WindowBase, guard.Removed = now, guard.Delegations, 0
-		}
+		moveWindowAtLevel6(guard, now)
 		return
 	}
 	recent := slices.Clone(guard.Recent)

@@ -1,0 +1,15 @@
+package zone
+
+import (
+	"time"
+
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// moveWindowAtLevel6 begins one window when the other has ended.
+func moveWindowAtLevel6(guard *store.ZoneGuard, now time.Time) {
+	if now.Sub(guard.WindowAt) >= policy.PublicationWindow {
+		guard.WindowAt, guard.WindowBase, guard.Removed = now, guard.Delegations, 0
+	}
+}
