@@ -91,29 +91,21 @@ func (r *Context) continueSecretsOfContact() {
 // and its orders that wait for staff. Ticks go on with the names that are too many for one command.
 func (r *Context) endSecretsOfContact(task store.Task) {
 	defer r.As(ByRegistry)()
-	id, most := registry.ContactID(task.Subject), r.Bound(SecretStep)
-	var names []registry.DomainName
-	r.tx.EachContactUser(id, task.Cursor, func(name registry.DomainName) bool {
-		names = append(names, name)
-		return len(names) < most
+	id := registry.ContactID(task.Subject)
+	users := func(after string, _ int, fn func(string, registry.DomainName) bool) {
+		r.tx.EachContactUser(id, after, func(name registry.DomainName) bool { return fn(string(name), name) })
+	}
+	Walk(r, store.TaskSecretsOfContact, task, r.Bound(SecretStep), users, func(name registry.DomainName) bool {
+		if d, found := r.tx.Domain(name); found && r.isHouse(d.Sponsor) {
+			if r.waitsWithOrderOf(d, id) {
+				d = r.voidUpdate(d)
+			}
+			if d.Registrant.Key() == id.Key() {
+				r.removeDomainCode(d)
+			}
+		}
+		return true
 	})
-	for _, name := range names {
-		d, found := r.tx.Domain(name)
-		if !found || !r.isHouse(d.Sponsor) {
-			continue
-		}
-		if r.waitsWithOrderOf(d, id) {
-			d = r.voidUpdate(d)
-		}
-		if d.Registrant.Key() == id.Key() {
-			r.removeDomainCode(d)
-		}
-	}
-	if len(names) < most {
-		r.tx.EndTask(store.TaskSecretsOfContact, task.Subject)
-		return
-	}
-	r.tx.PutTask(store.TaskSecretsOfContact, task.Subject, string(names[most-1]))
 }
 
 // waitsWithOrderOf reports whether an update that the contact ordered on the site waits for staff.

@@ -28,21 +28,12 @@ func (r *Context) seekAdoption() { r.tx.PutTask(store.TaskHostsAdopt, "", "") }
 
 // carryOnAdoption looks at further hosts.
 func (r *Context) carryOnAdoption() {
-	cursor, found := r.tx.Task(store.TaskHostsAdopt, "")
-	if !found {
-		return
-	}
-	hosts := r.tx.HostsAfter(registry.DomainName(cursor), r.Bound(adoptStep))
-	for _, host := range hosts {
+	continueWalk(r, store.TaskHostsAdopt, r.Bound(adoptStep), r.allHosts, func(host *registry.Host) bool {
 		if _, isTLD := r.tx.TLD(host.Superordinate); isTLD || host.Superordinate == "" {
 			r.place(host)
 		}
-	}
-	if len(hosts) < r.Bound(adoptStep) {
-		r.tx.EndTask(store.TaskHostsAdopt, "")
-		return
-	}
-	r.tx.PutTask(store.TaskHostsAdopt, "", string(hosts[len(hosts)-1].Name))
+		return true
+	})
 }
 
 // place has a host lie below its domain, or wait for it, if it is in a TLD with host objects.

@@ -15,21 +15,19 @@ const followStep = 100
 // haveHostsFollow gives the hosts below the domain, from the one after the given on, to its
 // sponsor. What is too much for one command the next ticks do.
 func (r *Context) haveHostsFollow(d *registry.Domain, after registry.DomainName) {
-	hosts := r.tx.SubordinateHostsAfter(d.Name, after, r.Bound(followStep))
-	for _, name := range hosts {
+	hosts := listOfNames(func(after registry.DomainName, most int) []registry.DomainName {
+		return r.tx.SubordinateHostsAfter(d.Name, after, most)
+	})
+	Walk(r, store.TaskHostsFollow, store.Task{Subject: string(d.Name), Cursor: string(after)}, r.Bound(followStep), hosts, func(name registry.DomainName) bool {
 		if host, found := r.tx.Host(name); found {
 			r.follow(d, host)
 			if len(host.Addresses) > 0 && r.Has(registry.LevelDerivedPublication) {
 				r.markHostDirty(name) // if it was imported before its domain, it had no glue until now
 			}
 		}
-	}
-	r.extraWork += len(hosts)
-	if len(hosts) < r.Bound(followStep) {
-		r.tx.EndTask(store.TaskHostsFollow, string(d.Name))
-		return
-	}
-	r.tx.PutTask(store.TaskHostsFollow, string(d.Name), string(hosts[len(hosts)-1]))
+		r.extraWork++
+		return true
+	})
 }
 
 // follow gives a host to the sponsor of the domain above it, and returns it as it is then.

@@ -163,19 +163,10 @@ const hostsStep = 500
 
 // carryOnHosts has the addresses of further hosts published again.
 func (r *Context) carryOnHosts() {
-	cursor, found := r.tx.Task(store.TaskHostsPublish, "")
-	if !found {
-		return
-	}
-	hosts := r.tx.HostsAfter(registry.DomainName(cursor), hostsStep)
-	for _, host := range hosts {
+	continueWalk(r, store.TaskHostsPublish, hostsStep, r.allHosts, func(host *registry.Host) bool {
 		if len(host.Addresses) > 0 {
 			r.markHostDirty(host.Name)
 		}
-	}
-	if len(hosts) < hostsStep {
-		r.tx.EndTask(store.TaskHostsPublish, "")
-		return
-	}
-	r.tx.PutTask(store.TaskHostsPublish, "", string(hosts[len(hosts)-1].Name))
+		return true
+	})
 }

@@ -132,3 +132,23 @@ func (r *Context) beginProposalLife() {
 		return true
 	})
 }
+
+// lockedNamesStep bounds the domains at which one tick looks after the level was raised.
+const lockedNamesStep = 1000
+
+// carryOnLockedNames adds the indexes of registry.LevelGate for further names, and pauses those
+// that were locked before it.
+func (r *Context) carryOnLockedNames() {
+	continueWalk(r, store.TaskLockedNames, r.Bound(lockedNamesStep), r.allDomains, func(d *registry.Domain) bool {
+		if r.StandsStill(gracePeriods, d) && d.PausedAt.IsZero() {
+			if r.HasVersion(d.ROID) {
+				return false
+			}
+			d = r.WithStoppedTime(d)
+			next := *d
+			r.putDomain(d, &next)
+		}
+		r.tx.AddGateIndexes(d)
+		return true
+	})
+}

@@ -111,31 +111,16 @@ const stoppedTimeStep, stoppedTimeWrites = 1000, 100
 // carryOnStoppedTime writes the extended periods into further domains after a freeze, so that EPP,
 // RDAP and deposits show them.
 func (r *Context) carryOnStoppedTime() {
-	cursor, found := r.tx.Task(store.TaskStoppedTime, "")
-	if !found {
-		return
-	}
-	var domains []*registry.Domain
-	r.tx.EachDomainAfter(cursor, func(d *registry.Domain) bool {
-		domains = append(domains, d)
-		return len(domains) < r.Bound(stoppedTimeStep)
-	})
 	written := 0
-	for _, d := range domains {
-		if written == r.Bound(stoppedTimeWrites) || r.HasVersion(d.ROID) { // the next tick goes on with this one
-			r.tx.PutTask(store.TaskStoppedTime, "", cursor)
-			return
+	continueWalk(r, store.TaskStoppedTime, r.Bound(stoppedTimeStep), r.allDomains, func(d *registry.Domain) bool {
+		if written == r.Bound(stoppedTimeWrites) || r.HasVersion(d.ROID) {
+			return false
 		}
 		if d.PausedAt.IsZero() && !r.StandsStill(AllPeriods, d) && r.HasVersion(r.WithStoppedTime(d).ROID) {
 			written++
 		}
-		cursor = string(d.Name)
-	}
-	if len(domains) < r.Bound(stoppedTimeStep) {
-		r.tx.EndTask(store.TaskStoppedTime, "")
-		return
-	}
-	r.tx.PutTask(store.TaskStoppedTime, "", cursor)
+		return true
+	})
 }
 
 // RenewableUntil returns when a term that ends during a freeze, or right after it, counts as ended.
@@ -176,41 +161,6 @@ func (r *Context) resume(d *registry.Domain) {
 		d.ExpiryGraceEndsAt, d.ExpiryWaits = r.now.Add(timeToRenew), false
 		r.notifyDomain(d.Sponsor, d, registry.PollMessage{Kind: registry.PollExpired, ExpiresAt: d.ExpiresAt, ActAt: d.ExpiryGraceEndsAt})
 	}
-}
-
-// lockedNamesStep bounds the domains at which one tick looks after the level was raised.
-const lockedNamesStep = 1000
-
-// carryOnLockedNames adds the indexes of registry.LevelGate for further names, and pauses those
-// that were locked before it.
-func (r *Context) carryOnLockedNames() {
-	cursor, found := r.tx.Task(store.TaskLockedNames, "")
-	if !found {
-		return
-	}
-	var domains []*registry.Domain
-	r.tx.EachDomainAfter(cursor, func(d *registry.Domain) bool {
-		domains = append(domains, d)
-		return len(domains) < r.Bound(lockedNamesStep)
-	})
-	for _, d := range domains {
-		if r.StandsStill(gracePeriods, d) && d.PausedAt.IsZero() {
-			if r.HasVersion(d.ROID) { // the next tick goes on with this one
-				r.tx.PutTask(store.TaskLockedNames, "", cursor)
-				return
-			}
-			d = r.WithStoppedTime(d)
-			next := *d
-			r.putDomain(d, &next)
-		}
-		r.tx.AddGateIndexes(d)
-		cursor = string(d.Name)
-	}
-	if len(domains) < r.Bound(lockedNamesStep) {
-		r.tx.EndTask(store.TaskLockedNames, "")
-		return
-	}
-	r.tx.PutTask(store.TaskLockedNames, "", cursor)
 }
 
 // postponesContact puts off the transfer of a contact while it reaches into a frozen TLD, and for

@@ -31,13 +31,11 @@ func (r *Context) republish() {
 // republishMore has further owner names of a zone computed anew. Only what is published can be outdated.
 func (r *Context) republishMore(task store.Task) {
 	tld := registry.DomainName(task.Subject)
-	owners := r.tx.PublishedAfter(tld, task.Cursor, republishStep)
-	for _, owner := range owners {
+	owners := listOfNames(func(after registry.DomainName, most int) []registry.DomainName {
+		return r.tx.PublishedAfter(tld, string(after), most)
+	})
+	Walk(r, store.TaskRepublish, task, republishStep, owners, func(owner registry.DomainName) bool {
 		r.MarkDirty(tld, owner)
-	}
-	if len(owners) < republishStep {
-		r.tx.EndTask(store.TaskRepublish, task.Subject)
-		return
-	}
-	r.tx.PutTask(store.TaskRepublish, task.Subject, string(owners[len(owners)-1]))
+		return true
+	})
 }

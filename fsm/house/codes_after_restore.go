@@ -22,13 +22,10 @@ func continueRestoredCodes(ctx *core.Context) {
 		return
 	}
 	defer ctx.As(core.ByRegistry)()
-	var names []registry.DomainName
-	most := ctx.Bound(core.SecretStep)
-	ctx.Tx().EachNameOf(registry.RegistrarID(task.Subject), task.Cursor, func(place string, name registry.DomainName) bool {
-		names, task.Cursor = append(names, name), place
-		return len(names) < most
-	})
-	for _, name := range names {
+	names := func(after string, _ int, fn func(string, registry.DomainName) bool) {
+		ctx.Tx().EachNameOf(registry.RegistrarID(task.Subject), after, fn)
+	}
+	core.Walk(ctx, store.TaskRestoredCodes, task, ctx.Bound(core.SecretStep), names, func(name registry.DomainName) bool {
 		if d, found := ctx.Tx().Domain(name); found {
 			if d.Transfer.IsPending() {
 				d = ctx.FailDomainTransfer(ctx.WithStoppedTime(d), registry.TransferServerCancelled, ctx.Now())
@@ -36,10 +33,6 @@ func continueRestoredCodes(ctx *core.Context) {
 			}
 			ctx.RemoveCodesThatOpen(d)
 		}
-	}
-	if len(names) < most {
-		ctx.Tx().EndTask(store.TaskRestoredCodes, task.Subject)
-		return
-	}
-	ctx.Tx().PutTask(store.TaskRestoredCodes, task.Subject, task.Cursor)
+		return true
+	})
 }
