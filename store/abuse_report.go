@@ -35,11 +35,7 @@ func cutAbuseQueueKey(rest []byte) (id, name []byte) {
 
 // AbuseReport returns the report with the id.
 func (tx *ReadTx) AbuseReport(id string) (*registry.AbuseReport, bool) {
-	value, found := tx.get(tableAbuseReport.key().tail(id))
-	if !found {
-		return nil, false
-	}
-	return decodeAbuseReport(value), true
+	return getRow(tx, tableAbuseReport.key().tail(id), decodeAbuseReport)
 }
 
 // EachAbuseReport calls fn for the open or for the decided reports behind a cursor, oldest first,
@@ -71,9 +67,7 @@ func (tx *Tx) PutAbuseReport(old, r *registry.AbuseReport) {
 }
 
 func decodeAbuseReport(value []byte) *registry.AbuseReport {
-	r := &registry.AbuseReport{}
-	readRow("abuse report", value, r, abuseReportFields)
-	return r
+	return readNew("abuse report", value, abuseReportFields)
 }
 
 func abuseReportFields(f *fields, r *registry.AbuseReport) {

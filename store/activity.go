@@ -41,11 +41,7 @@ func (tx *ReadTx) EachActivity(tld registry.DomainName, month time.Time, fn func
 // LastActivityBatch returns the number of the node's last batch of counts that was added, 0 for
 // none.
 func (tx *ReadTx) LastActivityBatch(nodeID string) uint64 {
-	value, found := tx.get(tableActivityBatch.key().tail(nodeID))
-	if !found {
-		return 0
-	}
-	return decodeUint("batch of activity", value)
+	return tx.uintOrZero(tableActivityBatch.key().tail(nodeID), "batch of activity")
 }
 
 // PutLastActivityBatch notes that a batch of the node was added.
@@ -66,11 +62,7 @@ func reportDeliveryKey(tld registry.DomainName, month time.Time, kind registry.R
 
 // ReportDelivery returns the last delivery of a report.
 func (tx *ReadTx) ReportDelivery(tld registry.DomainName, month time.Time, kind registry.ReportKind) (ReportDelivery, bool) {
-	value, found := tx.get(reportDeliveryKey(tld, month, kind))
-	if !found {
-		return ReportDelivery{}, false
-	}
-	return readValue("delivery of a report", value, reportDeliveryFields), true
+	return getValue(tx, reportDeliveryKey(tld, month, kind), "delivery of a report", reportDeliveryFields)
 }
 
 // PutReportDelivery writes the last delivery of a report.

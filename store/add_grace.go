@@ -21,11 +21,7 @@ func (k key) month(at time.Time) key {
 
 // AddGraceMonth returns what the registrar did under the TLD in the month of at.
 func (tx *ReadTx) AddGraceMonth(registrar registry.RegistrarID, tld registry.DomainName, at time.Time) registry.AddGraceMonth {
-	value, ok := tx.get(addGraceKey(registrar, tld, at))
-	if !ok {
-		return registry.AddGraceMonth{}
-	}
-	return readValue("add grace month", value, addGraceMonthFields)
+	return valueOrZero(tx, addGraceKey(registrar, tld, at), "add grace month", addGraceMonthFields)
 }
 
 // PutAddGraceMonth writes what the registrar did under the TLD in the month of at.

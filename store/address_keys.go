@@ -37,20 +37,12 @@ func (tx *ReadTx) indexedAddressKey(index, id, address string) registry.AddressK
 
 // BeginAddressKeys has the following ticks move the rows whose keys have changed.
 func (tx *Tx) BeginAddressKeys() {
-	if tx.hasRows(tableContact) {
+	if tx.anyRow(tableContact.key()) {
 		tx.PutTask(TaskAddressKeys, indexOfContacts, "")
 	}
-	if tx.hasRows(tablePortalRequest) {
+	if tx.anyRow(tablePortalRequest.key()) {
 		tx.PutTask(TaskAddressKeys, indexOfRequests, "")
 	}
-}
-
-func (tx *ReadTx) hasRows(t table) (found bool) {
-	tx.scan(t.key(), nil, func(_, _ []byte) bool {
-		found = true
-		return false
-	})
-	return found
 }
 
 // CarryOnAddressKeys moves further rows. A session with an older key ends, since it reaches no

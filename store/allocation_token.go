@@ -8,11 +8,7 @@ import (
 
 // AllocationToken returns the allocation token with the given SHA-256.
 func (tx *ReadTx) AllocationToken(sha256 []byte) (*registry.AllocationToken, bool) {
-	value, ok := tx.get(tableAllocationToken.key().bytes(sha256))
-	if !ok {
-		return nil, false
-	}
-	return decodeAllocationToken(sha256, value), true
+	return getRow(tx, tableAllocationToken.key().bytes(sha256), func(value []byte) *registry.AllocationToken { return decodeAllocationToken(sha256, value) })
 }
 
 // EachAllocationToken calls fn for all allocation tokens, by hash, until it returns false.
@@ -24,12 +20,7 @@ func (tx *ReadTx) EachAllocationToken(fn func(*registry.AllocationToken) bool) {
 
 // HasAllocationToken says whether there is a token for that one name, whatever became of it.
 func (tx *ReadTx) HasAllocationToken(name registry.DomainName) bool {
-	found := false
-	tx.scan(tableAllocationTokenName.key().str(string(name)), nil, func(_, _ []byte) bool {
-		found = true
-		return false
-	})
-	return found
+	return tx.anyRow(tableAllocationTokenName.key().str(string(name)))
 }
 
 // PutAllocationToken writes a token under its SHA-256. What it is for never changes.

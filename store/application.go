@@ -8,11 +8,7 @@ import (
 
 // Application returns the application with the identifier.
 func (tx *ReadTx) Application(id string) (*registry.Application, bool) {
-	value, ok := tx.get(tableApplication.key().tail(id))
-	if !ok {
-		return nil, false
-	}
-	return decodeApplication(id, value), true
+	return getRow(tx, tableApplication.key().tail(id), func(value []byte) *registry.Application { return decodeApplication(id, value) })
 }
 
 // EachApplication calls fn for all applications, by identifier, until it returns false.

@@ -12,11 +12,7 @@ const (
 
 // ApprovalRules returns for what a second person is asked.
 func (tx *ReadTx) ApprovalRules() registry.ApprovalRules {
-	var rules registry.ApprovalRules
-	if value, found := tx.get(tableMeta.key().tail(metaApprovalRules)); found {
-		readRow("approval rules", value, &rules, approvalRulesFields)
-	}
-	return rules
+	return valueOrZero(tx, tableMeta.key().tail(metaApprovalRules), "approval rules", approvalRulesFields)
 }
 
 // PutApprovalRules replaces the rules.
@@ -33,11 +29,7 @@ func approvalRulesFields(f *fields, r *registry.ApprovalRules) {
 
 // Proposal returns the proposal of the number.
 func (tx *ReadTx) Proposal(number uint64) (*registry.Proposal, bool) {
-	value, found := tx.get(tableProposal.key().uint(number))
-	if !found {
-		return nil, false
-	}
-	return decodeProposal(number, value), true
+	return getRow(tx, tableProposal.key().uint(number), func(value []byte) *registry.Proposal { return decodeProposal(number, value) })
 }
 
 // EachProposal calls fn for all proposals, the oldest first, until it returns false.

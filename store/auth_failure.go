@@ -20,13 +20,7 @@ func authFailureKey(registrar registry.RegistrarID, object registry.ROID) []byte
 // AuthFailures returns the attempts of a registrar at an object; no object stands for all
 // objects, no registrar for all registrars.
 func (tx *ReadTx) AuthFailures(registrar registry.RegistrarID, object registry.ROID) AuthFailures {
-	var f AuthFailures
-	value, ok := tx.get(tableAuthFailure.key().bytes(authFailureKey(registrar, object)))
-	if !ok {
-		return f
-	}
-	readRow("authorisation failures", value, &f, authFailuresFields)
-	return f
+	return valueOrZero(tx, tableAuthFailure.key().bytes(authFailureKey(registrar, object)), "authorisation failures", authFailuresFields)
 }
 
 // PutAuthFailures writes a count, which is purged by its Since.

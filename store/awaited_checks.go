@@ -78,12 +78,8 @@ func (tx *ReadTx) AwaitedChecks(id registry.ContactID) map[registry.CheckedField
 }
 
 // HasAwaitedChecks reports whether any name has a deadline, as far as KnowsAwaitedChecks holds.
-func (tx *ReadTx) HasAwaitedChecks() (found bool) {
-	tx.scan(tableAwaitedChecks.key(), nil, func(_, _ []byte) bool {
-		found = true
-		return false
-	})
-	return found
+func (tx *ReadTx) HasAwaitedChecks() bool {
+	return tx.anyRow(tableAwaitedChecks.key())
 }
 
 // NamesWithDeadline returns up to limit names that the contact holds and that have a deadline.

@@ -196,9 +196,8 @@ func (tx *ReadTx) IsBankPaymentQueued(number uint64) bool {
 }
 
 // CountWaitingPayments returns the length of that list.
-func (tx *ReadTx) CountWaitingPayments() (count int) {
-	tx.scan(tableBankWaiting.key(), nil, func(_, _ []byte) bool { count++; return true })
-	return count
+func (tx *ReadTx) CountWaitingPayments() int {
+	return tx.countRows(tableBankWaiting.key(), math.MaxInt)
 }
 
 // BankPaymentsAfter calls fn for the payments behind a number, until it returns false.

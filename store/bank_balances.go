@@ -35,10 +35,6 @@ func (tx *Tx) PutBankBalances(b BankBalances) { tx.set(b.key(), writeRow(&b, ban
 func (tx *ReadTx) HasBankBalances(b BankBalances) bool { return tx.has(b.key()) }
 
 // AllBankBalances returns those of all statements: about one for each account and day with entries.
-func (tx *ReadTx) AllBankBalances() (all []BankBalances) {
-	tx.scan(tableBankBalances.key(), nil, func(_, value []byte) bool {
-		all = append(all, readValue("bank balances", value, bankBalancesFields))
-		return true
-	})
-	return all
+func (tx *ReadTx) AllBankBalances() []BankBalances {
+	return allRows(tx, tableBankBalances.key(), func(value []byte) BankBalances { return readValue("bank balances", value, bankBalancesFields) })
 }

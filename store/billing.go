@@ -78,11 +78,7 @@ type Closing struct {
 
 // Books returns the state of the bookkeeping.
 func (tx *ReadTx) Books() Books {
-	value, found := tx.get(tableMeta.key().tail(metaBooks))
-	if !found {
-		return Books{}
-	}
-	return readValue("books", value, booksFields)
+	return valueOrZero(tx, tableMeta.key().tail(metaBooks), "books", booksFields)
 }
 
 // PutBooks writes it.

@@ -252,11 +252,7 @@ func (tx *Tx) OpenBalance(id registry.RegistrarID, currency string) {
 
 // AccountMonth returns a closed month of an account.
 func (tx *ReadTx) AccountMonth(id registry.RegistrarID, currency string, month registry.Month) (AccountMonth, bool) {
-	value, found := tx.get(tableAccountMonth.key().str(string(id)).str(currency).uint32(uint32(month)))
-	if !found {
-		return AccountMonth{}, false
-	}
-	return readValue("month of an account", value, accountMonthFields), true
+	return getValue(tx, tableAccountMonth.key().str(string(id)).str(currency).uint32(uint32(month)), "month of an account", accountMonthFields)
 }
 
 // EachAccountMonth calls fn for the accounts that were closed in a month, by registrar and currency,
@@ -276,20 +272,12 @@ func (tx *Tx) PutAccountMonth(a *AccountMonth) {
 
 // ClosedMonth returns a month whose closing is complete.
 func (tx *ReadTx) ClosedMonth(month registry.Month) (ClosedMonth, bool) {
-	value, found := tx.get(tableClosedMonth.key().uint32(uint32(month)))
-	if !found {
-		return ClosedMonth{}, false
-	}
-	return readValue("closed month", value, closedMonthFields), true
+	return getValue(tx, tableClosedMonth.key().uint32(uint32(month)), "closed month", closedMonthFields)
 }
 
 // ClosedMonths returns all of them, the oldest first.
-func (tx *ReadTx) ClosedMonths() (months []ClosedMonth) {
-	tx.scan(tableClosedMonth.key(), nil, func(_, value []byte) bool {
-		months = append(months, readValue("closed month", value, closedMonthFields))
-		return true
-	})
-	return months
+func (tx *ReadTx) ClosedMonths() []ClosedMonth {
+	return allRows(tx, tableClosedMonth.key(), func(value []byte) ClosedMonth { return readValue("closed month", value, closedMonthFields) })
 }
 
 // PutClosedMonth writes one.

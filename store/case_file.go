@@ -33,11 +33,7 @@ type CaseName struct {
 
 // CaseFile returns the case of the id.
 func (tx *ReadTx) CaseFile(id string) (*CaseFile, bool) {
-	value, found := tx.get(tableCase.key().tail(id))
-	if !found {
-		return nil, false
-	}
-	return decodeCase(id, value), true
+	return getRow(tx, tableCase.key().tail(id), func(value []byte) *CaseFile { return decodeCase(id, value) })
 }
 
 // EachCaseFile calls fn for all cases, by id, until it returns false.

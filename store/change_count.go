@@ -16,11 +16,8 @@ type ChangeCount struct {
 }
 
 // ChangeCount returns the count of a registrar.
-func (tx *ReadTx) ChangeCount(id registry.RegistrarID) (count ChangeCount) {
-	if value, found := tx.get(tableChangeCount.key().tail(string(id))); found {
-		readRow("count of changes", value, &count, changeCountFields)
-	}
-	return count
+func (tx *ReadTx) ChangeCount(id registry.RegistrarID) ChangeCount {
+	return valueOrZero(tx, tableChangeCount.key().tail(string(id)), "count of changes", changeCountFields)
 }
 
 // PutChangeCount writes it.

@@ -24,11 +24,7 @@ func dataRequestKeys(r *registry.DataRequest) []key {
 
 // DataRequest returns the request with the id.
 func (tx *ReadTx) DataRequest(id string) (*registry.DataRequest, bool) {
-	value, found := tx.get(tableDataRequest.key().tail(id))
-	if !found {
-		return nil, false
-	}
-	return decodeDataRequest(value), true
+	return getRow(tx, tableDataRequest.key().tail(id), decodeDataRequest)
 }
 
 // EachDataRequest calls fn for the open or for the answered requests, oldest first, until it returns
@@ -53,9 +49,7 @@ func (tx *Tx) DeleteDataRequest(r *registry.DataRequest) {
 }
 
 func decodeDataRequest(value []byte) *registry.DataRequest {
-	r := &registry.DataRequest{}
-	readRow("data request", value, r, dataRequestFields)
-	return r
+	return readNew("data request", value, dataRequestFields)
 }
 
 func dataRequestFields(f *fields, r *registry.DataRequest) {

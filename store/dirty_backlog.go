@@ -31,11 +31,7 @@ func backlogKey(tld, owner registry.DomainName) key {
 
 // CountBacklog returns how many names of the zone wait on disk.
 func (tx *ReadTx) CountBacklog(tld registry.DomainName) uint64 {
-	value, found := tx.get(tableBacklogCount.key().tail(string(tld)))
-	if !found {
-		return 0
-	}
-	return decodeUint("size of a backlog", value)
+	return tx.uintOrZero(tableBacklogCount.key().tail(string(tld)), "size of a backlog")
 }
 
 // HasBacklog reports whether so many names of the zone wait for publication that some wait on disk.

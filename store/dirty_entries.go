@@ -87,9 +87,7 @@ func encodeDirtyEntry(names []string) []byte {
 }
 
 func decodeDirtyEntry(value []byte) []string {
-	var names []string
-	readRow("dirty names of an entry", value, &names, dirtyEntryFields)
-	return names
+	return readValue("dirty names of an entry", value, dirtyEntryFields)
 }
 
 func dirtyEntryFields(f *fields, names *[]string) { texts(f, 1, names) }

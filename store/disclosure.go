@@ -2,6 +2,7 @@ package store
 
 import (
 	"encoding/binary"
+	"math"
 
 	"cadastre/registry"
 )
@@ -22,11 +23,7 @@ const counterDisclosures = "disclosures"
 
 // DisclosureGrant returns the grant of the id, in force or not.
 func (tx *ReadTx) DisclosureGrant(id string) (*registry.DisclosureGrant, bool) {
-	value, ok := tx.get(tableGrant.key().tail(id))
-	if !ok {
-		return nil, false
-	}
-	return decodeGrant(value), true
+	return getRow(tx, tableGrant.key().tail(id), decodeGrant)
 }
 
 // DisclosureGrantOf returns the latest grant of the requester with the key, such as the fingerprint of a
@@ -44,19 +41,12 @@ func (tx *ReadTx) DisclosureGrantOf(requesterKey []byte) (grant *registry.Disclo
 
 // DisclosureGrants returns all grants, by id.
 func (tx *ReadTx) DisclosureGrants() []*registry.DisclosureGrant {
-	var all []*registry.DisclosureGrant
-	tx.scan(tableGrant.key(), nil, func(_, value []byte) bool {
-		all = append(all, decodeGrant(value))
-		return true
-	})
-	return all
+	return allRows(tx, tableGrant.key(), decodeGrant)
 }
 
 // CountDisclosureGrants returns how many there are.
 func (tx *ReadTx) CountDisclosureGrants() int {
-	n := 0
-	tx.scan(tableGrant.key(), nil, func(_, _ []byte) bool { n++; return true })
-	return n
+	return tx.countRows(tableGrant.key(), math.MaxInt)
 }
 
 // PutDisclosureGrant writes a grant.
@@ -72,9 +62,7 @@ func (tx *Tx) DeleteDisclosureGrant(g *registry.DisclosureGrant) {
 }
 
 func decodeGrant(value []byte) *registry.DisclosureGrant {
-	g := &registry.DisclosureGrant{}
-	readRow("disclosure grant", value, g, grantFields)
-	return g
+	return readNew("disclosure grant", value, grantFields)
 }
 
 func grantFields(f *fields, g *registry.DisclosureGrant) {
@@ -141,11 +129,7 @@ func grantOfDisclosure(value []byte) (grant string) {
 
 // lastNumber returns the last value of a named counter, 0 if it was never used.
 func (tx *ReadTx) lastNumber(counter string) uint64 {
-	value, ok := tx.get(tableMeta.key().tail("counter/").tail(counter))
-	if !ok {
-		return 0
-	}
-	return decodeUint(counter, value)
+	return tx.uintOrZero(tableMeta.key().tail("counter/").tail(counter), counter)
 }
 
 func decodeDisclosure(number uint64, value []byte) registry.Disclosure {

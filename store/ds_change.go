@@ -14,11 +14,7 @@ func dsChangeKey(at time.Time, name registry.DomainName) key {
 
 // DSChange returns the last automatic change of a domain's DS records, while it is kept.
 func (tx *ReadTx) DSChange(d *registry.Domain) (*registry.DSChange, bool) {
-	value, found := tx.get(dsChangeKey(d.AutomaticDSAt, d.Name))
-	if !found {
-		return nil, false
-	}
-	return decodeDSChange(value), true
+	return getRow(tx, dsChangeKey(d.AutomaticDSAt, d.Name), decodeDSChange)
 }
 
 // EachDSChange calls fn for the changes from a time on, oldest first, until it returns false.
@@ -35,9 +31,7 @@ func (tx *Tx) PutDSChange(c *registry.DSChange) {
 func (tx *Tx) DeleteDSChange(c *registry.DSChange) { tx.del(dsChangeKey(c.At, c.Name)) }
 
 func decodeDSChange(value []byte) *registry.DSChange {
-	c := &registry.DSChange{}
-	readRow("change of DS records", value, c, dsChangeFields)
-	return c
+	return readNew("change of DS records", value, dsChangeFields)
 }
 
 func dsChangeFields(f *fields, c *registry.DSChange) {

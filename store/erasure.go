@@ -118,8 +118,7 @@ func erasedMarkFields(f *fields, m *erasedMark) {
 }
 
 func (tx *ReadTx) erasedMark(roid registry.ROID) erasedMark {
-	value, _ := tx.get(tableErased.key().tail(string(roid)))
-	return readValue("erased contact", value, erasedMarkFields)
+	return valueOrZero(tx, tableErased.key().tail(string(roid)), "erased contact", erasedMarkFields)
 }
 
 func (tx *Tx) markErased(roid registry.ROID, through registry.LogPlace, isWhole bool) {

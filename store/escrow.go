@@ -25,11 +25,7 @@ func depositKey(t table, k registry.DepositKey) key {
 
 // Deposit returns the deposit of the key.
 func (tx *ReadTx) Deposit(k registry.DepositKey) (*registry.Deposit, bool) {
-	value, found := tx.get(depositKey(tableDeposit, k))
-	if !found {
-		return nil, false
-	}
-	return decodeDeposit(value), true
+	return getRow(tx, depositKey(tableDeposit, k), decodeDeposit)
 }
 
 // DepositsBack calls fn for the deposits of the key's recipient, from its day backwards, until it
@@ -73,11 +69,7 @@ func (tx *ReadTx) NamesUnder(tld registry.DomainName) (names uint64) {
 
 // EscrowLease returns who works on a deposit, or did until the lease ran out.
 func (tx *ReadTx) EscrowLease() (lease registry.EscrowLease, found bool) {
-	value, found := tx.get(tableEscrowLease.key())
-	if found {
-		readRow("escrow lease", value, &lease, escrowLeaseFields)
-	}
-	return lease, found
+	return getValue(tx, tableEscrowLease.key(), "escrow lease", escrowLeaseFields)
 }
 
 // PutEscrowLease gives or extends the lease.
@@ -89,9 +81,7 @@ func (tx *Tx) PutEscrowLease(lease *registry.EscrowLease) {
 func (tx *Tx) EndEscrowLease() { tx.del(tableEscrowLease.key()) }
 
 func decodeDeposit(value []byte) *registry.Deposit {
-	d := &registry.Deposit{}
-	readRow("deposit", value, d, depositFields)
-	return d
+	return readNew("deposit", value, depositFields)
 }
 
 func depositKeyFields(f *fields, k *registry.DepositKey) {

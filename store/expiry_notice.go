@@ -17,12 +17,7 @@ type NoticeScan struct {
 
 // NoticeScan returns the daily look, and whether any TLD wants it.
 func (tx *ReadTx) NoticeScan() (scan NoticeScan, found bool) {
-	value, found := tx.get(taskKey(TaskExpiryNotices, ""))
-	if !found {
-		return scan, false
-	}
-	readRow("expiry notices", value, &scan, noticeScanFields)
-	return scan, true
+	return getValue(tx, taskKey(TaskExpiryNotices, ""), "expiry notices", noticeScanFields)
 }
 
 // PutNoticeScan notes how far the look has come.

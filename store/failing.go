@@ -19,11 +19,7 @@ func failingKey(sponsor registry.RegistrarID, name registry.DomainName) key {
 
 // Failing returns the record of a domain whose delegation keeps failing.
 func (tx *ReadTx) Failing(d *registry.Domain) (*registry.FailingDelegation, bool) {
-	value, found := tx.get(failingKey(d.Sponsor, d.Name))
-	if !found {
-		return nil, false
-	}
-	return decodeFailing(d.Sponsor, d.Name, value), true
+	return getRow(tx, failingKey(d.Sponsor, d.Name), func(value []byte) *registry.FailingDelegation { return decodeFailing(d.Sponsor, d.Name, value) })
 }
 
 // EachFailing calls fn for the records by registrar and name, until it returns false. If sponsor is
@@ -88,11 +84,7 @@ func findingFields(f *fields, finding *registry.Finding) {
 // failing. That is remembered apart from the record, so that a delegation which fails on and off
 // causes no more messages than one that always fails.
 func (tx *ReadTx) FailingNoticeAt(name registry.DomainName) (at time.Time, found bool) {
-	value, found := tx.get(tableFailingNotice.key().tail(string(name)))
-	if !found {
-		return at, false
-	}
-	return readValue("notice of a failing delegation", value, failingNoticeFields), true
+	return getValue(tx, tableFailingNotice.key().tail(string(name)), "notice of a failing delegation", failingNoticeFields)
 }
 
 // EachFailingNotice calls fn for the domains that FailingNoticeAt knows, until it returns false.

@@ -21,8 +21,7 @@ type Restore struct {
 
 // Restores returns them, the oldest first.
 func (tx *ReadTx) Restores() []Restore {
-	value, _ := tx.get(tableMeta.key().tail(metaRestores))
-	return readValue("restores", value, restoresFields)
+	return valueOrZero(tx, tableMeta.key().tail(metaRestores), "restores", restoresFields)
 }
 
 // RecordRestore adds one at the present entry.

@@ -45,6 +45,13 @@ func readRow[T any](what string, row []byte, v *T, list func(*fields, *T)) {
 	f.in.end(what)
 }
 
+// readNew is readRow into a new value.
+func readNew[T any](what string, row []byte, list func(*fields, *T)) *T {
+	v := new(T)
+	readRow(what, row, v, list)
+	return v
+}
+
 // readValue is readRow for what is small and asked for all the time: its place and the reader are
 // made as one.
 func readValue[T any](what string, row []byte, list func(*fields, *T)) T {

@@ -45,11 +45,7 @@ func (tx *ReadTx) IsFollowing(name registry.DomainName) bool {
 
 // Followed looks an object up by its name or id in the source.
 func (tx *ReadTx) Followed(tld registry.DomainName, kind registry.ObjectKind, name string) (Followed, bool) {
-	value, found := tx.get(followedKey(tld, kind, name))
-	if !found {
-		return Followed{}, false
-	}
-	return readValue("followed object", value, followedFields), true
+	return getValue(tx, followedKey(tld, kind, name), "followed object", followedFields)
 }
 
 // Followers returns the following TLDs whose sources have the host or contact, given by its name here.

@@ -56,11 +56,8 @@ func (tx *ReadTx) EachFormerUse(id registry.ContactID, fn func(FormerUse) bool) 
 
 // LastUse returns when anything last stopped naming the contact id, zero if nothing did.
 func (tx *ReadTx) LastUse(id registry.ContactID) time.Time {
-	value, found := tx.get(tableLastUse.key().tail(id.Key()))
-	if !found {
-		return time.Time{}
-	}
-	return decodeTime("last use of a contact", value)
+	at, _ := tx.getTime(tableLastUse.key().tail(id.Key()), "last use of a contact")
+	return at
 }
 
 func contactsOfDomain(d *registry.Domain) (ids []registry.ContactID) {

@@ -57,11 +57,7 @@ func (tx *ReadTx) IsFrozen(tld registry.DomainName) bool {
 
 // Freezes returns the present and the recent freezes, in the order in which they began.
 func (tx *ReadTx) Freezes() []Freeze {
-	value, found := tx.get(tableMeta.key().tail(metaFreezes))
-	if !found {
-		return nil
-	}
-	return readValue("freezes", value, freezesFields)
+	return valueOrZero(tx, tableMeta.key().tail(metaFreezes), "freezes", freezesFields)
 }
 
 // FrozenTimes returns when the TLD was frozen since the given time, in order and without overlaps.

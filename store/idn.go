@@ -31,10 +31,5 @@ func (tx *ReadTx) HasAppliedIDNs(tld registry.DomainName) bool {
 
 // HasIDNs says whether any internationalised name is registered under the TLD.
 func (tx *ReadTx) HasIDNs(tld registry.DomainName) bool {
-	some := false
-	tx.scan(tableVariant.key().str(string(tld)), nil, func(_, _ []byte) bool {
-		some = true
-		return false
-	})
-	return some
+	return tx.anyRow(tableVariant.key().str(string(tld)))
 }

@@ -29,20 +29,12 @@ func idnPartsKey(tag string) key { return tableIDNTablePart.key().str(unicode15.
 
 // IDNTable returns the loaded table with the tag, in any case. It may be incomplete.
 func (tx *ReadTx) IDNTable(tag string) (*registry.IDNTable, bool) {
-	value, found := tx.get(idnTableKey(tag))
-	if !found {
-		return nil, false
-	}
-	return decodeIDNTable(value), true
+	return getRow(tx, idnTableKey(tag), decodeIDNTable)
 }
 
 // IDNTables returns all loaded tables, by tag.
-func (tx *ReadTx) IDNTables() (all []*registry.IDNTable) {
-	tx.scan(tableIDNTable.key(), nil, func(_, value []byte) bool {
-		all = append(all, decodeIDNTable(value))
-		return true
-	})
-	return all
+func (tx *ReadTx) IDNTables() []*registry.IDNTable {
+	return allRows(tx, tableIDNTable.key(), decodeIDNTable)
 }
 
 // IDNTableData returns what has been loaded of a table.
@@ -87,9 +79,7 @@ func (tx *Tx) DeleteIDNTable(tag string) {
 }
 
 func decodeIDNTable(value []byte) *registry.IDNTable {
-	t := &registry.IDNTable{}
-	readRow("IDN table", value, t, idnTableFields)
-	return t
+	return readNew("IDN table", value, idnTableFields)
 }
 
 func idnTableFields(f *fields, t *registry.IDNTable) {

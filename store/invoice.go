@@ -98,11 +98,7 @@ func (tx *Tx) AddInvoice(i *Invoice) {
 
 // InvoiceAt returns the document at a place in the sequence.
 func (tx *ReadTx) InvoiceAt(sequence uint64) (*Invoice, bool) {
-	value, found := tx.get(tableInvoice.key().uint(sequence))
-	if !found {
-		return nil, false
-	}
-	return decodeInvoice(value), true
+	return getRow(tx, tableInvoice.key().uint(sequence), decodeInvoice)
 }
 
 // Invoice returns the document that has the number.
@@ -228,11 +224,7 @@ func (tx *ReadTx) UnreturnedMinor(id registry.RegistrarID, currency string, mont
 // BilledMinor returns the total of all documents of an account, and of the charges in closed or
 // earlier months that are on none. The registrar owes that, less its payments.
 func (tx *ReadTx) BilledMinor(id registry.RegistrarID, currency string) int64 {
-	value, found := tx.get(tableBilled.key().str(string(id)).tail(currency))
-	if !found {
-		return 0
-	}
-	return int64(decodeUint("billed amount", value))
+	return int64(tx.uintOrZero(tableBilled.key().str(string(id)).tail(currency), "billed amount"))
 }
 
 // AddBilled adds to it.
@@ -243,9 +235,7 @@ func (tx *Tx) AddBilled(id registry.RegistrarID, currency string, minor int64) {
 }
 
 func decodeInvoice(value []byte) *Invoice {
-	i := &Invoice{}
-	readRow("invoice", value, i, invoiceFields)
-	return i
+	return readNew("invoice", value, invoiceFields)
 }
 
 func invoiceFields(f *fields, i *Invoice) {

@@ -32,9 +32,7 @@ func (tx *Tx) DeletePremiumName(tld registry.DomainName, label string) {
 }
 
 func decodePremiumName(value []byte) registry.PremiumName {
-	var p registry.PremiumName
-	readRow("premium name", value, &p, premiumNameRow)
-	return p
+	return readValue("premium name", value, premiumNameRow)
 }
 
 // premiumNameRow holds the entry as that of a policy does.

@@ -12,21 +12,12 @@ func dueMaintenanceKey(at time.Time, id string) key {
 
 // Maintenance returns the maintenance of the id while it is kept.
 func (tx *ReadTx) Maintenance(id string) (*registry.Maintenance, bool) {
-	value, ok := tx.get(tableMaintenance.key().tail(id))
-	if !ok {
-		return nil, false
-	}
-	return decodeMaintenance(value), true
+	return getRow(tx, tableMaintenance.key().tail(id), decodeMaintenance)
 }
 
 // Maintenances returns all that are kept, by id; there are never many.
 func (tx *ReadTx) Maintenances() []*registry.Maintenance {
-	var all []*registry.Maintenance
-	tx.scan(tableMaintenance.key(), nil, func(_, value []byte) bool {
-		all = append(all, decodeMaintenance(value))
-		return true
-	})
-	return all
+	return allRows(tx, tableMaintenance.key(), decodeMaintenance)
 }
 
 // PutMaintenance writes m with its history. old is the version that it replaces, nil for a
@@ -91,7 +82,5 @@ func maintenanceFields(f *fields, m *registry.Maintenance) {
 }
 
 func decodeMaintenance(value []byte) *registry.Maintenance {
-	m := &registry.Maintenance{}
-	readRow("maintenance", value, m, maintenanceFields)
-	return m
+	return readNew("maintenance", value, maintenanceFields)
 }

@@ -224,11 +224,8 @@ func (tx *ReadTx) LeaderNow() time.Time { return tx.metaTime(metaLeaderNow) }
 func (tx *Tx) SetLeaderNow(t time.Time) { tx.setMetaTime(metaLeaderNow, t) }
 
 func (tx *ReadTx) metaTime(name string) time.Time {
-	value, ok := tx.get(tableMeta.key().tail(name))
-	if !ok {
-		return time.Time{}
-	}
-	return time.UnixMilli(int64(decodeUint(name, value))).UTC()
+	at, _ := tx.getTime(tableMeta.key().tail(name), name)
+	return at
 }
 
 func (tx *Tx) setMetaTime(name string, t time.Time) {

@@ -9,11 +9,7 @@ import (
 // MovedHosts returns the present names of the hosts of a purged domain that live on under a
 // sacrificial domain, and of those that are on their way there or back.
 func (tx *ReadTx) MovedHosts(domain registry.DomainName) []registry.DomainName {
-	var names []registry.DomainName
-	if value, ok := tx.get(tableMovedHosts.key().tail(string(domain))); ok {
-		readRow("moved hosts", value, &names, movedHostsFields)
-	}
-	return names
+	return valueOrZero(tx, tableMovedHosts.key().tail(string(domain)), "moved hosts", movedHostsFields)
 }
 
 // AddMovedHost notes that a host of the domain has moved to the name.

@@ -40,11 +40,7 @@ func nameCountKey(tld registry.DomainName, registrar registry.RegistrarID) key {
 func appliedIDNsKey(tld registry.DomainName) key { return tableAppliedFor.key().str(string(tld)) }
 
 func (tx *ReadTx) counted(k key) uint64 {
-	value, found := tx.get(k)
-	if !found {
-		return 0
-	}
-	return decodeUint("count of names", value)
+	return tx.uintOrZero(k, "count of names")
 }
 
 // HasNameCounts reports whether the counts are complete, which they are some time after the level

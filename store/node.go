@@ -18,12 +18,7 @@ func (tx *ReadTx) Node(id string) (*registry.Node, bool) {
 
 // Nodes returns all members, by id.
 func (tx *ReadTx) Nodes() []registry.Node {
-	var nodes []registry.Node
-	tx.scan(tableNode.key(), nil, func(_, value []byte) bool {
-		nodes = append(nodes, decodeNode(value))
-		return true
-	})
-	return nodes
+	return allRows(tx, tableNode.key(), decodeNode)
 }
 
 // PutNode writes a member.
@@ -35,9 +30,7 @@ func (tx *Tx) PutNode(n *registry.Node) {
 func (tx *Tx) DeleteNode(id string) { tx.del(tableNode.key().tail(id)) }
 
 func decodeNode(value []byte) registry.Node {
-	var n registry.Node
-	readRow("node", value, &n, nodeFields)
-	return n
+	return readValue("node", value, nodeFields)
 }
 
 func nodeFields(f *fields, n *registry.Node) {

@@ -37,20 +37,12 @@ func numberGapsFields(f *fields, gaps *[]numberGap) {
 
 // NumberFloor returns what the last RaiseNumbers recorded.
 func (tx *ReadTx) NumberFloor() NumberFloor {
-	value, found := tx.get(tableMeta.key().tail(metaNumberFloor))
-	if !found {
-		return NumberFloor{}
-	}
-	return readValue("number floor", value, numberFloorFields)
+	return valueOrZero(tx, tableMeta.key().tail(metaNumberFloor), "number floor", numberFloorFields)
 }
 
 // numberGaps returns the jumps of a counter, the oldest first. There is one for each restore.
 func (tx *ReadTx) numberGaps(counter string) []numberGap {
-	value, found := tx.get(tableMeta.key().tail(metaNumberGaps).tail(counter))
-	if !found {
-		return nil
-	}
-	return readValue("gaps of a counter", value, numberGapsFields)
+	return valueOrZero(tx, tableMeta.key().tail(metaNumberGaps).tail(counter), "gaps of a counter", numberGapsFields)
 }
 
 // RaiseNumbers makes every number that leaves the registry go on above floor: those of ledger rows,

@@ -4,11 +4,7 @@ import "cadastre/registry"
 
 // Org returns the organisation with the id, compared without case.
 func (tx *ReadTx) Org(id registry.OrgID) (*registry.Org, bool) {
-	value, ok := tx.get(tableOrg.key().tail(id.Key()))
-	if !ok {
-		return nil, false
-	}
-	return decodeOrg(value), true
+	return getRow(tx, tableOrg.key().tail(id.Key()), decodeOrg)
 }
 
 // HasOrg says whether the id is taken.
@@ -50,12 +46,6 @@ func (tx *ReadTx) ContactIsLinked(id registry.ContactID) bool {
 // ContactIsOfOrg says whether an organisation names the contact.
 func (tx *ReadTx) ContactIsOfOrg(id registry.ContactID) bool {
 	return tx.anyRow(tableOrgContact.key().str(id.Key()))
-}
-
-func (tx *ReadTx) anyRow(prefix key) bool {
-	found := false
-	tx.scan(prefix, nil, func(_, _ []byte) bool { found = true; return false })
-	return found
 }
 
 // orgUsePrefix begins the rows of what is linked to an organisation in a role. Its children
@@ -150,9 +140,7 @@ func orgFields(f *fields, o *registry.Org) {
 }
 
 func decodeOrg(value []byte) *registry.Org {
-	o := &registry.Org{}
-	readRow("organisation", value, o, orgFields)
-	return o
+	return readNew("organisation", value, orgFields)
 }
 
 func orgLinkFields(f *fields, link *registry.OrgLink) {

@@ -10,8 +10,7 @@ const (
 
 // Outbox returns whether webhooks and mail may be sent.
 func (tx *ReadTx) Outbox() registry.Outbox {
-	value, _ := tx.get(tableMeta.key().tail(metaOutbox))
-	return readValue("outbox", value, outboxFields)
+	return valueOrZero(tx, tableMeta.key().tail(metaOutbox), "outbox", outboxFields)
 }
 
 // PutOutbox stops or resumes sending.
@@ -29,8 +28,7 @@ func outboxFields(f *fields, o *registry.Outbox) {
 // OutboxLease returns which node does the job, or did until its lease ran out. It is zero if none
 // does.
 func (tx *ReadTx) OutboxLease(job string) registry.Lease {
-	value, _ := tx.get(tableOutboxLease.key().tail(job))
-	return readValue("lease", value, leaseFields)
+	return valueOrZero(tx, tableOutboxLease.key().tail(job), "lease", leaseFields)
 }
 
 // EachOutboxLease calls fn for the jobs that have a lease, by name.

@@ -27,11 +27,7 @@ func periodHoldFields(f *fields, h *PeriodHold) {
 
 // PeriodHold returns the hold, and reports whether there is one.
 func (tx *ReadTx) PeriodHold() (PeriodHold, bool) {
-	value, found := tx.get(tableMeta.key().tail(metaPeriodHold))
-	if !found {
-		return PeriodHold{}, false
-	}
-	return readValue("hold of periods", value, periodHoldFields), true
+	return getValue(tx, tableMeta.key().tail(metaPeriodHold), "hold of periods", periodHoldFields)
 }
 
 // PutPeriodHold begins or changes the hold.

@@ -15,11 +15,7 @@ func personKey(registrar registry.RegistrarID, name string) key {
 
 // Person returns somebody of the staff or, with a registrar, of that one's people.
 func (tx *ReadTx) Person(registrar registry.RegistrarID, name string) (*registry.Person, bool) {
-	value, found := tx.get(personKey(registrar, name))
-	if !found {
-		return nil, false
-	}
-	return decodePerson(value), true
+	return getRow(tx, personKey(registrar, name), decodePerson)
 }
 
 // StaffPerson returns what holds for a member of staff: the person's own roles, else those of all
@@ -33,12 +29,7 @@ func (tx *ReadTx) StaffPerson(name string) (*registry.Person, bool) {
 
 // People returns everybody, staff first, by registrar and name.
 func (tx *ReadTx) People() []*registry.Person {
-	var all []*registry.Person
-	tx.scan(tablePerson.key(), nil, func(_, value []byte) bool {
-		all = append(all, decodePerson(value))
-		return true
-	})
-	return all
+	return allRows(tx, tablePerson.key(), decodePerson)
 }
 
 // PutPerson writes somebody's roles.
@@ -54,9 +45,7 @@ func (tx *Tx) DeletePerson(p *registry.Person) {
 }
 
 func decodePerson(value []byte) *registry.Person {
-	p := &registry.Person{}
-	readRow("person", value, p, personFields)
-	return p
+	return readNew("person", value, personFields)
 }
 
 func personFields(f *fields, p *registry.Person) {

@@ -79,11 +79,7 @@ func (tx *Tx) NextPlanNumber() uint64 {
 
 // Plan returns the plan with the number.
 func (tx *ReadTx) Plan(number uint64) (*Plan, bool) {
-	value, found := tx.get(tablePlan.key().uint(number))
-	if !found {
-		return nil, false
-	}
-	return decodePlan(value), true
+	return getRow(tx, tablePlan.key().uint(number), decodePlan)
 }
 
 // PutPlan writes a plan.

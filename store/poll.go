@@ -10,11 +10,7 @@ type pollHead struct {
 }
 
 func (tx *ReadTx) pollHead(id registry.RegistrarID) pollHead {
-	value, ok := tx.get(tablePollQueue.key().tail(string(id)))
-	if !ok {
-		return pollHead{}
-	}
-	return readValue("poll queue", value, pollHeadFields)
+	return valueOrZero(tx, tablePollQueue.key().tail(string(id)), "poll queue", pollHeadFields)
 }
 
 func (tx *Tx) setPollHead(id registry.RegistrarID, h pollHead) {

@@ -127,11 +127,7 @@ func requestIDOf(rest []byte) string {
 
 // PortalRequest returns the request with the id.
 func (tx *ReadTx) PortalRequest(id string) (*registry.PortalRequest, bool) {
-	value, found := tx.get(tablePortalRequest.key().tail(id))
-	if !found {
-		return nil, false
-	}
-	return decodePortalRequest(value), true
+	return getRow(tx, tablePortalRequest.key().tail(id), decodePortalRequest)
 }
 
 func (tx *ReadTx) eachPortalRequest(prefix key, fn func(*registry.PortalRequest) bool) {
@@ -148,15 +144,7 @@ func (tx *ReadTx) EachPortalRequest(state registry.RequestState, fn func(*regist
 
 // CountPortalRequests returns the number of requests in a state, up to limit.
 func (tx *ReadTx) CountPortalRequests(state registry.RequestState, limit int) int {
-	return tx.countPortalRequests(portalIndex(requestsByState).str(string(state)), limit)
-}
-
-func (tx *ReadTx) countPortalRequests(prefix key, limit int) (count int) {
-	tx.scan(prefix, nil, func(_, _ []byte) bool {
-		count++
-		return count < limit
-	})
-	return count
+	return tx.countRows(portalIndex(requestsByState).str(string(state)), limit)
 }
 
 func requestQueue(queue string, state registry.RequestState) key {
@@ -165,7 +153,7 @@ func requestQueue(queue string, state registry.RequestState) key {
 
 // CountQueuedRequests returns the number of open requests of a queue that are in a state, up to limit.
 func (tx *ReadTx) CountQueuedRequests(queue string, state registry.RequestState, limit int) int {
-	return tx.countPortalRequests(requestQueue(queue, state), limit)
+	return tx.countRows(requestQueue(queue, state), limit)
 }
 
 // OldestQueuedRequest returns the first of those requests, nil if there is none.
@@ -222,9 +210,7 @@ func (tx *Tx) DeletePortalRequest(r *registry.PortalRequest) {
 }
 
 func decodePortalRequest(value []byte) *registry.PortalRequest {
-	r := &registry.PortalRequest{}
-	readRow("request of the site", value, r, portalRequestFields)
-	return r
+	return readNew("request of the site", value, portalRequestFields)
 }
 
 func portalRequestFields(f *fields, r *registry.PortalRequest) {

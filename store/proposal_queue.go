@@ -123,11 +123,7 @@ func proposalCountKey(p *registry.Proposal) key {
 // OpenProposalsOfAuthor returns how many proposals of the author of p are open. It is 0 below
 // registry.LevelProposalLife.
 func (tx *ReadTx) OpenProposalsOfAuthor(p *registry.Proposal) uint64 {
-	value, found := tx.get(proposalCountKey(p))
-	if !found {
-		return 0
-	}
-	return decodeUint("count of proposals", value)
+	return tx.uintOrZero(proposalCountKey(p), "count of proposals")
 }
 
 // requeueProposal follows a change of state. old is nil for a proposal that is in no index yet.

@@ -20,12 +20,7 @@ func (tx *ReadTx) Registrar(id registry.RegistrarID) (*registry.Registrar, bool)
 
 // Registrars returns all registrars, by id.
 func (tx *ReadTx) Registrars() []*registry.Registrar {
-	var all []*registry.Registrar
-	tx.scan(tableRegistrar.key(), nil, func(_, value []byte) bool {
-		all = append(all, decodeRegistrar(value))
-		return true
-	})
-	return all
+	return allRows(tx, tableRegistrar.key(), decodeRegistrar)
 }
 
 // RegistrarDirectory returns what all registrars are known by.
@@ -105,9 +100,7 @@ func (f *fields) networks(num protowire.Number, v *[]netip.Prefix) {
 }
 
 func decodeRegistrar(value []byte) *registry.Registrar {
-	r := &registry.Registrar{}
-	readRow("registrar", value, r, registrarFields)
-	return r
+	return readNew("registrar", value, registrarFields)
 }
 
 // registrarPublicFields are what everybody may know of a registrar.

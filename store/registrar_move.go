@@ -13,11 +13,7 @@ type RegistrarMove struct {
 
 // RegistrarMove returns the move by which the registrar's objects are going to another one.
 func (tx *ReadTx) RegistrarMove(from registry.RegistrarID) (*RegistrarMove, bool) {
-	value, found := tx.get(tableRegistrarMove.key().tail(string(from)))
-	if !found {
-		return nil, false
-	}
-	return decodeMove(from, value), true
+	return getRow(tx, tableRegistrarMove.key().tail(string(from)), func(value []byte) *RegistrarMove { return decodeMove(from, value) })
 }
 
 // FirstRegistrarMove returns the first move that is under way, by the registrar whose objects go.

@@ -69,11 +69,7 @@ func releasedVariantKey(n *registry.ReleasedName) key {
 
 // ReleasedName returns the latest release of the name, if it is still on record.
 func (tx *ReadTx) ReleasedName(name registry.DomainName) (*registry.ReleasedName, bool) {
-	value, found := tx.get(releasedNameKey(name))
-	if !found {
-		return nil, false
-	}
-	return decodeReleasedName(value), true
+	return getRow(tx, releasedNameKey(name), decodeReleasedName)
 }
 
 // EachReleasedName calls fn for those of the TLD that sort after a name, until it returns false.
@@ -111,9 +107,7 @@ func (tx *Tx) WalkReleasedNames(now time.Time, limit int, fn func(*registry.Rele
 }
 
 func decodeReleasedName(value []byte) *registry.ReleasedName {
-	n := &registry.ReleasedName{}
-	readRow("released name", value, n, releasedNameFields)
-	return n
+	return readNew("released name", value, releasedNameFields)
 }
 
 func releasedNameFields(f *fields, n *registry.ReleasedName) {

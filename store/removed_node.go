@@ -4,11 +4,7 @@ import "time"
 
 // NodeRemovedAt returns when the node was removed, unless it has joined again since.
 func (tx *ReadTx) NodeRemovedAt(id string) (time.Time, bool) {
-	value, ok := tx.get(tableRemovedNode.key().tail(id))
-	if !ok {
-		return time.Time{}, false
-	}
-	return time.UnixMilli(int64(decodeUint("removed node", value))).UTC(), true
+	return tx.getTime(tableRemovedNode.key().tail(id), "removed node")
 }
 
 // PutRemovedNode remembers that the node was removed.

@@ -13,8 +13,7 @@ const metaRetention = "retention"
 
 // Retention returns how long personal data is kept.
 func (tx *ReadTx) Retention() registry.Retention {
-	value, _ := tx.get(tableMeta.key().tail(metaRetention))
-	return readValue("retention", value, retentionFields)
+	return valueOrZero(tx, tableMeta.key().tail(metaRetention), "retention", retentionFields)
 }
 
 // PutRetention replaces the periods. The next tick begins a walk under them.
@@ -217,11 +216,7 @@ func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeri
 
 // UnusedNotice returns when the registrar of a contact was told that it would be deleted.
 func (tx *ReadTx) UnusedNotice(id registry.ContactID) (deletedAt time.Time, found bool) {
-	value, found := tx.get(tableUnusedNotice.key().tail(id.Key()))
-	if !found {
-		return time.Time{}, false
-	}
-	return decodeTime("notice about an unused contact", value), true
+	return tx.getTime(tableUnusedNotice.key().tail(id.Key()), "notice about an unused contact")
 }
 
 // PutUnusedNotice records that time. The row goes with the contact.

@@ -77,11 +77,7 @@ func (tx *ReadTx) ScrubNeed(scrubbed uint64) (need ScrubNeed) {
 
 // Scrubbed returns the entry up to which removed data has left the files of this state.
 func (tx *ReadTx) Scrubbed() uint64 {
-	value, found := tx.get(tableLocal.key().tail(localScrubbed))
-	if !found {
-		return 0
-	}
-	return decodeUint("scrubbed entry", value)
+	return tx.uintOrZero(tableLocal.key().tail(localScrubbed), "scrubbed entry")
 }
 
 // Scrub writes all files anew if that is due, so that nothing is left in them of removed rows, and

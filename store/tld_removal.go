@@ -49,12 +49,8 @@ func (tx *ReadTx) HasNames(tld registry.DomainName) bool {
 }
 
 // CountPublished returns how many owners the zone has, up to limit.
-func (tx *ReadTx) CountPublished(tld registry.DomainName, limit int) (count int) {
-	tx.scan(tableZone.key().str(string(tld)), nil, func(_, _ []byte) bool {
-		count++
-		return count < limit
-	})
-	return count
+func (tx *ReadTx) CountPublished(tld registry.DomainName, limit int) int {
+	return tx.countRows(tableZone.key().str(string(tld)), limit)
 }
 
 // RemoveTLD forgets a TLD and its zone. How far its serials came stays: made again, the zone goes

@@ -41,8 +41,7 @@ func trademarkListKey(list registry.TrademarkList) key {
 
 // TrademarkList returns the state of a list, which is zero if it was never loaded.
 func (tx *ReadTx) TrademarkList(list registry.TrademarkList) registry.TrademarkListState {
-	value, _ := tx.get(trademarkListKey(list))
-	return readValue("trademark list", value, trademarkListFields)
+	return valueOrZero(tx, trademarkListKey(list), "trademark list", trademarkListFields)
 }
 
 // HasTrademarkList reports whether a file of the list was ever loaded to its end. Each create of a
@@ -66,11 +65,7 @@ func trademarkEntries(list registry.TrademarkList) key {
 
 // TrademarkEntry looks a key up in a list.
 func (tx *ReadTx) TrademarkEntry(list registry.TrademarkList, key string) (registry.TrademarkEntry, bool) {
-	value, found := tx.get(tableTrademarkEntry.key().str(string(list)).tail(key))
-	if !found {
-		return registry.TrademarkEntry{}, false
-	}
-	return decodeTrademarkEntry(key, value), true
+	return getRow(tx, tableTrademarkEntry.key().str(string(list)).tail(key), func(value []byte) registry.TrademarkEntry { return decodeTrademarkEntry(key, value) })
 }
 
 // EachTrademarkEntry calls fn for the entries of a list after a key, in order, until it returns false.

@@ -46,11 +46,7 @@ func (tx *ReadTx) CertificateRevoked(name string, sha256 []byte) bool {
 }
 
 func (tx *ReadTx) revokedAt(name string, sha256 []byte) (time.Time, bool) {
-	value, ok := tx.get(tableRevocation.key().str(name).bytes(sha256))
-	if !ok {
-		return time.Time{}, false
-	}
-	return time.UnixMilli(int64(decodeUint("revocation", value))).UTC(), true
+	return tx.getTime(tableRevocation.key().str(name).bytes(sha256), "revocation")
 }
 
 // Revocations returns all of them, by operator.

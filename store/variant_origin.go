@@ -40,11 +40,7 @@ func (o variantOrigins) before(instant time.Time) (origin registry.ROID) {
 }
 
 func (tx *ReadTx) variantOrigins(d *registry.Domain) variantOrigins {
-	value, found := tx.get(tableVariantOrigin.key().tail(string(d.ROID)))
-	if !found {
-		return variantOrigins{}
-	}
-	return readValue("origin of a variant", value, variantOriginsFields)
+	return valueOrZero(tx, tableVariantOrigin.key().tail(string(d.ROID)), "origin of a variant", variantOriginsFields)
 }
 
 // VariantOrigin returns the ROID of the first name of the set in which a domain was registered. That

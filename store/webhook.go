@@ -13,27 +13,17 @@ func webhookKey(t table, owner registry.RegistrarID, name string) key {
 
 // Webhook returns a webhook of a registrar or, without one, of the staff.
 func (tx *ReadTx) Webhook(owner registry.RegistrarID, name string) (*registry.Webhook, bool) {
-	value, found := tx.get(webhookKey(tableWebhook, owner, name))
-	if !found {
-		return nil, false
-	}
-	return decodeWebhook(value), true
+	return getRow(tx, webhookKey(tableWebhook, owner, name), decodeWebhook)
 }
 
 // Webhooks returns all of them, by owner and name.
-func (tx *ReadTx) Webhooks() []*registry.Webhook { return tx.webhooks(tableWebhook.key()) }
+func (tx *ReadTx) Webhooks() []*registry.Webhook {
+	return allRows(tx, tableWebhook.key(), decodeWebhook)
+}
 
 // WebhooksOf returns those of a registrar or, without one, of the staff.
 func (tx *ReadTx) WebhooksOf(owner registry.RegistrarID) []*registry.Webhook {
-	return tx.webhooks(tableWebhook.key().str(string(owner)))
-}
-
-func (tx *ReadTx) webhooks(prefix key) (all []*registry.Webhook) {
-	tx.scan(prefix, nil, func(_, value []byte) bool {
-		all = append(all, decodeWebhook(value))
-		return true
-	})
-	return all
+	return allRows(tx, tableWebhook.key().str(string(owner)), decodeWebhook)
 }
 
 // PutWebhook writes a webhook.
@@ -49,8 +39,7 @@ func (tx *Tx) DeleteWebhook(w *registry.Webhook) {
 
 // WebhookLog returns the latest attempts, the oldest first.
 func (tx *ReadTx) WebhookLog(w *registry.Webhook) []registry.WebhookAttempt {
-	value, _ := tx.get(webhookKey(tableWebhookLog, w.Registrar, w.Name))
-	return readValue("delivery log", value, webhookLogFields)
+	return valueOrZero(tx, webhookKey(tableWebhookLog, w.Registrar, w.Name), "delivery log", webhookLogFields)
 }
 
 // EachWebhookWithLog calls fn with the owner and name of each delivery log, until it returns false.
@@ -69,9 +58,7 @@ func (tx *Tx) LogWebhookAttempts(w *registry.Webhook, attempts []registry.Webhoo
 }
 
 func decodeWebhook(value []byte) *registry.Webhook {
-	w := &registry.Webhook{}
-	readRow("webhook", value, w, webhookFields)
-	return w
+	return readNew("webhook", value, webhookFields)
 }
 
 func webhookFields(f *fields, w *registry.Webhook) {

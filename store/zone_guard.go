@@ -51,13 +51,7 @@ type Removals struct {
 
 // ZoneGuard returns the zone's row, zero if there is none.
 func (tx *ReadTx) ZoneGuard(tld registry.DomainName) ZoneGuard {
-	var g ZoneGuard
-	value, ok := tx.get(tableZoneGuard.key().tail(string(tld)))
-	if !ok {
-		return g
-	}
-	readRow("zone guard", value, &g, zoneGuardFields)
-	return g
+	return valueOrZero(tx, tableZoneGuard.key().tail(string(tld)), "zone guard", zoneGuardFields)
 }
 
 // PutZoneGuard writes the zone's row.

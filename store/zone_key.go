@@ -53,9 +53,7 @@ func (tx *Tx) DeleteZoneKey(tld registry.DomainName, id string) {
 }
 
 func decodeZoneKey(value []byte) registry.ZoneKey {
-	var k registry.ZoneKey
-	readRow("zone key", value, &k, zoneKeyFields)
-	return k
+	return readValue("zone key", value, zoneKeyFields)
 }
 
 func zoneKeyFields(f *fields, k *registry.ZoneKey) {
