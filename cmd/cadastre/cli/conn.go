@@ -216,6 +216,33 @@ func (f *ConnFlags) WithAdmin(cmd *cobra.Command, fn func(ctx context.Context, c
 	return fn(ctx, client)
 }
 
+// Call connects, makes one call of the admin service and disconnects. The method is given as
+// (*Client).ListTLDs, and its error is returned as UserError words it.
+func Call[Request, Response any](cmd *cobra.Command, f *ConnFlags,
+	method func(*Client, context.Context, *Request, ...grpc.CallOption) (*Response, error), request *Request,
+) (response *Response, err error) {
+	err = f.WithAdmin(cmd, func(ctx context.Context, client *Client) (err error) {
+		if response, err = method(client, ctx, request); err != nil {
+			return UserError(err)
+		}
+		return nil
+	})
+	return response, err
+}
+
+// CommitAndPrint connects, commits the command and prints the text, or for --json the document, to
+// which it adds "raft_index".
+func (f *ConnFlags) CommitAndPrint(a *App, cmd *cobra.Command, command *fsmpb.Command, document map[string]any, text string) error {
+	return f.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+		result, err := client.Commit(ctx, command)
+		if err != nil {
+			return err
+		}
+		document["raft_index"] = result.GetIndex()
+		return a.PrintResult(document, text)
+	})
+}
+
 // NextChunk returns the next piece of an answer whose last piece says that it is the last.
 func NextChunk[T any](stream grpc.ServerStreamingClient[T]) (*T, error) {
 	chunk, err := stream.Recv()

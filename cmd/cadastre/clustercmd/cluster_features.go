@@ -23,13 +23,11 @@ node runs the new version, raise it with "cadastre cluster raise-level".`,
 		Example: "  cadastre cluster features",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.Features(ctx, &clusterpb.FeaturesRequest{})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				return a.PrintResult(featuresDocument(response), featuresText(response))
-			})
+			response, err := cli.Call(cmd, &flags, (*cli.Client).Features, &clusterpb.FeaturesRequest{})
+			if err != nil {
+				return err
+			}
+			return a.PrintResult(featuresDocument(response), featuresText(response))
 		},
 	}
 	flags.AddFlags(cmd)

@@ -2,7 +2,6 @@ package clustercmd
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -30,13 +29,11 @@ from a voter to its nearest majority, which a change takes at least while that v
 		Example: "  cadastre cluster members\n  cadastre cluster members --dev /tmp/cadastre --node n2 --local",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.Members(ctx, &clusterpb.MembersRequest{Local: local})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				return a.PrintResult(membersDocument(response), membersTable(response, local))
-			})
+			response, err := cli.Call(cmd, &flags, (*cli.Client).Members, &clusterpb.MembersRequest{Local: local})
+			if err != nil {
+				return err
+			}
+			return a.PrintResult(membersDocument(response), membersTable(response, local))
 		},
 	}
 	flags.AddFlags(cmd)

@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -40,24 +39,22 @@ func newRoleCommand(a *cli.App, role registry.NodeRole, cmd *cobra.Command) *cob
 	)
 	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-			response, err := client.SetRole(ctx, &clusterpb.SetRoleRequest{NodeId: args[0], Role: uint32(role), Reason: reason})
-			if err != nil {
-				return cli.UserError(err)
-			}
-			text := fmt.Sprintf("Node %s is a replica now.", args[0])
-			switch {
-			case role == registry.RoleVoter && response.GetVotes():
-				text = fmt.Sprintf("Node %s votes.", args[0])
-			case role == registry.RoleVoter:
-				text = fmt.Sprintf("Node %s is to vote; it gets its vote once it has proven fit. See: cadastre cluster members", args[0])
-			}
-			if response.GetWarning() != "" {
-				text += "\nWarning: " + response.GetWarning() + "."
-			}
-			return a.PrintResult(map[string]any{"node": args[0], "role": role.String(), "votes": response.GetVotes(),
-				"wished_voters": response.GetWishedVoters(), "warning": response.GetWarning()}, text)
-		})
+		response, err := cli.Call(cmd, &flags, (*cli.Client).SetRole, &clusterpb.SetRoleRequest{NodeId: args[0], Role: uint32(role), Reason: reason})
+		if err != nil {
+			return err
+		}
+		text := fmt.Sprintf("Node %s is a replica now.", args[0])
+		switch {
+		case role == registry.RoleVoter && response.GetVotes():
+			text = fmt.Sprintf("Node %s votes.", args[0])
+		case role == registry.RoleVoter:
+			text = fmt.Sprintf("Node %s is to vote; it gets its vote once it has proven fit. See: cadastre cluster members", args[0])
+		}
+		if response.GetWarning() != "" {
+			text += "\nWarning: " + response.GetWarning() + "."
+		}
+		return a.PrintResult(map[string]any{"node": args[0], "role": role.String(), "votes": response.GetVotes(),
+			"wished_voters": response.GetWishedVoters(), "warning": response.GetWarning()}, text)
 	}
 	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")

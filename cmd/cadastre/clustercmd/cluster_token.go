@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -29,16 +28,14 @@ cluster keeps only its hash.`,
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.CreateToken(ctx, &clusterpb.CreateTokenRequest{
-					Role: uint32(wanted), LifetimeSeconds: int64(ttl / time.Second), Reason: reason,
-				})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				return a.PrintResult(map[string]any{"token": response.GetToken(), "role": role, "lifetime_seconds": int64(ttl / time.Second)},
-					response.GetToken())
+			response, err := cli.Call(cmd, &flags, (*cli.Client).CreateToken, &clusterpb.CreateTokenRequest{
+				Role: uint32(wanted), LifetimeSeconds: int64(ttl / time.Second), Reason: reason,
 			})
+			if err != nil {
+				return err
+			}
+			return a.PrintResult(map[string]any{"token": response.GetToken(), "role": role, "lifetime_seconds": int64(ttl / time.Second)},
+				response.GetToken())
 		},
 	}
 	flags.AddFlags(cmd)

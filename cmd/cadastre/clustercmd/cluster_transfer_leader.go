@@ -2,7 +2,6 @@ package clustercmd
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -28,12 +27,10 @@ for good, set leader.priority in its configuration.`,
 			if len(args) == 1 {
 				to = args[0]
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				if _, err := client.TransferLeader(ctx, &clusterpb.TransferLeaderRequest{ToNodeId: to, Reason: reason}); err != nil {
-					return cli.UserError(err)
-				}
-				return a.PrintResult(map[string]string{"requested": to}, fmt.Sprintf("Leadership was handed to %s.", cmp.Or(to, "another voter")))
-			})
+			if _, err := cli.Call(cmd, &flags, (*cli.Client).TransferLeader, &clusterpb.TransferLeaderRequest{ToNodeId: to, Reason: reason}); err != nil {
+				return err
+			}
+			return a.PrintResult(map[string]string{"requested": to}, fmt.Sprintf("Leadership was handed to %s.", cmp.Or(to, "another voter")))
 		},
 	}
 	flags.AddFlags(cmd)

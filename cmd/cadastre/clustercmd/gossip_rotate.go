@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"context"
 	"encoding/hex"
 	"strings"
 
@@ -40,15 +39,13 @@ as one that joins, gets the current key from the others.`,
 		Example: "  cadastre gossip rotate --reason 'yearly'",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.RotateGossip(ctx, &clusterpb.RotateGossipRequest{Reason: reason})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				sum := hex.EncodeToString(response.GetKeySha256())
-				return a.PrintResult(map[string]any{"steps": cli.NonNil(response.GetSteps()), "key_sha256": sum},
-					strings.Join(response.GetSteps(), "\n")+"\nThe SHA-256 of the key in use: "+sum)
-			})
+			response, err := cli.Call(cmd, &flags, (*cli.Client).RotateGossip, &clusterpb.RotateGossipRequest{Reason: reason})
+			if err != nil {
+				return err
+			}
+			sum := hex.EncodeToString(response.GetKeySha256())
+			return a.PrintResult(map[string]any{"steps": cli.NonNil(response.GetSteps()), "key_sha256": sum},
+				strings.Join(response.GetSteps(), "\n")+"\nThe SHA-256 of the key in use: "+sum)
 		},
 	}
 	flags.AddFlags(cmd)

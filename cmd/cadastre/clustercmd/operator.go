@@ -73,19 +73,17 @@ func newOperatorRevokedCommand(a *cli.App) *cobra.Command {
 		Example: "  cadastre operator revoked",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.ListRevoked(ctx, &clusterpb.ListRevokedRequest{})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				rows, document := [][]string{{"OPERATOR", "REVOKED", "CERTIFICATE"}}, []map[string]string{}
-				for _, r := range response.GetRevoked() {
-					what := cmp.Or(hex.EncodeToString(r.GetSha256()), "all up to then")
-					rows = append(rows, []string{r.GetName(), cli.FormatTime(r.GetRevokedAtMs()), what})
-					document = append(document, map[string]string{"operator": r.GetName(), "revoked_at": cli.FormatTime(r.GetRevokedAtMs()), "sha256": hex.EncodeToString(r.GetSha256())})
-				}
-				return a.PrintResult(map[string]any{"revoked": document}, cli.FormatTable(rows))
-			})
+			response, err := cli.Call(cmd, &flags, (*cli.Client).ListRevoked, &clusterpb.ListRevokedRequest{})
+			if err != nil {
+				return err
+			}
+			rows, document := [][]string{{"OPERATOR", "REVOKED", "CERTIFICATE"}}, []map[string]string{}
+			for _, r := range response.GetRevoked() {
+				what := cmp.Or(hex.EncodeToString(r.GetSha256()), "all up to then")
+				rows = append(rows, []string{r.GetName(), cli.FormatTime(r.GetRevokedAtMs()), what})
+				document = append(document, map[string]string{"operator": r.GetName(), "revoked_at": cli.FormatTime(r.GetRevokedAtMs()), "sha256": hex.EncodeToString(r.GetSha256())})
+			}
+			return a.PrintResult(map[string]any{"revoked": document}, cli.FormatTable(rows))
 		},
 	}
 	flags.AddFlags(cmd)

@@ -46,14 +46,8 @@ purged, charged, mailed, probed or deposited until "cadastre import finish".`,
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_ImportFollow{ImportFollow: &fsmpb.ImportFollow{Tld: name}}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"tld": name, "raft_index": result.GetIndex()},
-					fmt.Sprintf(".%s follows another registry. Import a full deposit or tables next.", name))
-			})
+			command := &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_ImportFollow{ImportFollow: &fsmpb.ImportFollow{Tld: name}}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"tld": name}, fmt.Sprintf(".%s follows another registry. Import a full deposit or tables next.", name))
 		},
 	}
 	f.register(cmd)
@@ -76,29 +70,17 @@ approval rule "tld" a second person must approve, before any further import.`,
 			if err != nil {
 				return err
 			}
-			var state *clusterpb.Following
-			err = flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				tld, err := client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: name})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				state = tld.GetFollowing()
-				return nil
-			})
+			tld, err := cli.Call(cmd, flags, (*cli.Client).GetTLD, &clusterpb.GetTLDRequest{Name: name})
+			state := tld.GetFollowing()
 			if err == nil && state != nil && !yes {
 				err = a.Confirm(finishQuestion(name, state))
 			}
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				finish := &fsmpb.ImportFinish{Tld: name, Run: state.GetRun(), AsOfMs: state.GetAsOfMs(), Misfits: state.GetMisfits()}
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_ImportFinish{ImportFinish: finish}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"tld": name, "raft_index": result.GetIndex()}, fmt.Sprintf(".%s is live.", name))
-			})
+			finish := &fsmpb.ImportFinish{Tld: name, Run: state.GetRun(), AsOfMs: state.GetAsOfMs(), Misfits: state.GetMisfits()}
+			command := &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_ImportFinish{ImportFinish: finish}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"tld": name}, fmt.Sprintf(".%s is live.", name))
 		},
 	}
 	f.register(cmd)
@@ -132,32 +114,30 @@ func newImportStatusCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre import status",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
-				if err != nil {
-					return cli.UserError(err)
+			response, err := cli.Call(cmd, flags, (*cli.Client).ListTLDs, &clusterpb.ListTLDsRequest{})
+			if err != nil {
+				return err
+			}
+			documents, rows := []followingDocument{}, [][]string{{"TLD", "FOLLOWS SINCE", "DATA OF", "DEPOSIT", "LAST IMPORT"}}
+			for _, tld := range response.GetTlds() {
+				f := followingOfProto(tld.GetFollowing())
+				if f == nil {
+					continue
 				}
-				documents, rows := []followingDocument{}, [][]string{{"TLD", "FOLLOWS SINCE", "DATA OF", "DEPOSIT", "LAST IMPORT"}}
-				for _, tld := range response.GetTlds() {
-					f := followingOfProto(tld.GetFollowing())
-					if f == nil {
-						continue
-					}
-					last := fmt.Sprintf("%d did not fit", f.Misfits)
-					if f.Run == 0 {
-						last = "none"
-					} else if !f.RunAsOf.IsZero() {
-						last = "running or interrupted"
-					}
-					documents = append(documents, followingDocument{tld.GetName(), f.Since, f.AsOf, f.Deposit, f.Misfits, !f.RunAsOf.IsZero()})
-					rows = append(rows, []string{tld.GetName(), cli.FormatTime(f.Since.UnixMilli()), cli.FormatTime(tld.GetFollowing().GetAsOfMs()), cmp.Or(f.Deposit, "-"), last})
+				last := fmt.Sprintf("%d did not fit", f.Misfits)
+				if f.Run == 0 {
+					last = "none"
+				} else if !f.RunAsOf.IsZero() {
+					last = "running or interrupted"
 				}
-				text := a.FormatNameTable(rows)
-				if len(documents) == 0 {
-					text = "No TLD follows another registry."
-				}
-				return a.PrintResult(map[string]any{"following": documents}, text)
-			})
+				documents = append(documents, followingDocument{tld.GetName(), f.Since, f.AsOf, f.Deposit, f.Misfits, !f.RunAsOf.IsZero()})
+				rows = append(rows, []string{tld.GetName(), cli.FormatTime(f.Since.UnixMilli()), cli.FormatTime(tld.GetFollowing().GetAsOfMs()), cmp.Or(f.Deposit, "-"), last})
+			}
+			text := a.FormatNameTable(rows)
+			if len(documents) == 0 {
+				text = "No TLD follows another registry."
+			}
+			return a.PrintResult(map[string]any{"following": documents}, text)
 		},
 	}
 }

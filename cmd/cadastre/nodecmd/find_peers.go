@@ -1,7 +1,6 @@
 package nodecmd
 
 import (
-	"context"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -20,22 +19,20 @@ func findPeers(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, peers []str
 		}
 		req.Peers = append(req.Peers, &clusterpb.NodeAddress{NodeId: id, GrpcAddress: address})
 	}
-	return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-		response, err := client.FindPeers(ctx, req)
-		if err != nil {
-			return cli.UserError(err)
-		}
-		type document struct {
-			Node  string `json:"node"`
-			Admin string `json:"admin"`
-			Raft  string `json:"raft"`
-		}
-		found, rows := []document{}, [][]string{{"NODE", "ADMIN", "RAFT"}}
-		for _, n := range response.GetFound() {
-			found = append(found, document{n.GetNodeId(), n.GetGrpcAddress(), n.GetRaftAddress()})
-			rows = append(rows, []string{n.GetNodeId(), n.GetGrpcAddress(), n.GetRaftAddress()})
-		}
-		return a.PrintResult(map[string]any{"found": found}, cli.FormatTable(rows)+
-			"\nThe nodes know each other's addresses now and elect a leader automatically. Nothing was written. See: cadastre cluster members")
-	})
+	response, err := cli.Call(cmd, flags, (*cli.Client).FindPeers, req)
+	if err != nil {
+		return err
+	}
+	type document struct {
+		Node  string `json:"node"`
+		Admin string `json:"admin"`
+		Raft  string `json:"raft"`
+	}
+	found, rows := []document{}, [][]string{{"NODE", "ADMIN", "RAFT"}}
+	for _, n := range response.GetFound() {
+		found = append(found, document{n.GetNodeId(), n.GetGrpcAddress(), n.GetRaftAddress()})
+		rows = append(rows, []string{n.GetNodeId(), n.GetGrpcAddress(), n.GetRaftAddress()})
+	}
+	return a.PrintResult(map[string]any{"found": found}, cli.FormatTable(rows)+
+		"\nThe nodes know each other's addresses now and elect a leader automatically. Nothing was written. See: cadastre cluster members")
 }

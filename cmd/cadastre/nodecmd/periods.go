@@ -48,17 +48,15 @@ A name leaves the list when its registrar has averted that.`,
 		Example: "  cadastre periods status --registrar registrar-a",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.HeldPeriods(ctx, request)
-				if err != nil {
-					return cli.UserError(err)
-				}
-				var periods holds.HeldPeriods
-				if err := json.Unmarshal(response.GetJson(), &periods); err != nil {
-					return fmt.Errorf("read the node's answer: %w", err)
-				}
-				return a.PrintResult(periods, periodsText(a, &periods))
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).HeldPeriods, request)
+			if err != nil {
+				return err
+			}
+			var periods holds.HeldPeriods
+			if err := json.Unmarshal(response.GetJson(), &periods); err != nil {
+				return fmt.Errorf("read the node's answer: %w", err)
+			}
+			return a.PrintResult(periods, periodsText(a, &periods))
 		},
 	}
 	cmd.Flags().StringVar(&request.Registrar, "registrar", "", "list only the names of this registrar")

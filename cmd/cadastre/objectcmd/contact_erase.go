@@ -57,13 +57,7 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 				return &cli.UsageError{Reason: "--reason is missing; the history keeps it"}
 			}
 			erase.Id = args[0]
-			var plan *clusterpb.ErasurePlanResponse
-			err := flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) (err error) {
-				if plan, err = client.ErasurePlan(ctx, &clusterpb.ErasurePlanRequest{Erase: erase}); err != nil {
-					return cli.UserError(err)
-				}
-				return nil
-			})
+			plan, err := cli.Call(cmd, flags, (*cli.Client).ErasurePlan, &clusterpb.ErasurePlanRequest{Erase: erase})
 			if err == nil && !yes {
 				a.Printf("%s\n", erasurePlanText(plan))
 				err = a.Confirm("Erase this for good?")

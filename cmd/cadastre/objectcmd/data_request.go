@@ -85,14 +85,9 @@ func newDataRequestAnswerCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Comman
 			if granted == refused || reason == "" {
 				return &cli.UsageError{Reason: "give either --granted or --refused, and --reason"}
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				answer := &fsmpb.DataRequestAnswer{Id: args[0], Granted: granted}
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DataRequestAnswer{DataRequestAnswer: answer}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"id": args[0], "granted": granted, "raft_index": result.GetIndex()}, fmt.Sprintf("Recorded the answer to %s.", args[0]))
-			})
+			answer := &fsmpb.DataRequestAnswer{Id: args[0], Granted: granted}
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DataRequestAnswer{DataRequestAnswer: answer}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"id": args[0], "granted": granted}, fmt.Sprintf("Recorded the answer to %s.", args[0]))
 		},
 	}
 	cmd.Flags().BoolVar(&granted, "granted", false, "the requester got the data")
@@ -111,27 +106,25 @@ func newDataRequestListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command 
 		Example: "  cadastre disclosure request list --all --csv",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.DataRequests(ctx, request)
-				if err != nil {
-					return cli.UserError(err)
-				}
-				var rows [][]string
-				for _, r := range response.GetRequests() {
-					rows = append(rows, []string{
-						r.GetId(), r.GetState(), cli.FormatTime(r.GetReceivedAtMs()), cli.FormatTime(r.GetDueAtMs()), r.GetRequester(), r.GetSubject(), r.GetPurpose(),
-						cli.FormatTime(r.GetAnsweredAtMs()), r.GetAnsweredBy(), r.GetReason(),
-					})
-				}
-				printer := a.NewRowPrinter(asCSV)
-				if err := printer.Begin([]string{"id", "state", "received_at", "due_at", "requester", "subject", "purpose", "answered_at", "answered_by", "reason"}); err != nil {
-					return err
-				}
-				if err := printRows(printer, rows); err != nil {
-					return err
-				}
-				return printer.End()
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).DataRequests, request)
+			if err != nil {
+				return err
+			}
+			var rows [][]string
+			for _, r := range response.GetRequests() {
+				rows = append(rows, []string{
+					r.GetId(), r.GetState(), cli.FormatTime(r.GetReceivedAtMs()), cli.FormatTime(r.GetDueAtMs()), r.GetRequester(), r.GetSubject(), r.GetPurpose(),
+					cli.FormatTime(r.GetAnsweredAtMs()), r.GetAnsweredBy(), r.GetReason(),
+				})
+			}
+			printer := a.NewRowPrinter(asCSV)
+			if err := printer.Begin([]string{"id", "state", "received_at", "due_at", "requester", "subject", "purpose", "answered_at", "answered_by", "reason"}); err != nil {
+				return err
+			}
+			if err := printRows(printer, rows); err != nil {
+				return err
+			}
+			return printer.End()
 		},
 	}
 	cmd.Flags().BoolVar(&request.All, "all", false, "also list the requests that were answered")

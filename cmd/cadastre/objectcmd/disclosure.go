@@ -121,13 +121,8 @@ func newDisclosureRevokeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command
 		Example: "  cadastre disclosure revoke ABCDEFGHIJKLMNOPQ",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DisclosureRevoke{DisclosureRevoke: &fsmpb.DisclosureRevoke{Id: args[0]}}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Revoked %s.", args[0]))
-			})
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DisclosureRevoke{DisclosureRevoke: &fsmpb.DisclosureRevoke{Id: args[0]}}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"id": args[0]}, fmt.Sprintf("Revoked %s.", args[0]))
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, shown by \"cadastre disclosure list --json\"")
@@ -171,27 +166,25 @@ each grant, and why.`,
 		Example: "  cadastre disclosure list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.DisclosureGrants(ctx, &clusterpb.DisclosureGrantsRequest{})
-				if err != nil {
-					return cli.UserError(err)
+			response, err := cli.Call(cmd, flags, (*cli.Client).DisclosureGrants, &clusterpb.DisclosureGrantsRequest{})
+			if err != nil {
+				return err
+			}
+			rows := [][]string{{"ID", "REQUESTER", "KNOWN BY", "PURPOSE", "TLDS", "EXPIRES", "REVOKED", "DISCLOSURES"}}
+			documents := []GrantDocument{}
+			for _, record := range response.GetGrants() {
+				g := record.GetGrant()
+				d := GrantDocument{
+					ID: g.GetId(), Requester: g.GetRequester(), Purpose: g.GetPurpose(), TLDs: append([]string{}, g.GetTlds()...),
+					Certificate: hex.EncodeToString(g.GetCertificateSha256()), CreatedAt: cli.FormatTime(record.GetCreatedAtMs()), CreatedBy: record.GetCreatedBy(),
+					ExpiresAt: cli.FormatTime(g.GetExpiresAtMs()), RevokedAt: cli.FormatTime(record.GetRevokedAtMs()),
+					Reason: record.GetReason(), RevokedBy: record.GetRevokedBy(), RevokedFor: record.GetRevokedFor(), Disclosures: record.GetDisclosures(),
+					Issuer: g.GetOpenid().GetIssuer(), Subject: g.GetOpenid().GetSubject(), Email: g.GetOpenid().GetEmail(),
 				}
-				rows := [][]string{{"ID", "REQUESTER", "KNOWN BY", "PURPOSE", "TLDS", "EXPIRES", "REVOKED", "DISCLOSURES"}}
-				documents := []GrantDocument{}
-				for _, record := range response.GetGrants() {
-					g := record.GetGrant()
-					d := GrantDocument{
-						ID: g.GetId(), Requester: g.GetRequester(), Purpose: g.GetPurpose(), TLDs: append([]string{}, g.GetTlds()...),
-						Certificate: hex.EncodeToString(g.GetCertificateSha256()), CreatedAt: cli.FormatTime(record.GetCreatedAtMs()), CreatedBy: record.GetCreatedBy(),
-						ExpiresAt: cli.FormatTime(g.GetExpiresAtMs()), RevokedAt: cli.FormatTime(record.GetRevokedAtMs()),
-						Reason: record.GetReason(), RevokedBy: record.GetRevokedBy(), RevokedFor: record.GetRevokedFor(), Disclosures: record.GetDisclosures(),
-						Issuer: g.GetOpenid().GetIssuer(), Subject: g.GetOpenid().GetSubject(), Email: g.GetOpenid().GetEmail(),
-					}
-					documents = append(documents, d)
-					rows = append(rows, []string{d.ID, d.Requester, d.knownBy(), d.Purpose, cmp.Or(strings.Join(d.TLDs, ","), "all"), d.ExpiresAt, d.RevokedAt, fmt.Sprint(d.Disclosures)})
-				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
-			})
+				documents = append(documents, d)
+				rows = append(rows, []string{d.ID, d.Requester, d.knownBy(), d.Purpose, cmp.Or(strings.Join(d.TLDs, ","), "all"), d.ExpiresAt, d.RevokedAt, fmt.Sprint(d.Disclosures)})
+			}
+			return a.PrintResult(documents, a.FormatNameTable(rows))
 		},
 	}
 }
@@ -224,32 +217,30 @@ never arrived.`,
 		Example: "  cadastre disclosure log --grant ABCDEFGHIJKLMNOPQ",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.Disclosures(ctx, request)
-				if err != nil {
-					return cli.UserError(err)
+			response, err := cli.Call(cmd, flags, (*cli.Client).Disclosures, request)
+			if err != nil {
+				return err
+			}
+			rows := [][]string{{"NUMBER", "AT", "REQUESTER", "PURPOSE", "OBJECT", "NODE", "FROM", "GRANT", "VIA"}}
+			documents := []DisclosureDocument{}
+			for _, e := range response.GetEntries() {
+				d := DisclosureDocument{
+					Number: e.GetNumber(), At: cli.FormatTime(e.GetAtMs()), Grant: e.GetGrantId(), Requester: e.GetRequester(), Purpose: e.GetPurpose(),
+					Kind: registry.ObjectKind(e.GetKind()).String(), Object: e.GetKey(), Node: e.GetNode(), Address: e.GetAddress(), QueryPurpose: e.GetQueryPurpose(),
+					Via: e.GetVia(),
 				}
-				rows := [][]string{{"NUMBER", "AT", "REQUESTER", "PURPOSE", "OBJECT", "NODE", "FROM", "GRANT", "VIA"}}
-				documents := []DisclosureDocument{}
-				for _, e := range response.GetEntries() {
-					d := DisclosureDocument{
-						Number: e.GetNumber(), At: cli.FormatTime(e.GetAtMs()), Grant: e.GetGrantId(), Requester: e.GetRequester(), Purpose: e.GetPurpose(),
-						Kind: registry.ObjectKind(e.GetKind()).String(), Object: e.GetKey(), Node: e.GetNode(), Address: e.GetAddress(), QueryPurpose: e.GetQueryPurpose(),
-						Via: e.GetVia(),
-					}
-					documents = append(documents, d)
-					purpose := d.Purpose
-					if d.QueryPurpose != "" {
-						purpose += " (" + d.QueryPurpose + ")"
-					}
-					object := d.Kind + " " + d.Object
-					if d.Object == "" {
-						object = "all"
-					}
-					rows = append(rows, []string{fmt.Sprint(d.Number), d.At, d.Requester, purpose, object, d.Node, d.Address, d.Grant, d.Via})
+				documents = append(documents, d)
+				purpose := d.Purpose
+				if d.QueryPurpose != "" {
+					purpose += " (" + d.QueryPurpose + ")"
 				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
-			})
+				object := d.Kind + " " + d.Object
+				if d.Object == "" {
+					object = "all"
+				}
+				rows = append(rows, []string{fmt.Sprint(d.Number), d.At, d.Requester, purpose, object, d.Node, d.Address, d.Grant, d.Via})
+			}
+			return a.PrintResult(documents, a.FormatNameTable(rows))
 		},
 	}
 	cmd.Flags().StringVar(&request.GrantId, "grant", "", "only of this grant")

@@ -1,8 +1,6 @@
 package objectcmd
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	"cadastre/admin/diagnose"
@@ -42,17 +40,15 @@ Exits with status 0 if nothing fails, and 3 if something fails or the test could
 				return err
 			}
 			req.Ds, req.Unsigned = records.GetRecords(), len(ds) > 0 && len(records.GetRecords()) == 0
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.TestDelegation(ctx, req)
-				if err != nil {
-					return cli.UserError(err)
-				}
-				out := diagnose.NewTestResult(response)
-				if err := a.PrintResult(out, out.Text()); err != nil || out.Passed {
-					return err
-				}
-				return &cli.ExitStatusError{Status: cli.ExitAttention}
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).TestDelegation, req)
+			if err != nil {
+				return err
+			}
+			out := diagnose.NewTestResult(response)
+			if err := a.PrintResult(out, out.Text()); err != nil || out.Passed {
+				return err
+			}
+			return &cli.ExitStatusError{Status: cli.ExitAttention}
 		},
 	}
 	cmd.Flags().StringSliceVar(&servers, "ns", nil, "name server to test, as HOST or HOST/ADDRESS (repeatable)")

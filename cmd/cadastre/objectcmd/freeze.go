@@ -45,14 +45,9 @@ commands still work.`,
 				}
 				freeze.Tld, what = name, "."+name
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: freeze}})
-				if err != nil {
-					return err
-				}
-				text := map[bool]string{true: " is frozen.", false: " goes on."}[freeze.GetOn()]
-				return a.PrintResult(map[string]any{"tld": freeze.GetTld(), "frozen": freeze.GetOn(), "raft_index": result.GetIndex()}, what+text)
-			})
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: freeze}}
+			text := map[bool]string{true: " is frozen.", false: " goes on."}[freeze.GetOn()]
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"tld": freeze.GetTld(), "frozen": freeze.GetOn()}, what+text)
 		},
 	}
 	flags.AddFlags(cmd)

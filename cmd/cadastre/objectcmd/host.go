@@ -107,13 +107,8 @@ it is the former registrant, and ask those affected ("cadastre host users NAME")
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_HostReturn{HostReturn: &fsmpb.HostReturn{Name: name}}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"name": name, "raft_index": result.GetIndex()}, fmt.Sprintf("%s is on its way back to its former name.", args[0]))
-			})
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_HostReturn{HostReturn: &fsmpb.HostReturn{Name: name}}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"name": name}, fmt.Sprintf("%s is on its way back to its former name.", args[0]))
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the log")

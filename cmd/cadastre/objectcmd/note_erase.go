@@ -51,13 +51,8 @@ undone, not even by restoring a backup.`,
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_TextErase{TextErase: erase}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"name": v.Name, "raft_index": result.GetIndex()}, "Erased. The text leaves the files of all nodes within a week.")
-			})
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_TextErase{TextErase: erase}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"name": v.Name}, "Erased. The text leaves the files of all nodes within a week.")
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")

@@ -1,7 +1,6 @@
 package objectcmd
 
 import (
-	"context"
 	"fmt"
 	"strings"
 
@@ -21,13 +20,11 @@ func showObject(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, kind regis
 	if err != nil {
 		return &cli.UsageError{Reason: "--consistency " + err.Error()}
 	}
-	return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-		object, err := client.ReadObject(ctx, &clusterpb.ReadObjectRequest{Kind: uint32(kind), Name: key, Consistency: cluster.ReadConsistencyOf(want)})
-		if err != nil {
-			return cli.UserError(err)
-		}
-		return a.PrintResult(objectDocument(object), objectText(object))
-	})
+	object, err := cli.Call(cmd, flags, (*cli.Client).ReadObject, &clusterpb.ReadObjectRequest{Kind: uint32(kind), Name: key, Consistency: cluster.ReadConsistencyOf(want)})
+	if err != nil {
+		return err
+	}
+	return a.PrintResult(objectDocument(object), objectText(object))
 }
 
 func objectDocument(o *clusterpb.ReadObjectResponse) any {

@@ -31,18 +31,16 @@ func NewSurgeCommand(a *cli.App) *cobra.Command {
 		Example: "  cadastre surge list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.Surges(ctx, &clusterpb.SurgesRequest{})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				all, texts := []jsondoc.Surge{}, []string{}
-				for _, found := range response.GetSurges() {
-					s := jsondoc.SurgeOf(found)
-					all, texts = append(all, s), append(texts, fmt.Sprintf(surgeText, s.Registrar, s.Since, s.Last, s.Changes, s.Usual))
-				}
-				return a.PrintResult(all, cmp.Or(strings.Join(texts, "\n\n"), "No registrar has changed unusually many delegations."))
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).Surges, &clusterpb.SurgesRequest{})
+			if err != nil {
+				return err
+			}
+			all, texts := []jsondoc.Surge{}, []string{}
+			for _, found := range response.GetSurges() {
+				s := jsondoc.SurgeOf(found)
+				all, texts = append(all, s), append(texts, fmt.Sprintf(surgeText, s.Registrar, s.Since, s.Last, s.Changes, s.Usual))
+			}
+			return a.PrintResult(all, cmp.Or(strings.Join(texts, "\n\n"), "No registrar has changed unusually many delegations."))
 		},
 	})
 	return group

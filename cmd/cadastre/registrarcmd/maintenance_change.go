@@ -93,15 +93,10 @@ func newMaintenanceCancelCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Comman
 		Example: "  cadastre maintenance cancel ABCDEFGHIJKLMNOPQ-REG --reason 'not needed'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_MaintenanceCancel{
-					MaintenanceCancel: &fsmpb.MaintenanceCancel{Id: args[0]},
-				}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Cancelled maintenance %s.", args[0]))
-			})
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_MaintenanceCancel{
+				MaintenanceCancel: &fsmpb.MaintenanceCancel{Id: args[0]},
+			}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"id": args[0]}, fmt.Sprintf("Cancelled maintenance %s.", args[0]))
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")

@@ -2,7 +2,6 @@ package registrarcmd
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"strings"
 
@@ -95,20 +94,18 @@ func newMaintenanceListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command 
 		Example: "  cadastre maintenance list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.MaintenanceList(ctx, &clusterpb.MaintenanceListRequest{})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				rows := [][]string{{"ID", "NAME", "STATE", "START", "END", "SYSTEMS", "TLDS"}}
-				documents := []MaintenanceDocument{}
-				for _, m := range response.GetMaintenances() {
-					d := maintenanceDocumentOf(m)
-					documents = append(documents, d)
-					rows = append(rows, []string{d.ID, d.Name, d.State, d.Start, d.End, strings.Join(d.Systems, ","), cmp.Or(strings.Join(d.TLDs, ","), "all")})
-				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).MaintenanceList, &clusterpb.MaintenanceListRequest{})
+			if err != nil {
+				return err
+			}
+			rows := [][]string{{"ID", "NAME", "STATE", "START", "END", "SYSTEMS", "TLDS"}}
+			documents := []MaintenanceDocument{}
+			for _, m := range response.GetMaintenances() {
+				d := maintenanceDocumentOf(m)
+				documents = append(documents, d)
+				rows = append(rows, []string{d.ID, d.Name, d.State, d.Start, d.End, strings.Join(d.Systems, ","), cmp.Or(strings.Join(d.TLDs, ","), "all")})
+			}
+			return a.PrintResult(documents, a.FormatNameTable(rows))
 		},
 	}
 }
@@ -121,19 +118,17 @@ func newMaintenanceShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command 
 		Example: "  cadastre maintenance show ABCDEFGHIJKLMNOPQ-REG",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.MaintenanceShow(ctx, &clusterpb.MaintenanceShowRequest{Id: args[0]})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				d := maintenanceDocumentOf(response.GetMaintenance())
-				for _, v := range response.GetVersions() {
-					item := v.GetMaintenance().GetItem()
-					d.History = append(d.History, maintenanceChange{At: cli.FormatTime(v.GetAtMs()), Verb: v.GetVerb(), Actor: v.GetActor(), Reason: v.GetReason(),
-						Start: cli.FormatTime(item.GetStartMs()), End: cli.FormatTime(item.GetEndMs())})
-				}
-				return a.PrintResult(d, maintenanceShown(&d))
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).MaintenanceShow, &clusterpb.MaintenanceShowRequest{Id: args[0]})
+			if err != nil {
+				return err
+			}
+			d := maintenanceDocumentOf(response.GetMaintenance())
+			for _, v := range response.GetVersions() {
+				item := v.GetMaintenance().GetItem()
+				d.History = append(d.History, maintenanceChange{At: cli.FormatTime(v.GetAtMs()), Verb: v.GetVerb(), Actor: v.GetActor(), Reason: v.GetReason(),
+					Start: cli.FormatTime(item.GetStartMs()), End: cli.FormatTime(item.GetEndMs())})
+			}
+			return a.PrintResult(d, maintenanceShown(&d))
 		},
 	}
 }

@@ -1,7 +1,6 @@
 package registrarcmd
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"strings"
@@ -40,26 +39,24 @@ func newRegistrarListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre registrar list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
-				if err != nil {
-					return cli.UserError(err)
+			response, err := cli.Call(cmd, flags, (*cli.Client).ListRegistrars, &clusterpb.ListRegistrarsRequest{})
+			if err != nil {
+				return err
+			}
+			rows := [][]string{{"REGISTRAR", "NAME", "STATE", "TLDS", "BALANCE", "CREDIT", "CURRENCY"}}
+			documents := []jsondoc.Registrar{}
+			for _, r := range response.GetRegistrars() {
+				d := jsondoc.RegistrarOf(r)
+				documents = append(documents, d)
+				if d.House {
+					d.CreditLimit = "house"
 				}
-				rows := [][]string{{"REGISTRAR", "NAME", "STATE", "TLDS", "BALANCE", "CREDIT", "CURRENCY"}}
-				documents := []jsondoc.Registrar{}
-				for _, r := range response.GetRegistrars() {
-					d := jsondoc.RegistrarOf(r)
-					documents = append(documents, d)
-					if d.House {
-						d.CreditLimit = "house"
-					}
-					rows = append(rows, []string{d.ID, d.Name, d.State, strings.Join(d.TLDs, ","), d.Balance, d.CreditLimit, d.Currency})
-					for _, other := range d.OtherAccounts {
-						rows = append(rows, []string{d.ID, "", "", "", other.Balance, other.CreditLimit, other.Currency})
-					}
+				rows = append(rows, []string{d.ID, d.Name, d.State, strings.Join(d.TLDs, ","), d.Balance, d.CreditLimit, d.Currency})
+				for _, other := range d.OtherAccounts {
+					rows = append(rows, []string{d.ID, "", "", "", other.Balance, other.CreditLimit, other.Currency})
 				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
-			})
+			}
+			return a.PrintResult(documents, a.FormatNameTable(rows))
 		},
 	}
 }

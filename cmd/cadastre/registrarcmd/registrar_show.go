@@ -2,7 +2,6 @@ package registrarcmd
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"strings"
 
@@ -23,14 +22,12 @@ func newRegistrarShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre registrar show acme",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				r, err := client.GetRegistrar(ctx, &clusterpb.GetRegistrarRequest{Id: args[0]})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				d := jsondoc.RegistrarOf(r)
-				return a.PrintResult(d, registrarText(a, &d)+checklistText(&d))
-			})
+			r, err := cli.Call(cmd, flags, (*cli.Client).GetRegistrar, &clusterpb.GetRegistrarRequest{Id: args[0]})
+			if err != nil {
+				return err
+			}
+			d := jsondoc.RegistrarOf(r)
+			return a.PrintResult(d, registrarText(a, &d)+checklistText(&d))
 		},
 	}
 }

@@ -120,23 +120,21 @@ func newAbuseShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if args[0] == "" {
 				return &cli.UsageError{Reason: "give the reference of a report; see: cadastre abuse list"}
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.AbuseReports(ctx, &clusterpb.AbuseReportsRequest{Id: args[0]})
-				if err != nil {
-					return cli.UserError(err)
+			response, err := cli.Call(cmd, flags, (*cli.Client).AbuseReports, &clusterpb.AbuseReportsRequest{Id: args[0]})
+			if err != nil {
+				return err
+			}
+			r := jsondoc.AbuseReportOf(response.GetReports()[0])
+			var text strings.Builder
+			for _, line := range [][2]string{
+				{"report", r.ID}, {"state", r.State}, {"name", r.Name}, {"registrar", r.Registrar}, {"category", r.Category}, {"received", r.ReceivedAt},
+				{"recorded by", r.RecordedBy}, {"reporter", r.Reporter}, {"decided", r.DecidedAt}, {"decided by", r.DecidedBy}, {"reason", r.Reason}, {"case", r.Case},
+			} {
+				if line[1] != "" {
+					fmt.Fprintf(&text, "%-13s%s\n", line[0], line[1])
 				}
-				r := jsondoc.AbuseReportOf(response.GetReports()[0])
-				var text strings.Builder
-				for _, line := range [][2]string{
-					{"report", r.ID}, {"state", r.State}, {"name", r.Name}, {"registrar", r.Registrar}, {"category", r.Category}, {"received", r.ReceivedAt},
-					{"recorded by", r.RecordedBy}, {"reporter", r.Reporter}, {"decided", r.DecidedAt}, {"decided by", r.DecidedBy}, {"reason", r.Reason}, {"case", r.Case},
-				} {
-					if line[1] != "" {
-						fmt.Fprintf(&text, "%-13s%s\n", line[0], line[1])
-					}
-				}
-				return a.PrintResult(r, text.String()+"\n> "+strings.ReplaceAll(r.Details, "\n", "\n> "))
-			})
+			}
+			return a.PrintResult(r, text.String()+"\n> "+strings.ReplaceAll(r.Details, "\n", "\n> "))
 		},
 	}
 }
@@ -194,14 +192,9 @@ func newAbuseEraseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if reason == "" {
 				return &cli.UsageError{Reason: "--reason is missing"}
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				erase := &fsmpb.AbuseReportErase{Id: args[0]}
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_AbuseReportErase{AbuseReportErase: erase}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Erased the texts of the report %s.", args[0]))
-			})
+			erase := &fsmpb.AbuseReportErase{Id: args[0]}
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_AbuseReportErase{AbuseReportErase: erase}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"id": args[0]}, fmt.Sprintf("Erased the texts of the report %s.", args[0]))
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "why it is erased")

@@ -158,27 +158,25 @@ func newAPITokenListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre api token list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				listed, err := client.APITokens(ctx, &clusterpb.APITokensRequest{})
-				if err != nil {
-					return cli.UserError(err)
+			listed, err := cli.Call(cmd, flags, (*cli.Client).APITokens, &clusterpb.APITokensRequest{})
+			if err != nil {
+				return err
+			}
+			rows, documents := [][]string{{"ID", "PERSON", "REGISTRAR", "STATE", "MAY", "FROM", "EXPIRES", "CREATED BY", "LABEL"}}, []apiTokenDocument{}
+			for _, t := range listed.GetTokens() {
+				token := registry.APIToken{IsSuspended: t.GetSuspended(), ExpiresAt: time.UnixMilli(t.GetExpiresAtMs())}
+				d := apiTokenDocument{
+					ID: t.GetId(), Person: t.GetName(), Registrar: t.GetRegistrar(), Label: t.GetLabel(), State: token.State(time.Now()), ReadOnly: t.GetReadOnly(),
+					From: cli.NonNil(t.GetNetworks()), CreatedBy: t.GetCreatedBy(), CreatedAt: cli.FormatTime(t.GetCreatedAtMs()), ExpiresAt: cli.FormatTime(t.GetExpiresAtMs()),
 				}
-				rows, documents := [][]string{{"ID", "PERSON", "REGISTRAR", "STATE", "MAY", "FROM", "EXPIRES", "CREATED BY", "LABEL"}}, []apiTokenDocument{}
-				for _, t := range listed.GetTokens() {
-					token := registry.APIToken{IsSuspended: t.GetSuspended(), ExpiresAt: time.UnixMilli(t.GetExpiresAtMs())}
-					d := apiTokenDocument{
-						ID: t.GetId(), Person: t.GetName(), Registrar: t.GetRegistrar(), Label: t.GetLabel(), State: token.State(time.Now()), ReadOnly: t.GetReadOnly(),
-						From: cli.NonNil(t.GetNetworks()), CreatedBy: t.GetCreatedBy(), CreatedAt: cli.FormatTime(t.GetCreatedAtMs()), ExpiresAt: cli.FormatTime(t.GetExpiresAtMs()),
-					}
-					may := map[bool]string{true: "read", false: "read, write"}[d.ReadOnly]
-					documents = append(documents, d)
-					rows = append(rows, []string{d.ID, d.Person, d.Registrar, d.State, may, cmp.Or(strings.Join(d.From, ","), "anywhere"), d.ExpiresAt, d.CreatedBy, d.Label})
-				}
-				if len(documents) == 0 {
-					return a.PrintResult(documents, "There are no API tokens.")
-				}
-				return a.PrintResult(documents, cli.FormatTable(rows))
-			})
+				may := map[bool]string{true: "read", false: "read, write"}[d.ReadOnly]
+				documents = append(documents, d)
+				rows = append(rows, []string{d.ID, d.Person, d.Registrar, d.State, may, cmp.Or(strings.Join(d.From, ","), "anywhere"), d.ExpiresAt, d.CreatedBy, d.Label})
+			}
+			if len(documents) == 0 {
+				return a.PrintResult(documents, "There are no API tokens.")
+			}
+			return a.PrintResult(documents, cli.FormatTable(rows))
 		},
 	}
 }
@@ -229,13 +227,8 @@ Revoke those again, and then run this command for the others. It needs the role 
 		Example: "  cadastre api token resume",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ApiTokensResume{ApiTokensResume: &fsmpb.APITokensResume{}}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"raft_index": result.GetIndex()}, "No API token is suspended any more.")
-			})
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ApiTokensResume{ApiTokensResume: &fsmpb.APITokensResume{}}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{}, "No API token is suspended any more.")
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")

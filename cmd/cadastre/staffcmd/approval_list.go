@@ -137,18 +137,16 @@ func newApprovalShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.ListProposals(ctx, &clusterpb.ListProposalsRequest{Number: number})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				at := slices.IndexFunc(response.GetProposals(), func(p *clusterpb.Proposal) bool { return p.GetNumber() == number })
-				if at < 0 {
-					return fmt.Errorf("there is no proposal %d; see: cadastre approval list --all", number)
-				}
-				d := jsondoc.ProposalOf(response.GetProposals()[at])
-				return a.PrintResult(d, shownProposalText(&d))
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).ListProposals, &clusterpb.ListProposalsRequest{Number: number})
+			if err != nil {
+				return err
+			}
+			at := slices.IndexFunc(response.GetProposals(), func(p *clusterpb.Proposal) bool { return p.GetNumber() == number })
+			if at < 0 {
+				return fmt.Errorf("there is no proposal %d; see: cadastre approval list --all", number)
+			}
+			d := jsondoc.ProposalOf(response.GetProposals()[at])
+			return a.PrintResult(d, shownProposalText(&d))
 		},
 	}
 }

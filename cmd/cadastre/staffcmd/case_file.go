@@ -191,27 +191,25 @@ func newCaseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre case list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.ListCases(ctx, &clusterpb.ListCasesRequest{})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				cases := slices.DeleteFunc(response.GetCases(), func(c *clusterpb.CaseFile) bool { return !all && c.GetClosedAtMs() != 0 })
-				slices.SortStableFunc(cases, func(x, y *clusterpb.CaseFile) int {
-					never := func(ms int64) int64 { return cmp.Or(ms, int64(1)<<62) }
-					return cmp.Or(cmp.Compare(x.GetClosedAtMs(), y.GetClosedAtMs()), cmp.Compare(never(x.GetReviewAtMs()), never(y.GetReviewAtMs())))
-				})
-				rows, documents := [][]string{{"CASE", "TYPE", "REVIEW", "CLOSED", "NAMES", "DONE", "REASON"}}, []jsondoc.Case{}
-				for _, c := range cases {
-					d := jsondoc.CaseOf(c)
-					documents = append(documents, d)
-					rows = append(rows, []string{d.ID, d.Type, strings.TrimSuffix(d.ReviewAt, "T00:00:00Z"), d.ClosedAt, fmt.Sprint(d.Names), strings.Join(d.Acts, ", "), d.Reason})
-				}
-				if len(documents) == 0 {
-					return a.PrintResult(documents, "No case is open.")
-				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
+			response, err := cli.Call(cmd, flags, (*cli.Client).ListCases, &clusterpb.ListCasesRequest{})
+			if err != nil {
+				return err
+			}
+			cases := slices.DeleteFunc(response.GetCases(), func(c *clusterpb.CaseFile) bool { return !all && c.GetClosedAtMs() != 0 })
+			slices.SortStableFunc(cases, func(x, y *clusterpb.CaseFile) int {
+				never := func(ms int64) int64 { return cmp.Or(ms, int64(1)<<62) }
+				return cmp.Or(cmp.Compare(x.GetClosedAtMs(), y.GetClosedAtMs()), cmp.Compare(never(x.GetReviewAtMs()), never(y.GetReviewAtMs())))
 			})
+			rows, documents := [][]string{{"CASE", "TYPE", "REVIEW", "CLOSED", "NAMES", "DONE", "REASON"}}, []jsondoc.Case{}
+			for _, c := range cases {
+				d := jsondoc.CaseOf(c)
+				documents = append(documents, d)
+				rows = append(rows, []string{d.ID, d.Type, strings.TrimSuffix(d.ReviewAt, "T00:00:00Z"), d.ClosedAt, fmt.Sprint(d.Names), strings.Join(d.Acts, ", "), d.Reason})
+			}
+			if len(documents) == 0 {
+				return a.PrintResult(documents, "No case is open.")
+			}
+			return a.PrintResult(documents, a.FormatNameTable(rows))
 		},
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "also the closed ones")
@@ -374,13 +372,8 @@ func newCaseCloseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if reason == "" {
 				return &cli.UsageError{Reason: "--reason is missing: registrars are told why"}
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseClose{CaseClose: &fsmpb.CaseClose{Id: args[0]}}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"case": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Closed the case %s.", args[0]))
-			})
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseClose{CaseClose: &fsmpb.CaseClose{Id: args[0]}}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"case": args[0]}, fmt.Sprintf("Closed the case %s.", args[0]))
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, which registrars see unless the case is secret")

@@ -2,7 +2,6 @@ package staffcmd
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -49,17 +48,15 @@ certificate with that person's roles: give it to nobody else. Then add a passkey
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.ConsoleTicket(ctx, &clusterpb.ConsoleTicketRequest{})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				if baseURL = cmp.Or(baseURL, response.GetBaseUrl()); baseURL == "" {
-					return errors.New(`this node has no console: ask one that has, give --base-url, or see docs/operators/console.md`)
-				}
-				address := console.TicketURL(baseURL, response.GetTicket())
-				return a.PrintResult(map[string]any{"url": address, "person": response.GetName(), "valid_seconds": registry.TicketLifetime.Seconds()}, address)
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).ConsoleTicket, &clusterpb.ConsoleTicketRequest{})
+			if err != nil {
+				return err
+			}
+			if baseURL = cmp.Or(baseURL, response.GetBaseUrl()); baseURL == "" {
+				return errors.New(`this node has no console: ask one that has, give --base-url, or see docs/operators/console.md`)
+			}
+			address := console.TicketURL(baseURL, response.GetTicket())
+			return a.PrintResult(map[string]any{"url": address, "person": response.GetName(), "valid_seconds": registry.TicketLifetime.Seconds()}, address)
 		},
 	}
 	cmd.Flags().StringVar(&person, "person", "", "with --dev: who logs in, a name from \"people\" in dev.json (default: the operator)")

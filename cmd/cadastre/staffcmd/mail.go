@@ -41,14 +41,12 @@ fails, it prints the relay's answer. It works without a leader, and while the ou
 		Example: "  cadastre mail test ops@nic.example --addr n2.nic.example:7947",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.MailTest(ctx, &clusterpb.MailTestRequest{Address: args[0], Language: language})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				return a.PrintResult(map[string]any{"node": response.GetNodeId(), "via": response.GetVia()},
-					fmt.Sprintf("%s has handed the mail to %s. Check that it arrives.", response.GetNodeId(), response.GetVia()))
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).MailTest, &clusterpb.MailTestRequest{Address: args[0], Language: language})
+			if err != nil {
+				return err
+			}
+			return a.PrintResult(map[string]any{"node": response.GetNodeId(), "via": response.GetVia()},
+				fmt.Sprintf("%s has handed the mail to %s. Check that it arrives.", response.GetNodeId(), response.GetVia()))
 		},
 	}
 	cmd.Flags().StringVar(&language, "language", "", "the language of the template (default: the node's)")
@@ -69,16 +67,14 @@ mail. For a notice that waits, "at" is the time of the next attempt. Findings fo
 			if len(args) > 0 {
 				request.Recipient = args[0]
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.MailNotices(ctx, request)
-				if err != nil {
-					return cli.UserError(err)
-				}
-				if response.GetHasMore() {
-					defer a.Printf("There are more: give a recipient, --state or a higher --limit. In all, %d wait and %d have failed.\n", response.GetWaiting(), response.GetFailed())
-				}
-				return printNotices(a, asCSV, response.GetNotices())
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).MailNotices, request)
+			if err != nil {
+				return err
+			}
+			if response.GetHasMore() {
+				defer a.Printf("There are more: give a recipient, --state or a higher --limit. In all, %d wait and %d have failed.\n", response.GetWaiting(), response.GetFailed())
+			}
+			return printNotices(a, asCSV, response.GetNotices())
 		},
 	}
 	cmd.Flags().StringVar(&request.State, "state", "", "list only notices that are waiting, failed or done")
@@ -175,13 +171,8 @@ it at the e-mail address in its record.`,
 			if set.Address == nil && set.Language == nil && set.Digest == nil {
 				return &cli.UsageError{Reason: "give --address, --language or --digest"}
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_MailSet{MailSet: set}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"recipient": args[0], "raft_index": result.GetIndex()}, "Changed the mail settings of "+args[0]+".")
-			})
+			command := &fsmpb.Command{Body: &fsmpb.Command_MailSet{MailSet: set}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"recipient": args[0]}, "Changed the mail settings of "+args[0]+".")
 		},
 	}
 	cmd.Flags().StringVar(&address, "address", "", "the e-mail address; empty removes it")
@@ -198,17 +189,15 @@ func newMailShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre mail show registrar:acme",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				s, err := client.MailSettings(ctx, &clusterpb.MailSettingsRequest{Recipient: args[0]})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				text := fmt.Sprintf("Mail goes to %s, in the language %s.", cmp.Or(s.GetSentTo(), "nobody"), cmp.Or(s.GetLanguage(), "of the sending node"))
-				if s.GetDigest() {
-					text += " It includes a daily list of unread poll messages."
-				}
-				return a.PrintResult(map[string]any{"address": s.GetAddress(), "sent_to": s.GetSentTo(), "language": s.GetLanguage(), "digest": s.GetDigest()}, text)
-			})
+			s, err := cli.Call(cmd, flags, (*cli.Client).MailSettings, &clusterpb.MailSettingsRequest{Recipient: args[0]})
+			if err != nil {
+				return err
+			}
+			text := fmt.Sprintf("Mail goes to %s, in the language %s.", cmp.Or(s.GetSentTo(), "nobody"), cmp.Or(s.GetLanguage(), "of the sending node"))
+			if s.GetDigest() {
+				text += " It includes a daily list of unread poll messages."
+			}
+			return a.PrintResult(map[string]any{"address": s.GetAddress(), "sent_to": s.GetSentTo(), "language": s.GetLanguage(), "digest": s.GetDigest()}, text)
 		},
 	}
 }

@@ -61,36 +61,34 @@ func newPersonListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre person list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.ListPeople(ctx, &clusterpb.ListPeopleRequest{})
-				if err != nil {
-					return cli.UserError(err)
+			response, err := cli.Call(cmd, flags, (*cli.Client).ListPeople, &clusterpb.ListPeopleRequest{})
+			if err != nil {
+				return err
+			}
+			rows, documents := [][]string{{"PERSON", "REGISTRAR", "ROLES", "TLDS", "LOGIN"}}, []PersonDocument{}
+			for _, p := range response.GetPeople() {
+				d := PersonDocument{
+					Name: p.GetName(), Registrar: p.GetRegistrar(), Roles: []string{}, TLDs: append([]string{}, p.GetTlds()...),
+					Certificate: hex.EncodeToString(p.GetCertificateSha256()), OpenIDIssuer: p.GetOpenidIssuer(), OpenIDSubject: p.GetOpenidSubject(),
+					OpenIDRevoked: p.GetOpenidRevoked(), InvitedUntil: cli.FormatTime(p.GetInvitationExpiresAtMs()), InvitedBy: p.GetInvitedBy(),
 				}
-				rows, documents := [][]string{{"PERSON", "REGISTRAR", "ROLES", "TLDS", "LOGIN"}}, []PersonDocument{}
-				for _, p := range response.GetPeople() {
-					d := PersonDocument{
-						Name: p.GetName(), Registrar: p.GetRegistrar(), Roles: []string{}, TLDs: append([]string{}, p.GetTlds()...),
-						Certificate: hex.EncodeToString(p.GetCertificateSha256()), OpenIDIssuer: p.GetOpenidIssuer(), OpenIDSubject: p.GetOpenidSubject(),
-						OpenIDRevoked: p.GetOpenidRevoked(), InvitedUntil: cli.FormatTime(p.GetInvitationExpiresAtMs()), InvitedBy: p.GetInvitedBy(),
-					}
-					for _, role := range p.GetRoles() {
-						d.Roles = append(d.Roles, registry.PersonRole(role).String())
-					}
-					login := cmp.Or(d.OpenIDSubject, d.Certificate)
-					if d.OpenIDRevoked {
-						login += " (revoked)"
-					}
-					if d.InvitedUntil != "" {
-						login = strings.TrimSpace(login + " (invitation open until " + d.InvitedUntil + ")")
-					}
-					documents = append(documents, d)
-					rows = append(rows, []string{cmp.Or(d.Name, othersName), d.Registrar, strings.Join(d.Roles, ","), cmp.Or(strings.Join(d.TLDs, ","), "all"), login})
+				for _, role := range p.GetRoles() {
+					d.Roles = append(d.Roles, registry.PersonRole(role).String())
 				}
-				if len(documents) == 0 {
-					return a.PrintResult(documents, "Nobody has roles: every operator may do everything.")
+				login := cmp.Or(d.OpenIDSubject, d.Certificate)
+				if d.OpenIDRevoked {
+					login += " (revoked)"
 				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
-			})
+				if d.InvitedUntil != "" {
+					login = strings.TrimSpace(login + " (invitation open until " + d.InvitedUntil + ")")
+				}
+				documents = append(documents, d)
+				rows = append(rows, []string{cmp.Or(d.Name, othersName), d.Registrar, strings.Join(d.Roles, ","), cmp.Or(strings.Join(d.TLDs, ","), "all"), login})
+			}
+			if len(documents) == 0 {
+				return a.PrintResult(documents, "Nobody has roles: every operator may do everything.")
+			}
+			return a.PrintResult(documents, a.FormatNameTable(rows))
 		},
 	}
 }

@@ -1,7 +1,6 @@
 package staffcmd
 
 import (
-	"context"
 	"fmt"
 	"strings"
 
@@ -46,16 +45,14 @@ by OpenID.`,
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.Execute(ctx, request)
-				if err != nil {
-					return cli.UserError(err)
-				}
-				if err := fsm.ResultError(response.GetResult()); err != nil {
-					return err
-				}
-				return showPersonSet(a, &given.person, response)
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).Execute, request)
+			if err != nil {
+				return err
+			}
+			if err := fsm.ResultError(response.GetResult()); err != nil {
+				return err
+			}
+			return showPersonSet(a, &given.person, response)
 		},
 	}
 	f := cmd.Flags()

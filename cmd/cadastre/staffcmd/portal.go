@@ -91,13 +91,11 @@ func newPortalListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre portal list --all --csv",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.PortalRequests(ctx, request)
-				if err != nil {
-					return cli.UserError(err)
-				}
-				return printPortalRequests(a, asCSV, response.GetRequests())
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).PortalRequests, request)
+			if err != nil {
+				return err
+			}
+			return printPortalRequests(a, asCSV, response.GetRequests())
 		},
 	}
 	cmd.Flags().BoolVar(&request.All, "all", false, "also list those that wait for a link in a mail, and those that have ended")
@@ -130,23 +128,21 @@ func newPortalShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre portal show K7M2QX9ABC",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.PortalRequestShow(ctx, &clusterpb.PortalRequestShowRequest{Id: strings.ToUpper(args[0])})
-				if err != nil {
-					return cli.UserError(err)
+			response, err := cli.Call(cmd, flags, (*cli.Client).PortalRequestShow, &clusterpb.PortalRequestShowRequest{Id: strings.ToUpper(args[0])})
+			if err != nil {
+				return err
+			}
+			r := jsondoc.PortalRequestOf(response)
+			lines := []string{fmt.Sprintf("%s: %s, %s", r.ID, r.Kind, r.State)}
+			for _, pair := range append([][2]string{
+				{"Domain", r.Name}, {"Contact", r.Contact}, {"ROID", r.ContactROID},
+				{"Price", strings.TrimSpace(r.Price + " " + r.Currency)}, {"Received", r.CreatedAt}, {"Decided by", r.DecidedBy},
+			}, r.Person.Facts()...) {
+				if pair[1] != "" {
+					lines = append(lines, fmt.Sprintf("  %-16s %s", pair[0], pair[1]))
 				}
-				r := jsondoc.PortalRequestOf(response)
-				lines := []string{fmt.Sprintf("%s: %s, %s", r.ID, r.Kind, r.State)}
-				for _, pair := range append([][2]string{
-					{"Domain", r.Name}, {"Contact", r.Contact}, {"ROID", r.ContactROID},
-					{"Price", strings.TrimSpace(r.Price + " " + r.Currency)}, {"Received", r.CreatedAt}, {"Decided by", r.DecidedBy},
-				}, r.Person.Facts()...) {
-					if pair[1] != "" {
-						lines = append(lines, fmt.Sprintf("  %-16s %s", pair[0], pair[1]))
-					}
-				}
-				return a.PrintResult(r, strings.Join(lines, "\n"))
-			})
+			}
+			return a.PrintResult(r, strings.Join(lines, "\n"))
 		},
 	}
 }

@@ -2,7 +2,6 @@ package staffcmd
 
 import (
 	"cmp"
-	"context"
 
 	"github.com/spf13/cobra"
 
@@ -38,22 +37,20 @@ the house registrar's names, and that of the domain or contact that --about name
 		Example: "  cadastre secret list --kind invitation\n  cadastre secret list --about shop.example",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				listed, err := client.Secrets(ctx, &request)
-				if err != nil {
-					return cli.UserError(err)
-				}
-				rows, documents := [][]string{{"ID", "HOLDER", "REGISTRAR", "FOR", "CREATED BY", "CREATED", "EXPIRES"}}, []jsondoc.Secret{}
-				for _, secret := range listed.GetSecrets() {
-					d := jsondoc.SecretOf(secret)
-					documents = append(documents, d)
-					rows = append(rows, []string{d.ID, d.Holder, d.Registrar, d.Purpose, d.CreatedBy, d.CreatedAt, cmp.Or(d.ExpiresAt, "never")})
-				}
-				if len(documents) == 0 {
-					return a.PrintResult(documents, "There are no such secrets.")
-				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
-			})
+			listed, err := cli.Call(cmd, flags, (*cli.Client).Secrets, &request)
+			if err != nil {
+				return err
+			}
+			rows, documents := [][]string{{"ID", "HOLDER", "REGISTRAR", "FOR", "CREATED BY", "CREATED", "EXPIRES"}}, []jsondoc.Secret{}
+			for _, secret := range listed.GetSecrets() {
+				d := jsondoc.SecretOf(secret)
+				documents = append(documents, d)
+				rows = append(rows, []string{d.ID, d.Holder, d.Registrar, d.Purpose, d.CreatedBy, d.CreatedAt, cmp.Or(d.ExpiresAt, "never")})
+			}
+			if len(documents) == 0 {
+				return a.PrintResult(documents, "There are no such secrets.")
+			}
+			return a.PrintResult(documents, a.FormatNameTable(rows))
 		},
 	}
 	cmd.Flags().StringVar(&request.Kind, "kind", "", "only secrets of this kind")
@@ -71,13 +68,8 @@ the console need the role keeper, and all others the role support. The registrar
 		Example: "  cadastre secret end transfer-code:shop.example --reason 'sent to the wrong address'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_SecretEnd{SecretEnd: &fsmpb.SecretEnd{Id: args[0]}}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, "Ended "+args[0]+".")
-			})
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_SecretEnd{SecretEnd: &fsmpb.SecretEnd{Id: args[0]}}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"id": args[0]}, "Ended "+args[0]+".")
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history; of a transfer code, the registrar sees it")

@@ -98,18 +98,16 @@ func (w *webhookCommands) setter(request *clusterpb.SetWebhookRequest, cmd *cobr
 		if isSet("on") || isSet("off") {
 			request.Off = new(isSet("off"))
 		}
-		return w.flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-			response, err := client.SetWebhook(ctx, request)
-			if err != nil {
-				return cli.UserError(err)
-			}
-			doc := jsondoc.WebhookOf(response.GetWebhook())
-			text := fmt.Sprintf("The webhook %s is %s.", doc.Name, doc.State)
-			if doc.Secret = response.GetSecret(); doc.Secret != "" {
-				text += " Give this secret to the receiver; it is not shown again:\n" + doc.Secret
-			}
-			return w.PrintResult(doc, text)
-		})
+		response, err := cli.Call(cmd, &w.flags, (*cli.Client).SetWebhook, request)
+		if err != nil {
+			return err
+		}
+		doc := jsondoc.WebhookOf(response.GetWebhook())
+		text := fmt.Sprintf("The webhook %s is %s.", doc.Name, doc.State)
+		if doc.Secret = response.GetSecret(); doc.Secret != "" {
+			text += " Give this secret to the receiver; it is not shown again:\n" + doc.Secret
+		}
+		return w.PrintResult(doc, text)
 	}
 	return cmd
 }

@@ -78,18 +78,16 @@ func newTLDShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre tld show example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				t, err := client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: args[0]})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				tld := tldOfProto(t)
-				text, err := document.TOML(tld)
-				if err != nil {
-					return err
-				}
-				return a.PrintVerbatim(document.Of(tld)[0], text)
-			})
+			t, err := cli.Call(cmd, flags, (*cli.Client).GetTLD, &clusterpb.GetTLDRequest{Name: args[0]})
+			if err != nil {
+				return err
+			}
+			tld := tldOfProto(t)
+			text, err := document.TOML(tld)
+			if err != nil {
+				return err
+			}
+			return a.PrintVerbatim(document.Of(tld)[0], text)
 		},
 	}
 }

@@ -1,7 +1,6 @@
 package tldcmd
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -50,13 +49,8 @@ ledger, invoices and contacts stay. See docs/migration/leave.md.`,
 					return err
 				}
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_TldRemove{TldRemove: remove}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"tld": name, "raft_index": result.GetIndex()}, fmt.Sprintf("Removed .%s.", name))
-			})
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_TldRemove{TldRemove: remove}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"tld": name}, fmt.Sprintf("Removed .%s.", name))
 		},
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")

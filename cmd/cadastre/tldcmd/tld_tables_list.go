@@ -47,13 +47,8 @@ func newTablesRemoveCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre tld tables remove de-2",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_IdnTableRemove{IdnTableRemove: &fsmpb.IDNTableRemove{Tag: args[0]}}})
-				if err != nil {
-					return err
-				}
-				return a.PrintResult(map[string]any{"tag": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Removed the table %s.", args[0]))
-			})
+			command := &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_IdnTableRemove{IdnTableRemove: &fsmpb.IDNTableRemove{Tag: args[0]}}}
+			return flags.CommitAndPrint(a, cmd, command, map[string]any{"tag": args[0]}, fmt.Sprintf("Removed the table %s.", args[0]))
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")

@@ -83,14 +83,12 @@ depends. The first 100 rejected lines and the last 20 warnings of each kind of r
 		Example: "  cadastre tmch status\n  cadastre tmch status --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				status, err := client.TmchStatus(ctx, &clusterpb.TmchStatusRequest{})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				d := tmchDocumentOf(status)
-				return a.PrintResult(d, d.text(a))
-			})
+			status, err := cli.Call(cmd, flags, (*cli.Client).TmchStatus, &clusterpb.TmchStatusRequest{})
+			if err != nil {
+				return err
+			}
+			d := tmchDocumentOf(status)
+			return a.PrintResult(d, d.text(a))
 		},
 	}
 }

@@ -84,14 +84,12 @@ func newKeyListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre key list example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.KeyList(ctx, &clusterpb.KeyListRequest{Tld: args[0]})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				documents, text := keyTable(response.GetKeys())
-				return a.PrintResult(map[string]any{"keys": documents, "signed_as": response.GetSignedAs()}, text+"\nSigned as: "+cmp.Or(response.GetSignedAs(), "not signed"))
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).KeyList, &clusterpb.KeyListRequest{Tld: args[0]})
+			if err != nil {
+				return err
+			}
+			documents, text := keyTable(response.GetKeys())
+			return a.PrintResult(map[string]any{"keys": documents, "signed_as": response.GetSignedAs()}, text+"\nSigned as: "+cmp.Or(response.GetSignedAs(), "not signed"))
 		},
 	}
 }
@@ -106,24 +104,22 @@ publish yet.`,
 		Example: "  cadastre key ds example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.KeyList(ctx, &clusterpb.KeyListRequest{Tld: args[0]})
-				if err != nil {
-					return cli.UserError(err)
+			response, err := cli.Call(cmd, flags, (*cli.Client).KeyList, &clusterpb.KeyListRequest{Tld: args[0]})
+			if err != nil {
+				return err
+			}
+			var wanted []string
+			early := "" // why the parent is not to have the record yet
+			for _, k := range health.KeysForParent(response.GetKeys()) {
+				wanted = append(wanted, k.GetDs())
+				if registry.KeyState(k.GetState()) == registry.KeyActive && k.GetWaitsFor() != "" {
+					early = "\n; not yet: the key waits for " + strings.TrimSuffix(k.GetWaitsFor()+", until "+cli.FormatTime(k.GetWaitsUntilMs()), ", until ")
 				}
-				var wanted []string
-				early := "" // why the parent is not to have the record yet
-				for _, k := range health.KeysForParent(response.GetKeys()) {
-					wanted = append(wanted, k.GetDs())
-					if registry.KeyState(k.GetState()) == registry.KeyActive && k.GetWaitsFor() != "" {
-						early = "\n; not yet: the key waits for " + strings.TrimSuffix(k.GetWaitsFor()+", until "+cli.FormatTime(k.GetWaitsUntilMs()), ", until ")
-					}
-				}
-				if len(wanted) == 0 {
-					return fmt.Errorf("the zone %s has no key that a parent could point to; one that was just made or imported counts once it signs, see: cadastre key list %[1]s", args[0])
-				}
-				return a.PrintVerbatim(wanted, strings.Join(wanted, "\n")+early)
-			})
+			}
+			if len(wanted) == 0 {
+				return fmt.Errorf("the zone %s has no key that a parent could point to; one that was just made or imported counts once it signs, see: cadastre key list %[1]s", args[0])
+			}
+			return a.PrintVerbatim(wanted, strings.Join(wanted, "\n")+early)
 		},
 	}
 }
@@ -161,18 +157,16 @@ automatically.`,
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.KeyGenerate(ctx, &clusterpb.KeyGenerateRequest{Tld: args[0], Role: uint32(wanted), Algorithm: uint32(algorithm), Reason: reason})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				d := keyDocumentOf(response.GetKey())
-				text := fmt.Sprintf("Made %s %d (algorithm %d), %s.", d.Role, d.Tag, d.Algorithm, d.ID)
-				if d.DS != "" {
-					text += "\nIts DS record, for when it is ready:\n" + d.DS
-				}
-				return a.PrintResult(d, text)
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).KeyGenerate, &clusterpb.KeyGenerateRequest{Tld: args[0], Role: uint32(wanted), Algorithm: uint32(algorithm), Reason: reason})
+			if err != nil {
+				return err
+			}
+			d := keyDocumentOf(response.GetKey())
+			text := fmt.Sprintf("Made %s %d (algorithm %d), %s.", d.Role, d.Tag, d.Algorithm, d.ID)
+			if d.DS != "" {
+				text += "\nIts DS record, for when it is ready:\n" + d.DS
+			}
+			return a.PrintResult(d, text)
 		},
 	}
 	cmd.Flags().StringVar(&role, "role", "", "ksk, zsk or csk (default: what signs the zone)")

@@ -1,7 +1,6 @@
 package zonecmd
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"time"
@@ -43,14 +42,12 @@ func newKeyImportCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if request.Keys, err = readKeyFiles(a, tld, args[1:], isPublic); err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.KeyImport(ctx, request)
-				if err != nil {
-					return cli.UserError(err)
-				}
-				documents, _ := keyTable(response.GetKeys())
-				return a.PrintResult(map[string]any{"keys": documents}, importedKeysText(tld, documents, response.GetIsSigned()))
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).KeyImport, request)
+			if err != nil {
+				return err
+			}
+			documents, _ := keyTable(response.GetKeys())
+			return a.PrintResult(map[string]any{"keys": documents}, importedKeysText(tld, documents, response.GetIsSigned()))
 		},
 	}
 	cmd.Flags().BoolVar(&isPublic, "public", false, "only publish the keys: another signer has their private keys")

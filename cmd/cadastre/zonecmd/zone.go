@@ -1,7 +1,6 @@
 package zonecmd
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -52,21 +51,19 @@ configuration of a node ("dns.secondary"); ask each node about its own.`,
 		Example: "  cadastre zone secondaries --dev /tmp/cadastre --node n1",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				response, err := client.ZoneSecondaries(ctx, &clusterpb.ZoneSecondariesRequest{})
-				if err != nil {
-					return cli.UserError(err)
-				}
-				rows := [][]string{{"NODE", "SECONDARY", "ADDRESS", "ZONE", "SERIAL", "ACKNOWLEDGED", "SERVES", "STATE"}}
-				documents := []SecondaryDocument{}
-				for _, s := range response.GetSecondaries() {
-					d := documentOfSecondary(response.GetNodeId(), s)
-					documents = append(documents, d)
-					rows = append(rows, []string{d.Node, d.Name, d.Address, d.Zone, fmt.Sprint(d.Serial), known(d.Acknowledged, d.AcknowledgedAt),
-						known(d.Held, d.HeldAt), d.state()})
-				}
-				return a.PrintResult(documents, a.FormatNameTable(rows))
-			})
+			response, err := cli.Call(cmd, flags, (*cli.Client).ZoneSecondaries, &clusterpb.ZoneSecondariesRequest{})
+			if err != nil {
+				return err
+			}
+			rows := [][]string{{"NODE", "SECONDARY", "ADDRESS", "ZONE", "SERIAL", "ACKNOWLEDGED", "SERVES", "STATE"}}
+			documents := []SecondaryDocument{}
+			for _, s := range response.GetSecondaries() {
+				d := documentOfSecondary(response.GetNodeId(), s)
+				documents = append(documents, d)
+				rows = append(rows, []string{d.Node, d.Name, d.Address, d.Zone, fmt.Sprint(d.Serial), known(d.Acknowledged, d.AcknowledgedAt),
+					known(d.Held, d.HeldAt), d.state()})
+			}
+			return a.PrintResult(documents, a.FormatNameTable(rows))
 		},
 	}
 }
