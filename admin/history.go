@@ -135,12 +135,12 @@ func depositFacts(tx *store.ReadTx, v *store.Version) (f []*clusterpb.ObjectFact
 	}
 	account := store.RegistrarAccount(v.Registrar().ID)
 	for _, row := range tx.PostingsOf(v.Index) {
-		amount := row.AmountMinor
+		amount := row.Amount
 		if row.From == account {
-			amount = -amount
+			amount = amount.Neg()
 		}
 		if row.Kind == store.LedgerDeposit && (row.From == account || row.To == account) {
-			f = append(f, &clusterpb.ObjectFact{Name: "deposit_minor", Value: registry.HundredthsText(amount)})
+			f = append(f, &clusterpb.ObjectFact{Name: "deposit_minor", Value: amount.HundredthsText()})
 		}
 	}
 	return f

@@ -13,6 +13,7 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 	"cadastre/test/clustertest"
 )
@@ -59,9 +60,9 @@ func TestLedgerSumsToTheBalance(t *testing.T) {
 	const rows = cluster.PartBytes / 30 // several chunks
 	clustertest.Update(t, c.nodes["n1"].store, func(tx *store.Tx) {
 		tx.PutRegistrar(&registry.Registrar{ID: "reg-a", ROID: "R1-REG", Currency: "EUR"})
-		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: account, AmountMinor: 100_000, Currency: "EUR", At: start})
+		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: account, Amount: money.Of(100_000), Currency: "EUR", At: start})
 		for i := range rows {
-			tx.PostLedger(store.LedgerRow{Kind: store.LedgerCreate, From: account, To: store.AccountRevenue, AmountMinor: 10, Currency: "EUR",
+			tx.PostLedger(store.LedgerRow{Kind: store.LedgerCreate, From: account, To: store.AccountRevenue, Amount: money.Of(10), Currency: "EUR",
 				Object: fmt.Sprintf("n%d.example", i), Years: 1, At: start.Add(time.Duration(i+1) * time.Second)})
 		}
 	})

@@ -79,7 +79,7 @@ func applicationMessage(tx *store.ReadTx, a *registry.Application) *clusterpb.Ap
 		Currency: tx.CurrencyOf(a.Domain.TLD),
 	}
 	if row, found := tx.LedgerRow(a.ReservedRow); found {
-		out.PriceMinor = row.AmountMinor
+		out.PriceMinor = row.Amount.Minor()
 	}
 	out.SignedMarkId = a.Domain.Trademark.SignedMarkID()
 	if mark, found := tx.MarkContent(a.ID); found {

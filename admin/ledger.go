@@ -10,6 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/query/report"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -34,10 +35,10 @@ func (s *Service) Ledger(req *clusterpb.LedgerRequest, stream grpc.ServerStreami
 	defer cancel()
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out := newRowSender(ctx, stream)
-		after := report.Place{Number: req.GetAfter(), BalanceMinor: req.GetAfterBalanceMinor()}
+		after := report.Place{Number: req.GetAfter(), Balance: money.Of(req.GetAfterBalanceMinor())}
 		st, err := report.ContinueStatement(ctx, tx, id, req.GetCurrency(), time.UnixMilli(req.GetFromMs()), to, after, func(e *report.Entry) error {
 			entry := &clusterpb.LedgerEntry{
-				Number: e.Number, AtMs: e.At.UnixMilli(), Kind: uint32(e.Kind), AmountMinor: e.ChangeMinor, BalanceMinor: e.BalanceMinor,
+				Number: e.Number, AtMs: e.At.UnixMilli(), Kind: uint32(e.Kind), AmountMinor: e.Change.Minor(), BalanceMinor: e.Balance.Minor(),
 				Counterparty: string(e.Counterparty), Object: e.Object, Years: e.Years, Undoes: e.Undoes, Index: e.Index,
 				Reference: e.Reference, Text: e.Text, Invoice: e.Invoice, Currency: e.Currency,
 			}
@@ -50,7 +51,7 @@ func (s *Service) Ledger(req *clusterpb.LedgerRequest, stream grpc.ServerStreami
 		}
 		chunk := out.chunk
 		chunk.Done, chunk.Currency = true, st.Currency
-		chunk.OpeningMinor, chunk.ClosingMinor, chunk.BalanceMinor = st.OpeningMinor, st.ClosingMinor, st.BalanceMinor
+		chunk.OpeningMinor, chunk.ClosingMinor, chunk.BalanceMinor = st.Opening.Minor(), st.Closing.Minor(), st.Balance.Minor()
 		return out.flush()
 	})
 }

@@ -166,14 +166,14 @@ func registrarMessage(tx *store.ReadTx, r *registry.Registrar) *clusterpb.Regist
 	out := &clusterpb.Registrar{
 		Id: string(r.ID), Roid: string(r.ROID), Name: r.Name, Email: r.Email, Url: r.URL, IanaId: r.IANAID,
 		State: uint32(r.State), CertificateSha256: r.CertificateSHA256, Tlds: names(r.TLDs),
-		Currency: r.Currency, CreditLimitMinor: r.CreditLimit, BalanceMinor: tx.BalanceMinor(store.RegistrarAccount(r.ID), r.Currency),
+		Currency: r.Currency, CreditLimitMinor: r.CreditLimit, BalanceMinor: tx.AccountBalance(store.RegistrarAccount(r.ID), r.Currency).Minor(),
 		CreatedAtMs: cluster.UnixMilli(r.CreatedAt), UpdatedAtMs: cluster.UnixMilli(r.UpdatedAt), LowBalanceMinor: r.LowBalanceMinor,
 		PinsCertificates: r.PinsCertificates, House: r.House, WasOpened: wasOpened(tx, r),
 		ThinTlds: names(r.ThinTLDs), QueryRate: r.QueryRate, TransformRate: r.TransformRate, ChangeLimit: r.ChangeLimit, NoAutomation: r.NoAutomation,
 	}
 	for _, a := range r.OtherAccounts {
 		out.OtherAccounts = append(out.OtherAccounts, &fsmpb.Account{
-			Currency: a.Currency, CreditLimitMinor: a.CreditLimitMinor, BalanceMinor: tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency),
+			Currency: a.Currency, CreditLimitMinor: a.CreditLimitMinor, BalanceMinor: tx.AccountBalance(store.RegistrarAccount(r.ID), a.Currency).Minor(),
 		})
 	}
 	for i := range r.OwnCertificates {

@@ -14,6 +14,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 	"cadastre/test/clustertest"
 )
@@ -32,7 +33,7 @@ func TestAdminReads(t *testing.T) {
 		tx.PutRegistrar(&registry.Registrar{ID: "reg-a", ROID: "R1-REG", Name: "A", State: registry.RegistrarActive,
 			PasswordHash: "secret", TLDs: []registry.DomainName{"example"}, Currency: "EUR", CreditLimit: 5, CreatedAt: created})
 		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount("reg-a"),
-			AmountMinor: 77, Currency: "EUR", At: created})
+			Amount: money.Of(77), Currency: "EUR", At: created})
 	})
 	admin, ctx := c.dial(t, "n2"), clustertest.Context(t)
 
@@ -109,7 +110,7 @@ func TestWaitSettledLeavesTheArchive(t *testing.T) {
 	for range 8 { // more than one step takes
 		clustertest.Update(t, n.store, func(tx *store.Tx) {
 			tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount("reg-a"),
-				AmountMinor: 1, Currency: "EUR", At: now, Text: strings.Repeat("x", 100_000)})
+				Amount: money.Of(1), Currency: "EUR", At: now, Text: strings.Repeat("x", 100_000)})
 		})
 	}
 	clustertest.Update(t, n.store, func(tx *store.Tx) {

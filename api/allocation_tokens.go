@@ -75,7 +75,7 @@ type NewAllocationToken struct {
 }
 
 func createAllocationToken(c *call, in *createAllocationTokenInput) (*NewAllocationToken, error) {
-	price, err := c.priceUnder(cmp.Or(in.Name, in.TLD), in.Price)
+	minor, err := c.priceUnder(cmp.Or(in.Name, in.TLD), in.Price)
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +83,7 @@ func createAllocationToken(c *call, in *createAllocationTokenInput) (*NewAllocat
 	sum := sha256.Sum256([]byte(token))
 	outcome, err := c.execute(in.Reason, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: &fsmpb.AllocationTokenCreate{
 		TokenSha256: sum[:], Name: string(in.Name), Tld: string(in.TLD), Registrar: string(in.Registrar), Unlimited: in.Unlimited,
-		ValidFromMs: in.ValidFrom.unixMilli(), ValidUntilMs: in.ValidUntil.unixMilli(), PriceMinor: price,
+		ValidFromMs: in.ValidFrom.unixMilli(), ValidUntilMs: in.ValidUntil.unixMilli(), PriceMinor: minor,
 		DiscountPercent: in.DiscountPercent, UnlocksReserved: in.UnlocksReserved, IncludesPremium: in.Premium, Auction: in.Auction,
 	}}})
 	if err != nil {

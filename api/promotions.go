@@ -115,11 +115,11 @@ func putPromotion(c *call, in *putPromotionInput) (*Outcome, error) {
 		Registrars: in.Registrars, DiscountPercent: in.DiscountPercent, IncludesPremium: in.Premium,
 	}
 	if in.Price != nil {
-		price, err := c.priceUnder(in.TLD, in.Price)
+		minor, err := c.priceUnder(in.TLD, in.Price)
 		if err != nil {
 			return nil, err
 		}
-		p.PriceMinor = *price
+		p.PriceMinor = *minor
 	}
 	return in.replace(c, in.Reason, p)
 }

@@ -186,7 +186,7 @@ func listAccounts(c *call, in *registrarPath) (*Accounts, error) {
 	return out, c.withRegistrar(in.ID, func(tx *store.ReadTx, r *registry.Registrar) {
 		out.Accounts = converted(r.Accounts(), func(a registry.Account) Account {
 			return Account{
-				Currency: a.Currency, Balance: registry.FormatAmount(tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency), a.Currency),
+				Currency: a.Currency, Balance: tx.AccountBalance(store.RegistrarAccount(r.ID), a.Currency).Format(a.Currency),
 				CreditLimit: registry.FormatAmount(a.CreditLimitMinor, a.Currency), LowBalance: registry.FormatAmount(a.LowBalanceMinor, a.Currency),
 			}
 		})

@@ -65,8 +65,8 @@ func (c *call) priceUnder(name registry.DomainName, price *amount) (minor *int64
 func pricesOf(tld *registry.TLD, p policy.Prices, years uint32) Prices {
 	return Prices{
 		Currency: tld.Policy.Currency, Class: cmp.Or(p.Class, "standard"),
-		Create: registry.FormatAmount(p.CreateMinor(years), tld.Policy.Currency), Renew: registry.FormatAmount(p.RenewMinor(years), tld.Policy.Currency),
-		Transfer: registry.FormatAmount(p.TransferMinor(years), tld.Policy.Currency), Restore: registry.FormatAmount(p.RestoreMinor(), tld.Policy.Currency),
+		Create: p.CreatePrice(years).Format(tld.Policy.Currency), Renew: p.RenewPrice(years).Format(tld.Policy.Currency),
+		Transfer: p.TransferPrice(years).Format(tld.Policy.Currency), Restore: p.RestorePrice().Format(tld.Policy.Currency),
 	}
 }
 
@@ -137,7 +137,7 @@ func checkDomain(c *call, in *checkDomainInput) (*Availability, error) {
 		if out.Prices = pricesOf(tld, prices, out.Years); obstacle != nil || closed != nil {
 			out.Reason = problemOf(cmp.Or(obstacle, closed)).Detail
 		}
-		out.Prices.Create = registry.FormatAmount(registry.Sum(prices.CreateMinor(out.Years), policy.DropFeeMinor(tx, tld, in.Name)), tld.Policy.Currency)
+		out.Prices.Create = prices.CreatePrice(out.Years).Plus(policy.DropFee(tx, tld, in.Name)).Format(tld.Policy.Currency)
 		return nil
 	})
 	if err == nil && !c.isStaff() {
@@ -174,7 +174,7 @@ func (c *call) quote(out *Availability) error {
 	}
 	for _, quote := range name.Quotes {
 		if price := byCommand[quote.Command]; price != nil && quote.Reason == "" {
-			*price = registry.FormatAmount(quote.PriceMinor, prices.Currency)
+			*price = quote.Price.Format(prices.Currency)
 		}
 	}
 	return nil

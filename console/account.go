@@ -11,6 +11,7 @@ import (
 	"cadastre/query/report"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -175,40 +176,40 @@ func (page *accountView) readNames(req *request, tx *store.ReadTx) (sum uint64) 
 
 // accountMessages returns the balance and how long it will last, as text.
 func (req *request) accountMessages(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) (title, subtitle string) {
-	title, subtitle = formatMoney(a.BalanceMinor, r.Currency), "Nothing was spent lately."
+	title, subtitle = formatMoney(money.Of(a.BalanceMinor), r.Currency), "Nothing was spent lately."
 	account, _ := r.Account(r.Currency)
-	left, tax := tx.SpendableMinor(r, account, 0)
-	dailySpend := a.DailySpendMinor(req.now)
-	if dailySpend > 0 {
+	left, tax := tx.Spendable(r, account, money.Amount{})
+	dailySpend := a.DailySpend(req.now)
+	if dailySpend.IsPositive() {
 		subtitle = "Spending is about " + formatAmount(dailySpend, r.Currency) + " a day."
 	}
 	switch {
 	case r.House:
 		return title, "This is the registry's own registrar. Its account shows what its names have cost, has no limit, and is not invoiced."
-	case left <= 0:
+	case !left.IsPositive():
 		title += ", nothing left to spend"
-	case dailySpend <= 0:
+	case !dailySpend.IsPositive():
 	case daysCovered(left, dailySpend) > 330: // a day without its year would mislead
 		title += ", enough for at least 11 months"
 	default:
 		title += ", enough until about " + formatTime(req.now.AddDate(0, 0, int(daysCovered(left, dailySpend))), "2 January")
 	}
-	if tax != 0 {
+	if !tax.IsZero() {
 		subtitle += " Of the balance, " + formatAmount(tax, r.Currency) + " is kept for tax that is not yet invoiced."
 	}
 	if _, isLow := tx.LowBalance(r, account); isLow {
-		subtitle += " The balance is below the warning level of " + formatAmount(r.LowBalanceMinor, r.Currency) + "."
+		subtitle += " The balance is below the warning level of " + formatAmount(money.Of(r.LowBalanceMinor), r.Currency) + "."
 	}
 	if r.CreditLimit == 0 {
 		return title, subtitle + " Below zero nothing can be registered or renewed: no credit is agreed."
 	}
-	return title, subtitle + " With the agreed credit the balance may go down to " + formatAmount(-r.CreditLimit, r.Currency) + "."
+	return title, subtitle + " With the agreed credit the balance may go down to " + formatAmount(money.Of(r.CreditLimit).Neg(), r.Currency) + "."
 }
 
 func (req *request) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) *accountMoney {
 	month := tx.Calendar().MonthOf(req.now)
 	account, _ := r.Account(r.Currency)
-	spendable, _ := tx.SpendableMinor(r, account, 0)
+	spendable, _ := tx.Spendable(r, account, money.Amount{})
 	m := &accountMoney{
 		Plot: plotBalance(r, a, spendable, req.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},
 		Month: sumsOfMonth(r, a.Month(month), month), Previous: month.Add(-1), Warning: registry.FormatAmount(r.LowBalanceMinor, r.Currency),

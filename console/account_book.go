@@ -12,6 +12,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -76,7 +77,7 @@ func (req *request) otherAccounts(tx *store.ReadTx, r *registry.Registrar) (acco
 		} {
 			links = append(links, link{Text: page[0], URL: withQuery(accountPath(r, page[1]), "currency", a.Currency)})
 		}
-		accounts = append(accounts, otherAccount{formatMoney(tx.BalanceMinor(store.RegistrarAccount(r.ID), a.Currency), a.Currency), req.allowed(links)})
+		accounts = append(accounts, otherAccount{formatMoney(tx.AccountBalance(store.RegistrarAccount(r.ID), a.Currency), a.Currency), req.allowed(links)})
 	}
 	return accounts
 }
@@ -91,7 +92,7 @@ func accountOpen(req *request, r *registry.Registrar) (*change, error) {
 				return nil, invalid("code", "Name a currency in which the registrar has no account yet")
 			}
 			return registrarPlan(r, &fsmpb.RegistrarUpdate{AddCurrencies: []string{code}}, "Open the account", "The account is open.",
-				[]difference{{Subject: "Account in " + code, After: formatAmount(0, code) + ", without credit"}}, "--add-currency", code), nil
+				[]difference{{Subject: "Account in " + code, After: formatAmount(money.Amount{}, code) + ", without credit"}}, "--add-currency", code), nil
 		},
 	}, nil
 }
@@ -136,14 +137,14 @@ func (req *request) completeCreditNote(book *fsmpb.BillingBook) error {
 	return req.view(func(tx *store.ReadTx) error {
 		i, err := invoice.Find(tx, registry.RegistrarID(book.GetRegistrar()), book.GetInvoice())
 		if err == nil {
-			book.Currency, book.AmountMinor = i.Currency, tx.ReturnableMinor(i)
+			book.Currency, book.AmountMinor = i.Currency, tx.Returnable(i).Minor()
 		}
 		return err
 	})
 }
 
 func bookingPlan(book *fsmpb.BillingBook, subject string, line []string) (*plan, error) {
-	amount := formatMoney(book.GetAmountMinor(), book.GetCurrency())
+	amount := formatMoney(money.Of(book.GetAmountMinor()), book.GetCurrency())
 	command := &fsmpb.Command{Reason: book.GetText(), Body: &fsmpb.Command_BillingBook{BillingBook: book}}
 	if book.GetReference() != "" {
 		line = append(line, "--reference", book.GetReference())
@@ -171,7 +172,7 @@ func accountReverse(req *request, r *registry.Registrar) (*change, error) {
 					return invalid("row", "The account has no payment, fee or credit with this number")
 				}
 				what, _ := ledgerKindNames(row.Kind)
-				book := &fsmpb.BillingBook{Registrar: string(r.ID), Kind: billing.BookReversal, Undoes: number, AmountMinor: row.AmountMinor, Currency: row.Currency, Text: req.value("text")}
+				book := &fsmpb.BillingBook{Registrar: string(r.ID), Kind: billing.BookReversal, Undoes: number, AmountMinor: row.Amount.Minor(), Currency: row.Currency, Text: req.value("text")}
 				line := []string{"billing", "reverse", string(r.ID), fmt.Sprint(number)}
 				if book.BookedOn = req.value("booked-on"); book.GetBookedOn() != "" {
 					line = append(line, "--booked-on", book.GetBookedOn())

@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
@@ -30,7 +31,7 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 			if err != nil || minor == 0 {
 				return nil, cmp.Or(err, invalid("amount", "There is nothing to book"))
 			}
-			amount := signedAmount(minor, r.Currency) + " " + r.Currency
+			amount := signedAmount(money.Of(minor), r.Currency) + " " + r.Currency
 			update := &fsmpb.RegistrarUpdate{DepositMinor: &minor, DepositReference: req.value("reference"), AccountCurrency: otherCurrency(r)}
 			rows, flags := []difference{{Subject: "Payment", After: amount}}, currencyFlags(r, "--deposit="+registry.FormatAmount(minor, r.Currency))
 			if reference := update.GetDepositReference(); reference != "" {
@@ -47,8 +48,8 @@ func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 			p := registrarPlan(r, update, "Book "+amount, "Booked "+amount+".", rows, flags...)
 			p.Dangerous = true
 			return p, req.view(func(tx *store.ReadTx) error { // not a row, or every registration meanwhile would be a conflict
-				balance := tx.BalanceMinor(store.RegistrarAccount(r.ID), r.Currency)
-				p.Notes = []string{"The balance goes from " + formatAmount(balance, r.Currency) + " to " + formatAmount(registry.Sum(balance, minor), r.Currency) + "."}
+				balance := tx.AccountBalance(store.RegistrarAccount(r.ID), r.Currency)
+				p.Notes = []string{"The balance goes from " + formatAmount(balance, r.Currency) + " to " + formatAmount(balance.Plus(money.Of(minor)), r.Currency) + "."}
 				return nil
 			})
 		},
@@ -67,18 +68,18 @@ func accountWarning(req *request, r *registry.Registrar) (*change, error) {
 
 // accountLimit changes the one amount that the update has.
 func (req *request) accountLimit(r *registry.Registrar, what, subtitle, flag string, update *fsmpb.RegistrarUpdate, minor *int64) *change {
-	before := *minor
+	beforeMinor := *minor
 	update.AccountCurrency = otherCurrency(r)
 	return &change{
 		Head: accountHead(r, "Change the "+what, subtitle), Back: accountPath(r), Subject: r.ROID,
-		Fields: currencyFields(r, field{Name: "amount", Label: "Amount in " + r.Currency, Value: registry.FormatAmount(before, r.Currency), Required: true}),
+		Fields: currencyFields(r, field{Name: "amount", Label: "Amount in " + r.Currency, Value: registry.FormatAmount(beforeMinor, r.Currency), Required: true}),
 		Plan: func() (_ *plan, err error) {
 			if *minor, err = req.parseAmount(r.Currency); err != nil || *minor < 0 {
 				return nil, cmp.Or(err, invalid("amount", "The amount cannot be negative"))
 			}
 			var rows []difference
-			if *minor != before {
-				rows = []difference{{Subject: "The " + what, Before: formatAmount(before, r.Currency), After: formatAmount(*minor, r.Currency)}}
+			if *minor != beforeMinor {
+				rows = []difference{{Subject: "The " + what, Before: formatAmount(money.Of(beforeMinor), r.Currency), After: formatAmount(money.Of(*minor), r.Currency)}}
 			}
 			p := registrarPlan(r, update, "Change the "+what, "The "+what+" is changed.", rows, currencyFlags(r, flag, registry.FormatAmount(*minor, r.Currency))...)
 			p.Dangerous = update.CreditLimitMinor != nil

@@ -8,6 +8,7 @@ import (
 	"cadastre/query/listing"
 	"cadastre/query/report"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -56,11 +57,11 @@ func ledgerKindNames(kind store.LedgerKind) (one, all string) {
 	}
 }
 
-func signedAmount(minor int64, currency string) string {
-	if minor > 0 {
-		return "+" + formatAmount(minor, currency)
+func signedAmount(amount money.Amount, currency string) string {
+	if amount.IsPositive() {
+		return "+" + formatAmount(amount, currency)
 	}
-	return formatAmount(minor, currency)
+	return formatAmount(amount, currency)
 }
 
 // entryColumns are named as in the statement of the command line.
@@ -91,8 +92,8 @@ func (req *request) seesChargedName(tx *store.ReadTx, e *report.Entry) bool {
 func entryRow(e *report.Entry, isLinked bool) row {
 	number := strconv.FormatUint(e.Number, 10)
 	what, _ := ledgerKindNames(e.Kind)
-	name, amount := accountNameCell(e.Object, isLinked), priceCell(e.ChangeMinor, e.Currency)
-	amount.Text = signedAmount(e.ChangeMinor, e.Currency)
+	name, amount := accountNameCell(e.Object, isLinked), priceCell(e.Change, e.Currency)
+	amount.Text = signedAmount(e.Change, e.Currency)
 	var years, undoes cell
 	if e.Years > 0 {
 		years = cell{Text: counted(e.Years, "year", "years"), Value: formatCount(e.Years), Class: "nw"}
@@ -108,7 +109,7 @@ func entryRow(e *report.Entry, isLinked bool) row {
 	}
 	return row{Cursor: number, Cells: []cell{
 		{Text: number, Class: "soft"}, {Text: formatMinute(e.At), Value: formatISO(e.At), Class: "soft nw"}, {Text: what, Value: e.Kind.String()},
-		name, years, amount, priceCell(e.BalanceMinor, e.Currency), {Text: e.Currency}, undoes, {Text: e.Reference}, {Text: e.Text}, {Text: e.Invoice},
+		name, years, amount, priceCell(e.Balance, e.Currency), {Text: e.Currency}, undoes, {Text: e.Reference}, {Text: e.Text}, {Text: e.Invoice},
 	}}
 }
 
@@ -201,7 +202,7 @@ func sumsOfMonth(r *registry.Registrar, m ledger.Month, now registry.Month) mont
 		if kind := store.LedgerKind(i); sum.Count > 0 {
 			_, text := ledgerKindNames(kind)
 			address := withQuery(accountPath(r, "ledger"), "kind", kind.String(), "month", m.String(), "currency", otherCurrency(r))
-			sums.Kinds = append(sums.Kinds, kindSum{text, address, signedAmount(sum.Minor, r.Currency), sum.Count})
+			sums.Kinds = append(sums.Kinds, kindSum{text, address, signedAmount(sum.Amount, r.Currency), sum.Count})
 		}
 	}
 	return sums
@@ -223,7 +224,7 @@ func accountMonths(req *request, r *registry.Registrar) (*list, error) {
 	for month := calendar.MonthOf(req.now); month >= calendar.MonthOf(r.CreatedAt); month-- {
 		m := a.Month(month)
 		name := cell{Text: formatTime(m.Begin(), "January 2006"), Value: m.String(), URL: statementPath(r, month)}
-		l.Rows = append(l.Rows, row{Cells: []cell{name, priceCell(m.OpeningMinor, r.Currency), priceCell(m.ClosingMinor, r.Currency)}})
+		l.Rows = append(l.Rows, row{Cells: []cell{name, priceCell(m.Opening, r.Currency), priceCell(m.Closing, r.Currency)}})
 	}
 	return l, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"cadastre/query/ledger"
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 const (
@@ -32,42 +33,42 @@ type balanceMark struct {
 	Text string
 }
 
-func plotBalance(r *registry.Registrar, a *ledger.Account, spendableMinor int64, now time.Time) *balancePlot {
+func plotBalance(r *registry.Registrar, a *ledger.Account, spendable money.Amount, now time.Time) *balancePlot {
 	first := now.UTC().Truncate(24*time.Hour).AddDate(0, 0, -balancePastDays)
-	balances := make([]int64, balancePastDays+1)
+	balances := make([]money.Amount, balancePastDays+1)
 	for i := range balances {
-		balances[i] = a.ClosingMinor(first.AddDate(0, 0, i))
+		balances[i] = a.Closing(first.AddDate(0, 0, i))
 	}
-	dailySpend, ahead := max(0, a.DailySpendMinor(now)), int64(balanceComingDays)
-	if dailySpend > 0 {
-		ahead = min(ahead, daysCovered(max(0, spendableMinor), dailySpend))
+	dailySpend, ahead := a.DailySpend(now).AtLeastZero(), int64(balanceComingDays)
+	if dailySpend.IsPositive() {
+		ahead = min(ahead, daysCovered(spendable.AtLeastZero(), dailySpend))
 	}
-	expected := registry.Sum(a.BalanceMinor, -registry.Times(dailySpend, ahead))
-	least, most := registry.Least(balances[0], balances...), registry.Most(balances[0], balances...)
-	low := -roundBalanceUp(-registry.InHundredths(registry.Least(0, least, expected)))
-	high := roundBalanceUp(registry.InHundredths(registry.Most(100_00, most, r.LowBalanceMinor)))
+	expected := money.Of(a.BalanceMinor).Minus(dailySpend.Times(ahead))
+	least, most := money.Min(balances[0], balances...), money.Max(balances[0], balances...)
+	low := -roundBalanceUp(-money.Min(money.Amount{}, least, expected).Hundredths())
+	high := roundBalanceUp(money.Max(money.Of(100_00), most, money.Of(r.LowBalanceMinor)).Hundredths())
 	x := func(day int) int { return day * balanceWidth / (balancePastDays + balanceComingDays) }
-	y := func(minor int64) int {
-		return balanceBottom - int(float64(registry.InHundredths(minor)-low)/float64(high-low)*(balanceBottom-balanceTop))
+	y := func(amount money.Amount) int {
+		return balanceBottom - int(float64(amount.Hundredths()-low)/float64(high-low)*(balanceBottom-balanceTop))
 	}
-	short := func(minor int64) string { return shortAmount(minor, r.Currency) }
+	short := func(amount money.Amount) string { return shortAmount(amount, r.Currency) }
 	p := &balancePlot{
 		Label: fmt.Sprintf("Balance since %s: between %s and %s %s, %s now",
-			formatDay(first), short(least), short(most), r.Currency, short(a.BalanceMinor)),
+			formatDay(first), short(least), short(most), r.Currency, short(money.Of(a.BalanceMinor))),
 		Today: x(balancePastDays), Weeks: table{Label: "Balance by week", Columns: []column{{Label: "Day"}, {Label: "Balance", Right: true}}},
 	}
 	var points []string
-	for i, minor := range balances {
-		points = append(points, fmt.Sprint(x(i), y(minor)))
+	for i, balance := range balances {
+		points = append(points, fmt.Sprint(x(i), y(balance)))
 		if (balancePastDays-i)%7 == 0 {
-			p.Weeks.Rows = append(p.Weeks.Rows, row{Cells: []cell{{Text: formatDay(first.AddDate(0, 0, i))}, priceCell(minor, r.Currency)}})
+			p.Weeks.Rows = append(p.Weeks.Rows, row{Cells: []cell{{Text: formatDay(first.AddDate(0, 0, i))}, priceCell(balance, r.Currency)}})
 		}
 	}
 	p.Line = "M" + strings.Join(points, "L")
-	p.Area = fmt.Sprintf("%sV%dH0Z", p.Line, y(0))
+	p.Area = fmt.Sprintf("%sV%dH0Z", p.Line, y(money.Amount{}))
 	p.Forecast = fmt.Sprintf("M%sL%d %d", points[balancePastDays], x(balancePastDays+int(ahead)), y(expected))
 	for _, level := range []int64{low, (low + high) / 2, high} {
-		p.Levels = append(p.Levels, balanceMark{y(level), short(level)})
+		p.Levels = append(p.Levels, balanceMark{y(money.Of(level)), short(money.Of(level))})
 	}
 	for i := 2; i < balancePastDays+balanceComingDays-1; i++ {
 		if day := first.AddDate(0, 0, i); day.Day() == 1 {
@@ -75,14 +76,14 @@ func plotBalance(r *registry.Registrar, a *ledger.Account, spendableMinor int64,
 		}
 	}
 	if r.LowBalanceMinor > 0 {
-		p.Warning = &balanceMark{y(r.LowBalanceMinor), "warning below " + short(r.LowBalanceMinor)}
+		p.Warning = &balanceMark{y(money.Of(r.LowBalanceMinor)), "warning below " + short(money.Of(r.LowBalanceMinor))}
 	}
 	return p
 }
 
 // daysCovered returns for how many whole days an amount lasts.
-func daysCovered(minor, dailyMinor int64) int64 {
-	return registry.InHundredths(minor) / max(1, registry.InHundredths(dailyMinor))
+func daysCovered(amount, daily money.Amount) int64 {
+	return amount.Hundredths() / max(1, daily.Hundredths())
 }
 
 // roundBalanceUp returns the next number with one digit before its zeros.

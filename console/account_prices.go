@@ -6,6 +6,7 @@ import (
 
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -56,8 +57,8 @@ func accountPrices(req *request, r *registry.Registrar) (*list, error) {
 func accountPriceRows(tld *registry.TLD, from time.Time) (rows []row) {
 	usual := policy.UsualPrices(tld, from)
 	holding := registry.PriceChange{
-		From: from, CreatePriceMinor: usual.CreateMinor(1), RenewPriceMinor: usual.RenewMinor(1),
-		TransferPriceMinor: usual.TransferMinor(1), RestorePriceMinor: usual.RestoreMinor(),
+		From: from, CreatePriceMinor: usual.CreatePrice(1).Minor(), RenewPriceMinor: usual.RenewPrice(1).Minor(),
+		TransferPriceMinor: usual.TransferPrice(1).Minor(), RestorePriceMinor: usual.RestorePrice().Minor(),
 	}
 	for i, c := range append([]registry.PriceChange{holding}, tld.Policy.PriceChanges...) {
 		if i > 0 && !c.From.After(from) {
@@ -69,8 +70,8 @@ func accountPriceRows(tld *registry.TLD, from time.Time) (rows []row) {
 		rows = append(rows, row{Cells: []cell{
 			{Text: idn.Display(string(tld.Name)), Value: string(tld.Name), Class: "m"}, {Text: formatDay(c.From), Value: formatISO(c.From)},
 			{Text: cmp.Or(c.Class, "standard")}, {Text: tld.Policy.Currency},
-			priceCell(c.CreatePriceMinor, tld.Policy.Currency), priceCell(c.RenewPriceMinor, tld.Policy.Currency),
-			priceCell(c.TransferPriceMinor, tld.Policy.Currency), priceCell(c.RestorePriceMinor, tld.Policy.Currency),
+			priceCell(money.Of(c.CreatePriceMinor), tld.Policy.Currency), priceCell(money.Of(c.RenewPriceMinor), tld.Policy.Currency),
+			priceCell(money.Of(c.TransferPriceMinor), tld.Policy.Currency), priceCell(money.Of(c.RestorePriceMinor), tld.Policy.Currency),
 		}})
 	}
 	return rows
@@ -102,14 +103,14 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 				if tld.Policy.Currency != r.Currency {
 					return true
 				}
-				price, then := policy.Price(tx, tld, policy.Renewal(d, 1, d.ExpiresAt)).Minor, cell{Text: "Renewed automatically"}
+				price, then := policy.Price(tx, tld, policy.Renewal(d, 1, d.ExpiresAt)).Amount, cell{Text: "Renewed automatically"}
 				if !tld.Policy.AutoRenew {
 					then = cell{Text: "Deleted unless renewed", Class: "st warn"}
 				}
 				name := accountNameCell(string(d.Name), isLinked)
-				at.sumMinor = registry.Sum(at.sumMinor, price)
+				at.sum = at.sum.Plus(price)
 				return yield(row{Cursor: at.format(d.Name), Key: string(d.Name), Cells: []cell{
-					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, priceCell(price, r.Currency), priceCell(at.sumMinor, r.Currency),
+					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, priceCell(price, r.Currency), priceCell(at.sum, r.Currency),
 				}})
 			})
 		},

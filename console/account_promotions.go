@@ -7,6 +7,7 @@ import (
 
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -38,11 +39,11 @@ func accountPromotions(req *request, r *registry.Registrar) (*list, error) {
 
 func promotionText(p *registry.Promotion, currency string) string {
 	listed := func(values any) string { return strings.ReplaceAll(strings.Trim(fmt.Sprint(values), "[]"), " ", ", ") }
-	price, names := formatMoney(p.PriceMinor, currency)+" a year, or a restore,", "without"
+	price, names := formatMoney(money.Of(p.PriceMinor), currency)+" a year, or a restore,", "without"
 	if p.DiscountPercent != 0 {
 		price = fmt.Sprintf("%d%% off", p.DiscountPercent)
 	} else if !strings.Contains(listed(p.Operations), string(registry.OperationRestore)) {
-		price = formatMoney(p.PriceMinor, currency) + " a year"
+		price = formatMoney(money.Of(p.PriceMinor), currency) + " a year"
 	}
 	if p.IncludesPremium {
 		names = "with"

@@ -11,6 +11,7 @@ import (
 	"cadastre/query/ledger"
 	"cadastre/query/report"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -79,7 +80,7 @@ func accountStatement(req *request) error {
 	if err := cmp.Or(err, page.readEntries(req, a, r.Currency)); err != nil {
 		return err
 	}
-	subtitle := fmt.Sprintf("From %s to %s. Times are UTC.", formatAmount(m.OpeningMinor, r.Currency), formatMoney(m.ClosingMinor, r.Currency))
+	subtitle := fmt.Sprintf("From %s to %s. Times are UTC.", formatAmount(m.Opening, r.Currency), formatMoney(m.Closing, r.Currency))
 	if page.Issuer != nil && page.Issuer.TimeZone != "" {
 		subtitle += " Months end at midnight in " + page.Issuer.TimeZone + "."
 	}
@@ -102,16 +103,16 @@ func (req *request) eachEntryOf(a *ledger.Account, m *ledger.Month, after string
 }
 
 func (page *statementView) readEntries(req *request, a *ledger.Account, currency string) error {
-	balance := func(text string, minor int64) row {
-		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: priceCell(minor, currency), 11: {}}}
+	balance := func(text string, amount money.Amount) row {
+		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: priceCell(amount, currency), 11: {}}}
 	}
 	m, first := &page.Month.Month, "Opening balance"
 	if req.value("after") != "" {
 		first = "Brought forward"
 	}
-	rows, last := []row{balance(first, m.ClosingMinor)}, balance("Closing balance", m.ClosingMinor)
+	rows, last := []row{balance(first, m.Closing)}, balance("Closing balance", m.Closing)
 	err := req.eachEntryOf(a, m, req.value("after"), func(e *report.Entry) bool {
-		switch before := registry.Sum(e.BalanceMinor, -e.ChangeMinor); len(rows) - 1 {
+		switch before := e.Balance.Minus(e.Change); len(rows) - 1 {
 		case 0:
 			rows[0] = balance(first, before)
 		case statementRows:

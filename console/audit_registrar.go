@@ -9,6 +9,7 @@ import (
 
 	"cadastre/query/history"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -64,7 +65,7 @@ type registrarStep struct {
 	registrar *registry.Registrar
 	isFirst   bool
 	changed   []registrarPart
-	paidMinor []int64
+	paid      []money.Amount
 }
 
 // registrarStepOf reads the step once for both its action and its way back: finding a payment in
@@ -79,7 +80,7 @@ func (a *auditReader) registrarStepOf(c *store.Change) *registrarStep {
 	before := history.Before(a.tx, c.ROID, c.Index, c.InEntry)
 	s := &registrarStep{change: new(*c), registrar: c.Content.Registrar(), isFirst: before == nil}
 	if !s.isFirst {
-		s.changed, s.paidMinor = changedParts(before, c.Content), paymentAmounts(a.tx, s.registrar, c.Index)
+		s.changed, s.paid = changedParts(before, c.Content), paymentAmounts(a.tx, s.registrar, c.Index)
 	}
 	a.registrar = s
 	return s
@@ -93,12 +94,12 @@ func (s *registrarStep) action() string {
 		case "State":
 			actions = append(actions, "State set to "+r.State.String())
 		case "Credit limit":
-			actions = append(actions, "Credit limit set to "+formatAmount(r.CreditLimit, r.Currency))
+			actions = append(actions, "Credit limit set to "+formatAmount(money.Of(r.CreditLimit), r.Currency))
 		default:
 			actions = append(actions, part.label+" changed")
 		}
 	}
-	switch paid := s.paidMinor; {
+	switch paid := s.paid; {
 	case len(paid) == 1:
 		actions = append(actions, "Payment of "+signedAmount(paid[0], r.Currency)+" booked")
 	case len(paid) > 1: // the ledger does not say which command of an entry made a row
@@ -110,7 +111,7 @@ func (s *registrarStep) action() string {
 // undoHint fills in the form with the values from before, unless that would take back a later
 // change too.
 func (s *registrarStep) undoHint(tx *store.ReadTx) undoHint {
-	r, changed, paid := s.registrar, s.changed, s.paidMinor
+	r, changed, paid := s.registrar, s.changed, s.paid
 	if s.isFirst {
 		return undoHint{text: "Disable it", role: registry.PolicyRole, address: withQuery(accountPath(r, "change"), "state", registry.RegistrarDisabled.String())}
 	}
@@ -121,7 +122,7 @@ func (s *registrarStep) undoHint(tx *store.ReadTx) undoHint {
 	case len(changed) == 0 && (isAgain || !isKnown || len(paid) > 1): // it may be corrected already
 		return undoHint{text: "See the ledger", role: registry.FinanceRole, address: withQuery(accountPath(r, "ledger"), "kind", store.LedgerDeposit.String())}
 	case len(changed) == 0:
-		return byForm(registry.FinanceRole, withQuery(accountPath(r, "deposit"), "amount", registry.FormatAmount(-paid[0], r.Currency), "preview", "1"))
+		return byForm(registry.FinanceRole, withQuery(accountPath(r, "deposit"), "amount", paid[0].Neg().Format(r.Currency), "preview", "1"))
 	case isAgain:
 		return undoHint{text: changedAgain}
 	case !isKnown || len(paid) > 0 || slices.ContainsFunc(changed, func(p registrarPart) bool { return p.page != changed[0].page }):
@@ -157,15 +158,15 @@ func isChangedAgain(tx *store.ReadTx, c *store.Change, parts []registrarPart) (i
 
 // paymentAmounts returns what an entry of the log paid into the registrar's account; a correction
 // is negative.
-func paymentAmounts(tx *store.ReadTx, r *registry.Registrar, index uint64) (amountsMinor []int64) {
+func paymentAmounts(tx *store.ReadTx, r *registry.Registrar, index uint64) (amounts []money.Amount) {
 	for _, row := range tx.PostingsOf(index) {
 		switch account := store.RegistrarAccount(r.ID); {
 		case row.Kind != store.LedgerDeposit:
 		case row.To == account:
-			amountsMinor = append(amountsMinor, row.AmountMinor)
+			amounts = append(amounts, row.Amount)
 		case row.From == account:
-			amountsMinor = append(amountsMinor, -row.AmountMinor)
+			amounts = append(amounts, row.Amount.Neg())
 		}
 	}
-	return amountsMinor
+	return amounts
 }

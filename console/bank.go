@@ -66,7 +66,7 @@ func listBankPayments(req *request) (*list, error) {
 func paymentRow(p *invoice.BankPayment, mayDecide bool) row {
 	key := fmt.Sprint(p.Number)
 	r := row{Cursor: key, Cells: []cell{
-		{Text: key}, {Text: p.Day, Class: "nw"}, priceCell(p.AmountMinor(), p.Currency), {Text: p.Currency},
+		{Text: key}, {Text: p.Day, Class: "nw"}, priceCell(p.Value(), p.Currency), {Text: p.Currency},
 		{Text: upperFirst(p.Outcome())}, {Text: p.Payer}, {Text: p.Text}, {Text: p.Reference, Class: "m"}, {},
 	}}
 	if mayDecide && p.State != string(store.BankBooked) {

@@ -17,6 +17,7 @@ import (
 	"cadastre/internal/streams"
 	"cadastre/query/invoice"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -164,7 +165,7 @@ func resumeInvoices(req *request) (*change, error) {
 			for _, i := range command.GetBillingResume().GetInvoices() {
 				after := "Void"
 				if i.GetRegistrar() != "" {
-					after = i.GetRegistrar() + ", " + formatMoney(registry.Sum(i.GetNetMinor(), i.GetTaxMinor()), i.GetCurrency())
+					after = i.GetRegistrar() + ", " + formatMoney(money.Of(i.GetNetMinor()).Plus(money.Of(i.GetTaxMinor())), i.GetCurrency())
 				}
 				p.Rows = append(p.Rows, difference{Subject: i.GetNumber(), Before: "Lost", After: after})
 			}

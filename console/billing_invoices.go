@@ -76,12 +76,12 @@ func (req *request) invoiceRow(i *store.Invoice, open invoice.OpenInvoice) row {
 	if !s.Recovered {
 		number.URL, ubl = home+pathTo("invoices", s.Number+".pdf"), cell{Text: "XML", URL: home + pathTo("invoices", s.Number+".xml")}
 	}
-	if i.NetMinor > 0 {
+	if i.Net.IsPositive() {
 		correct = linkCell(req.allowedLink("Credit note", withQuery(home+"/book", "kind", "credit", "invoice", s.Number)))
 	}
 	return row{Cursor: fmt.Sprint(i.Sequence), Cells: []cell{
 		number, what, {Text: s.Registrar}, {Text: s.Month, Class: "nw"}, {Text: s.IssuedOn},
-		{Text: s.Net}, {Text: s.Tax}, priceCell(i.GrossMinor(), i.Currency), {Text: s.Currency}, state, ubl, correct,
+		{Text: s.Net}, {Text: s.Tax}, priceCell(i.Gross(), i.Currency), {Text: s.Currency}, state, ubl, correct,
 	}}
 }
 

@@ -131,7 +131,7 @@ func effectsOfRenewal(tx *store.ReadTx, d *registry.Domain, c *fsmpb.DomainServe
 	term.After = formatDay(policy.AddYears(d.ExpiresAt, years))
 	price := difference{Subject: "Charge to " + sponsorName(tx, d.Sponsor), After: "Nothing"}
 	if !c.GetFree() {
-		price.After = registry.FormatMoney(policy.Price(tx, tld, policy.Renewal(d, years, tx.Now())).Minor, tld.Policy.Currency)
+		price.After = policy.Price(tx, tld, policy.Renewal(d, years, tx.Now())).Amount.FormatWithCurrency(tld.Policy.Currency)
 	}
 	return []difference{term, price}
 }

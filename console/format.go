@@ -8,12 +8,13 @@ import (
 
 	"cadastre/query/listing"
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // templateFunctions returns the functions that all templates may call.
 func templateFunctions() template.FuncMap {
 	return template.FuncMap{
-		"day": formatDay, "minute": formatMinute, "iso": formatISO, "amount": formatAmount, "join": strings.Join, "query": withQuery,
+		"day": formatDay, "minute": formatMinute, "iso": formatISO, "join": strings.Join, "query": withQuery,
 		"names":   listing.WithWrittenNames,
 		"refusal": listing.RefusalWithWrittenNames,
 		"count":   func(n any) string { return groupDigits(fmt.Sprint(n)) },
@@ -39,21 +40,21 @@ func formatTime(t time.Time, layout string) string {
 }
 
 // formatAmount writes an amount as −4,114.00, with the decimals of its currency.
-func formatAmount(minor int64, currency string) string {
-	return groupDigits(registry.FormatAmount(minor, currency))
+func formatAmount(amount money.Amount, currency string) string {
+	return groupDigits(amount.Format(currency))
 }
 
 // shortAmount is formatAmount without decimals that are all zero.
-func shortAmount(minor int64, currency string) string {
-	if registry.WholeAmounts.Holds(minor) {
-		return groupDigits(registry.WholeAmounts.Format(minor))
+func shortAmount(amount money.Amount, currency string) string {
+	if amount.Fits(registry.WholeAmounts) {
+		return groupDigits(amount.FormatIn(registry.WholeAmounts))
 	}
-	return formatAmount(minor, currency)
+	return formatAmount(amount, currency)
 }
 
 // formatMoney is formatAmount with the currency behind it.
-func formatMoney(minor int64, currency string) string {
-	return formatAmount(minor, currency) + " " + currency
+func formatMoney(amount money.Amount, currency string) string {
+	return formatAmount(amount, currency) + " " + currency
 }
 
 type integer interface {

@@ -159,7 +159,7 @@ func showCompetitors(req *request) error {
 		for a := range req.visibleIn(tx).LaunchApplications(visible.LaunchFilter{Name: name}) {
 			r := competitor{Application: a, State: applicationState(a.Status, a.StatusName), Marks: marksOf(tx, a)}
 			if price, found := tx.LedgerRow(a.ReservedRow); found {
-				r.SetAside = formatMoney(price.AmountMinor, price.Currency)
+				r.SetAside = formatMoney(price.Amount, price.Currency)
 			}
 			for _, d := range launchDecisions {
 				if req.has(registry.PolicyRole) && d.blockingReason(tx, a) == "" {

@@ -10,6 +10,7 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/query/listing"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -76,7 +77,7 @@ type orderItem struct {
 	transfer *registry.Transfer
 	tld      *registry.TLD
 
-	priceMinor int64
+	price      money.Amount
 	priceClass string
 	changes    []difference
 	problem    string

@@ -108,7 +108,7 @@ func (o *ordering) offerText() string {
 	case i.problem != "":
 		return displayOrderName(i.name) + " is not available: " + strings.TrimSuffix(i.problem, ".") + "."
 	default:
-		return displayOrderName(i.name) + " is available, for " + formatMoney(i.priceMinor, i.tld.Policy.Currency) + "."
+		return displayOrderName(i.name) + " is available, for " + formatMoney(i.price, i.tld.Policy.Currency) + "."
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"cadastre/epp/orders"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 const (
@@ -92,8 +93,8 @@ func (o *ordering) plan() (*plan, error) {
 	err = o.within(func() error {
 		for currency, sum := range sumsOf(possibleItems(items)) {
 			account, _ := o.registrar.Account(currency)
-			spendable, _ := o.tx.SpendableMinor(o.registrar, account, sum)
-			isCovered = isCovered && !registry.IsMore(sum, max(0, spendable))
+			spendable, _ := o.tx.Spendable(o.registrar, account, sum)
+			isCovered = isCovered && !sum.Greater(spendable.AtLeastZero())
 		}
 		return nil
 	})
@@ -101,11 +102,11 @@ func (o *ordering) plan() (*plan, error) {
 }
 
 // sumsOf adds up the prices by currency.
-func sumsOf(items []*orderItem) map[string]int64 {
-	sums := map[string]int64{}
+func sumsOf(items []*orderItem) map[string]money.Amount {
+	sums := map[string]money.Amount{}
 	for _, i := range items {
 		if i.tld != nil { // contacts and hosts have none, and cost nothing
-			sums[i.tld.Policy.Currency] = registry.Sum(sums[i.tld.Policy.Currency], i.priceMinor)
+			sums[i.tld.Policy.Currency] = sums[i.tld.Policy.Currency].Plus(i.price)
 		}
 	}
 	return sums
@@ -174,9 +175,9 @@ func (o *ordering) quote(items []*orderItem) error {
 }
 
 func (o *ordering) agree(i *orderItem, quote orders.Quote) {
-	i.problem, i.priceClass, i.priceMinor = cmp.Or(i.problem, quote.Reason), quote.Class, quote.PriceMinor
-	amount, currency := registry.FormatAmount(i.priceMinor, i.tld.Policy.Currency), i.tld.Policy.Currency
-	price := formatMoney(i.priceMinor, currency)
+	i.problem, i.priceClass, i.price = cmp.Or(i.problem, quote.Reason), quote.Class, quote.Price
+	amount, currency := i.price.Format(i.tld.Policy.Currency), i.tld.Policy.Currency
+	price := formatMoney(i.price, currency)
 	if i.priceClass != "standard" {
 		price += " (" + i.priceClass + ")"
 	}

@@ -10,6 +10,7 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/query/visible"
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 const (
@@ -101,7 +102,7 @@ func (req *request) requestRow(cursor string, r *invoice.PaymentRequest) row {
 	if r.State == invoice.RequestUnpaid {
 		state.Class, pay = "st wait", linkCell(req.allowedLink("Book", withQuery(paymentRequestsPath+"/pay", "request", r.Reference, "amount", r.Due)))
 	}
-	if balance, _ := registry.ParseAmount(r.Balance, r.Currency); balance > 0 { // RequestOf wrote it
+	if minor, _ := registry.ParseAmount(r.Balance, r.Currency); minor > 0 { // RequestOf wrote it
 		repay = linkCell(req.allowedLink("Record", withQuery(paymentRequestsPath+"/repay", "request", r.Reference, "amount", r.Balance)))
 	}
 	return row{Cursor: cursor, Cells: []cell{
@@ -140,7 +141,7 @@ func (req *request) planPaymentRequest() (*plan, error) {
 				return err
 			}
 			c.Names = append(c.Names, string(name))
-			p.Rows = append(p.Rows, difference{Subject: keyText(string(item.Operation)) + " " + typed, After: formatMoney(item.GrossMinor, currency) + " with tax"})
+			p.Rows = append(p.Rows, difference{Subject: keyText(string(item.Operation)) + " " + typed, After: formatMoney(money.Of(item.GrossMinor), currency) + " with tax"})
 		}
 		p.Lines = []string{commandLine(append([]string{"billing", "request", fmt.Sprint("--years=", c.GetYears())}, c.GetNames()...)...)}
 		return nil
@@ -180,7 +181,7 @@ func (req *request) planRequestBooking(verb string) (*plan, error) {
 			flags = append(flags, "--"+name+"="+req.value(name))
 		}
 	}
-	amount := formatMoney(book.GetAmountMinor(), r.Currency)
+	amount := formatMoney(money.Of(book.GetAmountMinor()), r.Currency)
 	return &plan{
 		Button: "Book " + amount, Done: "Booked " + amount + ".", Dangerous: true, Commands: []*fsmpb.Command{command},
 		Rows:  []difference{{Subject: r.Reference + " for " + strings.Join(r.Names(), ", "), Before: r.Due + " due, with a balance of " + r.Balance, After: amount}},

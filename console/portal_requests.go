@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/house"
 	"cadastre/query/visible"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -137,8 +138,8 @@ func approvePortalRequest(req *request) (*change, error) {
 			", and now gets a mail."}
 		seller, hasHouse := tx.HouseRegistrar()
 		if tld, hasTLD := tx.TLDOf(r.Name); hasHouse && hasTLD && r.IsOpen() {
-			if now := house.HousePrice(tx, tld, seller.ID, r.Name, r.Years); now != r.PriceMinor {
-				p.Warnings = []string{"The price has changed: the house registrar is charged " + registry.FormatMoney(now, tld.Policy.Currency) + "."}
+			if now := house.HousePrice(tx, tld, seller.ID, r.Name, r.Years); now != money.Of(r.PriceMinor) {
+				p.Warnings = []string{"The price has changed: the house registrar is charged " + now.FormatWithCurrency(tld.Policy.Currency) + "."}
 			}
 		}
 		return p

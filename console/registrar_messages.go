@@ -12,6 +12,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/visible"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -50,7 +51,7 @@ func (req *request) readMessage(tx *store.ReadTx, r *registry.Registrar, number 
 // messageText writes the times and amounts in the text that programs get as the pages do.
 func messageText(m *visible.Message, text string) string {
 	if b := m.LowBalance; b != nil {
-		return "The balance fell to " + formatMoney(b.BalanceMinor, b.Currency) + ", below the warning level of " + formatAmount(b.ThresholdMinor, b.Currency)
+		return "The balance fell to " + formatMoney(money.Of(b.BalanceMinor), b.Currency) + ", below the warning level of " + formatAmount(money.Of(b.ThresholdMinor), b.Currency)
 	}
 	words := strings.Split(text, " ")
 	for i, word := range words {

@@ -14,6 +14,7 @@ import (
 	"cadastre/internal/argon2id"
 	"cadastre/query/disclose"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -58,7 +59,7 @@ func shortageOf(tx *store.ReadTx, r *registry.Registrar) (shortage string) {
 		if len(r.OtherAccounts) > 0 {
 			in = " in " + a.Currency
 		}
-		if spendable, _ := tx.SpendableMinor(r, a, 0); spendable <= 0 {
+		if spendable, _ := tx.Spendable(r, a, money.Amount{}); !spendable.IsPositive() {
 			return "out of money" + in
 		}
 		if _, isLow := tx.LowBalance(r, a); isLow {
@@ -86,7 +87,7 @@ func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
 	}
 	return row{Cursor: string(r.ID), Cells: []cell{
 		{Text: string(r.ID), URL: accountPath(r), Class: "m"}, {Text: r.Name}, state, {Text: formatCount(names), Value: fmt.Sprint(names)},
-		{Text: formatCount(messages), Value: fmt.Sprint(messages)}, priceCell(r.CreditLimit, r.Currency), priceCell(balance, r.Currency), {Text: r.Currency},
+		{Text: formatCount(messages), Value: fmt.Sprint(messages)}, priceCell(money.Of(r.CreditLimit), r.Currency), priceCell(balance, r.Currency), {Text: r.Currency},
 	}}
 }
 

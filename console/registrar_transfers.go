@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -18,12 +19,14 @@ const maxDueScan = 50_000
 // dueCursor is a cursor among the domains of all registrars by date. It holds no name but one that
 // was shown, and counts those passed since.
 type dueCursor struct {
-	atMs, passed, sumMinor int64
-	name                   registry.DomainName
+	atMs   int64
+	passed int64
+	sum    money.Amount
+	name   registry.DomainName
 }
 
 func (p *dueCursor) String() string {
-	return fmt.Sprintf("%d,%d,%d,%q", p.atMs, p.passed, p.sumMinor, p.name)
+	return fmt.Sprintf("%d,%d,%d,%q", p.atMs, p.passed, p.sum.Minor(), p.name)
 }
 
 // format returns the cursor of a row.
@@ -36,7 +39,7 @@ func (p *dueCursor) format(name registry.DomainName) string {
 // it returns false.
 func (req *request) eachDue(after string, until time.Time, fn func(*store.ReadTx, *registry.Domain, *dueCursor) bool) error {
 	p := &dueCursor{}
-	if _, err := fmt.Sscanf(cmp.Or(after, p.String()), "%d,%d,%d,%q", &p.atMs, &p.passed, &p.sumMinor, &p.name); err != nil {
+	if _, err := fmt.Sscanf(cmp.Or(after, p.String()), "%d,%d,%d,%q", &p.atMs, &p.passed, &p.sum, &p.name); err != nil {
 		return invalid("after", "The address names no place in this list")
 	}
 	skip, read := p.passed, 0

@@ -9,6 +9,7 @@ import (
 	"cadastre/query/ledger"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -108,7 +109,7 @@ func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string,
 	lines := slices.DeleteFunc(report.Revenue, func(l ledger.RevenueLine) bool { return l.Currency != page.Currency })
 	byMonth, values := sumsBy(lines, func(l ledger.RevenueLine) string { return l.Month }), []int64{}
 	for _, month := range report.Months {
-		values = append(values, registry.InHundredths(byMonth[month]))
+		values = append(values, byMonth[month].Hundredths())
 	}
 	page.Months = plotColumns("Revenue by month in "+page.Currency, report.Months, values, max(1, slices.Max(values)), now.String(), func(i int) string {
 		return shortAmount(byMonth[report.Months[i]], page.Currency)
@@ -116,7 +117,7 @@ func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string,
 	page.Months.Figures.Columns = []column{{Label: "Month"}, {Label: "TLD"}, {Label: "Operation"}, {Label: "Amount", Right: true}}
 	for _, l := range lines {
 		page.Months.Figures.Rows = append(page.Months.Figures.Rows,
-			row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: l.Operation}, priceCell(l.Minor, l.Currency)}})
+			row{Cells: []cell{{Text: l.Month}, {Text: idn.Display(l.TLD)}, {Text: l.Operation}, priceCell(money.Of(l.Minor), l.Currency)}})
 	}
 	page.Shares = []revenueShares{
 		sharesOf("By TLD", page.Currency, sumsBy(lines, func(l ledger.RevenueLine) string { return cmp.Or(idn.Display(l.TLD), "fees and credits") })),
@@ -126,22 +127,22 @@ func (page *revenuePage) addRevenue(report *ledger.RevenueReport, wanted string,
 		report.Months[len(report.Months)-1])
 }
 
-func sumsBy(lines []ledger.RevenueLine, key func(ledger.RevenueLine) string) map[string]int64 {
-	sums := map[string]int64{}
+func sumsBy(lines []ledger.RevenueLine, key func(ledger.RevenueLine) string) map[string]money.Amount {
+	sums := map[string]money.Amount{}
 	for _, l := range lines {
-		sums[key(l)] = registry.Sum(sums[key(l)], l.Minor)
+		sums[key(l)] = sums[key(l)].Plus(money.Of(l.Minor))
 	}
 	return sums
 }
 
-func largestFirst(sums map[string]int64) []string {
-	return slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return cmp.Or(registry.CompareAmounts(sums[b], sums[a]), cmp.Compare(a, b)) })
+func largestFirst(sums map[string]money.Amount) []string {
+	return slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return cmp.Or(sums[b].Compare(sums[a]), cmp.Compare(a, b)) })
 }
 
-func sharesOf(title, currency string, sums map[string]int64) revenueShares {
+func sharesOf(title, currency string, sums map[string]money.Amount) revenueShares {
 	s, names := revenueShares{Title: title}, largestFirst(sums)
 	for _, name := range names {
-		part, largest := registry.InHundredths(sums[name]), registry.InHundredths(sums[names[0]])
+		part, largest := sums[name].Hundredths(), sums[names[0]].Hundredths()
 		s.Rows = append(s.Rows, share{name, formatAmount(sums[name], currency), int(shareWidth * float64(max(0, part)) / float64(max(1, largest)))})
 	}
 	return s

@@ -12,6 +12,7 @@ import (
 	"cadastre/query/search"
 	"cadastre/query/visible"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -225,7 +226,7 @@ func (f *finder) contactCell(id string, look history.Look) cell {
 
 // offerText returns "500.00 EUR for 1 year (premium: tier-1)".
 func offerText(o *search.Offer) string {
-	text := formatMoney(o.PriceMinor, o.Currency) + " for " + counted(o.Years, "year", "years")
+	text := formatMoney(money.Of(o.PriceMinor), o.Currency) + " for " + counted(o.Years, "year", "years")
 	if o.Class != "" {
 		text += " (premium: " + o.Class + ")"
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -93,7 +94,7 @@ func testRegistryPage(req *request) error {
 		h.Subtitle, h.Actions = req.explain(err), afresh
 	default:
 		h.Title, h.Actions = "It is "+formatMinute(t.Now)+" here", afresh
-		h.Subtitle = "The clock stands still until you move it. You have " + formatAmount(t.BalanceMinor, t.Currency) + " of play money."
+		h.Subtitle = "The clock stands still until you move it. You have " + formatAmount(money.Of(t.BalanceMinor), t.Currency) + " of play money."
 		page.Address = net.JoinHostPort((&url.URL{Host: req.r.Host}).Hostname(), strconv.Itoa(t.Port))
 		page.Line = commandLine("epp", "--addr", page.Address, "--id", string(req.Registrar), "--ca", "CA", "--cert", "CERT", "--key", "KEY", "poll")
 		page.Past, page.Names = testEvents(t, req.Registrar), testNames(t)
@@ -105,10 +106,10 @@ func testEvents(t *TestRegistry, id registry.RegistrarID) table {
 	events := slices.Clone(t.Messages)
 	for _, e := range t.Ledger {
 		if e.From == store.RegistrarAccount(id) {
-			e.AmountMinor = -e.AmountMinor
+			e.Amount = e.Amount.Neg()
 		}
 		what, _ := ledgerKindNames(e.Kind)
-		events = append(events, registry.Note{At: e.At, Name: e.Object, Text: what + ", " + signedAmount(e.AmountMinor, e.Currency) + " " + e.Currency})
+		events = append(events, registry.Note{At: e.At, Name: e.Object, Text: what + ", " + signedAmount(e.Amount, e.Currency) + " " + e.Currency})
 	}
 	slices.SortStableFunc(events, func(a, b registry.Note) int { return b.At.Compare(a.At) })
 	past := table{Label: "Latest events", Columns: []column{{Label: "Time"}, {Label: "Name"}, {Label: "What"}}}

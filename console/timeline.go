@@ -193,7 +193,7 @@ func (p *recordPage) addMoney(m *moment, v *store.Version) {
 		return
 	}
 	for _, posting := range p.tx.PostingsOf(v.Index) {
-		if posting.Object != v.Key || posting.AmountMinor == 0 {
+		if posting.Object != v.Key || posting.Amount.IsZero() {
 			continue
 		}
 		id, pays := posting.From.Registrar()
@@ -205,7 +205,7 @@ func (p *recordPage) addMoney(m *moment, v *store.Version) {
 			text = " %s reserved %s %s."
 		}
 		if p.v.seesRegistrar(id) && !p.listed[posting.Number] {
-			m.Message += fmt.Sprintf(text, sponsorName(p.tx, id), formatAmount(posting.AmountMinor, posting.Currency), posting.Currency)
+			m.Message += fmt.Sprintf(text, sponsorName(p.tx, id), formatAmount(posting.Amount, posting.Currency), posting.Currency)
 			m.hasMoney, p.listed[posting.Number] = true, true
 		}
 	}

@@ -98,7 +98,7 @@ func (f *forecast) addExpiry(tld *registry.TLD, d *registry.Domain) {
 		sale := policy.Renewal(d, 1, expiresAt)
 		sale.Registrar = payer
 		f.addCharge(expiresAt, fmt.Sprintf("Renews automatically. %s pays %s.", sponsorName(f.tx, payer),
-			formatMoney(policy.Price(f.tx, tld, sale).Minor, tld.Policy.Currency)))
+			formatMoney(policy.Price(f.tx, tld, sale).Amount, tld.Policy.Currency)))
 		return
 	default:
 		if deletedAt = policy.AddDays(expiresAt, tld.Policy.ExpiryGraceDays); deletedAt.After(expiresAt) {

@@ -76,7 +76,7 @@ func (k labelKind) list(req *request) (*list, error) {
 	}
 	if k == premiumLabels {
 		usual := policy.UsualPrices(tld, req.now)
-		price := formatMoney(usual.CreateMinor(1), tld.Policy.Currency)
+		price := formatMoney(usual.CreatePrice(1), tld.Policy.Currency)
 		l.Head.Subtitle, l.Empty = "These have prices of their own. Any other name costs "+price+" a year.", "Every name costs "+price+"."
 		l.Columns = append(l.Columns, []column{{"class", "Class", false}, {"create_price", "Registration", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
 	}
@@ -112,8 +112,8 @@ func (k labelKind) row(tx *store.ReadTx, tld *registry.TLD, label string, isList
 	r, source, sponsor := row{Cursor: label, Cells: []cell{{Text: label, Class: "m"}}}, cell{Text: "The policy", Value: "policy", URL: tldPath(tld)}, cell{Text: "Nobody", Class: "soft", Blank: true}
 	if k == premiumLabels {
 		prices := policy.PricesOfNew(tx, tld, name, tx.Now())
-		r.Cells = append(r.Cells, cell{Text: prices.Class}, priceCell(prices.CreateMinor(1), tld.Policy.Currency),
-			priceCell(prices.RenewMinor(1), tld.Policy.Currency), priceCell(prices.RestoreMinor(), tld.Policy.Currency))
+		r.Cells = append(r.Cells, cell{Text: prices.Class}, priceCell(prices.CreatePrice(1), tld.Policy.Currency),
+			priceCell(prices.RenewPrice(1), tld.Policy.Currency), priceCell(prices.RestorePrice(), tld.Policy.Currency))
 	}
 	if isListed {
 		r.Key, source = label, cell{Text: "The list", Value: "list"}

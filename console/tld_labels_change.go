@@ -12,6 +12,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -19,7 +20,7 @@ import (
 // labelsPreviewed bounds the changed labels that a preview lists, and the new ones; it counts all.
 const labelsPreviewed = 100
 
-func formatPrices(class string, create, renew, restore int64, currency string) string {
+func formatPrices(class string, create, renew, restore money.Amount, currency string) string {
 	return fmt.Sprintf("%s: %s, renewal %s, restore %s", cmp.Or(class, "Usual"),
 		formatAmount(create, currency), formatAmount(renew, currency), formatAmount(restore, currency))
 }
@@ -28,7 +29,7 @@ func formatPrices(class string, create, renew, restore int64, currency string) s
 func (k labelKind) describe(tx *store.ReadTx, tld *registry.TLD, label string) string {
 	if k == premiumLabels {
 		p := policy.PricesOfNew(tx, tld, registry.DomainName(label)+"."+tld.Name, tx.Now())
-		return formatPrices(p.Class, p.CreateMinor(1), p.RenewMinor(1), p.RestoreMinor(), tld.Policy.Currency)
+		return formatPrices(p.Class, p.CreatePrice(1), p.RenewPrice(1), p.RestorePrice(), tld.Policy.Currency)
 	}
 	return describeClass(policy.ReservedClassOf(tx, tx.FeatureLevel(), tld, label))
 }
@@ -123,7 +124,7 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 	for _, e := range entries {
 		kind, before, after := "new", k.describe(tx, tld, e.GetLabel()), ""
 		if k == premiumLabels {
-			after = formatPrices(e.GetClass(), e.GetCreatePriceMinor(), e.GetRenewPriceMinor(), e.GetRestorePriceMinor(), tld.Policy.Currency)
+			after = formatPrices(e.GetClass(), money.Of(e.GetCreatePriceMinor()), money.Of(e.GetRenewPriceMinor()), money.Of(e.GetRestorePriceMinor()), tld.Policy.Currency)
 		} else {
 			listed := tx.ReservedClass(tld.Name, e.GetLabel())
 			if after = describeClass(cmp.Or(class, listed, registry.ClassReserved)); listed != registry.NotReserved {

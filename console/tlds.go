@@ -11,6 +11,7 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
 	"cadastre/store"
@@ -79,8 +80,8 @@ func (req *request) tldTabs(tld *registry.TLD) []link {
 	return tabs
 }
 
-func priceCell(minor int64, currency string) cell {
-	return cell{Text: formatAmount(minor, currency), Value: registry.FormatAmount(minor, currency)}
+func priceCell(amount money.Amount, currency string) cell {
+	return cell{Text: formatAmount(amount, currency), Value: amount.Format(currency)}
 }
 
 func listTLDs(req *request) (*list, error) {
@@ -98,7 +99,7 @@ func listTLDs(req *request) (*list, error) {
 				state = cell{Text: "Not published yet", Class: "st wait"}
 			}
 			l.Rows = append(l.Rows, row{Cells: []cell{{Text: string(tld.Name), URL: tldPath(tld), Class: "m"}, state,
-				{Text: formatCount(guard.Delegations), Value: fmt.Sprint(guard.Delegations)}, priceCell(prices.CreateMinor(1), tld.Policy.Currency),
+				{Text: formatCount(guard.Delegations), Value: fmt.Sprint(guard.Delegations)}, priceCell(prices.CreatePrice(1), tld.Policy.Currency),
 				{Text: tld.Policy.Currency},
 				signedCell(tx, tld), {Text: "Premium", URL: tldPath(tld, "premium")}, {Text: "Reserved", URL: tldPath(tld, "reserved")}}})
 		}
@@ -137,7 +138,7 @@ func showTLD(req *request) error {
 		}
 		prices := policy.UsualPrices(tld, req.now)
 		h = head{Title: string(tld.Name), Crumbs: tldCrumbs(tld)[:1], Actions: []link{{Text: "Its names", URL: withQuery("/domains", "tld", string(tld.Name))}},
-			Subtitle: fmt.Sprintf("%s. A year costs %s %s.", tldReach(tx, tld), formatAmount(prices.CreateMinor(1), tld.Policy.Currency), tld.Policy.Currency)}
+			Subtitle: fmt.Sprintf("%s. A year costs %s %s.", tldReach(tx, tld), formatAmount(prices.CreatePrice(1), tld.Policy.Currency), tld.Policy.Currency)}
 		page.Path, page.Tabs, page.MayChange = tldPath(tld), req.tldTabs(tld), req.has(registry.PolicyRole)
 		page.Parts, page.Warnings, page.Coming, page.Versions = policyParts(shown), policy.Warnings(shown), upcomingTLDEvents(tld, req.now), policyVersions(tx, tld)
 		if page.IsPast = version != nil; page.IsPast {
@@ -218,7 +219,7 @@ func policyVersions(tx *store.ReadTx, tld *registry.TLD) (versions []policyVersi
 func upcomingTLDEvents(tld *registry.TLD, now time.Time) (coming []clusterEvent) {
 	for _, c := range tld.Policy.PriceChanges {
 		coming = append(coming, clusterEvent{At: c.From, Text: fmt.Sprintf("A year of %s names costs %s, a renewal %s.",
-			cmp.Or(c.Class, "usual"), formatAmount(c.CreatePriceMinor, tld.Policy.Currency), formatAmount(c.RenewPriceMinor, tld.Policy.Currency))})
+			cmp.Or(c.Class, "usual"), formatAmount(money.Of(c.CreatePriceMinor), tld.Policy.Currency), formatAmount(money.Of(c.RenewPriceMinor), tld.Policy.Currency))})
 	}
 	for _, p := range tld.Policy.LaunchPhases {
 		coming = append(coming, clusterEvent{At: p.StartsAt, Text: "The phase " + p.String() + " begins."}, clusterEvent{At: p.EndsAt, Text: "The phase " + p.String() + " ends."})

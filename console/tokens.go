@@ -14,6 +14,7 @@ import (
 	"cadastre/cluster/calls"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
 	"cadastre/store"
@@ -47,7 +48,7 @@ func tokenState(tx *store.ReadTx, t *registry.AllocationToken, now time.Time) ce
 func tokenGives(t *registry.AllocationToken, currency string) string {
 	text := "The usual price"
 	if t.HasPrice {
-		text = "A year for " + formatAmount(t.PriceMinor, currency)
+		text = "A year for " + formatAmount(money.Of(t.PriceMinor), currency)
 	} else if t.DiscountPercent > 0 {
 		text = fmt.Sprintf("%d %% off", t.DiscountPercent)
 	}

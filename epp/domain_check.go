@@ -101,7 +101,7 @@ func (c *call) registrarObstacle(tx *store.ReadTx, tld *registry.TLD, name regis
 	if prices := policy.PricesOfNew(tx, tld, name, tx.Now()); prices.IsPremium() {
 		return reasonPremium
 	}
-	if c.dropFeeMinor(tx, tld, name) > 0 {
+	if c.dropFee(tx, tld, name).IsPositive() {
 		return reasonDropFee
 	}
 	return ""

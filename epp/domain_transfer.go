@@ -158,7 +158,7 @@ func (c *call) shownTransferFee(tx *store.ReadTx, domain *registry.Domain) []ext
 		return nil
 	}
 	fees := &eppxml.FeeResult{
-		Currency: row.Currency, Fees: []eppxml.Fee{refundableFee(feeTransfer, row.AmountMinor, row.Currency, c.policyOf(string(domain.Name)).TransferGraceDays)},
+		Currency: row.Currency, Fees: []eppxml.Fee{refundableFee(feeTransfer, row.Amount, row.Currency, c.policyOf(string(domain.Name)).TransferGraceDays)},
 	}
 	if row.Years > 0 {
 		fees.Period = eppxml.Period{Count: int(row.Years), Unit: eppxml.UnitYear}

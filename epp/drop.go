@@ -4,6 +4,7 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -39,29 +40,29 @@ func isDropped(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bo
 	return !at.IsZero() && !policy.AddDays(at, tld.Policy.AuctionDays).After(tx.Now())
 }
 
-// dropFeeMinor returns what the command's create would cost on top of its price. Applications take
+// dropFee returns what the command's create would cost on top of its price. Applications take
 // part in no race.
-func (c *call) dropFeeMinor(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) int64 {
+func (c *call) dropFee(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) money.Amount {
 	if len(tld.Policy.DropFees) == 0 || c.applies(tx, tld) {
-		return 0
+		return money.Amount{}
 	}
-	return policy.DropFeeMinor(tx, tld, name)
+	return policy.DropFee(tx, tld, name)
 }
 
 // dropFees returns the drop fee as a fee of its own, none for 0.
-func dropFees(p *registry.TLDPolicy, minor int64) []eppxml.Fee {
+func dropFees(p *registry.TLDPolicy, amount money.Amount) []eppxml.Fee {
 	switch {
-	case minor == 0:
+	case amount.IsZero():
 		return nil
 	case p.RefundDropFee:
-		return []eppxml.Fee{refundableFee(feeDrop, minor, p.Currency, p.AddGraceDays)}
+		return []eppxml.Fee{refundableFee(feeDrop, amount, p.Currency, p.AddGraceDays)}
 	default:
-		return []eppxml.Fee{refundableFee(feeDrop, minor, p.Currency, 0)}
+		return []eppxml.Fee{refundableFee(feeDrop, amount, p.Currency, 0)}
 	}
 }
 
 // withCreateFees is withFees for a create, which may have been charged a drop fee too.
 func (c *call) withCreateFees(a *commandResult, name string, result *fsmpb.Result) *commandResult {
-	p, dropFee := c.policyOf(name), result.GetDropFeeMinor()
-	return c.withFees(a, "creData", refundableFee(feeRegistration, registry.Sum(result.GetChargedMinor(), -dropFee), p.Currency, p.AddGraceDays), result, dropFees(p, dropFee)...)
+	p, dropFee := c.policyOf(name), money.Of(result.GetDropFeeMinor())
+	return c.withFees(a, "creData", refundableFee(feeRegistration, money.Of(result.GetChargedMinor()).Minus(dropFee), p.Currency, p.AddGraceDays), result, dropFees(p, dropFee)...)
 }

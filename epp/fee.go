@@ -8,6 +8,7 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -60,11 +61,11 @@ func (c *call) agreedFee(name string) (*fsmpb.Fee, error) {
 	}
 	for _, list := range [][]eppxml.Fee{given.Fees, given.Credits} {
 		for i := range list {
-			minor, err := feeMinor(list[i].Amount, decimals)
+			amount, err := feeAmount(list[i].Amount, decimals)
 			if err != nil {
 				return nil, err
 			}
-			agreed.AmountMinor = registry.Sum(agreed.AmountMinor, minor)
+			agreed.AmountMinor = money.Of(agreed.AmountMinor).Plus(amount).Minor()
 		}
 	}
 	return agreed, nil
@@ -88,20 +89,20 @@ func (c *call) agreeToNoFee(ctx context.Context, given string) error {
 		if !found {
 			return nil // there is no such domain, as the update will say
 		}
-		return policy.CheckFee(tld, &policy.Prices{}, &policy.Fee{AmountMinor: agreed.GetAmountMinor(), Currency: agreed.GetCurrency()}, 0)
+		return policy.CheckFee(tld, &policy.Prices{}, &policy.Fee{Amount: money.Of(agreed.GetAmountMinor()), Currency: agreed.GetCurrency()}, money.Amount{})
 	})
 }
 
-// feeMinor returns a decimal amount rounded down to two or three decimals.
-func feeMinor(amount string, decimals int) (int64, error) {
+// feeAmount returns a decimal amount rounded down to two or three decimals.
+func feeAmount(amount string, decimals int) (money.Amount, error) {
 	digits, negative := strings.CutPrefix(amount, "-")
 	whole, fraction, _ := strings.Cut(digits, ".")
 	if len(whole) > maxFeeDigits {
-		return 0, refuse(registry.CodeParameterRange, "fee", "", "an amount has at most %d digits before its point", maxFeeDigits)
+		return money.Amount{}, refuse(registry.CodeParameterRange, "fee", "", "an amount has at most %d digits before its point", maxFeeDigits)
 	}
 	steps, err := strconv.ParseInt(whole+(fraction + "000")[:decimals], 10, 64)
 	if err != nil {
-		return 0, refuse(registry.CodeParameterSyntax, "fee", amount, "the amount is not a decimal number")
+		return money.Amount{}, refuse(registry.CodeParameterSyntax, "fee", amount, "the amount is not a decimal number")
 	}
 	if negative {
 		steps = -steps
@@ -110,9 +111,9 @@ func feeMinor(amount string, decimals int) (int64, error) {
 		}
 	}
 	if decimals == 3 {
-		return registry.FromThousandths(steps), nil
+		return money.Of(registry.FromThousandths(steps)), nil
 	}
-	return steps, nil
+	return money.Of(steps), nil
 }
 
 // charged is the fee that a command cost.
@@ -122,7 +123,7 @@ func charged(description string, result *fsmpb.Result) eppxml.Fee {
 
 // chargedUntil is charged for a fee that is given back if the domain is deleted within the days (RFC 8748 section 3.4.2).
 func chargedUntil(description string, result *fsmpb.Result, graceDays uint32) eppxml.Fee {
-	return refundableFee(description, result.GetChargedMinor(), result.GetCurrency(), graceDays)
+	return refundableFee(description, money.Of(result.GetChargedMinor()), result.GetCurrency(), graceDays)
 }
 
 // policyOf returns the policy of the TLD that the name lies below.
@@ -136,7 +137,7 @@ func (c *call) policyOf(name string) *registry.TLDPolicy {
 // withFees adds to the answer of a transform how the account stands, for a client that logged in for fees (RFC 8748 sections
 // 3.5 and 5.2), and what the command cost. A client that agreed to a fee hears of it even if it was none.
 func (c *call) withFees(a *commandResult, element string, fee eppxml.Fee, result *fsmpb.Result, further ...eppxml.Fee) *commandResult {
-	account, minor := result.GetAccount(), result.GetChargedMinor()
+	account, amount := result.GetAccount(), money.Of(result.GetChargedMinor())
 	if !c.services.hasExtension(eppxml.NSFee) || account == nil {
 		return a
 	}
@@ -148,9 +149,9 @@ func (c *call) withFees(a *commandResult, element string, fee eppxml.Fee, result
 		fees.Period = eppxml.Period{Count: int(years), Unit: eppxml.UnitYear}
 	}
 	switch {
-	case minor < 0:
+	case amount.IsNegative():
 		fees.Credits = []eppxml.Fee{fee}
-	case minor > 0 || c.extensions.fee != nil:
+	case amount.IsPositive() || c.extensions.fee != nil:
 		fees.Fees = append([]eppxml.Fee{fee}, further...)
 	}
 	a.extensions = append(a.extensions, extensionData{uri: eppxml.NSFee, xml: eppxml.AppendFeeResult(make([]byte, 0, usualDataBytes), element, fees)})

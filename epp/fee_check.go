@@ -8,6 +8,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -123,14 +124,14 @@ type feeSubject struct {
 	// token is the allocation token that the command presents and that applies, nil for none.
 	token *registry.AllocationToken
 	// dropFee is what a create costs on top of its price.
-	dropFee int64
+	dropFee money.Amount
 	// renewsOnRestore says that a restore would renew the domain too.
 	renewsOnRestore bool
 }
 
 func (c *call) quoteFees(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName, commands []eppxml.FeeCommand, o *eppxml.FeeObject) {
 	s := &feeSubject{tld: tld, tx: tx, sale: policy.Sale{Name: name, Registrar: c.registrar, At: tx.Now()}, offered: policy.PricesOfNew(tx, tld, name, tx.Now())}
-	s.kept, s.dropFee = s.offered, c.dropFeeMinor(tx, tld, name)
+	s.kept, s.dropFee = s.offered, c.dropFee(tx, tld, name)
 	s.token, _ = c.checkedToken(tx, tld, name)
 	if domain, found := tx.Domain(name); found {
 		s.kept, s.sale.Domain = policy.PricesOf(tx, tld, domain, tx.Now()), domain
@@ -151,7 +152,7 @@ func (c *call) quoteFees(tx *store.ReadTx, tld *registry.TLD, name registry.Doma
 func (s *feeSubject) quote(command *eppxml.FeeCommand) eppxml.FeeQuote {
 	q := eppxml.FeeQuote{FeeCommand: *command, Standard: !s.kept.IsPremium()}
 	if command.Name == eppxml.FeeCreate {
-		q.Standard = !s.offered.IsPremium() && s.dropFee == 0
+		q.Standard = !s.offered.IsPremium() && s.dropFee.IsZero()
 	}
 	years, err := periodYears(command.Period)
 	switch {
@@ -224,14 +225,14 @@ func (s *feeSubject) fee(description string, operation registry.Operation, years
 	if quote.Promotion != "" {
 		description += " (" + quote.Promotion + ")"
 	}
-	return refundableFee(description, quote.Minor, s.tld.Policy.Currency, graceDays)
+	return refundableFee(description, quote.Amount, s.tld.Policy.Currency, graceDays)
 }
 
 // refundableFee is a fee that is given back if the domain is deleted within the days; 0: it
 // is not.
-func refundableFee(description string, minor int64, currency string, graceDays uint32) eppxml.Fee {
+func refundableFee(description string, amount money.Amount, currency string, graceDays uint32) eppxml.Fee {
 	refundable := graceDays > 0
-	f := eppxml.Fee{Amount: registry.FormatAmount(minor, currency), Description: description, Refundable: &refundable}
+	f := eppxml.Fee{Amount: amount.Format(currency), Description: description, Refundable: &refundable}
 	if refundable {
 		f.GracePeriod = fmt.Sprintf("P%dD", graceDays)
 	}

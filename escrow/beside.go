@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -92,26 +93,26 @@ func (c *content) countAccounts() {
 		c.notHeld.count("invoices and credit notes", held[store.RegistrarAccount(i.Registrar)] && c.hasHappened(i.IssuedAt))
 		return c.canContinue()
 	})
-	c.tx.EachBalance(func(account store.Account, currency string, minor int64) {
+	c.tx.EachBalance(func(account store.Account, currency string, amount money.Amount) {
 		if held[account] {
-			c.notHeld.count("registrars' balances", minor != c.changeSince(account, currency))
+			c.notHeld.count("registrars' balances", amount != c.changeSince(account, currency))
 		}
 	})
 }
 
 // changeSince returns by how much the balance of an account has grown since the watermark.
-func (c *content) changeSince(account store.Account, currency string) (minor int64) {
+func (c *content) changeSince(account store.Account, currency string) (amount money.Amount) {
 	c.tx.AccountRowsBefore(account, c.tx.LedgerLength()+1, func(row *store.LedgerRow) bool {
 		switch {
 		case c.hasHappened(row.At):
 			return false
 		case row.Currency != currency:
 		case row.From == account:
-			minor = registry.Sum(minor, -row.AmountMinor)
+			amount = amount.Minus(row.Amount)
 		default:
-			minor = registry.Sum(minor, row.AmountMinor)
+			amount = amount.Plus(row.Amount)
 		}
 		return c.canContinue()
 	})
-	return minor
+	return amount
 }

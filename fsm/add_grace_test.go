@@ -20,7 +20,7 @@ func TestAddGraceLimit(t *testing.T) {
 		w.run(line)
 	}
 	balance := func() (minor int64) {
-		w.view(func(tx *store.ReadTx) { minor = tx.Balance("reg-a") })
+		w.view(func(tx *store.ReadTx) { minor = tx.Balance("reg-a").Minor() })
 		return minor
 	}
 	cycle := func(first, count int) (kept int64) {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -55,8 +56,8 @@ func TestRefundFromBeforeTheFirstSettingsHidesNoTax(t *testing.T) {
 	w.must(`operator billing_book {"registrar": "reg-a", "kind": "fee", "amount_minor": 1000, "text": "lock"}`)
 	w.view(func(tx *store.ReadTx) {
 		registrar, _ := tx.Registrar("reg-a")
-		if _, tax := tx.SpendableMinor(registrar, registrar.Accounts()[0], 0); tax != 210 {
-			t.Errorf("%d of tax have accrued", tax)
+		if _, tax := tx.Spendable(registrar, registrar.Accounts()[0], money.Amount{}); tax.Minor() != 210 {
+			t.Errorf("%d of tax have accrued", tax.Minor())
 		}
 	})
 }
@@ -109,8 +110,8 @@ func TestReservationFromBeforeTheFirstSettingsHidesNoTax(t *testing.T) {
 	reserved := before - s.balance("reg-a")
 	s.view(func(tx *store.ReadTx) {
 		registrar, _ := tx.Registrar("reg-a")
-		if _, tax := tx.SpendableMinor(registrar, registrar.Accounts()[0], 0); tax == 0 || tax != reserved*21/100 {
-			t.Errorf("%d of tax have accrued on %d", tax, reserved)
+		if _, tax := tx.Spendable(registrar, registrar.Accounts()[0], money.Amount{}); tax.IsZero() || tax.Minor() != reserved*21/100 {
+			t.Errorf("%d of tax have accrued on %d", tax.Minor(), reserved)
 		}
 	})
 }

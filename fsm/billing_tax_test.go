@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -172,8 +173,8 @@ func TestTaxOfManyOpenMonthsCounts(t *testing.T) {
 	}
 	w.view(func(tx *store.ReadTx) {
 		registrar, _ := tx.Registrar("reg-a")
-		if spendable, tax := tx.SpendableMinor(registrar, registrar.Accounts()[0], 0); spendable != 12100-2420 || tax != 420 {
-			t.Errorf("%d can be spent, and %d of tax have accrued", spendable, tax)
+		if spendable, tax := tx.Spendable(registrar, registrar.Accounts()[0], money.Amount{}); spendable.Minor() != 12100-2420 || tax.Minor() != 420 {
+			t.Errorf("%d can be spent, and %d of tax have accrued", spendable.Minor(), tax.Minor())
 		}
 	})
 }

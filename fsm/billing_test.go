@@ -58,7 +58,7 @@ func (w *world) wantInvoices(want ...string) {
 	w.t.Helper()
 	var got []string
 	for _, i := range w.invoices() {
-		got = append(got, fmt.Sprint(i.Number, " ", i.Registrar, " ", i.NetMinor, " ", i.TaxMinor, " ", i.DueMinor))
+		got = append(got, fmt.Sprint(i.Number, " ", i.Registrar, " ", i.Net.Minor(), " ", i.TaxAmount.Minor(), " ", i.Due.Minor()))
 	}
 	if !slices.Equal(got, want) {
 		w.t.Errorf("invoices:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -227,12 +227,12 @@ func TestClosingSurvivesAtEveryStep(t *testing.T) {
 		got := restored.invoices()
 		if entries == beforeLastFee { // the fee was invoiced and is lost, so it is credited
 			own := seen[slices.IndexFunc(seen, func(i *store.Invoice) bool { return i.Registrar == "reg-a" })]
-			if last := got[len(got)-1]; last.Number != "2000-000034" || last.NetMinor != -100 || last.Registrar != "reg-a" || last.Undoes != own.Number {
+			if last := got[len(got)-1]; last.Number != "2000-000034" || last.Net.Minor() != -100 || last.Registrar != "reg-a" || last.Undoes != own.Number {
 				t.Errorf("the last document is %+v", last)
 			}
 			got = got[:len(got)-1]
 		}
-		if !slices.EqualFunc(got, seen, func(a, b *store.Invoice) bool { return a.Number == b.Number && a.GrossMinor() == b.GrossMinor() }) {
+		if !slices.EqualFunc(got, seen, func(a, b *store.Invoice) bool { return a.Number == b.Number && a.Gross() == b.Gross() }) {
 			t.Errorf("restored to entry %d, the documents are %v", entries, values(got))
 		}
 		restored.wantAnswer(`show balance reg-b`, "reg-b 0.00")
@@ -260,7 +260,7 @@ func (w *world) resumeWith(seen []*store.Invoice) {
 	for _, i := range seen[known:] {
 		resume.GetBillingResume().Invoices = append(resume.GetBillingResume().Invoices, &fsmpb.RecoveredInvoice{
 			Number: i.Number, Registrar: string(i.Registrar), Currency: i.Currency, Month: i.Month.String(), Corrects: i.Corrects, IssuedAtMs: i.IssuedAt.UnixMilli(),
-			Tax: &fsmpb.BillingTax{Category: string(i.Details.Tax.Category), Rate: i.Details.Tax.Rate}, NetMinor: i.NetMinor, TaxMinor: i.TaxMinor, DueMinor: i.DueMinor,
+			Tax: &fsmpb.BillingTax{Category: string(i.Details.Tax.Category), Rate: i.Details.Tax.Rate}, NetMinor: i.Net.Minor(), TaxMinor: i.TaxAmount.Minor(), DueMinor: i.Due.Minor(),
 		})
 	}
 	if err := fsm.ResultError(w.apply(resume)); err != nil {

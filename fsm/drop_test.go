@@ -268,7 +268,7 @@ func TestDropFeeDoesNotFallWhileACreateWaits(t *testing.T) {
 		s.jump(step.after)
 		s.view(func(tx *store.ReadTx) {
 			tld, _ := tx.TLD("example")
-			want(s, fmt.Sprint("the fee at ", s.now), policy.DropFeeMinor(tx, tld, "gold.example"), step.minor)
+			want(s, fmt.Sprint("the fee at ", s.now), policy.DropFee(tx, tld, "gold.example").Minor(), step.minor)
 		})
 	}
 }
@@ -437,7 +437,7 @@ func TestShownPricesIncludeTheDropFee(t *testing.T) {
 	s.jump(s.deleteAfterGrace("gold.example").Sub(s.now))
 	s.view(func(tx *store.ReadTx) {
 		tld, _ := tx.TLD("example")
-		want(s, "price in the portal", house.HousePrice(tx, tld, "reg-b", "gold.example", 1), 51000)
+		want(s, "price in the portal", house.HousePrice(tx, tld, "reg-b", "gold.example", 1).Minor(), 51000)
 		if offers := search.Offers(tx, &registry.Person{Registrar: "reg-b"}, "gold.example"); len(offers) != 1 || offers[0].Price != "510.00" {
 			t.Errorf("a search offers %+v", offers)
 		}

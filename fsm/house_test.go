@@ -68,7 +68,7 @@ func TestStaffOrderForTheHouse(t *testing.T) {
 		registry.CodeParameterPolicy, `staff person_set {"name": "staff:clerk", "registrar": "nic", "roles": [12]}`,
 	)
 	r.View(func(tx *store.ReadTx) {
-		if balance := tx.Balance("nic"); balance != -900 {
+		if balance := tx.Balance("nic").Minor(); balance != -900 {
 			t.Errorf("the house has %d after one name for 900", balance)
 		}
 		d, _ := tx.Domain("a.paid")

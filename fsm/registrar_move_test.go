@@ -101,7 +101,7 @@ func (w *world) requireMoved(names int) {
 				}
 			}
 		}
-		if left := tx.BalanceMinor(store.AccountReserved, "EUR"); left != int64(names/10)*1000 {
+		if left := tx.AccountBalance(store.AccountReserved, "EUR").Minor(); left != int64(names/10)*1000 {
 			w.t.Errorf("%d cents are set aside, want the price of the transfers to reg-c that are pending", left)
 		}
 	})

@@ -106,7 +106,7 @@ func (s scenario) domain(name string) (d *registry.Domain) {
 }
 
 func (s scenario) balance(id registry.RegistrarID) (minor int64) {
-	s.view(func(tx *store.ReadTx) { minor = tx.Balance(id) })
+	s.view(func(tx *store.ReadTx) { minor = tx.Balance(id).Minor() })
 	return minor
 }
 

@@ -18,6 +18,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 	"cadastre/test/keptlog"
 )
@@ -324,7 +325,7 @@ func (w *world) show(what string) string {
 		case "poll":
 			showPoll(&out, tx, registry.RegistrarID(name))
 		case "balance":
-			fmt.Fprintf(&out, "%s %s", name, registry.FormatAmount(tx.Balance(registry.RegistrarID(name)), "EUR"))
+			fmt.Fprintf(&out, "%s %s", name, registry.FormatAmount(tx.Balance(registry.RegistrarID(name)).Minor(), "EUR"))
 		case "release":
 			d, _ := tx.Domain(registry.DomainName(name))
 			fmt.Fprintf(&out, "%s expires=%s phase=%d due=%s delegated=%v", d.Name, d.ExpiresAt.Format(time.DateOnly), d.Phase, d.NextDueAt().Format(time.RFC3339), d.IsDelegated())
@@ -470,7 +471,7 @@ func (w *world) checkInvariants() {
 	var hash []byte
 	w.view(func(tx *store.ReadTx) {
 		sums := map[string]int64{}
-		tx.EachBalance(func(_ store.Account, currency string, minor int64) { sums[currency] += minor })
+		tx.EachBalance(func(_ store.Account, currency string, balance money.Amount) { sums[currency] += balance.Minor() })
 		for currency, sum := range sums {
 			if sum != 0 {
 				w.t.Errorf("the accounts in %s sum to %d, not zero", currency, sum)

@@ -10,6 +10,7 @@ import (
 
 	"cadastre/fsm/core"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -60,14 +61,14 @@ func (w *world) ledger() string {
 	var out strings.Builder
 	w.view(func(tx *store.ReadTx) {
 		balances, sums := map[store.Account]int64{}, map[store.Account]int64{}
-		tx.EachBalance(func(account store.Account, _ string, minor int64) { balances[account] = minor })
+		tx.EachBalance(func(account store.Account, _ string, balance money.Amount) { balances[account] = balance.Minor() })
 		for number := uint64(1); ; number++ {
 			row, found := tx.LedgerRow(number)
 			if !found {
 				break
 			}
-			sums[row.From] -= row.AmountMinor
-			sums[row.To] += row.AmountMinor
+			sums[row.From] -= row.Amount.Minor()
+			sums[row.To] += row.Amount.Minor()
 			if number > w.shownRows {
 				w.shownRows = number
 				fmt.Fprintln(&out, ledgerText(tx, row))
@@ -99,15 +100,15 @@ func (w *world) checkBalances(after string) {
 				break
 			}
 			w.summedRows++
-			w.sums[[2]string{string(row.From), row.Currency}] -= row.AmountMinor
-			w.sums[[2]string{string(row.To), row.Currency}] += row.AmountMinor
+			w.sums[[2]string{string(row.From), row.Currency}] -= row.Amount.Minor()
+			w.sums[[2]string{string(row.To), row.Currency}] += row.Amount.Minor()
 		}
 		accounts, total := 0, map[string]int64{}
-		tx.EachBalance(func(account store.Account, currency string, minor int64) {
+		tx.EachBalance(func(account store.Account, currency string, balance money.Amount) {
 			accounts++
-			total[currency] += minor
-			if sum := w.sums[[2]string{string(account), currency}]; sum != minor {
-				w.t.Errorf("after %s: %s has %d %s, its rows sum to %d", after, account, minor, currency, sum)
+			total[currency] += balance.Minor()
+			if sum := w.sums[[2]string{string(account), currency}]; sum != balance.Minor() {
+				w.t.Errorf("after %s: %s has %d %s, its rows sum to %d", after, account, balance.Minor(), currency, sum)
 			}
 		})
 		for currency, sum := range total {
@@ -127,13 +128,13 @@ func ledgerText(tx *store.ReadTx, row *store.LedgerRow) string {
 		store.LedgerRestore: "restore", store.LedgerRefund: "refund", store.LedgerReserve: "reserve", store.LedgerRelease: "release", store.LedgerRecharge: "recharge",
 	}
 	text := fmt.Sprintf("%d %s %s %s->%s %s", row.Number, row.At.Format(time.DateOnly), kinds[row.Kind], row.From, row.To,
-		registry.FormatAmount(row.AmountMinor, row.Currency))
+		registry.FormatAmount(row.Amount.Minor(), row.Currency))
 	if row.Object != "" {
 		text += fmt.Sprintf(" %s %d years", row.Object, row.Years)
 	}
 	if row.Undoes != 0 {
 		text += fmt.Sprintf(" undoes %d", row.Undoes)
-		if before, found := tx.LedgerRow(row.Undoes); !found || before.AmountMinor != row.AmountMinor || before.From != row.To || before.Object != row.Object {
+		if before, found := tx.LedgerRow(row.Undoes); !found || before.Amount != row.Amount || before.From != row.To || before.Object != row.Object {
 			text += ", WHICH IT DOES NOT MATCH"
 		}
 	}

@@ -80,7 +80,7 @@ func (w *world) outcome() []string {
 				out = append(out, fmt.Sprintf("%s %d %d %s act=%s expires=%s %s", id, n, m.Kind, m.Key, m.ActAt.Format(time.RFC3339), m.ExpiresAt.Format(time.RFC3339), describeTransfer(m.Transfer)))
 			}
 		}
-		out = append(out, fmt.Sprint(tx.Balance("reg-a"), " ", tx.Balance("reg-b")))
+		out = append(out, fmt.Sprint(tx.Balance("reg-a").Minor(), " ", tx.Balance("reg-b").Minor()))
 	})
 	return out
 }

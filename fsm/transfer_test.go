@@ -156,7 +156,7 @@ func (w *world) checkTransfers() {
 				w.t.Errorf("%s expires at %v", d.Name, d.ExpiresAt)
 			}
 		}
-		if reserved := tx.BalanceMinor(store.AccountReserved, "EUR"); reserved != pending {
+		if reserved := tx.AccountBalance(store.AccountReserved, "EUR").Minor(); reserved != pending {
 			w.t.Errorf("%d is set aside for transfers of %d", reserved, pending)
 		}
 		for _, id := range []registry.RegistrarID{"reg-a", "reg-b", "reg-c"} {

@@ -11,7 +11,7 @@ import (
 //
 // Each amount thus carries its own scale and has one form, which is the same in memory, in the store
 // and in the log. It may be copied, negated, tested for equality and compared with 0. All else goes
-// through the functions of this file and of Unit, which test/archtest enforces.
+// through the functions of this file and of Unit. Outside this package, convert it to a money.Amount instead.
 const (
 	thousandthsMark int64 = 7e18
 	// maxThousandths is twice the most that ParseAmount reads. Larger sums have no third decimal.

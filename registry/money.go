@@ -79,13 +79,13 @@ func (u Unit) Check(field string, minor int64) error {
 // Share returns amount × numerator ÷ denominator, rounded once to the unit, with halves away from
 // zero. The numerator is not negative and the denominator is positive; both are plain numbers or both
 // are amounts. The caller's bounds must keep the result within an int64; the product need not be.
-func (u Unit) Share(amount, numerator, denominator int64) (minor int64) {
-	return u.share(amount, numerator, denominator, true)
+func (u Unit) Share(amountMinor, numerator, denominator int64) (minor int64) {
+	return u.share(amountMinor, numerator, denominator, true)
 }
 
 // ShareDown is Share, but rounds towards zero.
-func (u Unit) ShareDown(amount, numerator, denominator int64) (minor int64) {
-	return u.share(amount, numerator, denominator, false)
+func (u Unit) ShareDown(amountMinor, numerator, denominator int64) (minor int64) {
+	return u.share(amountMinor, numerator, denominator, false)
 }
 
 func (u Unit) share(minor, numerator, denominator int64, toNearest bool) int64 {

@@ -102,13 +102,13 @@ func (p *PaymentRequest) Has(state ItemState) bool {
 }
 
 // SumMinor returns the price of the items in a state.
-func (p *PaymentRequest) SumMinor(state ItemState) (sum int64) {
+func (p *PaymentRequest) SumMinor(state ItemState) (minor int64) {
 	for i := range p.Items {
 		if p.Items[i].State == state {
-			sum = Sum(sum, p.Items[i].GrossMinor)
+			minor = Sum(minor, p.Items[i].GrossMinor)
 		}
 	}
-	return sum
+	return minor
 }
 
 // BalanceMinor returns the money that has bought nothing. It is negative if a payment was taken back after its sale.

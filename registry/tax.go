@@ -29,8 +29,8 @@ func (t Tax) IsSame(other Tax) bool { return t.Category == other.Category && t.R
 // than one whole unit of the currency (BR-CO-17).
 func (t Tax) Allows(netMinor, taxMinor int64) bool {
 	const whole = 100
-	off := Sum(taxMinor, -t.On(netMinor))
-	return off == 0 || t.Rate != 0 && IsMore(off, -whole) && IsLess(off, whole)
+	offMinor := Sum(taxMinor, -t.On(netMinor))
+	return offMinor == 0 || t.Rate != 0 && IsMore(offMinor, -whole) && IsLess(offMinor, whole)
 }
 
 // ChangeOn returns the change that is in force on a day, among those in the order of their dates.

@@ -4,10 +4,10 @@ import "iter"
 
 // Amounts yields every amount of money in the policy, with the key under which it stands.
 func (p *TLDPolicy) Amounts() iter.Seq2[string, int64] {
-	return func(yield func(string, int64) bool) {
+	return func(yield func(key string, minor int64) bool) {
 		goesOn := true
-		each := func(key string, amounts ...int64) {
-			for _, minor := range amounts {
+		each := func(key string, amountsMinor ...int64) {
+			for _, minor := range amountsMinor {
 				goesOn = goesOn && yield(key, minor)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // The row of a registrar's balance goes on with the net amounts on which tax is still to be taken, so
@@ -21,31 +22,31 @@ const (
 	whileReserved registry.Month = 0
 )
 
-func decodeBalance(row []byte) (minor int64) {
+func decodeBalance(row []byte) (amount money.Amount) {
 	if len(row) < balanceBytes || (len(row)-balanceBytes)%untaxedBytes != 0 {
 		corrupt("balance", errRow)
 	}
-	return int64(binary.BigEndian.Uint64(row))
+	return money.Of(int64(binary.BigEndian.Uint64(row)))
 }
 
-func untaxedAt(row []byte, at int) (month registry.Month, minor int64) {
-	return registry.Month(binary.BigEndian.Uint32(row[at:])), int64(binary.BigEndian.Uint64(row[at+4:]))
+func untaxedAt(row []byte, at int) (month registry.Month, amount money.Amount) {
+	return registry.Month(binary.BigEndian.Uint32(row[at:])), money.Of(int64(binary.BigEndian.Uint64(row[at+4:])))
 }
 
 // addUntaxed adds to the amount of a month, in place if it can.
-func addUntaxed(row []byte, month registry.Month, minor int64) []byte {
+func addUntaxed(row []byte, month registry.Month, amount money.Amount) []byte {
 	at := balanceBytes
 	for ; at < len(row); at += untaxedBytes {
 		have, sum := untaxedAt(row, at)
 		if have == month {
-			binary.BigEndian.PutUint64(row[at+4:], uint64(registry.Sum(sum, minor)))
+			binary.BigEndian.PutUint64(row[at+4:], uint64(sum.Plus(amount).Minor()))
 			return row
 		}
 		if have > month {
 			break
 		}
 	}
-	row = slices.Insert(row, at, binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(nil, uint32(month)), uint64(minor))...)
+	row = slices.Insert(row, at, binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(nil, uint32(month)), uint64(amount.Minor()))...)
 	if len(row) <= balanceBytes+maxUntaxedMonths*untaxedBytes {
 		return row
 	}
@@ -83,35 +84,35 @@ func (tx *Tx) accruesIn(row *LedgerRow) (month registry.Month, accrues bool) {
 // moveBalances changes both balances of a row.
 func (tx *Tx) moveBalances(r *LedgerRow) {
 	month, accrues := tx.accruesIn(r)
-	move := func(account Account, by int64) {
+	move := func(account Account, by money.Amount) {
 		k, row := tx.movedBalance(account, r.Currency, by)
 		if _, isRegistrar := account.Registrar(); isRegistrar && accrues {
-			row = addUntaxed(row, month, -by)
+			row = addUntaxed(row, month, by.Neg())
 		}
 		tx.set(k, row)
 	}
-	move(r.From, -r.AmountMinor)
-	move(r.To, r.AmountMinor)
+	move(r.From, r.Amount.Neg())
+	move(r.To, r.Amount)
 }
 
 // movedBalance returns the key of a balance, and a copy of its row with an amount added.
-func (tx *Tx) movedBalance(account Account, currency string, by int64) (key, []byte) {
+func (tx *Tx) movedBalance(account Account, currency string, by money.Amount) (key, []byte) {
 	k := balanceKey(account, currency)
 	row, found := tx.get(k)
 	if !found {
-		return k, uintRow(uint64(by))
+		return k, uintRow(uint64(by.Minor()))
 	}
 	row = bytes.Clone(row)
-	binary.BigEndian.PutUint64(row, uint64(registry.Sum(decodeBalance(row), by)))
+	binary.BigEndian.PutUint64(row, uint64(decodeBalance(row).Plus(by).Minor()))
 	return k, row
 }
 
 // EndUntaxed forgets the untaxed amounts of an account up to a month, which is now closed.
 func (tx *Tx) EndUntaxed(id registry.RegistrarID, currency string, closed registry.Month) {
-	k, row := tx.movedBalance(RegistrarAccount(id), currency, 0)
+	k, row := tx.movedBalance(RegistrarAccount(id), currency, money.Amount{})
 	kept := bytes.Clone(row[:balanceBytes])
 	for at := balanceBytes; at < len(row); at += untaxedBytes {
-		if month, minor := untaxedAt(row, at); minor != 0 && (month == whileReserved || month > closed) {
+		if month, amount := untaxedAt(row, at); !amount.IsZero() && (month == whileReserved || month > closed) {
 			kept = append(kept, row[at:at+untaxedBytes]...)
 		}
 	}
@@ -136,49 +137,49 @@ func (b *Books) CountsTaxIn(settings *registry.BillingSettings, month registry.M
 	return month >= settings.CountTaxFrom
 }
 
-// SpendableMinor returns the balance of an account with its credit limit, less the tax that closings
+// Spendable returns the balance of an account with its credit limit, less the tax that closings
 // will take from it if it buys for a further net amount. It also returns that tax.
-func (tx *ReadTx) SpendableMinor(r *registry.Registrar, account registry.Account, furtherMinor int64) (spendable, taxMinor int64) {
+func (tx *ReadTx) Spendable(r *registry.Registrar, account registry.Account, further money.Amount) (spendable, tax money.Amount) {
 	row, found := tx.get(balanceKey(RegistrarAccount(r.ID), account.Currency))
 	if found {
 		spendable = decodeBalance(row)
 	}
-	taxMinor = tx.accruedTax(r, account.Currency, row, furtherMinor)
-	return registry.Sum(spendable, account.CreditLimitMinor, -taxMinor), taxMinor
+	tax = tx.accruedTax(r, account.Currency, row, further)
+	return spendable.Plus(money.Of(account.CreditLimitMinor)).Minus(tax), tax
 }
 
 // LowBalance returns how an account stands, and whether its balance, less the tax that closings will
 // take from it, is below its warning level.
 func (tx *ReadTx) LowBalance(r *registry.Registrar, account registry.Account) (b registry.LowBalance, isLow bool) {
-	spendable, tax := tx.SpendableMinor(r, account, 0)
+	spendable, tax := tx.Spendable(r, account, money.Amount{})
 	b = registry.LowBalance{
-		BalanceMinor: registry.Sum(spendable, tax, -account.CreditLimitMinor), TaxMinor: tax,
+		BalanceMinor: spendable.Plus(tax).Minus(money.Of(account.CreditLimitMinor)).Minor(), TaxMinor: tax.Minor(),
 		ThresholdMinor: account.LowBalanceMinor, CreditLimitMinor: account.CreditLimitMinor, Currency: account.Currency,
 	}
-	return b, b.ThresholdMinor > 0 && registry.IsLess(registry.Sum(b.BalanceMinor, -tax), b.ThresholdMinor)
+	return b, b.ThresholdMinor > 0 && money.Of(b.BalanceMinor).Minus(tax).Less(money.Of(b.ThresholdMinor))
 }
 
 // accruedTax takes each month at the highest rate that the registrar has in it.
-func (tx *ReadTx) accruedTax(r *registry.Registrar, currency string, row []byte, presentMinor int64) (taxMinor int64) {
+func (tx *ReadTx) accruedTax(r *registry.Registrar, currency string, row []byte, presentAmount money.Amount) (tax money.Amount) {
 	books := tx.sharedBooks()
 	if books.SettingsRevision == 0 || r.House || tx.FeatureLevel() < registry.LevelAccruedTax {
-		return 0
+		return money.Amount{}
 	}
 	settings := tx.SettingsInForce()
 	present, unit := tx.Calendar().MonthOf(tx.Now()), registry.UnitOf(currency)
 	if !books.CountsTaxIn(settings, present) {
-		return 0
+		return money.Amount{}
 	}
 	for at := balanceBytes; at < len(row); at += untaxedBytes {
-		switch month, minor := untaxedAt(row, at); {
-		case minor <= 0:
+		switch month, amount := untaxedAt(row, at); {
+		case !amount.IsPositive():
 		case month == whileReserved || month == present:
-			presentMinor = registry.Sum(presentMinor, minor)
+			presentAmount = presentAmount.Plus(amount)
 		case !settings.NoInvoices || books.CountsTaxIn(settings, month):
-			taxMinor = registry.Sum(taxMinor, settings.HighestTaxIn(r, month).InUnit(minor, unit))
+			tax = tax.Plus(amount.Tax(settings.HighestTaxIn(r, month), unit))
 		}
 	}
-	return registry.Sum(taxMinor, settings.HighestTaxIn(r, present).InUnit(presentMinor, unit))
+	return tax.Plus(presentAmount.Tax(settings.HighestTaxIn(r, present), unit))
 }
 
 // SettingsInForce returns the billing settings, which are empty if there are none. The caller must not change them.

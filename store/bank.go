@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // Tables of the payments on bank statements. Only those that wait hold personal data.
@@ -52,16 +53,16 @@ type BankPayment struct {
 	// WrittenDay is the date that the file gave with an instant, if that is another day in the registry's time zone.
 	WrittenDay time.Time
 	Currency   string
-	// AmountMinor is negative for money that left the bank account.
-	AmountMinor int64
-	// ExactMinor is the bank's amount if that is finer than its currency, and otherwise 0.
-	ExactMinor int64
+	// Amount is negative for money that left the bank account.
+	Amount money.Amount
+	// Exact is the bank's amount if that is finer than its currency, and otherwise 0.
+	Exact money.Amount
 	// Reference is the bank's, and that of the ledger row unless another row had it before.
 	Reference string
 	// OtherReferences are the bank's too: that of the transaction, and that of its batch.
 	OtherReferences []string
-	// BatchMinor is the sum of the batch that it is a part of, or 0.
-	BatchMinor int64
+	// Batch is the sum of the batch that it is a part of, or 0.
+	Batch money.Amount
 	// IsReversal is set if the bank says that it undoes another payment. Doubt may say something else.
 	IsReversal bool
 	State      BankState
@@ -88,7 +89,7 @@ func bankPaymentFields(f *fields, p *BankPayment) {
 	f.bytes(2, &p.ID)
 	f.time(3, &p.Day)
 	text(f, 4, &p.Currency)
-	f.signed(5, &p.AmountMinor)
+	f.amount(5, &p.Amount)
 	text(f, 6, &p.Reference)
 	text(f, 7, &p.State)
 	text(f, 8, &p.Doubt)
@@ -97,8 +98,8 @@ func bankPaymentFields(f *fields, p *BankPayment) {
 	text(f, 11, &p.Payer)
 	text(f, 12, &p.Text)
 	texts(f, 13, &p.OtherReferences)
-	f.signed(14, &p.BatchMinor)
-	f.signed(15, &p.ExactMinor)
+	f.amount(14, &p.Batch)
+	f.amount(15, &p.Exact)
 	f.time(16, &p.WrittenDay)
 	f.time(17, &p.DismissedAt)
 	number(f, 18, &p.DismissedAfter)
@@ -110,7 +111,9 @@ func bankDayKey(currency string, day time.Time) key {
 	return tableBankDay.key().str(currency).uint(uint64(day.Unix()))
 }
 
-func (p *BankPayment) dayKey() key { return bankDayKey(p.Currency, p.Day).uint(uint64(p.AmountMinor)) }
+func (p *BankPayment) dayKey() key {
+	return bankDayKey(p.Currency, p.Day).uint(uint64(p.Amount.Minor()))
+}
 
 // PutBankPayment writes a payment. It drops the payer and the text of one that does not wait.
 func (tx *Tx) PutBankPayment(p BankPayment) {
@@ -165,23 +168,23 @@ func (tx *ReadTx) BankPaymentsOn(currency string, day time.Time) (payments []*Ba
 	return payments
 }
 
-func handPaymentKey(id registry.RegistrarID, currency string, amountMinor int64) key {
-	return tableHandPayment.key().str(string(id)).str(currency).uint(uint64(amountMinor))
+func handPaymentKey(id registry.RegistrarID, currency string, amount money.Amount) key {
+	return tableHandPayment.key().str(string(id)).str(currency).uint(uint64(amount.Minor()))
 }
 
 // PutHandPayment records that a ledger row is a payment, or the reversal of one, that came from no statement.
-func (tx *Tx) PutHandPayment(id registry.RegistrarID, currency string, amountMinor int64, row uint64) {
-	tx.set(handPaymentKey(id, currency, amountMinor).uint(row), uintRow(row))
+func (tx *Tx) PutHandPayment(id registry.RegistrarID, currency string, amount money.Amount, row uint64) {
+	tx.set(handPaymentKey(id, currency, amount).uint(row), uintRow(row))
 }
 
 // IsHandPayment reports whether PutHandPayment has recorded the row.
-func (tx *ReadTx) IsHandPayment(id registry.RegistrarID, currency string, amountMinor int64, row uint64) bool {
-	return tx.has(handPaymentKey(id, currency, amountMinor).uint(row))
+func (tx *ReadTx) IsHandPayment(id registry.RegistrarID, currency string, amount money.Amount, row uint64) bool {
+	return tx.has(handPaymentKey(id, currency, amount).uint(row))
 }
 
 // HandPaymentsBack calls fn for those of an account and amount, newest first, until it returns false.
-func (tx *ReadTx) HandPaymentsBack(id registry.RegistrarID, currency string, amountMinor int64, fn func(*LedgerRow) bool) {
-	tx.scanBack(handPaymentKey(id, currency, amountMinor), nil, func(rest, _ []byte) bool {
+func (tx *ReadTx) HandPaymentsBack(id registry.RegistrarID, currency string, amount money.Amount, fn func(*LedgerRow) bool) {
+	tx.scanBack(handPaymentKey(id, currency, amount), nil, func(rest, _ []byte) bool {
 		row, found := tx.LedgerRow(decodeUint("payment by hand", rest))
 		if !found {
 			corrupt("index of payments by hand", errRow)

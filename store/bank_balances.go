@@ -1,6 +1,10 @@
 package store
 
-import "time"
+import (
+	"time"
+
+	"cadastre/registry/money"
+)
 
 const tableBankBalances table = 0xd2 // currency, day, page, account, opening, closing → BankBalances
 
@@ -8,10 +12,10 @@ const tableBankBalances table = 0xd2 // currency, day, page, account, opening, c
 // or one page of it, has of a day.
 type BankBalances struct {
 	// Account is empty if the file did not say.
-	Account, Currency          string
-	Day                        time.Time
-	Page                       uint32
-	OpeningMinor, ClosingMinor int64
+	Account, Currency string
+	Day               time.Time
+	Page              uint32
+	Opening, Closing  money.Amount
 }
 
 func bankBalancesFields(f *fields, b *BankBalances) {
@@ -19,13 +23,13 @@ func bankBalancesFields(f *fields, b *BankBalances) {
 	text(f, 2, &b.Currency)
 	f.time(3, &b.Day)
 	number(f, 4, &b.Page)
-	f.signed(5, &b.OpeningMinor)
-	f.signed(6, &b.ClosingMinor)
+	f.amount(5, &b.Opening)
+	f.amount(6, &b.Closing)
 }
 
 func (b *BankBalances) key() key {
 	return tableBankBalances.key().str(b.Currency).uint(uint64(b.Day.Unix())).uint32(b.Page).
-		str(b.Account).uint(uint64(b.OpeningMinor)).uint(uint64(b.ClosingMinor))
+		str(b.Account).uint(uint64(b.Opening.Minor())).uint(uint64(b.Closing.Minor()))
 }
 
 // PutBankBalances writes them. Statements that say the same of a day share a row.

@@ -72,7 +72,7 @@ type Closing struct {
 	IsBySale  bool
 	Sales     []SalesFrom
 	Recovered []string
-	// PaidRow is the last payment after the month that is in a TaxedMonth.PaidLaterMinor.
+	// PaidRow is the last payment after the month that is in a TaxedMonth.PaidLater.
 	PaidRow uint64
 }
 
@@ -227,7 +227,7 @@ func booksFields(f *fields, b *Books) {
 		f.flag(50, &c.IsBySale)
 		messages(f, 51, &c.Sales, func(f *fields, s *SalesFrom) {
 			f.time(1, &s.Day)
-			f.signed(2, &s.NetMinor)
+			f.amount(2, &s.Net)
 		})
 		texts(f, 52, &c.Recovered)
 		number(f, 53, &c.PaidRow)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // ClosedMonth is a month that is fixed for good. Its ledger rows are those after AfterRow, up to and
@@ -33,28 +34,28 @@ func (m *ClosedMonth) Unit(currency string) registry.Unit {
 // AccountMonth is a closed month of one account:
 // closing = opening + payments - charges + credit notes - tax - reserved.
 type AccountMonth struct {
-	Month                      registry.Month
-	Registrar                  registry.RegistrarID
-	Currency                   string
-	OpeningMinor, ClosingMinor int64
-	PaymentsMinor              int64
-	// ChargesMinor is what the month's invoice covers: prices and fees, less refunds and credits.
-	ChargesMinor int64
-	// CreditNotesMinor is the net amount of the credit notes that corrected invoices in the month.
-	CreditNotesMinor int64
-	// TaxMinor is the tax that was booked in the month, mostly that of the invoice for the month before.
-	TaxMinor int64
-	// ReservedMinor is by how much the money set aside for pending requests grew.
-	ReservedMinor int64
-	// PaidMinor is the sum of all payments since the account was opened.
-	PaidMinor int64
-	// EarlierChargesMinor is, in the first closed month, the sum of the charges before it.
-	EarlierChargesMinor int64
-	// Recovered is the last invoice for the month that a restore had lost, and RecoveredMinor the
+	Month            registry.Month
+	Registrar        registry.RegistrarID
+	Currency         string
+	Opening, Closing money.Amount
+	Payments         money.Amount
+	// Charges is what the month's invoice covers: prices and fees, less refunds and credits.
+	Charges money.Amount
+	// CreditNotes is the net amount of the credit notes that corrected invoices in the month.
+	CreditNotes money.Amount
+	// TaxAmount is the tax that was booked in the month, mostly that of the invoice for the month before.
+	TaxAmount money.Amount
+	// Reserved is by how much the money set aside for pending requests grew.
+	Reserved money.Amount
+	// Paid is the sum of all payments since the account was opened.
+	Paid money.Amount
+	// EarlierCharges is, in the first closed month, the sum of the charges before it.
+	EarlierCharges money.Amount
+	// Recovered is the last invoice for the month that a restore had lost, and RecoveredAmount the
 	// net amount of all such invoices.
-	Recovered      uint64
-	RecoveredMinor int64
-	HasCharges     bool
+	Recovered       uint64
+	RecoveredAmount money.Amount
+	HasCharges      bool
 	// Customer is who the registrar was at the closing, from registry.LevelClosedDetails on.
 	Customer Customer
 	// Invoice is the place in the sequence of the month's invoice, 0 if there is none. TaxedMonth has all its documents.
@@ -95,8 +96,8 @@ type Product struct {
 	Operation, Undoing LedgerKind
 	Years              uint32
 	Class              string
-	// UnitMinor is never negative.
-	UnitMinor int64
+	// UnitPrice is never negative.
+	UnitPrice money.Amount
 	// ServiceFrom is the month in which the term that was paid for begins.
 	ServiceFrom registry.Month
 	// Row, Text and Invoice are set for what staff booked, which has a line for each row. Of
@@ -111,8 +112,9 @@ type Product struct {
 // BillingLine is the sum of the ledger rows of one product.
 type BillingLine struct {
 	Product
-	// Quantity and SumMinor are positive for what the account paid, and negative for what it got.
-	Quantity, SumMinor int64
+	// Quantity and Sum are positive for what the account paid, and negative for what it got.
+	Quantity int64
+	Sum      money.Amount
 	// SoldAt is the time of the sale that a row is or undoes. Only LineOf sets it.
 	SoldAt time.Time
 }
@@ -126,7 +128,7 @@ func (tx *ReadTx) LineOf(row *LedgerRow, month registry.Month) (BillingLine, boo
 		id, isRegistrar = row.To.Registrar()
 		line.Quantity, other = -1, row.From
 	}
-	line.Month, line.Registrar, line.Currency, line.SumMinor = month, id, row.Currency, registry.Times(row.AmountMinor, line.Quantity)
+	line.Month, line.Registrar, line.Currency, line.Sum = month, id, row.Currency, row.Amount.Times(line.Quantity)
 	switch isEarlier := row.At.Before(tx.Calendar().Begin(month)); {
 	case isEarlier && other == AccountBank:
 		line.Group = LinesEarlierPayments
@@ -156,7 +158,7 @@ func (tx *ReadTx) describeCharge(row *LedgerRow, p *BillingLine) {
 		charge, p.Undoing = undone, row.Kind
 	}
 	p.SoldAt = charge.At
-	p.Group, p.Operation, p.Years, p.Class, p.UnitMinor = LinesCharges, charge.Kind, charge.Years, charge.Class, row.AmountMinor
+	p.Group, p.Operation, p.Years, p.Class, p.UnitPrice = LinesCharges, charge.Kind, charge.Years, charge.Class, row.Amount
 	p.ServiceFrom = registry.MonthOf(charge.TermBegins(tx.Calendar()))
 	if _, tld, isName := strings.Cut(charge.Object, "."); isName {
 		p.TLD = registry.DomainName(tld)
@@ -174,7 +176,7 @@ func accountLinesKey(month registry.Month, id registry.RegistrarID, currency str
 
 func (p *Product) key() key {
 	k := accountLinesKey(p.Month, p.Registrar, p.Currency).bytes([]byte{byte(p.Group)}).uint(p.Row).str(string(p.TLD)).
-		bytes([]byte{byte(p.Operation), byte(p.Undoing)}).uint32(p.Years).str(p.Class).uint(uint64(p.UnitMinor)).uint32(uint32(p.ServiceFrom))
+		bytes([]byte{byte(p.Operation), byte(p.Undoing)}).uint32(p.Years).str(p.Class).uint(uint64(p.UnitPrice.Minor())).uint32(uint32(p.ServiceFrom))
 	if p.Row == 0 && !p.SoldFrom.IsZero() {
 		k = k.uint(uint64(p.SoldFrom.Unix()))
 	}
@@ -186,7 +188,7 @@ func (tx *Tx) AddBillingLine(line BillingLine) {
 	k := line.key()
 	if value, found := tx.get(k); found {
 		old := readValue("billing line", value, billingLineFields)
-		line.Quantity, line.SumMinor = line.Quantity+old.Quantity, registry.Sum(line.SumMinor, old.SumMinor)
+		line.Quantity, line.Sum = line.Quantity+old.Quantity, line.Sum.Plus(old.Sum)
 	}
 	tx.set(k, writeRow(&line, billingLineFields))
 }
@@ -212,25 +214,25 @@ func (tx *ReadTx) AccountLinesAfter(month registry.Month, id registry.RegistrarI
 func (a *AccountMonth) Add(line *BillingLine) {
 	switch line.Group {
 	case LinesEarlierPayments:
-		a.OpeningMinor, a.PaidMinor = registry.Sum(a.OpeningMinor, -line.SumMinor), registry.Sum(a.PaidMinor, -line.SumMinor)
+		a.Opening, a.Paid = a.Opening.Minus(line.Sum), a.Paid.Minus(line.Sum)
 	case LinesEarlierCharges:
-		a.OpeningMinor, a.EarlierChargesMinor = registry.Sum(a.OpeningMinor, -line.SumMinor), registry.Sum(a.EarlierChargesMinor, line.SumMinor)
+		a.Opening, a.EarlierCharges = a.Opening.Minus(line.Sum), a.EarlierCharges.Plus(line.Sum)
 	case LinesEarlierOther:
-		a.OpeningMinor = registry.Sum(a.OpeningMinor, -line.SumMinor)
+		a.Opening = a.Opening.Minus(line.Sum)
 	case LinesPayments:
-		a.PaymentsMinor, a.PaidMinor = registry.Sum(a.PaymentsMinor, -line.SumMinor), registry.Sum(a.PaidMinor, -line.SumMinor)
+		a.Payments, a.Paid = a.Payments.Minus(line.Sum), a.Paid.Minus(line.Sum)
 	case LinesReserved:
-		a.ReservedMinor = registry.Sum(a.ReservedMinor, line.SumMinor)
+		a.Reserved = a.Reserved.Plus(line.Sum)
 	case LinesTax:
-		a.TaxMinor = registry.Sum(a.TaxMinor, line.SumMinor)
+		a.TaxAmount = a.TaxAmount.Plus(line.Sum)
 	case LinesCreditNotes:
-		a.CreditNotesMinor = registry.Sum(a.CreditNotesMinor, -line.SumMinor)
+		a.CreditNotes = a.CreditNotes.Minus(line.Sum)
 	case LinesCharges:
-		a.ChargesMinor, a.HasCharges = registry.Sum(a.ChargesMinor, line.SumMinor), true
+		a.Charges, a.HasCharges = a.Charges.Plus(line.Sum), true
 	case LinesRecovered:
-		a.Recovered, a.RecoveredMinor = line.Row, registry.Sum(a.RecoveredMinor, -line.SumMinor)
+		a.Recovered, a.RecoveredAmount = line.Row, a.RecoveredAmount.Minus(line.Sum)
 	}
-	a.ClosingMinor = registry.Sum(a.OpeningMinor, a.PaymentsMinor, -a.ChargesMinor, a.CreditNotesMinor, -a.TaxMinor, -a.ReservedMinor)
+	a.Closing = a.Opening.Plus(a.Payments).Minus(a.Charges).Plus(a.CreditNotes).Minus(a.TaxAmount).Minus(a.Reserved)
 }
 
 // AccountAfter returns the first account that has a balance after the given one, by registrar and
@@ -247,7 +249,7 @@ func (tx *ReadTx) AccountAfter(id registry.RegistrarID, currency string) (next r
 
 // OpenBalance makes AccountAfter find an account that has no ledger rows yet.
 func (tx *Tx) OpenBalance(id registry.RegistrarID, currency string) {
-	tx.set(tx.movedBalance(RegistrarAccount(id), currency, 0))
+	tx.set(tx.movedBalance(RegistrarAccount(id), currency, money.Amount{}))
 }
 
 // AccountMonth returns a closed month of an account.
@@ -300,17 +302,17 @@ func accountMonthFields(f *fields, a *AccountMonth) {
 	monthField(f, 1, &a.Month)
 	text(f, 2, &a.Registrar)
 	text(f, 3, &a.Currency)
-	f.signed(4, &a.OpeningMinor)
-	f.signed(5, &a.ClosingMinor)
-	f.signed(6, &a.PaymentsMinor)
-	f.signed(7, &a.ChargesMinor)
-	f.signed(8, &a.CreditNotesMinor)
-	f.signed(9, &a.TaxMinor)
-	f.signed(10, &a.ReservedMinor)
-	f.signed(11, &a.PaidMinor)
-	f.signed(12, &a.EarlierChargesMinor)
+	f.amount(4, &a.Opening)
+	f.amount(5, &a.Closing)
+	f.amount(6, &a.Payments)
+	f.amount(7, &a.Charges)
+	f.amount(8, &a.CreditNotes)
+	f.amount(9, &a.TaxAmount)
+	f.amount(10, &a.Reserved)
+	f.amount(11, &a.Paid)
+	f.amount(12, &a.EarlierCharges)
 	number(f, 13, &a.Recovered)
-	f.signed(14, &a.RecoveredMinor)
+	f.amount(14, &a.RecoveredAmount)
 	f.flag(15, &a.HasCharges)
 	text(f, 70, &a.Customer.Name)
 	text(f, 71, &a.Customer.TaxNumber)
@@ -328,12 +330,12 @@ func billingLineFields(f *fields, l *BillingLine) {
 	number(f, 7, &l.Undoing)
 	number(f, 8, &l.Years)
 	text(f, 9, &l.Class)
-	f.signed(10, &l.UnitMinor)
+	f.amount(10, &l.UnitPrice)
 	monthField(f, 11, &l.ServiceFrom)
 	number(f, 12, &l.Row)
 	text(f, 13, &l.Text)
 	text(f, 14, &l.Invoice)
 	f.signed(15, &l.Quantity)
-	f.signed(16, &l.SumMinor)
+	f.amount(16, &l.Sum)
 	f.time(50, &l.SoldFrom)
 }

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"cadastre/registry/money"
 )
 
 // fields goes over the fields of a row. What a row holds is listed once, in a function that is
@@ -146,6 +148,13 @@ func (f *fields) signed(num protowire.Number, v *int64) {
 	} else if f.in.num == num {
 		*v = f.in.int()
 		f.next()
+	}
+}
+
+func (f *fields) amount(num protowire.Number, v *money.Amount) {
+	minor := v.Minor()
+	if f.signed(num, &minor); f.in != nil {
+		*v = money.Of(minor)
 	}
 }
 

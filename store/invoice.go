@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // Invoice is an invoice or a credit note. It never changes. The lines of a month's invoice are the
@@ -28,10 +29,10 @@ type Invoice struct {
 	// SettingsRevision and Details are the two parties as they were at the time of issue.
 	SettingsRevision uint64
 	Details          registry.BillingDetails
-	// NetMinor and TaxMinor are negative for a credit note.
-	NetMinor, TaxMinor int64
-	// DueMinor is the part that the account's payments did not cover.
-	DueMinor int64
+	// Net and TaxAmount are negative for a credit note.
+	Net, TaxAmount money.Amount
+	// Due is the part that the account's payments did not cover.
+	Due money.Amount
 	// Corrects is the number of the invoice that a credit note corrects, and Text says why.
 	Corrects, Text string
 	// Undoes is, of a closing's document that takes back sales of an earlier month, their invoice.
@@ -49,8 +50,8 @@ type Invoice struct {
 	Direct *DirectSale
 }
 
-// GrossMinor returns the total with tax.
-func (i *Invoice) GrossMinor() int64 { return registry.Sum(i.NetMinor, i.TaxMinor) }
+// Gross returns the total with tax.
+func (i *Invoice) Gross() money.Amount { return i.Net.Plus(i.TaxAmount) }
 
 // Named returns the number of the invoice that a document names, whether staff or a closing issued it.
 func (i *Invoice) Named() string { return cmp.Or(i.Corrects, i.Undoes) }
@@ -89,9 +90,9 @@ func (tx *Tx) AddInvoice(i *Invoice) {
 	i.Index = tx.at.Index
 	tx.set(tableInvoice.key().uint(i.Sequence), writeRow(i, invoiceFields))
 	tx.moveIndexes(nil, invoiceKeys(i))
-	billed := i.GrossMinor()
+	billed := i.Gross()
 	if i.Direct != nil && i.Corrects == "" { // the closing counts the charges of the house registrar
-		billed = i.TaxMinor
+		billed = i.TaxAmount
 	}
 	tx.AddBilled(i.Registrar, i.Currency, billed)
 }
@@ -156,81 +157,81 @@ func (tx *ReadTx) IsInvoiceIndexed(i *Invoice) bool {
 	return !slices.ContainsFunc(invoiceKeys(i), func(k key) bool { return !tx.has(k) })
 }
 
-// UncorrectedMinor returns an invoice's net amount less the credit notes of staff alone. For what can
-// still be given back, see ReturnableMinor.
-func (tx *ReadTx) UncorrectedMinor(invoice *Invoice) int64 {
+// Uncorrected returns an invoice's net amount less the credit notes of staff alone. For what can
+// still be given back, see Returnable.
+func (tx *ReadTx) Uncorrected(invoice *Invoice) money.Amount {
 	left, _ := tx.uncorrectedSums(invoice).Total()
 	return left
 }
 
-// ReturnableMinor returns the most that a credit note for the invoice can give back, without tax.
-func (tx *ReadTx) ReturnableMinor(invoice *Invoice) int64 {
+// Returnable returns the most that a credit note for the invoice can give back, without tax.
+func (tx *ReadTx) Returnable(invoice *Invoice) money.Amount {
 	if invoice.Direct != nil {
 		left, _ := tx.UncreditedDirect(invoice)
-		return max(0, left)
+		return left.AtLeastZero()
 	}
 	left, _ := tx.UncreditedSums(invoice).Total()
-	if left <= 0 {
-		return 0 // without reading the reversals since its month
+	if !left.IsPositive() {
+		return money.Amount{} // without reading the reversals since its month
 	}
 	month := invoice.Month
 	if invoice.Undoes != "" {
 		month = tx.SoldIn(invoice)
 	}
-	ofMonth, _ := tx.UnreturnedMinor(invoice.Registrar, invoice.Currency, month)
-	return max(0, registry.Least(left, ofMonth))
+	ofMonth, _ := tx.Unreturned(invoice.Registrar, invoice.Currency, month)
+	return money.Min(left, ofMonth).AtLeastZero()
 }
 
-// UnreturnedMinor returns what an account was invoiced for a month without tax, less the credit notes
+// Unreturned returns what an account was invoiced for a month without tax, less the credit notes
 // for that, the later reversals of the month's rows, and the refunds of closed months. It also returns
 // the number of the month's invoice, "" if there is none. If there are several, it is the first.
-func (tx *ReadTx) UnreturnedMinor(id registry.RegistrarID, currency string, month registry.Month) (left int64, number string) {
+func (tx *ReadTx) Unreturned(id registry.RegistrarID, currency string, month registry.Month) (left money.Amount, number string) {
 	calendar := tx.Calendar()
 	tx.InvoicesBack(id, func(i *Invoice) bool {
 		if i.Month == month && i.Currency == currency && i.Corrects == "" && i.Undoes == "" {
-			left, number = registry.Sum(left, tx.UncorrectedMinor(i)), i.Number
+			left, number = left.Plus(tx.Uncorrected(i)), i.Number
 		}
 		return !i.IssuedAt.Before(calendar.Begin(month)) || i.IsRecovered // whose date is what staff entered
 	})
 	account, recorded := RegistrarAccount(id), tx.recordedLeft(id, currency, month)
-	recordedMinor, _ := recorded.Total()
+	recordedAmount, _ := recorded.Total()
 	tx.scanBack(tableReversedRow.key(), tableReversedRow.key().uint(math.MaxUint64), func(rest, value []byte) bool {
 		row, found := tx.LedgerRow(decodeUint("reversed row", rest))
 		if !found || row.Currency != currency || row.IsPayment() || calendar.MonthOf(row.At) != month {
 			return !found || !row.At.Before(calendar.Begin(month))
 		}
 		reversal, found := tx.LedgerRow(decodeUint("number of a ledger row", value))
-		var change int64
+		var change money.Amount
 		switch {
 		case found && reversal.At.Before(calendar.End(month)): // both are on the invoice
 		case row.From == account:
-			change = -row.AmountMinor
+			change = row.Amount.Neg()
 		case row.To == account:
-			change = row.AmountMinor
+			change = row.Amount
 		}
-		if left = registry.Sum(left, change); found && change != 0 {
+		if left = left.Plus(change); found && !change.IsZero() {
 			if _, isClosed := tx.AccountMonth(id, currency, calendar.MonthOf(reversal.At)); !isClosed {
-				recordedMinor = registry.Sum(recordedMinor, change)
+				recordedAmount = recordedAmount.Plus(change)
 			}
 		}
 		return true
 	})
 	if len(recorded) > 0 {
-		left = registry.Least(left, recordedMinor)
+		left = money.Min(left, recordedAmount)
 	}
 	return left, number
 }
 
-// BilledMinor returns the total of all documents of an account, and of the charges in closed or
+// Billed returns the total of all documents of an account, and of the charges in closed or
 // earlier months that are on none. The registrar owes that, less its payments.
-func (tx *ReadTx) BilledMinor(id registry.RegistrarID, currency string) int64 {
-	return int64(tx.uintOrZero(tableBilled.key().str(string(id)).tail(currency), "billed amount"))
+func (tx *ReadTx) Billed(id registry.RegistrarID, currency string) money.Amount {
+	return money.Of(int64(tx.uintOrZero(tableBilled.key().str(string(id)).tail(currency), "billed amount")))
 }
 
 // AddBilled adds to it.
-func (tx *Tx) AddBilled(id registry.RegistrarID, currency string, minor int64) {
-	if minor != 0 {
-		tx.set(tableBilled.key().str(string(id)).tail(currency), uintRow(uint64(registry.Sum(tx.BilledMinor(id, currency), minor))))
+func (tx *Tx) AddBilled(id registry.RegistrarID, currency string, amount money.Amount) {
+	if !amount.IsZero() {
+		tx.set(tableBilled.key().str(string(id)).tail(currency), uintRow(uint64(tx.Billed(id, currency).Plus(amount).Minor())))
 	}
 }
 
@@ -248,9 +249,9 @@ func invoiceFields(f *fields, i *Invoice) {
 	f.time(70, &i.LocalDay)
 	number(f, 7, &i.SettingsRevision)
 	message(f, 8, &i.Details, true, billingDetailsFields)
-	f.signed(9, &i.NetMinor)
-	f.signed(10, &i.TaxMinor)
-	f.signed(11, &i.DueMinor)
+	f.amount(9, &i.Net)
+	f.amount(10, &i.TaxAmount)
+	f.amount(11, &i.Due)
 	text(f, 12, &i.Corrects)
 	text(f, 13, &i.Text)
 	f.flag(14, &i.IsRecovered)

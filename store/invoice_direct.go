@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // The documents of direct customers are in the one sequence of invoices, but on no registrar's list.
@@ -106,11 +107,11 @@ func (tx *Tx) RemoveBuyer(i *Invoice) {
 }
 
 // UncreditedDirect returns the amounts of a direct customer's invoice, less its credit notes.
-func (tx *ReadTx) UncreditedDirect(invoice *Invoice) (netMinor, taxMinor int64) {
+func (tx *ReadTx) UncreditedDirect(invoice *Invoice) (net, tax money.Amount) {
 	for _, i := range tx.RequestInvoices(invoice.Direct.Request) {
 		if i.Number == invoice.Number || i.Corrects == invoice.Number {
-			netMinor, taxMinor = registry.Sum(netMinor, i.NetMinor), registry.Sum(taxMinor, i.TaxMinor)
+			net, tax = net.Plus(i.Net), tax.Plus(i.TaxAmount)
 		}
 	}
-	return netMinor, taxMinor
+	return net, tax
 }

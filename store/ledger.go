@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // Account names one side of the double-entry ledger. The sum of all balances of a
@@ -96,18 +97,18 @@ func (k LedgerKind) String() string {
 	}
 }
 
-// LedgerRow moves AmountMinor from one account to another.
+// LedgerRow moves Amount from one account to another.
 type LedgerRow struct {
-	Number      uint64
-	Kind        LedgerKind
-	From, To    Account
-	AmountMinor int64 // never negative
-	Currency    string
-	Object      string // the domain charged for
-	Years       uint32
-	Undoes      uint64 // of a refund or recharge: the row that it undoes
-	At          time.Time
-	Index       uint64
+	Number   uint64
+	Kind     LedgerKind
+	From, To Account
+	Amount   money.Amount // never negative
+	Currency string
+	Object   string // the domain charged for
+	Years    uint32
+	Undoes   uint64 // of a refund or recharge: the row that it undoes
+	At       time.Time
+	Index    uint64
 	// Class is the price class of a premium name, and PaysFrom where the term that a charge pays for
 	// begins, unless that is At. Both are recorded from registry.LevelBilling on.
 	Class    string
@@ -166,7 +167,7 @@ func ledgerFields(f *fields, r *LedgerRow) {
 	number(f, 1, &r.Kind)
 	text(f, 2, &r.From)
 	text(f, 3, &r.To)
-	f.signed(4, &r.AmountMinor)
+	f.amount(4, &r.Amount)
 	text(f, 5, &r.Currency)
 	text(f, 6, &r.Object)
 	number(f, 7, &r.Years)
@@ -187,11 +188,11 @@ func balanceKey(account Account, currency string) key {
 	return tableBalance.key().str(string(account)).tail(currency)
 }
 
-// BalanceMinor returns the balance of an account in minor units of the currency.
-func (tx *ReadTx) BalanceMinor(account Account, currency string) int64 {
+// AccountBalance returns the balance of an account in minor units of the currency.
+func (tx *ReadTx) AccountBalance(account Account, currency string) money.Amount {
 	value, ok := tx.get(balanceKey(account, currency))
 	if !ok {
-		return 0
+		return money.Amount{}
 	}
 	return decodeBalance(value)
 }
@@ -229,7 +230,7 @@ func (tx *ReadTx) EachLedgerRow(account Account, fn func(*LedgerRow) bool) {
 }
 
 // EachBalance calls fn for every account, by name.
-func (tx *ReadTx) EachBalance(fn func(account Account, currency string, minor int64)) {
+func (tx *ReadTx) EachBalance(fn func(account Account, currency string, amount money.Amount)) {
 	tx.scan(tableBalance.key(), nil, func(rest, value []byte) bool {
 		account, currency := cutKey("balance", rest)
 		fn(Account(account), currency, decodeBalance(value))
@@ -238,10 +239,10 @@ func (tx *ReadTx) EachBalance(fn func(account Account, currency string, minor in
 }
 
 // Balance returns what a registrar has on account, in minor units of its own currency.
-func (tx *ReadTx) Balance(id registry.RegistrarID) int64 {
+func (tx *ReadTx) Balance(id registry.RegistrarID) money.Amount {
 	registrar, found := tx.Registrar(id)
 	if !found {
-		return 0
+		return money.Amount{}
 	}
-	return tx.BalanceMinor(RegistrarAccount(id), registrar.Currency)
+	return tx.AccountBalance(RegistrarAccount(id), registrar.Currency)
 }

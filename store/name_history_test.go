@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -51,9 +52,9 @@ func TestEachLedgerRowSumsToTheBalance(t *testing.T) {
 	st := open(t, t.TempDir())
 	account := store.RegistrarAccount("reg-a")
 	write(t, st, 1, func(tx *store.Tx) {
-		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: account, AmountMinor: 500, Currency: "EUR", At: now()})
-		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount("reg-ab"), AmountMinor: 7, Currency: "EUR", At: now()})
-		tx.PostLedger(store.LedgerRow{Kind: store.LedgerCreate, From: account, To: store.AccountRevenue, AmountMinor: 30, Currency: "EUR", At: now()})
+		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: account, Amount: money.Of(500), Currency: "EUR", At: now()})
+		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount("reg-ab"), Amount: money.Of(7), Currency: "EUR", At: now()})
+		tx.PostLedger(store.LedgerRow{Kind: store.LedgerCreate, From: account, To: store.AccountRevenue, Amount: money.Of(30), Currency: "EUR", At: now()})
 	})
 	view(t, st, func(tx *store.ReadTx) {
 		var sum int64
@@ -61,14 +62,14 @@ func TestEachLedgerRowSumsToTheBalance(t *testing.T) {
 		tx.EachLedgerRow(account, func(row *store.LedgerRow) bool {
 			numbers = append(numbers, row.Number)
 			if row.To == account {
-				sum += row.AmountMinor
+				sum += row.Amount.Minor()
 			} else {
-				sum -= row.AmountMinor
+				sum -= row.Amount.Minor()
 			}
 			return true
 		})
-		if sum != tx.BalanceMinor(account, "EUR") || len(numbers) != 2 || numbers[0] >= numbers[1] {
-			t.Errorf("rows %v sum to %d, the balance is %d", numbers, sum, tx.BalanceMinor(account, "EUR"))
+		if sum != tx.AccountBalance(account, "EUR").Minor() || len(numbers) != 2 || numbers[0] >= numbers[1] {
+			t.Errorf("rows %v sum to %d, the balance is %d", numbers, sum, tx.AccountBalance(account, "EUR").Minor())
 		}
 	})
 }

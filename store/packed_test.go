@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -155,7 +156,7 @@ func TestPostingsInOneRow(t *testing.T) {
 	account, other := store.RegistrarAccount("reg-a"), store.RegistrarAccount("reg-ab")
 	post := func(tx *store.Tx, from, to store.Account, minor int64, object string, undoes uint64) uint64 {
 		return tx.PostLedger(store.LedgerRow{
-			Kind: store.LedgerCreate, From: from, To: to, AmountMinor: minor, Currency: "EUR", Object: object, Years: 1, Undoes: undoes, At: now(),
+			Kind: store.LedgerCreate, From: from, To: to, Amount: money.Of(minor), Currency: "EUR", Object: object, Years: 1, Undoes: undoes, At: now(),
 		})
 	}
 	write(t, st, 1, func(tx *store.Tx) {
@@ -167,7 +168,7 @@ func TestPostingsInOneRow(t *testing.T) {
 			if same, found := tx.LedgerRow(r.Number); !found || *same != *r {
 				t.Errorf("row %d is %+v by its number, %+v by its account", r.Number, same, r)
 			}
-			rows = append(rows, fmt.Sprintf("%d %s %d %s %d @%d", r.Number, r.Object, r.AmountMinor, r.From, r.Undoes, r.Index))
+			rows = append(rows, fmt.Sprintf("%d %s %d %s %d @%d", r.Number, r.Object, r.Amount.Minor(), r.From, r.Undoes, r.Index))
 			return true
 		})
 		return rows
@@ -192,7 +193,7 @@ func TestPostingsInOneRow(t *testing.T) {
 		if _, found := tx.LedgerRow(99); found {
 			t.Errorf("%s there is a row 99", when)
 		}
-		if minor := tx.BalanceMinor(account, "EUR"); minor != 500-30-7 {
+		if minor := tx.AccountBalance(account, "EUR").Minor(); minor != 500-30-7 {
 			t.Errorf("%s the balance is %d", when, minor)
 		}
 	}
@@ -217,7 +218,7 @@ func TestPostingsInOneRow(t *testing.T) {
 		if !found || row.Object != "two.example" {
 			t.Fatalf("within the entry row %d is %+v", charge, row)
 		}
-		post(tx, row.To, row.From, row.AmountMinor, row.Object, row.Number)
+		post(tx, row.To, row.From, row.Amount.Minor(), row.Object, row.Number)
 		tx.EndEntry()
 		tx.BeginEntry(4, 1)
 		tx.BeginCommand(0)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 const (
@@ -96,7 +97,7 @@ func quotedDomain() registry.Domain {
 }
 
 func creditRow(tx *Tx) LedgerRow {
-	return LedgerRow{Kind: LedgerCredit, From: AccountRevenue, To: RegistrarAccount("house"), AmountMinor: 1, Currency: "EUR", At: tx.Now()}
+	return LedgerRow{Kind: LedgerCredit, From: AccountRevenue, To: RegistrarAccount("house"), Amount: money.Of(1), Currency: "EUR", At: tx.Now()}
 }
 
 func storeClosedCase(tx *Tx, fill fill) {

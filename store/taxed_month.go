@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 const tableTaxedMonth table = 0xbe // registrar, currency, month → how its sales were taxed
@@ -16,8 +17,8 @@ const tableTaxedMonth table = 0xbe // registrar, currency, month → how its sal
 type TaxedSum struct {
 	SoldIn registry.Month
 	// Tax is empty for sales that the registry neither invoiced nor taxed.
-	Tax                registry.Tax
-	NetMinor, TaxMinor int64
+	Tax            registry.Tax
+	Net, TaxAmount money.Amount
 	// Invoice is the place in the sequence of the document that has it, 0 if none has.
 	Invoice uint64
 }
@@ -45,18 +46,18 @@ func (sums *TaxedSums) Add(more TaxedSum) {
 		return
 	}
 	s := &(*sums)[at]
-	s.NetMinor, s.TaxMinor, s.Invoice = registry.Sum(s.NetMinor, more.NetMinor), registry.Sum(s.TaxMinor, more.TaxMinor), cmp.Or(s.Invoice, more.Invoice)
+	s.Net, s.TaxAmount, s.Invoice = s.Net.Plus(more.Net), s.TaxAmount.Plus(more.TaxAmount), cmp.Or(s.Invoice, more.Invoice)
 	if !strings.Contains(s.Tax.Note, more.Tax.Note) { // EN 16931 has one breakdown for all exemptions
 		s.Tax.Note = strings.TrimPrefix(s.Tax.Note+"; "+more.Tax.Note, "; ")
 	}
 }
 
 // Total adds them up.
-func (sums TaxedSums) Total() (netMinor, taxMinor int64) {
+func (sums TaxedSums) Total() (net, tax money.Amount) {
 	for _, s := range sums {
-		netMinor, taxMinor = registry.Sum(netMinor, s.NetMinor), registry.Sum(taxMinor, s.TaxMinor)
+		net, tax = net.Plus(s.Net), tax.Plus(s.TaxAmount)
 	}
-	return netMinor, taxMinor
+	return net, tax
 }
 
 // TaxedMonth says how the sales of one account in one month were taxed, so that what undoes a sale
@@ -73,8 +74,8 @@ type TaxedMonth struct {
 	// Booked is what closing the month booked: its own sales, and the undoing of earlier ones. It is
 	// empty for a month that was closed before registry.LevelTaxOfSale.
 	Booked TaxedSums
-	// PaidLaterMinor is what was paid between the end of the month and its closing.
-	PaidLaterMinor int64
+	// PaidLater is what was paid between the end of the month and its closing.
+	PaidLater money.Amount
 }
 
 // TaxOn returns the tax on what was sold on a day of the month.
@@ -121,7 +122,7 @@ func (tx *Tx) PutTaxedMonth(m *TaxedMonth) {
 func (i *Invoice) TaxedSums() TaxedSums {
 	sums := slices.Clone(i.Sums)
 	if len(sums) == 0 {
-		sums = TaxedSums{{SoldIn: i.Month, Tax: i.Details.Tax, NetMinor: i.NetMinor, TaxMinor: i.TaxMinor}}
+		sums = TaxedSums{{SoldIn: i.Month, Tax: i.Details.Tax, Net: i.Net, TaxAmount: i.TaxAmount}}
 	}
 	for n := range sums {
 		sums[n].Invoice = i.Sequence
@@ -136,9 +137,9 @@ func (tx *ReadTx) UncreditedSums(invoice *Invoice) TaxedSums {
 	recorded := tx.recordedLeft(invoice.Registrar, invoice.Currency, sums[0].SoldIn)
 	for n, s := range sums {
 		if left := recorded.Of(s.SoldIn, s.Tax); left.Invoice != 0 {
-			s.NetMinor = registry.Least(registry.Most(left.NetMinor, min(0, s.NetMinor)), max(0, s.NetMinor))
+			s.Net = money.Min(money.Max(left.Net, money.Min(money.Amount{}, s.Net)), s.Net.AtLeastZero())
 		}
-		sums[n].NetMinor, sums[n].TaxMinor = s.NetMinor, 0
+		sums[n].Net, sums[n].TaxAmount = s.Net, money.Amount{}
 	}
 	return sums
 }
@@ -186,8 +187,8 @@ func (tx *ReadTx) uncorrectedSums(invoice *Invoice) TaxedSums {
 
 // SalesFrom is the net amount of an account's lines that have one Product.SoldFrom.
 type SalesFrom struct {
-	Day      time.Time
-	NetMinor int64
+	Day time.Time
+	Net money.Amount
 }
 
 // Add counts a line of the account that is under way.
@@ -202,15 +203,15 @@ func (c *Closing) Add(line *BillingLine) {
 		if !found {
 			c.Sales = slices.Insert(c.Sales, at, SalesFrom{Day: line.SoldFrom})
 		}
-		c.Sales[at].NetMinor = registry.Sum(c.Sales[at].NetMinor, line.SumMinor)
+		c.Sales[at].Net = c.Sales[at].Net.Plus(line.Sum)
 	}
 }
 
 func taxedSumFields(f *fields, s *TaxedSum) {
 	monthField(f, 1, &s.SoldIn)
 	message(f, 2, &s.Tax, true, taxFields)
-	f.signed(3, &s.NetMinor)
-	f.signed(4, &s.TaxMinor)
+	f.amount(3, &s.Net)
+	f.amount(4, &s.TaxAmount)
 	number(f, 5, &s.Invoice)
 }
 
@@ -226,5 +227,5 @@ func taxedMonthFields(f *fields, m *TaxedMonth) {
 	messages(f, 4, &m.Taxes, taxChangeFields)
 	messages(f, 5, &m.Left, taxedSumFields)
 	messages(f, 6, &m.Booked, taxedSumFields)
-	f.signed(7, &m.PaidLaterMinor)
+	f.amount(7, &m.PaidLater)
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // TestVerifyFindsLostRows removes rows that no method removes alone. Package check has the tests of
@@ -21,7 +22,7 @@ func TestVerifyFindsLostRows(t *testing.T) {
 		func(tx *Tx) {
 			tx.SetFeatureLevel(registry.MaxFeatureLevel)
 			tx.PutRegistrar(&registry.Registrar{ID: "reg-a", ROID: "R1-REG"})
-			tx.PostLedger(LedgerRow{Kind: LedgerDeposit, From: AccountBank, To: RegistrarAccount("reg-a"), AmountMinor: 1, Currency: "EUR"})
+			tx.PostLedger(LedgerRow{Kind: LedgerDeposit, From: AccountBank, To: RegistrarAccount("reg-a"), Amount: money.Of(1), Currency: "EUR"})
 			tx.PutPollMessage(&registry.PollMessage{Registrar: "reg-a"})
 			tx.PutPollMessage(&registry.PollMessage{Registrar: "reg-a"})
 			tx.AddProposal(waiting, 1)

@@ -96,7 +96,7 @@ func TestThirdDecimalIsBooked(t *testing.T) {
 	table := fmt.Sprintf("date;amount;text\n%s;1.255;%s\n%[1]s;2.250;%[2]s\n", monday, registry.PaymentReference(regA))
 	w.wantImport(table, bankfile.Options{Currency: "KWD", DecimalMark: "point", Opening: "0.001", Closing: "3.506"}, bookedA, bookedA)
 	w.view(func(tx *store.ReadTx) {
-		if got := registry.FormatAmount(tx.BalanceMinor(store.RegistrarAccount(regA), "KWD"), "KWD"); got != "3.505" {
+		if got := registry.FormatAmount(tx.AccountBalance(store.RegistrarAccount(regA), "KWD").Minor(), "KWD"); got != "3.505" {
 			t.Errorf("the balance is %s", got)
 		}
 	})

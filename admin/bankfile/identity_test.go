@@ -38,7 +38,7 @@ func (w *books) wantImport(text string, o bankfile.Options, want ...string) {
 func (w *books) wantPaid(minor int64) {
 	w.t.Helper()
 	w.view(func(tx *store.ReadTx) {
-		if paid := -tx.BalanceMinor(store.AccountBank, "EUR"); paid != minor {
+		if paid := tx.AccountBalance(store.AccountBank, "EUR").Neg().Minor(); paid != minor {
 			w.t.Errorf("%d are booked, want %d", paid, minor)
 		}
 	})

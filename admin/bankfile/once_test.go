@@ -119,7 +119,7 @@ func (w *books) bookCarelessly(r *rand.Rand, e bankEntry) {
 	var paid uint64
 	w.view(func(tx *store.ReadTx) {
 		tx.EachLedgerRow(store.RegistrarAccount(to), func(row *store.LedgerRow) bool {
-			if row.From == store.AccountBank && row.AmountMinor == -e.minor() {
+			if row.From == store.AccountBank && row.Amount.Minor() == -e.minor() {
 				paid = row.Number
 			}
 			return paid == 0
@@ -206,12 +206,12 @@ func (w *books) bookedOn() map[string]int64 {
 	w.view(func(tx *store.ReadTx) {
 		tx.EachLedgerRow(store.AccountBank, func(row *store.LedgerRow) bool {
 			id, _ := row.Registrar()
-			day, minor := cmp.Or(row.BookedOn, row.At).UTC().Day(), row.AmountMinor
+			day, minor := cmp.Or(row.BookedOn, row.At).UTC().Day(), row.Amount.Minor()
 			if row.To == store.AccountBank {
 				minor = -minor
 			}
 			key := sumKey(january(firstBankDay+(day-firstBankDay+1)/3*3), id, minor)
-			sums[key] = registry.Sum(sums[key], row.AmountMinor)
+			sums[key] = registry.Sum(sums[key], row.Amount.Minor())
 			return true
 		})
 	})
@@ -242,8 +242,8 @@ func (w *books) wantNothingLost(all []bankEntry) {
 	w.t.Helper()
 	seen := w.bookedOn()
 	for _, p := range w.payments(true) {
-		key := sumKey(p.Day, payerOf(p), p.AmountMinor())
-		seen[key] = registry.Sum(seen[key], max(p.AmountMinor(), -p.AmountMinor()))
+		key := sumKey(p.Day, payerOf(p), p.Value().Minor())
+		seen[key] = registry.Sum(seen[key], max(p.Value().Minor(), p.Value().Neg().Minor()))
 	}
 	for key, minor := range paidOn(all) {
 		if registry.IsLess(seen[key], minor) {

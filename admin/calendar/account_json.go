@@ -52,7 +52,7 @@ func (a *Account) UnmarshalJSON(text []byte) error {
 }
 
 // converted returns amounts as plain numbers.
-func converted(amounts []int64, convert func(int64) int64) []int64 {
+func converted(amounts []int64, convert func(minor int64) int64) []int64 {
 	numbers := make([]int64, len(amounts))
 	for i, minor := range amounts {
 		numbers[i] = convert(minor)

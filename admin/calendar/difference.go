@@ -3,8 +3,6 @@ package calendar
 import (
 	"cmp"
 	"fmt"
-
-	"cadastre/registry"
 )
 
 // Difference is what changes make of a rehearsal.
@@ -47,7 +45,7 @@ func (r *Report) Compare(without *Report) {
 	}
 	for _, a := range r.Accounts {
 		old := cmp.Or(without.Account(a.Registrar, a.Currency), &Account{})
-		add(a.Registrar, "balance at the end, "+a.Currency, registry.FormatAmount(old.EndMinor(), a.Currency), registry.FormatAmount(a.EndMinor(), a.Currency))
+		add(a.Registrar, "balance at the end, "+a.Currency, old.End().Format(a.Currency), a.End().Format(a.Currency))
 		add(a.Registrar, "out of credit, "+a.Currency, cmp.Or(old.OutOfCredit, "never"), cmp.Or(a.OutOfCredit, "never"))
 	}
 	r.Without, r.Difference = without, d

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 const (
@@ -53,11 +54,11 @@ func (r *Report) plots() (plots []plot) {
 	accounts := slices.Clone(r.Accounts) // those first that run out of credit, then those that spend most
 	slices.SortStableFunc(accounts, func(a, b *Account) int {
 		return cmp.Or(strings.Compare(cmp.Or(a.OutOfCredit, "never"), cmp.Or(b.OutOfCredit, "never")),
-			registry.CompareAmounts(registry.Sum(a.EndMinor(), -a.StartMinor), registry.Sum(b.EndMinor(), -b.StartMinor)))
+			a.End().Minus(money.Of(a.StartMinor)).Compare(b.End().Minus(money.Of(b.StartMinor))))
 	})
 	for _, a := range accounts[:min(len(accounts), maxPlottedAccounts)] {
 		plots = append(plots, r.plot(series{
-			title: "Balance of " + a.Registrar, figure: registry.FormatMoney(a.EndMinor(), a.Currency), format: registry.UnitOf(a.Currency).Format,
+			title: "Balance of " + a.Registrar, figure: a.End().FormatWithCurrency(a.Currency), format: registry.UnitOf(a.Currency).Format,
 			values: converted(a.BalanceMinor, registry.InHundredths), limit: new(-registry.InHundredths(a.CreditLimitMinor)),
 			without: converted(cmp.Or(without.Account(a.Registrar, a.Currency), &Account{}).BalanceMinor, registry.InHundredths),
 		}))

@@ -4,7 +4,11 @@
 // Start with report.go.
 package calendar
 
-import "time"
+import (
+	"time"
+
+	"cadastre/registry/money"
+)
 
 // Report is the outcome of one rehearsal. All dates are days in UTC, such as "2027-03-01".
 type Report struct {
@@ -151,8 +155,13 @@ func sum(series []int64) (total int64) {
 // NamesAtEnd returns the number of names after the last day.
 func (z *Zone) NamesAtEnd() int64 { return last(z.Names, z.NamesAtStart) }
 
-// EndMinor returns the balance after the last day.
-func (a *Account) EndMinor() int64 { return last(a.BalanceMinor, a.StartMinor) }
+// End returns the balance after the last day.
+func (a *Account) End() money.Amount {
+	if n := len(a.BalanceMinor); n > 0 {
+		return money.Of(a.BalanceMinor[n-1])
+	}
+	return money.Of(a.StartMinor)
+}
 
 // Zone returns the zone of a TLD, nil if there is none.
 func (r *Report) Zone(tld string) *Zone {

@@ -92,7 +92,7 @@ func (r *Report) Tables() []Table {
 	accounts := Table{Title: "Registrars", Head: []string{"Registrar", "Currency", "Balance now", "At the end", "Credit limit", "Out of credit"}}
 	for _, a := range r.Accounts {
 		accounts.Rows = append(accounts.Rows, []string{
-			a.Registrar, a.Currency, registry.FormatAmount(a.StartMinor, a.Currency), registry.FormatAmount(a.EndMinor(), a.Currency),
+			a.Registrar, a.Currency, registry.FormatAmount(a.StartMinor, a.Currency), a.End().Format(a.Currency),
 			registry.FormatAmount(a.CreditLimitMinor, a.Currency), cmp.Or(a.OutOfCredit, "never"),
 		})
 	}

@@ -6,6 +6,7 @@ import (
 
 	"cadastre/admin/calendar"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -21,7 +22,7 @@ func (r *run) addAccounts() {
 				if days := len(r.report.Dates); days > 0 {
 					account.BalanceMinor = make([]int64, days-1)
 				} else {
-					account.StartMinor = tx.BalanceMinor(store.RegistrarAccount(registrar.ID), a.Currency)
+					account.StartMinor = tx.AccountBalance(store.RegistrarAccount(registrar.ID), a.Currency).Minor()
 				}
 				r.report.Accounts = append(r.report.Accounts, account)
 			}
@@ -33,15 +34,15 @@ func (r *run) endDayOfAccounts() {
 	r.view(func(tx *store.ReadTx) {
 		for _, a := range r.report.Accounts {
 			id := registry.RegistrarID(a.Registrar)
-			a.BalanceMinor = append(a.BalanceMinor, tx.BalanceMinor(store.RegistrarAccount(id), a.Currency))
+			a.BalanceMinor = append(a.BalanceMinor, tx.AccountBalance(store.RegistrarAccount(id), a.Currency).Minor())
 			registrar, found := tx.Registrar(id)
 			if !found {
 				continue
 			}
 			account, _ := registrar.Account(a.Currency)
-			spendable, _ := tx.SpendableMinor(registrar, account, 0)
-			a.CreditLimitMinor, a.LeastCoverMinor = account.CreditLimitMinor, registry.Least(a.LeastCoverMinor, registry.Sum(spendable, -account.CreditLimitMinor))
-			if spendable < 0 && a.OutOfCredit == "" && !registrar.House { // which needs no credit
+			spendable, _ := tx.Spendable(registrar, account, money.Amount{})
+			a.CreditLimitMinor, a.LeastCoverMinor = account.CreditLimitMinor, money.Min(money.Of(a.LeastCoverMinor), spendable.Minus(money.Of(account.CreditLimitMinor))).Minor()
+			if spendable.IsNegative() && a.OutOfCredit == "" && !registrar.House { // which needs no credit
 				a.OutOfCredit = calendar.Date(r.now)
 			}
 		}
@@ -55,12 +56,12 @@ func (r *run) endAccounts() {
 		if a.OutOfCredit == "" || r.err != nil {
 			continue
 		}
-		balance := a.BalanceMinor[slices.Index(r.report.Dates, a.OutOfCredit)]
+		balance := money.Of(a.BalanceMinor[slices.Index(r.report.Dates, a.OutOfCredit)])
 		text := fmt.Sprintf("the registrar is out of credit, with a balance of %s: it can register, renew and restore nothing",
-			registry.FormatMoney(balance, a.Currency))
+			balance.FormatWithCurrency(a.Currency))
 		fix := "have it pay before that day, or raise its credit limit"
-		if missing := registry.Sum(-a.LeastCoverMinor, -a.CreditLimitMinor); missing > 0 {
-			fix += fmt.Sprintf("; %s %s more would last until %s", registry.FormatAmount(missing, a.Currency), a.Currency, calendar.Date(r.report.Until))
+		if missing := money.Of(a.LeastCoverMinor).Neg().Minus(money.Of(a.CreditLimitMinor)); missing.IsPositive() {
+			fix += fmt.Sprintf("; %s %s more would last until %s", missing.Format(a.Currency), a.Currency, calendar.Date(r.report.Until))
 		}
 		r.find(a.Currency, a.OutOfCredit, calendar.KindCredit, a.Registrar, text, fix)
 	}

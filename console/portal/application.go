@@ -12,6 +12,7 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -72,11 +73,11 @@ func isOpenWithoutNotice(tx *store.ReadTx, tld *registry.TLD, name registry.Doma
 	return proof == nil && err == nil
 }
 
-func (v *visit) term(years uint32, minor int64, currency string) string {
+func (v *visit) term(years uint32, amount money.Amount, currency string) string {
 	if years == 1 {
-		return v.text("apply.one_year", "price", v.price(minor, currency))
+		return v.text("apply.one_year", "price", v.price(amount, currency))
 	}
-	return v.text("apply.many_years", "years", strconv.Itoa(int(years)), "price", v.price(minor, currency))
+	return v.text("apply.many_years", "years", strconv.Itoa(int(years)), "price", v.price(amount, currency))
 }
 
 func showSearch(v *visit) (*page, error) {
@@ -231,7 +232,7 @@ func (v *visit) spendRequestLink(holder *fsmpb.PortalHolder) (*fsmpb.Result, err
 }
 
 func (v *visit) applicationFacts(r *registry.PortalRequest) []fact {
-	return []fact{v.fact("search.name", idn.Display(string(r.Name))), v.fact("apply.term", v.term(r.Years, r.PriceMinor, r.Currency))}
+	return []fact{v.fact("search.name", idn.Display(string(r.Name))), v.fact("apply.term", v.term(r.Years, money.Of(r.PriceMinor), r.Currency))}
 }
 
 func showConfirmation(v *visit) (*page, error) {

@@ -8,6 +8,7 @@ import (
 	"cadastre/query/invoice"
 	"cadastre/query/invoice/pdf"
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // maxRequestsListed bounds the payment requests on the page: ten years of a customer with twenty names.
@@ -69,9 +70,9 @@ func (v *visit) itemTexts(p *registry.PaymentRequest, b *invoice.Bill) (lines []
 }
 
 func (v *visit) stateTexts(p *registry.PaymentRequest, b *invoice.Bill) []string {
-	lines := []string{v.text("payments."+invoice.StateOf(p, b.Standing), "amount", v.price(b.DueMinor, p.Currency), "date", v.date(b.PayBy))}
+	lines := []string{v.text("payments."+invoice.StateOf(p, b.Standing), "amount", v.price(b.Due, p.Currency), "date", v.date(b.PayBy))}
 	if len(b.Items) == 0 && p.BalanceMinor() > 0 {
-		lines = append(lines, v.text("payments.credit", "amount", v.price(p.BalanceMinor(), p.Currency)))
+		lines = append(lines, v.text("payments.credit", "amount", v.price(money.Of(p.BalanceMinor()), p.Currency)))
 	}
 	return lines
 }
@@ -86,11 +87,11 @@ func (v *visit) documentTitle(number, corrects string) string {
 // billSection says what a request is for and, if anything is due, how to pay.
 func (v *visit) billSection(p *registry.PaymentRequest, b *invoice.Bill) section {
 	s := section{Facts: []fact{v.fact("payments.for", v.itemTexts(p, b)...), v.fact("payments.state", v.stateTexts(p, b)...), v.fact("invoice.reference", p.Reference)}}
-	if b.DueMinor == 0 {
+	if b.Due.IsZero() {
 		return s
 	}
-	if registry.IsLess(b.DueMinor, b.PriceMinor) {
-		s.Facts = slices.Insert(s.Facts, 1, v.fact("payments.covered", v.price(registry.Sum(b.PriceMinor, -b.DueMinor), p.Currency)))
+	if b.Due.Less(b.Price) {
+		s.Facts = slices.Insert(s.Facts, 1, v.fact("payments.covered", v.price(b.Price.Minus(b.Due), p.Currency)))
 	}
 	s.Facts = facts(append(s.Facts, v.fact("invoice.payee", b.Payee), v.fact("invoice.account", b.IBAN), v.fact("invoice.bic", b.BIC), v.fact("apply.payment", b.Note))...)
 	if s.Text, s.QR = v.texts("invoice.request_note"), newQRCode(v.text("invoice.scan"), b.Code()); b.Link != "" {
@@ -124,7 +125,7 @@ func showPayment(v *visit) (*page, error) {
 	var s section
 	err := v.viewOwn(func(own invoice.SiteCustomer) error {
 		b, file := own.Bill(v.payment), pathTo("payments", v.payment.Reference, "pdf")
-		if s = v.billSection(v.payment, b); b.DueMinor > 0 {
+		if s = v.billSection(v.payment, b); b.Due.IsPositive() {
 			s.Links = append(s.Links, link{Text: v.text("payments.download"), URL: file})
 		}
 		for _, i := range own.Invoices(v.payment) {

@@ -7,6 +7,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // renewalTerms returns the periods for which the route's name can be renewed, or the one choice of its restore.
@@ -20,13 +21,13 @@ func (v *visit) renewalTerms(own invoice.SiteCustomer) (terms []option) {
 		if item.Operation == registry.OperationRestore {
 			return []option{{"0", v.itemText(&item, currency)}}
 		}
-		terms = append(terms, option{strconv.Itoa(int(years)), v.term(years, item.GrossMinor, currency)})
+		terms = append(terms, option{strconv.Itoa(int(years)), v.term(years, money.Of(item.GrossMinor), currency)})
 	}
 	return terms
 }
 
 func (v *visit) itemText(item *registry.PaymentItem, currency string) string {
-	return v.price(item.GrossMinor, currency) + ": " + invoice.ItemText(v.locale(), item)
+	return v.price(money.Of(item.GrossMinor), currency) + ": " + invoice.ItemText(v.locale(), item)
 }
 
 func (v *visit) renewalTitle() string {

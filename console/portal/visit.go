@@ -21,6 +21,7 @@ import (
 	"cadastre/query/texts"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -100,8 +101,8 @@ func (v *visit) texts(keys ...string) (all []string) {
 	return all
 }
 
-func (v *visit) price(minor int64, currency string) string {
-	return v.locale().Number(registry.FormatAmount(minor, currency)) + " " + currency
+func (v *visit) price(amount money.Amount, currency string) string {
+	return v.locale().Number(amount.Format(currency)) + " " + currency
 }
 
 func (v *visit) date(at time.Time) string { return v.locale().Date(at) }

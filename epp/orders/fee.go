@@ -7,6 +7,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // Quote is what a check says about one command for one name (RFC 8748).
@@ -14,7 +15,7 @@ type Quote struct {
 	Command eppxml.FeeCommandName
 	// Reason says why there is no price, and Class is "standard" unless it is a premium name.
 	Reason, Class string
-	PriceMinor    int64
+	Price         money.Amount
 }
 
 // CheckedName is the answer of a check with fees about one name.
@@ -56,7 +57,7 @@ func ReadCheck(answer *eppxml.ParsedResponse, count int) (checked []CheckedName,
 		for _, command := range commands {
 			verb, _ := command.Attr("name")
 			quote := Quote{Command: eppxml.FeeCommandName(verb), Reason: childText(&command, "reason"), Class: childText(&fees, "class")}
-			if quote.PriceMinor, err = sumOfFees(&command, currency); err != nil {
+			if quote.Price, err = sumOfFees(&command, currency); err != nil {
 				return nil, err
 			}
 			name.Quotes = append(name.Quotes, quote)
@@ -66,16 +67,16 @@ func ReadCheck(answer *eppxml.ParsedResponse, count int) (checked []CheckedName,
 	return checked, nil
 }
 
-func sumOfFees(command *eppxml.Element, currency string) (sum int64, err error) {
+func sumOfFees(command *eppxml.Element, currency string) (sum money.Amount, err error) {
 	for _, part := range command.Children {
 		if part.Name != "fee" {
 			continue
 		}
 		minor, err := registry.ParseAmount(part.Text, currency)
 		if err != nil {
-			return 0, err
+			return money.Amount{}, err
 		}
-		sum = registry.Sum(sum, minor)
+		sum = sum.Plus(money.Of(minor))
 	}
 	return sum, nil
 }

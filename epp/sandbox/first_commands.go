@@ -15,7 +15,7 @@ import (
 )
 
 // playMoneyMinor is the initial balance of both registrars of a test registry.
-const playMoneyMinor = 100_000_00
+const playMoneyMinor int64 = 100_000_00
 
 func operator() *fsmpb.Actor {
 	return &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "test"}
@@ -63,7 +63,7 @@ func firstCommands(tx *store.ReadTx, owner *registry.Registrar, password string)
 		}}})
 		for _, a := range owner.OtherAccounts {
 			commands = append(commands, &fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{
-				Id: string(id), AddCurrencies: []string{a.Currency}, AccountCurrency: a.Currency, DepositMinor: new(int64(playMoneyMinor)),
+				Id: string(id), AddCurrencies: []string{a.Currency}, AccountCurrency: a.Currency, DepositMinor: new(playMoneyMinor),
 			}}})
 		}
 		commands = append(commands, &fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: string(id), AddTlds: tlds}}})

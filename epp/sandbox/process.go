@@ -187,7 +187,7 @@ func (p *process) now() (now time.Time) {
 }
 
 func (p *process) overview(tx *store.ReadTx, id registry.RegistrarID) (*Overview, error) {
-	o := &Overview{Now: tx.Now(), BalanceMinor: tx.Balance(id)}
+	o := &Overview{Now: tx.Now(), BalanceMinor: tx.Balance(id).Minor()}
 	if r, found := tx.Registrar(id); found {
 		o.Currency = r.Currency
 	}

@@ -148,7 +148,7 @@ func (w *world) renewalPrice(name registry.DomainName) (minor int64) {
 	d := w.domain(name)
 	w.view(func(tx *store.ReadTx) {
 		prices := policy.PricesOf(tx, tx.TLDs()[0], d, tx.Now())
-		minor = prices.RenewMinor(1)
+		minor = prices.RenewPrice(1).Minor()
 	})
 	return minor
 }

@@ -71,18 +71,18 @@ func (r *record) setDomain(field, value string) bool {
 // when they hold.
 func (r *record) setAgreedPrices(field, value string) {
 	words := append(strings.SplitN(value, " ", 3), "", "")
-	renew, renewErr := parseAgreedPrice(words[0])
-	restore, err := parseAgreedPrice(words[1])
+	renewMinor, renewErr := parseAgreedPrice(words[0])
+	restoreMinor, err := parseAgreedPrice(words[1])
 	if renewErr != nil || err != nil {
 		r.fail(field, value, `the prices of a year and of a restore, and their date, such as "500.00 80.00 2027-03-01"`)
 		return
 	}
-	r.AgreedPrices = &fsmpb.ImportedPrices{RenewMinor: renew, RestoreMinor: restore, AtMs: r.millis(field, words[2])}
+	r.AgreedPrices = &fsmpb.ImportedPrices{RenewMinor: renewMinor, RestoreMinor: restoreMinor, AtMs: r.millis(field, words[2])}
 }
 
 // parseAgreedPrice reads a price whose currency is not known yet. A third decimal must not be 0, since
 // 1.500 may mean 1500. The state machine compares it with the currency of the TLD.
-func parseAgreedPrice(text string) (int64, error) {
+func parseAgreedPrice(text string) (minor int64, err error) {
 	const withThreeDecimals = "KWD"
 	if minor, err := registry.ParseAmount(text, withThreeDecimals); err == nil && registry.HasThirdDecimal(minor) {
 		return minor, nil

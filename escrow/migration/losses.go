@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // The losses that are found in the files; those that the registry finds are in package fsm.
@@ -74,17 +75,17 @@ func (d *Due) add(finding *fsmpb.FieldError) {
 		d.Renewed++
 		text, currency, _ := strings.Cut(finding.GetValue(), " ")
 		if minor, err := registry.ParseHundredths(text); err == nil {
-			sum := registry.Sum(d.charged(currency), minor)
-			d.ChargedMinor[currency] = registry.InHundredths(sum)
+			sum := d.charged(currency).Plus(money.Of(minor))
+			d.ChargedMinor[currency] = sum.Hundredths()
 			if registry.UnitOf(currency) == registry.Thousandths {
-				d.ChargedThousandths[currency] = registry.InThousandths(sum)
+				d.ChargedThousandths[currency] = sum.Thousandths()
 			}
 		}
 	}
 }
 
-func (d *Due) charged(currency string) int64 {
-	return cmp.Or(registry.FromThousandths(d.ChargedThousandths[currency]), d.ChargedMinor[currency])
+func (d *Due) charged(currency string) money.Amount {
+	return money.Of(cmp.Or(registry.FromThousandths(d.ChargedThousandths[currency]), d.ChargedMinor[currency]))
 }
 
 func (d *Due) text() string {
@@ -93,7 +94,7 @@ func (d *Due) text() string {
 	}
 	charged := ""
 	for _, currency := range slices.Sorted(maps.Keys(d.ChargedMinor)) {
-		charged += ", " + registry.FormatMoney(d.charged(currency), currency)
+		charged += ", " + d.charged(currency).FormatWithCurrency(currency)
 	}
 	return fmt.Sprintf("\nPast their dates:\n%9d leave the zone unless they are renewed in time\n%9d are purged later than was due\n"+
 		"%9d go to another registrar at once\n%9d are renewed and charged at once%s\n", d.Expired, d.Deleted, d.Transferred, d.Renewed, charged)

@@ -9,6 +9,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -121,7 +122,7 @@ func newBankImport(tx *store.ReadTx, customers Customers) *bankImport {
 func (im *bankImport) recognise(given *fsmpb.BankPayment) store.BankPayment {
 	day, _ := time.Parse(time.DateOnly, given.GetDay()) // the command is valid
 	p := store.BankPayment{
-		ID: given.GetId(), Day: day, Currency: given.GetCurrency(), AmountMinor: given.GetAmountMinor(), BatchMinor: given.GetBatchMinor(),
+		ID: given.GetId(), Day: day, Currency: given.GetCurrency(), Amount: money.Of(given.GetAmountMinor()), Batch: money.Of(given.GetBatchMinor()),
 		Reference: given.GetReference(), OtherReferences: given.GetOtherReferences(), Payer: given.GetPayer(), Text: given.GetText(),
 	}
 	byShortID, found := im.stored(&p)
@@ -156,12 +157,12 @@ func (im *bankImport) adjust(p *store.BankPayment, given *fsmpb.BankPayment) {
 			p.Day, p.WrittenDay = day, p.Day
 		}
 	}
-	if unit := registry.UnitAt(im.tx.FeatureLevel(), p.Currency); !unit.Holds(p.AmountMinor) {
-		least := int64(cmp.Compare(p.AmountMinor, 0))
+	if unit := registry.UnitAt(im.tx.FeatureLevel(), p.Currency); !p.Amount.Fits(unit) {
+		least := int64(p.Amount.Sign())
 		if unit == registry.WholeAmounts {
 			least *= 100
 		}
-		p.ExactMinor, p.AmountMinor = p.AmountMinor, cmp.Or(unit.Cut(p.AmountMinor), least)
+		p.Exact, p.Amount = p.Amount, cmp.Or(p.Amount.Cut(unit), money.Of(least))
 	}
 }
 
@@ -226,7 +227,7 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 		return id, store.DoubtReversal
 	case isDoubled:
 		return id, store.DoubtDuplicate
-	case p.AmountMinor < 0:
+	case p.Amount.IsNegative():
 		return id, store.DoubtDebit
 	case given.GetIsBatch():
 		p.Request = ""
@@ -237,9 +238,9 @@ func (im *bankImport) match(p *store.BankPayment, given *fsmpb.BankPayment) (reg
 		return "", store.DoubtSeveral
 	case !named[0].HasAccount(p.Currency), p.Request != "" && named[0].request.Currency != p.Currency:
 		return id, store.DoubtCurrency
-	case p.ExactMinor != 0:
+	case !p.Exact.IsZero():
 		return id, store.DoubtFraction
-	case named[0].joinsFormerMoney(im.tx, p.AmountMinor):
+	case named[0].joinsFormerMoney(im.tx, p.Amount):
 		return id, store.DoubtFormerPerson
 	default:
 		return id, ""
@@ -284,7 +285,7 @@ func billingImport(ctx *core.Context, customers Customers, c *fsmpb.BillingImpor
 func BalancesOf(d *fsmpb.BankDay) store.BankBalances {
 	day, _ := time.Parse(time.DateOnly, d.GetDay()) // the command is valid
 	return store.BankBalances{
-		Account: d.GetAccount(), Currency: d.GetCurrency(), Day: day, Page: d.GetPage(), OpeningMinor: d.GetOpeningMinor(), ClosingMinor: d.GetClosingMinor(),
+		Account: d.GetAccount(), Currency: d.GetCurrency(), Day: day, Page: d.GetPage(), Opening: money.Of(d.GetOpeningMinor()), Closing: money.Of(d.GetClosingMinor()),
 	}
 }
 
@@ -298,7 +299,7 @@ func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPaymen
 			"the payment quotes the request of a direct customer, which would not learn of it; assign it to %s instead", p.Request)
 	}
 	if p.Doubt != "" && !p.IsReversal { // an import has judged the others
-		if err := from.requireRoomForPayment(ctx.Read(), p.AmountMinor); err != nil {
+		if err := from.requireRoomForPayment(ctx.Read(), p.Amount); err != nil {
 			return err
 		}
 	}
@@ -307,7 +308,7 @@ func bookBankPayment(ctx *core.Context, customers Customers, p *store.BankPaymen
 		reference = ""
 	}
 	p.State, p.Registrar, p.Request = store.BankBooked, from.ID, from.reference()
-	p.Row, err = bookPayment(ctx, from, payment{currency: p.Currency, amountMinor: p.AmountMinor, reference: reference, day: p.Day, isReturn: p.IsReversal})
+	p.Row, err = bookPayment(ctx, from, payment{currency: p.Currency, amount: p.Amount, reference: reference, day: p.Day, isReturn: p.IsReversal})
 	return err
 }
 
@@ -318,9 +319,9 @@ func billingDecide(ctx *core.Context, customers Customers, c *fsmpb.BillingDecid
 	switch {
 	case !found:
 		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "payment", value, "there is no such payment; see: cadastre billing payments")
-	case p.AmountMinor != c.GetAmountMinor():
+	case p.Amount != money.Of(c.GetAmountMinor()):
 		return nil, core.Refuse(registry.CodeConflict, "amount", registry.FormatAmount(c.GetAmountMinor(), p.Currency), "payment %s is of %s", value,
-			registry.FormatMoney(p.AmountMinor, p.Currency))
+			p.Amount.FormatWithCurrency(p.Currency))
 	case p.State == store.BankBooked:
 		return nil, core.Refuse(registry.CodeObjectExists, "payment", value, "it is already booked to %s; to undo that, run: cadastre billing reverse %[1]s %d", p.Registrar, p.Row)
 	case c.GetDismiss() && p.State == store.BankDismissed:
@@ -346,11 +347,11 @@ func billingDecide(ctx *core.Context, customers Customers, c *fsmpb.BillingDecid
 	return result, nil
 }
 
-// importedMinor is the most that an import can book by itself.
-func importedMinor(c *fsmpb.BillingImport) (sum int64) {
+// importedAmount is the most that an import can book by itself.
+func importedAmount(c *fsmpb.BillingImport) (sum money.Amount) {
 	for _, p := range c.GetPayments() {
 		if p.GetAmountMinor() > 0 && len(p.GetCreditorReferences()) > 0 {
-			sum = registry.Sum(sum, p.GetAmountMinor())
+			sum = sum.Plus(money.Of(p.GetAmountMinor()))
 		}
 	}
 	return sum
@@ -368,10 +369,10 @@ func checkBillingImport(k *core.Checker, c *fsmpb.BillingImport) {
 	seen := map[string]bool{}
 	for _, p := range c.GetPayments() {
 		day, err := time.Parse(time.DateOnly, p.GetDay())
-		minor := p.GetAmountMinor()
+		amount := money.Of(p.GetAmountMinor())
 		k.Require(err == nil && p.GetDay() >= "1971", "day", p.GetDay(), "want the day on which the bank booked it, such as 2027-03-31")
 		k.Require(len(p.GetId()) == BankPaymentIDBytes && !seen[string(p.GetId())], "id", "", "each payment has an id of its own, of %d bytes", BankPaymentIDBytes)
-		k.Require(minor != 0 && isBookable(minor), "amount", registry.FormatAmount(minor, p.GetCurrency()),
+		k.Require(!amount.IsZero() && isBookable(amount), "amount", amount.Format(p.GetCurrency()),
 			"an amount is not zero, and at most %s", registry.FormatAmount(maxBookedMinor, p.GetCurrency()))
 		k.Require(len(p.GetCurrency()) == 3 && core.IsLine(p.GetCurrency()), "currency", p.GetCurrency(), "want a code of three letters, such as EUR")
 		k.Require(p.GetReference() != "", "reference", "", "each payment has a reference")
@@ -416,5 +417,5 @@ func checkBillingDecide(k *core.Checker, c *fsmpb.BillingDecide) {
 	k.Require(c.GetDismiss() == (c.GetRegistrar() == ""), "registrar", c.GetRegistrar(), "either name a registrar or dismiss the payment")
 	k.OptionalLine("registrar", c.GetRegistrar())
 	k.Require(!c.GetDismiss() || c.GetDiffersFromRow() == 0, "differs_from_row", fmt.Sprint(c.GetDiffersFromRow()), "only an assignment names a row")
-	k.Require(c.GetAmountMinor() != 0 && !registry.IsLess(c.GetAmountMinor(), -maxBookedMinor), "amount", "", "give the amount of the payment")
+	k.Require(c.GetAmountMinor() != 0 && !money.Of(c.GetAmountMinor()).Less(money.Of(-maxBookedMinor)), "amount", "", "give the amount of the payment")
 }

@@ -8,6 +8,7 @@ import (
 
 	"cadastre/fsm/core"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -67,13 +68,13 @@ func (t *Twins) areAlike(a, b *store.BankPayment) bool {
 	if a.Request != "" && b.Request != "" && a.Request != b.Request { // many customers pay the same price
 		return false
 	}
-	return a.AmountMinor == b.AmountMinor || t.isStrict && (isPartOfBatch(a, b) || isPartOfBatch(b, a))
+	return a.Amount == b.Amount || t.isStrict && (isPartOfBatch(a, b) || isPartOfBatch(b, a))
 }
 
 // isPartOfBatch also knows a part that was stored without the sum of its batch, by its reference.
 func isPartOfBatch(part, whole *store.BankPayment) bool {
 	position, hasPrefix := strings.CutPrefix(part.Reference, whole.Reference)
-	return whole.BatchMinor == 0 && (part.BatchMinor == whole.AmountMinor || hasPrefix && strings.HasPrefix(position, "/"))
+	return whole.Batch.IsZero() && (part.Batch == whole.Amount || hasPrefix && strings.HasPrefix(position, "/"))
 }
 
 func bankReferences(p *store.BankPayment) []string {
@@ -85,9 +86,9 @@ func bankReferences(p *store.BankPayment) []string {
 // have returned that payment, and its reversal then holds the return back.
 func (t *Twins) byHand(p *store.BankPayment, id registry.RegistrarID) (rows []uint64) {
 	from, reversalsFrom := p.Day.AddDate(0, 0, -handDays), p.Day.AddDate(0, 0, -returnDays)
-	for _, minor := range []int64{p.AmountMinor, p.BatchMinor} {
+	for _, amount := range []money.Amount{p.Amount, p.Batch} {
 		read := 0
-		t.tx.HandPaymentsBack(id, p.Currency, minor, func(row *store.LedgerRow) bool {
+		t.tx.HandPaymentsBack(id, p.Currency, amount, func(row *store.LedgerRow) bool {
 			if row.At.Before(reversalsFrom) {
 				return false
 			}
@@ -110,11 +111,11 @@ func mayBeOfDay(row *store.LedgerRow, day time.Time) bool {
 }
 
 // PaidIn returns what a row of a payment brought to the registrar. That is negative if it took money away.
-func PaidIn(row *store.LedgerRow) int64 {
+func PaidIn(row *store.LedgerRow) money.Amount {
 	if row.To == store.AccountBank {
-		return -row.AmountMinor
+		return row.Amount.Neg()
 	}
-	return row.AmountMinor
+	return row.Amount
 }
 
 // parts returns the first rows that may be a dismissed payment or its parts: those that staff
@@ -128,9 +129,9 @@ func (t *Twins) parts(p *store.BankPayment) (rows []uint64) {
 			return false
 		}
 		id := row.Payer()
-		minor := PaidIn(row)
-		isPart := row.Kind == store.LedgerDeposit && registry.IsBetween(minor, min(0, p.AmountMinor), max(0, p.AmountMinor))
-		if isPart && mayBeOfDay(row, p.Day) && t.tx.IsHandPayment(id, p.Currency, minor, row.Number) && t.stands(row.Number) {
+		amount := PaidIn(row)
+		isPart := row.Kind == store.LedgerDeposit && amount.IsBetween(money.Min(money.Amount{}, p.Amount), p.Amount.AtLeastZero())
+		if isPart && mayBeOfDay(row, p.Day) && t.tx.IsHandPayment(id, p.Currency, amount, row.Number) && t.stands(row.Number) {
 			rows = append(rows, row.Number)
 		}
 		return len(rows) < maxTwinRows
@@ -163,7 +164,7 @@ func (t *Twins) BookedRows(p *store.BankPayment, id registry.RegistrarID) []uint
 		case other.Row == 0:
 		case isTwin && (other.PaidFor() == id || t.stands(other.Row)): // one that the bank returned is not paid again
 			rows = append(rows, other.Row)
-		case p.BatchMinor != 0 && other.BatchMinor == p.BatchMinor:
+		case !p.Batch.IsZero() && other.Batch == p.Batch:
 			sameBatch = append(sameBatch, other.Row)
 		}
 	}
@@ -173,7 +174,7 @@ func (t *Twins) BookedRows(p *store.BankPayment, id registry.RegistrarID) []uint
 			continue
 		}
 		// A returned payment may have the reference of the original, and goes the other way.
-		if row, found := t.tx.LedgerRow(number); found && row.IsPayment() && (row.From == store.AccountBank) == (p.AmountMinor > 0) {
+		if row, found := t.tx.LedgerRow(number); found && row.IsPayment() && (row.From == store.AccountBank) == (p.Amount.IsPositive()) {
 			rows = append(rows, number)
 		}
 	}

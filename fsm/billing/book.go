@@ -8,6 +8,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -32,7 +33,7 @@ func billingBook(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (
 	}
 	registrar := from.Registrar
 	if err := cmp.Or(requireNewReference(ctx, c.GetReference()), requireWholeBooking(ctx, c),
-		from.requireBookable(ctx.Read(), c.GetKind(), c.GetInvoice(), c.GetAmountMinor())); err != nil {
+		from.requireBookable(ctx.Read(), c.GetKind(), c.GetInvoice(), money.Of(c.GetAmountMinor()))); err != nil {
 		return nil, err
 	}
 	account, err := from.requireAccount(c.GetCurrency())
@@ -44,21 +45,21 @@ func billingBook(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (
 		return nil, err
 	}
 	row := store.LedgerRow{
-		From: store.RegistrarAccount(registrar.ID), To: store.AccountRevenue, AmountMinor: c.GetAmountMinor(),
+		From: store.RegistrarAccount(registrar.ID), To: store.AccountRevenue, Amount: money.Of(c.GetAmountMinor()),
 		Currency: account.Currency, Reference: c.GetReference(), Text: c.GetText(), At: ctx.Now(), Request: from.reference(),
 	}
 	result := core.OK()
 	switch {
 	case c.GetKind() == BookPayment:
 		row.Number, err = bookByHand(ctx, from, payment{
-			currency: account.Currency, amountMinor: c.GetAmountMinor(), reference: c.GetReference(), text: c.GetText(), day: day, differsFrom: c.GetDiffersFromRow(),
+			currency: account.Currency, amount: money.Of(c.GetAmountMinor()), reference: c.GetReference(), text: c.GetText(), day: day, differsFrom: c.GetDiffersFromRow(),
 		})
 	case c.GetKind() == BookReversal:
 		err = bookReversal(ctx, from, c, &row, day)
 	case c.GetInvoice() != "":
 		err = issueCreditNote(ctx, from, c, &row)
 	case c.GetKind() == BookCredit:
-		row.Kind, row.AmountMinor = store.LedgerCredit, -row.AmountMinor
+		row.Kind, row.Amount = store.LedgerCredit, row.Amount.Neg()
 		row.Number = postSigned(ctx, row)
 	default:
 		row.Kind = store.LedgerFee
@@ -76,8 +77,8 @@ func billingBook(ctx *core.Context, customers Customers, c *fsmpb.BillingBook) (
 
 // signed returns a row whose amount may be negative as one that moves the other way.
 func signed(row store.LedgerRow) store.LedgerRow {
-	if row.AmountMinor < 0 {
-		row.From, row.To, row.AmountMinor = row.To, row.From, -row.AmountMinor
+	if row.Amount.IsNegative() {
+		row.From, row.To, row.Amount = row.To, row.From, row.Amount.Neg()
 	}
 	return row
 }
@@ -87,7 +88,7 @@ func postSigned(ctx *core.Context, row store.LedgerRow) uint64 { return ctx.Post
 // payment is money that was paid in or, if negative, paid back.
 type payment struct {
 	currency        string
-	amountMinor     int64
+	amount          money.Amount
 	reference, text string
 	// day is the bank's, or zero for the day on which it was entered.
 	day time.Time
@@ -108,7 +109,7 @@ func postPayment(ctx *core.Context, from payer, row store.LedgerRow, isReturn bo
 // bookPayment returns the ledger row of the payment. An amount of zero books nothing.
 func bookPayment(ctx *core.Context, from payer, p payment) (uint64, error) {
 	account, err := from.requireAccount(p.currency)
-	if err != nil || p.amountMinor == 0 {
+	if err != nil || p.amount.IsZero() {
 		return 0, err
 	}
 	if err := requireNewReference(ctx, p.reference); err != nil {
@@ -116,7 +117,7 @@ func bookPayment(ctx *core.Context, from payer, p payment) (uint64, error) {
 	}
 	row := store.LedgerRow{
 		Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount(from.ID), Request: from.reference(),
-		AmountMinor: p.amountMinor, Currency: account.Currency, Reference: p.reference, Text: p.text, At: ctx.Now(),
+		Amount: p.amount, Currency: account.Currency, Reference: p.reference, Text: p.text, At: ctx.Now(),
 	}
 	datePayment(ctx, &row, p.day)
 	return postPayment(ctx, from, signed(row), p.isReturn), nil
@@ -134,7 +135,7 @@ func requireNewReference(ctx *core.Context, reference string) error {
 	what := ""
 	if row, found := ctx.Tx().LedgerRow(number); found {
 		id, _ := row.Registrar()
-		what = fmt.Sprintf(" (%s %s, %s, %s)", registry.FormatAmount(row.AmountMinor, row.Currency), row.Currency, id, core.FormatTime(row.At))
+		what = fmt.Sprintf(" (%s %s, %s, %s)", row.Amount.Format(row.Currency), row.Currency, id, core.FormatTime(row.At))
 	}
 	return core.Refuse(registry.CodeObjectExists, "reference", reference, "this reference is already booked as ledger row %d%s; nothing was booked again", number, what)
 }
@@ -154,19 +155,19 @@ func bookReversal(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *stor
 		return core.Refuse(registry.CodeParameterPolicy, "row", value, "only payments, fees, and credits without a credit note can be reversed; correct this %s with a credit or a fee", undone.Kind)
 	case !day.IsZero() && !undone.IsPayment():
 		return core.Refuse(registry.CodeParameterPolicy, "booked_on", c.GetBookedOn(), "only a payment has a booking day")
-	case c.GetCurrency() != "" && c.GetCurrency() != undone.Currency, c.GetAmountMinor() != 0 && c.GetAmountMinor() != undone.AmountMinor:
+	case c.GetCurrency() != "" && c.GetCurrency() != undone.Currency, c.GetAmountMinor() != 0 && money.Of(c.GetAmountMinor()) != undone.Amount:
 		return core.Refuse(registry.CodeParameterPolicy, "amount", registry.FormatAmount(c.GetAmountMinor(), undone.Currency),
-			"a reversal undoes the whole row, which is of %s %s", registry.FormatAmount(undone.AmountMinor, undone.Currency), undone.Currency)
+			"a reversal undoes the whole row, which is of %s %s", undone.Amount.Format(undone.Currency), undone.Currency)
 	}
 	if undone.Kind == store.LedgerFee {
-		left, invoice := ctx.Tx().UnreturnedMinor(registry.RegistrarID(c.GetRegistrar()), undone.Currency, ctx.Tx().Calendar().MonthOf(undone.At))
-		if invoice != "" && registry.IsMore(undone.AmountMinor, left) {
+		left, invoice := ctx.Tx().Unreturned(registry.RegistrarID(c.GetRegistrar()), undone.Currency, ctx.Tx().Calendar().MonthOf(undone.At))
+		if invoice != "" && undone.Amount.Greater(left) {
 			return core.Refuse(registry.CodeParameterRange, "row", value,
 				"this fee of %s %s is on invoice %s, of which only %s %[2]s is left after credit notes and reversals; a credit note can give back what is left",
-				registry.FormatAmount(undone.AmountMinor, undone.Currency), undone.Currency, invoice, registry.FormatAmount(max(0, left), undone.Currency))
+				undone.Amount.Format(undone.Currency), undone.Currency, invoice, left.AtLeastZero().Format(undone.Currency))
 		}
 	}
-	row.Kind, row.From, row.To, row.AmountMinor, row.Currency, row.Undoes = store.LedgerReversal, undone.To, undone.From, undone.AmountMinor, undone.Currency, undone.Number
+	row.Kind, row.From, row.To, row.Amount, row.Currency, row.Undoes = store.LedgerReversal, undone.To, undone.From, undone.Amount, undone.Currency, undone.Number
 	row.Request = undone.Request
 	if undone.IsPayment() && ctx.Has(registry.LevelPaymentIdentity) {
 		return reversePayment(ctx, from, row, undone, day, c.GetDiffersFromRow())
@@ -176,13 +177,13 @@ func bookReversal(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *stor
 }
 
 func checkBillingBook(k *core.Checker, c *fsmpb.BillingBook) {
-	kind, minor := c.GetKind(), c.GetAmountMinor()
-	amount := registry.FormatAmount(minor, c.GetCurrency())
+	kind, sum := c.GetKind(), money.Of(c.GetAmountMinor())
+	amount := sum.Format(c.GetCurrency())
 	k.Require(kind == BookPayment || kind == BookFee || kind == BookCredit || kind == BookReversal, "kind", kind, "want payment, fee, credit or reversal")
-	k.Require(isBookable(minor), "amount", amount, "an amount is at most %s",
+	k.Require(isBookable(sum), "amount", amount, "an amount is at most %s",
 		registry.FormatAmount(maxBookedMinor, c.GetCurrency()))
-	k.Require(minor != 0 || kind == BookReversal || c.GetInvoice() != "", "amount", amount, "give the amount to book")
-	k.Require(minor >= 0 || kind == BookPayment, "amount", amount, "only a payment can be negative; the opposite of a fee is a credit")
+	k.Require(!sum.IsZero() || kind == BookReversal || c.GetInvoice() != "", "amount", amount, "give the amount to book")
+	k.Require(!sum.IsNegative() || kind == BookPayment, "amount", amount, "only a payment can be negative; the opposite of a fee is a credit")
 	k.Require(c.GetInvoice() == "" || kind == BookCredit, "invoice", c.GetInvoice(), "only a credit can correct an invoice")
 	k.Require((c.GetUndoes() != 0) == (kind == BookReversal), "row", fmt.Sprint(c.GetUndoes()), "a reversal names the row that it undoes, and nothing else does")
 	k.Require(c.GetText() != "" || kind == BookPayment, "reason", "", "say what the %s is for; the registrar sees this", kind)
@@ -192,7 +193,9 @@ func checkBillingBook(k *core.Checker, c *fsmpb.BillingBook) {
 	k.DiffersFrom(c.GetDiffersFromRow(), kind == BookPayment || kind == BookReversal)
 }
 
-func isBookable(minor int64) bool { return registry.IsBetween(minor, -maxBookedMinor, maxBookedMinor) }
+func isBookable(amount money.Amount) bool {
+	return amount.IsBetween(money.Of(-maxBookedMinor), money.Of(maxBookedMinor))
+}
 
 // CurrencyOfBooking returns the currency that a booking's amount is in: the one that it names, or else
 // that of its invoice, of the row that it undoes, or of the registrar's main account.
@@ -217,12 +220,12 @@ func CurrencyOfBooking(tx *store.ReadTx, c *fsmpb.BillingBook) string {
 
 // requireWholeBooking is RequireWholeChange for what staff book. A reversal has the amount of its row.
 func requireWholeBooking(ctx *core.Context, c *fsmpb.BillingBook) error {
-	change := c.GetAmountMinor()
+	change := money.Of(c.GetAmountMinor())
 	switch c.GetKind() {
 	case BookReversal:
 		return nil
 	case BookFee:
-		change = -change
+		change = change.Neg()
 	}
 	currency := CurrencyOfBooking(ctx.Read(), c)
 	if ctx.RequireWholeChange(registry.RegistrarID(c.GetRegistrar()), currency, "amount", change) == nil {

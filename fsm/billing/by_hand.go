@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -24,7 +25,7 @@ const maxRespelledRows = returnDays
 // bookByHand is bookPayment for a payment that a statement may have brought already.
 func bookByHand(ctx *core.Context, from payer, h payment) (uint64, error) {
 	account, found := from.Account(h.currency)
-	if !found || h.amountMinor == 0 || !ctx.Has(registry.LevelPaymentIdentity) {
+	if !found || h.amount.IsZero() || !ctx.Has(registry.LevelPaymentIdentity) {
 		return bookPayment(ctx, from, h)
 	}
 	h.currency = account.Currency
@@ -38,7 +39,7 @@ func bookByHand(ctx *core.Context, from payer, h payment) (uint64, error) {
 	}
 	row, err := bookPayment(ctx, from, h)
 	if err == nil {
-		ctx.Tx().PutHandPayment(from.name(), h.currency, h.amountMinor, row)
+		ctx.Tx().PutHandPayment(from.name(), h.currency, h.amount, row)
 	}
 	return row, err
 }
@@ -47,13 +48,13 @@ func bookByHand(ctx *core.Context, from payer, h payment) (uint64, error) {
 // Without a day, it counts on that of the payment.
 func reversePayment(ctx *core.Context, from payer, row, undone *store.LedgerRow, day time.Time, differsFrom uint64) error {
 	id := row.Payer()
-	h := payment{currency: row.Currency, amountMinor: PaidIn(row), differsFrom: differsFrom}
+	h := payment{currency: row.Currency, amount: PaidIn(row), differsFrom: differsFrom}
 	calendar := ctx.Tx().Calendar()
 	var rows []uint64
 	for _, around := range slices.CompactFunc([]time.Time{cmp.Or(day, calendar.Day(ctx.Now())), calendar.Day(ctx.Now())}, time.Time.Equal) {
 		rows = newestRows(append(rows, importedLike(ctx, id, h, around.AddDate(0, 0, -returnDays), around.AddDate(0, 0, handDays))...))
 	}
-	if h.amountMinor > 0 { // what came in before a payout or a return is not its return
+	if h.amount.IsPositive() { // what came in before a payout or a return is not its return
 		rows = slices.DeleteFunc(rows, func(number uint64) bool { return number < undone.Number })
 	}
 	if err := h.requireNoneOf(rows); err != nil {
@@ -61,7 +62,7 @@ func reversePayment(ctx *core.Context, from payer, row, undone *store.LedgerRow,
 	}
 	datePayment(ctx, row, cmp.Or(day, undone.BookedOn, calendar.Day(undone.At)))
 	row.Number = postPayment(ctx, from, *row, false)
-	ctx.Tx().PutHandPayment(id, h.currency, h.amountMinor, row.Number)
+	ctx.Tx().PutHandPayment(id, h.currency, h.amount, row.Number)
 	return nil
 }
 
@@ -74,7 +75,7 @@ func importedLike(ctx *core.Context, id registry.RegistrarID, h payment, from, t
 	var payments []*store.BankPayment
 	for day := from; !day.After(to); day = day.AddDate(0, 0, 1) {
 		payments = append(payments, slices.DeleteFunc(ctx.Tx().BankPaymentsOn(h.currency, day), func(p *store.BankPayment) bool {
-			return p.AmountMinor != h.amountMinor && p.BatchMinor != h.amountMinor
+			return p.Amount != h.amount && p.Batch != h.amount
 		})...)
 	}
 	// The reference of a possible duplicate is not booked, and yet shows no other payment.
@@ -114,7 +115,7 @@ func respelled(ctx *core.Context, id registry.RegistrarID, h payment) (rows []ui
 		return nil
 	}
 	read := 0
-	ctx.Tx().HandPaymentsBack(id, h.currency, h.amountMinor, func(row *store.LedgerRow) bool {
+	ctx.Tx().HandPaymentsBack(id, h.currency, h.amount, func(row *store.LedgerRow) bool {
 		if hasReference([]string{row.Reference}, h.reference) {
 			rows = append(rows, row.Number)
 		}
@@ -129,7 +130,7 @@ func (h payment) requireNoneOf(rows []uint64) error {
 	if len(rows) == 0 || rows[len(rows)-1] == h.differsFrom {
 		return nil
 	}
-	return core.Refuse(registry.CodeObjectExists, "amount", registry.FormatAmount(h.amountMinor, h.currency),
+	return core.Refuse(registry.CodeObjectExists, "amount", h.amount.Format(h.currency),
 		"such a payment is in the books already, as %s; nothing was booked; if this is another one, book it with --differs-from %d",
 		LedgerRowsText(rows), rows[len(rows)-1])
 }
@@ -142,7 +143,7 @@ func updateAccount(ctx *core.Context, registrar *registry.Registrar, c *fsmpb.Re
 		return err
 	}
 	_, err = bookByHand(ctx, payer{Registrar: registrar}, payment{
-		currency: c.GetAccountCurrency(), amountMinor: c.GetDepositMinor(), reference: c.GetDepositReference(),
+		currency: c.GetAccountCurrency(), amount: money.Of(c.GetDepositMinor()), reference: c.GetDepositReference(),
 		day: bookedOn, differsFrom: c.GetDepositDiffersFromRow(),
 	})
 	return err

@@ -6,6 +6,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -134,7 +135,7 @@ func sumLedger(ctx *core.Context, c *store.Closing) {
 			line.SoldFrom = soldFrom(&line)
 		}
 		if at, isKnown := places[line.Product]; isKnown {
-			lines[at].Quantity, lines[at].SumMinor = lines[at].Quantity+line.Quantity, registry.Sum(lines[at].SumMinor, line.SumMinor)
+			lines[at].Quantity, lines[at].Sum = lines[at].Quantity+line.Quantity, lines[at].Sum.Plus(line.Sum)
 		} else if counts {
 			places[line.Product], lines = len(lines), append(lines, line)
 		}
@@ -163,7 +164,7 @@ func closeAccounts(ctx *core.Context, books *store.Books) {
 			}
 			before, _ := ctx.Tx().AccountMonth(id, currency, c.Month.Add(-1))
 			*a = store.AccountMonth{
-				Month: c.Month, Registrar: id, Currency: currency, OpeningMinor: before.ClosingMinor, ClosingMinor: before.ClosingMinor, PaidMinor: before.PaidMinor,
+				Month: c.Month, Registrar: id, Currency: currency, Opening: before.Closing, Closing: before.Closing, Paid: before.Paid,
 			}
 		}
 		a.Customer = customerOf(ctx, a.Registrar, c.Month, settings)
@@ -204,14 +205,14 @@ func closeAccount(ctx *core.Context, books *store.Books, settings *registry.Bill
 	}
 	net, tax := taxes.sums.Total()
 	for _, doc := range documents {
-		net, tax = registry.Sum(net, -doc.NetMinor), registry.Sum(tax, -doc.TaxMinor)
+		net, tax = net.Minus(doc.Net), tax.Minus(doc.TaxAmount)
 	}
-	ctx.Tx().AddBilled(a.Registrar, a.Currency, registry.Sum(a.EarlierChargesMinor, net, tax)) // what is on no document
+	ctx.Tx().AddBilled(a.Registrar, a.Currency, a.EarlierCharges.Plus(net).Plus(tax)) // what is on no document
 	postTax(ctx, a.Registrar, a.Currency, tax, "")
 	a.Invoice = a.Recovered
 	for _, doc := range documents {
-		owed := registry.Sum(ctx.Tx().BilledMinor(a.Registrar, a.Currency), doc.GrossMinor(), -a.PaidMinor, -taxes.months[0].PaidLaterMinor)
-		doc.DueMinor = max(0, registry.Least(doc.GrossMinor(), owed))
+		owed := ctx.Tx().Billed(a.Registrar, a.Currency).Plus(doc.Gross()).Minus(a.Paid).Minus(taxes.months[0].PaidLater)
+		doc.Due = money.Min(doc.Gross(), owed).AtLeastZero()
 		if Issue(ctx, books, settings, doc); doc.Undoes == "" || a.Invoice == 0 {
 			a.Invoice = doc.Sequence
 		}
@@ -231,7 +232,7 @@ func addressDocument(ctx *core.Context, settings *registry.BillingSettings, regi
 	}
 	doc.Details, _ = settings.DetailsOf(registrar)
 	doc.Details.Tax, doc.Details.TaxChanges = doc.Sums[0].Tax, nil
-	if slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return s.TaxMinor != 0 }) {
+	if slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return !s.TaxAmount.IsZero() }) {
 		rate, isMissing := settings.ExchangeRateOf(doc.Currency, doc.Month)
 		if isMissing {
 			return false
@@ -255,9 +256,9 @@ func countLaterPayments(ctx *core.Context, c *store.Closing) (work int) {
 		id, _ := row.Registrar()
 		m := ctx.Tx().TaxedMonth(id, row.Currency, c.Month)
 		if c.PaidRow = row.Number; row.From != store.AccountBank {
-			row.AmountMinor = -row.AmountMinor
+			row.Amount = row.Amount.Neg()
 		}
-		m.PaidLaterMinor = registry.Sum(m.PaidLaterMinor, row.AmountMinor)
+		m.PaidLater = m.PaidLater.Plus(row.Amount)
 		ctx.Tx().PutTaxedMonth(m)
 	}
 	return work

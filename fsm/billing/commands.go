@@ -8,6 +8,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -55,16 +56,16 @@ func commands(customers Customers) map[protoreflect.Name]core.Row {
 
 // groupsOfBooking puts a booking that names no amount under the rule for money, whatever its threshold is.
 func groupsOfBooking(command core.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
-	minor := command.GetBillingBook().GetAmountMinor()
-	return core.GroupsIf(minor == 0 || core.ReachesThreshold(rules, minor), registry.ApproveMoney)
+	amount := money.Of(command.GetBillingBook().GetAmountMinor())
+	return core.GroupsIf(amount.IsZero() || core.ReachesThreshold(rules, amount), registry.ApproveMoney)
 }
 
 func groupsOfStatement(command core.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
-	return core.GroupsIf(core.ReachesThreshold(rules, importedMinor(command.GetBillingImport())), registry.ApproveMoney)
+	return core.GroupsIf(core.ReachesThreshold(rules, importedAmount(command.GetBillingImport())), registry.ApproveMoney)
 }
 
 func groupsOfPayment(command core.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
-	return core.GroupsIf(core.ReachesThreshold(rules, command.GetBillingDecide().GetAmountMinor()), registry.ApproveMoney)
+	return core.GroupsIf(core.ReachesThreshold(rules, money.Of(command.GetBillingDecide().GetAmountMinor())), registry.ApproveMoney)
 }
 
 // versionOfBooking depends only on who the registrar is.

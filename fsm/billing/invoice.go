@@ -9,6 +9,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -39,8 +40,8 @@ func Issue(ctx *core.Context, books *store.Books, settings *registry.BillingSett
 	invoice.SetIssued(ctx.Now(), ctx.Tx().Calendar())
 	invoice.Sequence, invoice.SettingsRevision, invoice.Unit = nextInvoice(books, settings), settings.Revision, ctx.Unit(invoice.Currency)
 	invoice.Number = settings.InvoiceNumber(invoice.Sequence, invoice.Day())
-	if _, invoice.TaxMinor = invoice.Sums.Total(); len(invoice.Sums) == 0 {
-		invoice.TaxMinor = invoice.Details.Tax.InUnit(invoice.NetMinor, invoice.Unit)
+	if _, invoice.TaxAmount = invoice.Sums.Total(); len(invoice.Sums) == 0 {
+		invoice.TaxAmount = invoice.Net.Tax(invoice.Details.Tax, invoice.Unit)
 	}
 	AddInvoice(ctx, books, invoice)
 }
@@ -49,14 +50,14 @@ func Issue(ctx *core.Context, books *store.Books, settings *registry.BillingSett
 func AddInvoice(ctx *core.Context, books *store.Books, invoice *store.Invoice) {
 	books.LastInvoice = invoice.Sequence
 	ctx.Tx().AddInvoice(invoice)
-	postTax(ctx, invoice.Registrar, invoice.Currency, invoice.TaxMinor, invoice.Number)
+	postTax(ctx, invoice.Registrar, invoice.Currency, invoice.TaxAmount, invoice.Number)
 }
 
 // postTax takes tax from an account, or gives it back. number is that of its document, if it has one.
-func postTax(ctx *core.Context, id registry.RegistrarID, currency string, taxMinor int64, number string) {
-	if taxMinor != 0 {
+func postTax(ctx *core.Context, id registry.RegistrarID, currency string, tax money.Amount, number string) {
+	if !tax.IsZero() {
 		postSigned(ctx, store.LedgerRow{
-			Kind: store.LedgerTax, From: store.RegistrarAccount(id), To: store.AccountTax, AmountMinor: taxMinor, Currency: currency, Invoice: number, At: ctx.Now(),
+			Kind: store.LedgerTax, From: store.RegistrarAccount(id), To: store.AccountTax, Amount: tax, Currency: currency, Invoice: number, At: ctx.Now(),
 		})
 	}
 }
@@ -95,12 +96,12 @@ func issueCreditNote(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *s
 	if !found || invoice.Registrar != registrar.ID || row.Request != "" && (invoice.Direct == nil || invoice.Direct.Request != row.Request) {
 		return core.Refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetInvoice(), "the registrar has no such invoice; see: cadastre billing invoices --registrar %s", registrar.ID)
 	}
-	left := ctx.Tx().ReturnableMinor(invoice)
-	amount := cmp.Or(c.GetAmountMinor(), left)
-	if left <= 0 || registry.IsMore(amount, left) || cmp.Or(c.GetCurrency(), invoice.Currency) != invoice.Currency {
-		return core.Refuse(registry.CodeParameterRange, "amount", registry.FormatAmount(amount, invoice.Currency),
+	left := ctx.Tx().Returnable(invoice)
+	amount := cmp.Or(money.Of(c.GetAmountMinor()), left)
+	if !left.IsPositive() || amount.Greater(left) || cmp.Or(c.GetCurrency(), invoice.Currency) != invoice.Currency {
+		return core.Refuse(registry.CodeParameterRange, "amount", amount.Format(invoice.Currency),
 			"at most %s %s of this invoice can still be credited, without tax; earlier credit notes and reversals of its fees count against it",
-			registry.FormatAmount(left, invoice.Currency), invoice.Currency)
+			left.Format(invoice.Currency), invoice.Currency)
 	}
 	if err := requireNotRecovered(ctx, invoice, c); err != nil {
 		return err
@@ -108,7 +109,7 @@ func issueCreditNote(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *s
 	settings, _ := ctx.Tx().BillingSettings(0) // there is an invoice, so there are settings
 	note := &store.Invoice{
 		Registrar: registrar.ID, Currency: invoice.Currency, Month: ctx.Tx().Calendar().MonthOf(ctx.Now()),
-		NetMinor: -amount, Corrects: invoice.Number, Text: c.GetText(),
+		Net: amount.Neg(), Corrects: invoice.Number, Text: c.GetText(),
 	}
 	if invoice.Direct != nil {
 		return from.customers.Credit(ctx, &books, invoice, note, row)
@@ -134,7 +135,7 @@ func requireNotRecovered(ctx *core.Context, invoice *store.Invoice, c *fsmpb.Bil
 	}
 	number := ""
 	visit := func(i *store.Invoice) bool {
-		if i.IsRecovered && i.Corrects == invoice.Number && i.NetMinor == -c.GetAmountMinor() {
+		if i.IsRecovered && i.Corrects == invoice.Number && i.Net == money.Of(c.GetAmountMinor()).Neg() {
 			number = i.Number
 		}
 		return number == "" && i.Sequence > invoice.Sequence
@@ -155,7 +156,7 @@ func requireNotRecovered(ctx *core.Context, invoice *store.Invoice, c *fsmpb.Bil
 
 func BookCreditNote(ctx *core.Context, note *store.Invoice, row *store.LedgerRow) {
 	row.Kind, row.From, row.To, row.At = store.LedgerCredit, store.AccountRevenue, store.RegistrarAccount(note.Registrar), ctx.Now()
-	row.AmountMinor, row.Currency, row.Invoice, row.Text = -note.NetMinor, note.Currency, note.Number, note.Text
+	row.Amount, row.Currency, row.Invoice, row.Text = note.Net.Neg(), note.Currency, note.Number, note.Text
 	if note.Direct != nil { // it may name the buyer, and goes with her name
 		row.Text = ""
 	}
@@ -220,7 +221,7 @@ func recoverInvoice(ctx *core.Context, customers Customers, books *store.Books, 
 		return core.Refuse(registry.CodeObjectDoesNotExist, "invoice", c.GetNumber(), "it is to %s in %s, and there is no such account; create it again first", c.GetRegistrar(), c.GetCurrency())
 	}
 	invoice.Registrar, invoice.Currency, invoice.IssuedAt, invoice.SettingsRevision = registrar.ID, c.GetCurrency(), time.UnixMilli(c.GetIssuedAtMs()).UTC(), settings.Revision
-	invoice.NetMinor, invoice.TaxMinor, invoice.DueMinor, invoice.Corrects, invoice.Text = c.GetNetMinor(), c.GetTaxMinor(), c.GetDueMinor(), c.GetCorrects(), c.GetText()
+	invoice.Net, invoice.TaxAmount, invoice.Due, invoice.Corrects, invoice.Text = money.Of(c.GetNetMinor()), money.Of(c.GetTaxMinor()), money.Of(c.GetDueMinor()), c.GetCorrects(), c.GetText()
 	invoice.Details = registry.BillingDetails{Tax: core.TaxFromProto(c.GetTax()), TermsDays: c.GetTermsDays()}
 	invoice.Unit = recoveredUnit(ctx.Level(), c)
 	if c.GetPaymentRequest() != "" {
@@ -260,7 +261,7 @@ func recoverSums(ctx *core.Context, invoice *store.Invoice, c *fsmpb.RecoveredIn
 		soldIn = soldIn.Add(-1)
 	}
 	for _, s := range recoveredSums(c) {
-		invoice.Sums.Add(store.TaxedSum{SoldIn: soldIn, Tax: core.TaxFromProto(s.GetTax()), NetMinor: s.GetNetMinor(), TaxMinor: s.GetTaxMinor()})
+		invoice.Sums.Add(store.TaxedSum{SoldIn: soldIn, Tax: core.TaxFromProto(s.GetTax()), Net: money.Of(s.GetNetMinor()), TaxAmount: money.Of(s.GetTaxMinor())})
 	}
 	if found && invoice.Corrects != "" { // closing their month takes in the other documents
 		recordCredit(ctx, named, invoice)
@@ -286,16 +287,16 @@ func checkRecoveredTax(k *core.Checker, lost *fsmpb.RecoveredInvoice) bool {
 		checkTaxCurrency(k, "tax_currency", lost.GetTaxCurrency())
 		checkExchangeRate(k, lost.GetExchangeRate())
 	}
-	net, tax := lost.GetNetMinor(), lost.GetTaxMinor()
+	net, tax := money.Of(lost.GetNetMinor()), money.Of(lost.GetTaxMinor())
 	for _, s := range recoveredSums(lost) {
 		checkIssuedTax(k, s.GetTax())
-		isInRange := isBookable(s.GetNetMinor())
+		isInRange := isBookable(money.Of(s.GetNetMinor()))
 		if !isInRange || k.Err != nil || s.GetTax().GetCategory() == "" || !core.TaxFromProto(s.GetTax()).Allows(s.GetNetMinor(), s.GetTaxMinor()) {
 			return false
 		}
-		net, tax = registry.Sum(net, -s.GetNetMinor()), registry.Sum(tax, -s.GetTaxMinor())
+		net, tax = net.Minus(money.Of(s.GetNetMinor())), tax.Minus(money.Of(s.GetTaxMinor()))
 	}
-	return net == 0 && tax == 0
+	return net.IsZero() && tax.IsZero()
 }
 
 // recoveredUnit returns the unit that a lost document was issued in: that of its currency, unless its
@@ -322,11 +323,11 @@ func deductRecovered(ctx *core.Context, books *store.Books, invoice *store.Invoi
 	}
 	books.FirstRecovered = min(month, cmp.Or(books.FirstRecovered, month))
 	ctx.Tx().OpenBalance(invoice.Registrar, invoice.Currency)
-	line := store.BillingLine{Quantity: -1, SumMinor: -invoice.NetMinor, Product: store.Product{
+	line := store.BillingLine{Quantity: -1, Sum: invoice.Net.Neg(), Product: store.Product{
 		Month: month, Registrar: invoice.Registrar, Currency: invoice.Currency, Group: store.LinesRecovered,
-		UnitMinor: max(invoice.NetMinor, -invoice.NetMinor), Row: invoice.Sequence, Invoice: invoice.Number,
+		UnitPrice: invoice.Net.Abs(), Row: invoice.Sequence, Invoice: invoice.Number,
 	}}
-	if invoice.NetMinor < 0 {
+	if invoice.Net.IsNegative() {
 		line.Quantity = 1
 	}
 	ctx.Tx().AddBillingLine(line)
@@ -335,19 +336,19 @@ func deductRecovered(ctx *core.Context, books *store.Books, invoice *store.Invoi
 func checkBillingResume(k *core.Checker, c *fsmpb.BillingResume) {
 	k.Count("invoices", len(c.GetInvoices()), MaxRecoveredInvoices)
 	for _, lost := range c.GetInvoices() {
-		number, net, gross := lost.GetNumber(), lost.GetNetMinor(), registry.Sum(lost.GetNetMinor(), lost.GetTaxMinor())
+		number, net, gross := lost.GetNumber(), money.Of(lost.GetNetMinor()), money.Of(lost.GetNetMinor()).Plus(money.Of(lost.GetTaxMinor()))
 		k.Require(isNumberText(number) && registry.InvoiceSequence(number) != 0, "invoice", number, "this is no number of an invoice")
 		if lost.GetRegistrar() == "" {
 			continue
 		}
 		_, notMonth := registry.ParseMonth(lost.GetMonth())
-		k.Require(lost.GetCorrects() == "" && notMonth == nil || isNumberText(lost.GetCorrects()) && net < 0, "invoice", number, "it neither covers a month nor credits an invoice")
+		k.Require(lost.GetCorrects() == "" && notMonth == nil || isNumberText(lost.GetCorrects()) && net.IsNegative(), "invoice", number, "it neither covers a month nor credits an invoice")
 		k.Require(lost.GetPaymentRequest() == "" || registry.IsRequestReference(lost.GetPaymentRequest()) && len(lost.GetSums()) == 0 && lost.GetDueMinor() == 0,
 			"invoice", number, "that of a direct customer has the reference of its payment request, one tax and nothing due")
 		checkIssuedTax(k, lost.GetTax())
 		k.Require(len(lost.GetCurrency()) == 3 && lost.GetTax().GetCategory() != "", "invoice", number, "it lacks a currency or a tax category")
 		k.Require(isBookable(net) && checkRecoveredTax(k, lost) &&
-			registry.IsBetween(lost.GetDueMinor(), 0, max(0, gross)), "invoice", number, "its totals do not add up")
+			money.Of(lost.GetDueMinor()).IsBetween(money.Amount{}, gross.AtLeastZero()), "invoice", number, "its totals do not add up")
 		k.TermsDays(lost.GetTermsDays())
 		k.OptionalLine("text", lost.GetText())
 		k.TimeInRange("issued", lost.GetIssuedAtMs())

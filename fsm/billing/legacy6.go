@@ -4,6 +4,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -11,12 +12,12 @@ import (
 // invoice has the whole month, at the tax of the day of the closing.
 func closeAccountAtOneRate(ctx *core.Context, books *store.Books, settings *registry.BillingSettings) bool {
 	c, a := books.Closing, &books.Closing.Account
-	net, unbilled := registry.Sum(a.ChargesMinor, -a.RecoveredMinor), a.EarlierChargesMinor
+	net, unbilled := a.Charges.Minus(a.RecoveredAmount), a.EarlierCharges
 	registrar, found := ctx.Tx().Registrar(a.Registrar)
 	switch {
 	case settings.NoInvoices || !found || registrar.House:
-		unbilled = registry.Sum(unbilled, net)
-	case net == 0 && (a.Recovered != 0 || !a.HasCharges):
+		unbilled = unbilled.Plus(net)
+	case net.IsZero() && (a.Recovered != 0 || !a.HasCharges):
 		a.Invoice = a.Recovered
 	default:
 		details, missing := settings.DetailsOf(registrar)
@@ -24,9 +25,9 @@ func closeAccountAtOneRate(ctx *core.Context, books *store.Books, settings *regi
 			c.WaitsFor = a.Registrar
 			return false
 		}
-		gross := registry.Sum(net, details.Tax.InUnit(net, ctx.Unit(a.Currency)))
-		owed := registry.Sum(ctx.Tx().BilledMinor(a.Registrar, a.Currency), unbilled, gross, -a.PaidMinor)
-		invoice := &store.Invoice{Registrar: a.Registrar, Currency: a.Currency, Month: c.Month, Details: details, NetMinor: net, DueMinor: max(0, registry.Least(gross, owed))}
+		gross := net.Plus(net.Tax(details.Tax, ctx.Unit(a.Currency)))
+		owed := ctx.Tx().Billed(a.Registrar, a.Currency).Plus(unbilled).Plus(gross).Minus(a.Paid)
+		invoice := &store.Invoice{Registrar: a.Registrar, Currency: a.Currency, Month: c.Month, Details: details, Net: net, Due: money.Min(gross, owed).AtLeastZero()}
 		Issue(ctx, books, settings, invoice)
 		a.Invoice = invoice.Sequence
 		c.Invoices++
@@ -39,7 +40,7 @@ func closeAccountAtOneRate(ctx *core.Context, books *store.Books, settings *regi
 
 // hasOneRate is checkRecoveredTax below registry.LevelTaxOfSale.
 func hasOneRate(lost *fsmpb.RecoveredInvoice) bool {
-	return lost.GetTaxMinor() == core.TaxFromProto(lost.GetTax()).On(lost.GetNetMinor())
+	return money.Of(lost.GetTaxMinor()) == money.Of(lost.GetNetMinor()).Tax(core.TaxFromProto(lost.GetTax()), registry.Hundredths)
 }
 
 // beginAccruedTax leaves it to the staff of a registry that has a ledger when tax begins to count.

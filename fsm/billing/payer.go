@@ -4,15 +4,16 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
 // Customers is what the books need to know of direct customers, whose money is on the house registrar's account.
 type Customers interface {
-	// RepayableMinor returns how much of a request's money can be paid back.
-	RepayableMinor(tx *store.ReadTx, p *registry.PaymentRequest) int64
+	// Repayable returns how much of a request's money can be paid back.
+	Repayable(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount
 	// JoinsFormerMoney reports whether a new payment would lie on a request beside money of a former person.
-	JoinsFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest, amountMinor int64) bool
+	JoinsFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest, amount money.Amount) bool
 	// CountPayment adds a payment that is about to be posted to its request. isUndoing is set if it undoes another.
 	CountPayment(ctx *core.Context, row *store.LedgerRow, isUndoing bool)
 	// Credit completes and issues the credit note for a customer's invoice, and the row that books it.
@@ -74,28 +75,28 @@ func (p payer) requireAccount(currency string) (registry.Account, error) {
 }
 
 // requireBookable refuses what staff cannot book for a request.
-func (p payer) requireBookable(tx *store.ReadTx, kind, invoice string, amountMinor int64) error {
+func (p payer) requireBookable(tx *store.ReadTx, kind, invoice string, amount money.Amount) error {
 	switch {
 	case p.request == nil:
 	case kind == BookFee, kind == BookCredit && invoice == "":
 		return core.Refuse(registry.CodeParameterPolicy, "kind", kind, "a payment request takes payments, repayments, their reversals, and credit notes for its invoices")
-	case kind == BookPayment && amountMinor < 0 && registry.IsMore(-amountMinor, p.customers.RepayableMinor(tx, p.request)):
-		return core.Refuse(registry.CodeParameterRange, "amount", registry.FormatAmount(amountMinor, p.request.Currency),
+	case kind == BookPayment && amount.IsNegative() && amount.Neg().Greater(p.customers.Repayable(tx, p.request)):
+		return core.Refuse(registry.CodeParameterRange, "amount", amount.Format(p.request.Currency),
 			"only %s of this request has bought nothing and can be paid back; to give back more, credit its invoice first",
-			registry.FormatMoney(max(0, p.customers.RepayableMinor(tx, p.request)), p.request.Currency))
+			p.customers.Repayable(tx, p.request).AtLeastZero().FormatWithCurrency(p.request.Currency))
 	case kind == BookPayment:
-		return p.requireRoomForPayment(tx, amountMinor)
+		return p.requireRoomForPayment(tx, amount)
 	}
 	return nil
 }
 
-func (p payer) joinsFormerMoney(tx *store.ReadTx, amountMinor int64) bool {
-	return p.request != nil && p.customers.JoinsFormerMoney(tx, p.request, amountMinor)
+func (p payer) joinsFormerMoney(tx *store.ReadTx, amount money.Amount) bool {
+	return p.request != nil && p.customers.JoinsFormerMoney(tx, p.request, amount)
 }
 
 // requireRoomForPayment refuses a new payment by joinsFormerMoney.
-func (p payer) requireRoomForPayment(tx *store.ReadTx, amountMinor int64) error {
-	if amountMinor < 0 || !p.joinsFormerMoney(tx, amountMinor) {
+func (p payer) requireRoomForPayment(tx *store.ReadTx, amount money.Amount) error {
+	if amount.IsNegative() || !p.joinsFormerMoney(tx, amount) {
 		return nil
 	}
 	return core.Refuse(registry.CodeStatusProhibits, "reference", p.reference(),

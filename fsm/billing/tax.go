@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/core"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -43,15 +44,15 @@ func soldFrom(ctx *core.Context, closing registry.Month) func(*store.BillingLine
 
 // taxOn returns the tax on a change of what is left of a month's sales. It is the difference between
 // the rounded tax before and after, so that when all is taken back, in whatever parts, so is all the tax.
-func taxOn(m *store.TaxedMonth, tax registry.Tax, netMinor int64) int64 {
+func taxOn(m *store.TaxedMonth, tax registry.Tax, net money.Amount) money.Amount {
 	left, unit := m.Left.Of(m.Month, tax), registry.UnitOf(m.Currency)
-	taxMinor := registry.Sum(tax.InUnit(registry.Sum(left.NetMinor, netMinor), unit), -left.TaxMinor)
+	taxAmount := left.Net.Plus(net).Tax(tax, unit).Minus(left.TaxAmount)
 	// An old invoice has its tax in hundredths, and that rounding must not outweigh a credit of a few thousandths.
-	isOutweighed := unit == registry.Thousandths && netMinor < 0 && taxMinor > 0 && left.TaxMinor >= 0
-	if netMinor == 0 || isOutweighed || !tax.Allows(netMinor, taxMinor) {
-		return tax.InUnit(netMinor, unit)
+	isOutweighed := unit == registry.Thousandths && net.IsNegative() && taxAmount.IsPositive() && !left.TaxAmount.IsNegative()
+	if net.IsZero() || isOutweighed || !tax.Allows(net.Minor(), taxAmount.Minor()) {
+		return net.Tax(tax, unit)
 	}
-	return taxMinor
+	return taxAmount
 }
 
 // accountTaxes works out the tax of the account that a closing has under way. It writes nothing.
@@ -83,11 +84,11 @@ func taxesOfAccount(ctx *core.Context, c *store.Closing, taxes []registry.TaxCha
 	}
 	for _, sales := range c.Sales {
 		m := t.month(registry.MonthOf(sales.Day))
-		t.sums.Add(store.TaxedSum{SoldIn: m.Month, Tax: m.TaxOn(sales.Day), NetMinor: sales.NetMinor})
+		t.sums.Add(store.TaxedSum{SoldIn: m.Month, Tax: m.TaxOn(sales.Day), Net: sales.Net})
 	}
 	for _, s := range t.recovered {
 		t.month(s.SoldIn).Left.Add(s)
-		t.sums.Add(store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, NetMinor: -s.NetMinor})
+		t.sums.Add(store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, Net: s.Net.Neg()})
 	}
 	for _, m := range t.months {
 		if m != own || len(seen) > 0 {
@@ -96,7 +97,7 @@ func taxesOfAccount(ctx *core.Context, c *store.Closing, taxes []registry.TaxCha
 	}
 	for n := range t.sums {
 		s := &t.sums[n]
-		s.TaxMinor = taxOn(t.month(s.SoldIn), s.Tax, s.NetMinor)
+		s.TaxAmount = taxOn(t.month(s.SoldIn), s.Tax, s.Net)
 	}
 	return t
 }
@@ -109,19 +110,19 @@ func (t *accountTaxes) limitToLeft(m *store.TaxedMonth) {
 		return
 	}
 	untaxed := m.Left.Of(m.Month, registry.Tax{})
-	excess := -untaxed.NetMinor
+	excess := untaxed.Net.Neg()
 	for n, s := range t.sums {
-		if least := -max(0, m.Left.Of(m.Month, s.Tax).NetMinor); s.SoldIn == m.Month && s.Tax.Category != "" && registry.IsLess(s.NetMinor, least) {
-			t.sums[n].NetMinor, excess = least, registry.Sum(excess, least, -s.NetMinor)
+		if least := m.Left.Of(m.Month, s.Tax).Net.AtLeastZero().Neg(); s.SoldIn == m.Month && s.Tax.Category != "" && s.Net.Less(least) {
+			t.sums[n].Net, excess = least, excess.Plus(least).Minus(s.Net)
 		}
 	}
 	for _, left := range m.Left {
-		if part := registry.Least(excess, registry.Sum(left.NetMinor, t.sums.Of(m.Month, left.Tax).NetMinor)); part > 0 && left.Tax.Category != "" {
-			t.sums.Add(store.TaxedSum{SoldIn: m.Month, Tax: left.Tax, NetMinor: -part})
-			excess = registry.Sum(excess, -part)
+		if part := money.Min(excess, left.Net.Plus(t.sums.Of(m.Month, left.Tax).Net)); part.IsPositive() && left.Tax.Category != "" {
+			t.sums.Add(store.TaxedSum{SoldIn: m.Month, Tax: left.Tax, Net: part.Neg()})
+			excess = excess.Minus(part)
 		}
 	}
-	if untaxed.NetMinor = registry.Sum(-excess, -untaxed.NetMinor); untaxed.NetMinor != 0 {
+	if untaxed.Net = excess.Neg().Minus(untaxed.Net); !untaxed.Net.IsZero() {
 		t.sums.Add(untaxed)
 		m.Left.Add(untaxed)
 	}
@@ -143,7 +144,7 @@ func (t *accountTaxes) documents() (all []*store.Invoice) {
 	own := t.months[0]
 	for _, s := range t.sums {
 		doc := &store.Invoice{Registrar: own.Registrar, Currency: own.Currency, Month: own.Month}
-		isLost := s.NetMinor < 0 && t.recovered.Of(s.SoldIn, s.Tax).NetMinor > 0 // invoiced, but missing since a restore
+		isLost := s.Net.IsNegative() && t.recovered.Of(s.SoldIn, s.Tax).Net.IsPositive() // invoiced, but missing since a restore
 		if s.SoldIn != own.Month || isLost || s.Tax.Category == "" && len(t.recovered) > 0 {
 			undone, found := t.tx.InvoiceAt(t.month(s.SoldIn).Left.Of(s.SoldIn, s.Tax).Invoice)
 			if !found {
@@ -160,13 +161,13 @@ func (t *accountTaxes) documents() (all []*store.Invoice) {
 		all[at].Sums.Add(s)
 	}
 	all = slices.DeleteFunc(all, func(doc *store.Invoice) bool {
-		isEmpty := !slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return s.NetMinor != 0 })
+		isEmpty := !slices.ContainsFunc(doc.Sums, func(s store.TaxedSum) bool { return !s.Net.IsZero() })
 		return isEmpty && (doc.Undoes != "" || len(t.recovered) > 0)
 	})
 	for _, doc := range all {
-		doc.NetMinor, doc.TaxMinor = doc.Sums.Total()
+		doc.Net, doc.TaxAmount = doc.Sums.Total()
 	}
-	slices.SortStableFunc(all, func(a, b *store.Invoice) int { return registry.CompareAmounts(a.GrossMinor(), b.GrossMinor()) })
+	slices.SortStableFunc(all, func(a, b *store.Invoice) int { return a.Gross().Compare(b.Gross()) })
 	return all
 }
 
@@ -179,7 +180,7 @@ func (t *accountTaxes) record(issued []*store.Invoice) {
 	own := t.months[0]
 	for _, s := range t.sums {
 		s.Invoice = documented.Of(s.SoldIn, s.Tax).Invoice
-		if s.Invoice == 0 && s.NetMinor == 0 {
+		if s.Invoice == 0 && s.Net.IsZero() {
 			s.Invoice = t.recovered.Of(s.SoldIn, s.Tax).Invoice
 		}
 		own.Booked = append(own.Booked, s)
@@ -196,25 +197,25 @@ func (t *accountTaxes) record(issued []*store.Invoice) {
 
 // splitCredit returns the parts of a credit note of a net amount. A part of an invoice with several
 // rates is spread over them in proportion to what is left of each.
-func splitCredit(ctx *core.Context, invoice *store.Invoice, amountMinor int64) (parts store.TaxedSums) {
+func splitCredit(ctx *core.Context, invoice *store.Invoice, amount money.Amount) (parts store.TaxedSums) {
 	left := ctx.Tx().UncreditedSums(invoice)
 	rest, _ := left.Total()
-	if amountMinor != rest {
-		left = slices.DeleteFunc(left, func(s store.TaxedSum) bool { return s.NetMinor <= 0 })
+	if amount != rest {
+		left = slices.DeleteFunc(left, func(s store.TaxedSum) bool { return !s.Net.IsPositive() })
 		rest, _ = left.Total()
 	}
 	m := ctx.Tx().TaxedMonth(invoice.Registrar, invoice.Currency, ctx.Tx().SoldIn(invoice))
 	for n, s := range left {
-		share := s.NetMinor
-		if amountMinor != rest {
-			share = amountMinor
+		share := s.Net
+		if amount != rest {
+			share = amount
 			if n < len(left)-1 {
-				share = registry.Least(amountMinor, s.NetMinor, ctx.Unit(invoice.Currency).Share(amountMinor, s.NetMinor, rest))
+				share = money.Min(amount, s.Net, amount.Prorate(s.Net, rest, ctx.Unit(invoice.Currency)))
 			}
 		}
-		amountMinor, rest = registry.Sum(amountMinor, -share), registry.Sum(rest, -s.NetMinor)
-		if share != 0 {
-			parts = append(parts, store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, NetMinor: -share, TaxMinor: taxOn(m, s.Tax, -share)})
+		amount, rest = amount.Minus(share), rest.Minus(s.Net)
+		if !share.IsZero() {
+			parts = append(parts, store.TaxedSum{SoldIn: s.SoldIn, Tax: s.Tax, Net: share.Neg(), TaxAmount: taxOn(m, s.Tax, share.Neg())})
 		}
 	}
 	return parts

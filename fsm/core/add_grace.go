@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -21,7 +22,7 @@ func (r *Context) countAdd(d *registry.Domain) {
 // refundAddGrace counts a deletion in the add grace period and gives back what the domain was
 // charged, if by what happened in the month so far that is within the limit. The end of the month
 // settles what that came to be wrong about. It returns the sum in minor units.
-func (r *Context) refundAddGrace(d *registry.Domain) int64 {
+func (r *Context) refundAddGrace(d *registry.Domain) money.Amount {
 	month := r.tx.AddGraceMonth(d.Sponsor, d.TLD, r.now)
 	deletion := &registry.AddGraceDeletion{Number: month.Deletes + 1, IsRefunded: policy.RefundsAddGraceDelete(month)}
 	month.Deletes++
@@ -29,7 +30,7 @@ func (r *Context) refundAddGrace(d *registry.Domain) int64 {
 		month.Refunds++
 	}
 	r.tx.PutAddGraceMonth(d.Sponsor, d.TLD, r.now, month)
-	var sum int64
+	var sum money.Amount
 	var rows []uint64
 	for _, g := range runningGraces(d.Graces, r.now) {
 		if rows = append(rows, g.ChargeRow); g.DropFeeRow != 0 {
@@ -42,7 +43,7 @@ func (r *Context) refundAddGrace(d *registry.Domain) int64 {
 			continue
 		}
 		refund := r.reverse(row, store.LedgerRefund)
-		sum = registry.Sum(sum, refund.AmountMinor)
+		sum = sum.Plus(refund.Amount)
 		deletion.Rows = append(deletion.Rows, refund.Number)
 	}
 	if deletion.Number > policy.AddGraceRefundsInAnyCase {

@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 )
 
@@ -101,7 +102,7 @@ func (k *Checker) allocationTokenCreate(c *fsmpb.AllocationTokenCreate) {
 	k.TimeInRange("valid_from", c.GetValidFromMs())
 	k.TimeInRange("valid_until", c.GetValidUntilMs())
 	k.Require(c.GetValidUntilMs() == 0 || c.GetValidFromMs() < c.GetValidUntilMs(), "valid_until", "", "a token expires after it becomes valid")
-	k.Require(registry.IsBetween(c.GetPriceMinor(), 0, maxTokenPriceMinor), "price", registry.HundredthsText(c.GetPriceMinor()),
+	k.Require(money.Of(c.GetPriceMinor()).IsBetween(money.Amount{}, money.Of(maxTokenPriceMinor)), "price", registry.HundredthsText(c.GetPriceMinor()),
 		"a price is not negative, nor beyond all measure")
 	k.Require(c.GetDiscountPercent() <= policy.MaxDiscountPercent, "discount", fmt.Sprint(c.GetDiscountPercent()), "a discount is at most 100 per cent")
 	k.Require(!c.GetIncludesPremium() || c.GetTld() != "" && (c.PriceMinor != nil || c.GetDiscountPercent() > 0), "premium", "",

@@ -5,6 +5,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -82,6 +83,8 @@ func groupsOfList(rowsOf func(Command) int) groupsFunc {
 }
 
 // ReachesThreshold reports whether one of the amounts comes under the rule for money.
-func ReachesThreshold(rules *registry.ApprovalRules, amountsMinor ...int64) bool {
-	return slices.ContainsFunc(amountsMinor, func(minor int64) bool { return minor != 0 && !registry.IsLess(max(minor, -minor), rules.MoneyMinor) })
+func ReachesThreshold(rules *registry.ApprovalRules, amounts ...money.Amount) bool {
+	return slices.ContainsFunc(amounts, func(amount money.Amount) bool {
+		return !amount.IsZero() && !amount.Abs().Less(money.Of(rules.MoneyMinor))
+	})
 }

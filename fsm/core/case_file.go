@@ -350,7 +350,7 @@ func (r *Context) renewForCase(file *store.CaseFile, d *registry.Domain) *regist
 		return d
 	}
 	until := policy.CapTerm(r.now, d.ExpiresAt, policy.AddYears(d.ExpiresAt, autoRenewYears))
-	next := r.renew(tld, d, until, autoRenewYears, policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, r.now)).Minor, nil)
+	next := r.renew(tld, d, until, autoRenewYears, policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, r.now)).Amount, nil)
 	if !r.Has(registry.LevelCaseRules) { // the grace after expiry ran on
 		next.ExpiryGraceEndsAt, next.ExpiryWaits = d.ExpiryGraceEndsAt, d.ExpiryWaits
 	}

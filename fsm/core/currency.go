@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -66,10 +67,10 @@ func (r *Context) requireWholePrices(old, next *registry.TLD) error {
 
 // RequireWholeChange refuses a change of a balance that is finer than the currency, unless it settles
 // a fraction that the account has from earlier prices or tax.
-func (r *Context) RequireWholeChange(id registry.RegistrarID, currency, field string, changeMinor int64) error {
+func (r *Context) RequireWholeChange(id registry.RegistrarID, currency, field string, change money.Amount) error {
 	unit := r.Unit(currency)
-	err := unit.Check(field, changeMinor)
-	if err != nil && unit.Holds(registry.Sum(r.tx.BalanceMinor(store.RegistrarAccount(id), currency), changeMinor)) {
+	err := unit.Check(field, change.Minor())
+	if err != nil && r.tx.AccountBalance(store.RegistrarAccount(id), currency).Plus(change).Fits(unit) {
 		return nil
 	}
 	return err
@@ -84,7 +85,7 @@ func (r *Context) requireWholeTerms(old *registry.Registrar, c *fsmpb.RegistrarU
 	}
 	currency := cmp.Or(c.GetAccountCurrency(), old.Currency)
 	return cmp.Or(r.Unit(currency).Check("credit_limit", c.GetCreditLimitMinor()), r.Unit(currency).Check("low_balance", c.GetLowBalanceMinor()),
-		r.RequireWholeChange(old.ID, currency, "deposit", c.GetDepositMinor()))
+		r.RequireWholeChange(old.ID, currency, "deposit", money.Of(c.GetDepositMinor())))
 }
 
 // requireFirstAccount checks the account of a new registrar.

@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -19,7 +20,7 @@ func (r *Context) domainCreate(c *fsmpb.DomainCreate, paid *Paid) (*fsmpb.Result
 	if err := r.requireRegistrationPhase(o, c); err != nil {
 		return nil, err
 	}
-	o.dropFee, o.paid = policy.DropFeeMinor(r.tx, o.tld, o.domain.Name), paid
+	o.dropFee, o.paid = policy.DropFee(r.tx, o.tld, o.domain.Name), paid
 	if err := r.completeOffer(o, c); err != nil {
 		return nil, err
 	}
@@ -43,8 +44,8 @@ func (r *Context) domainCreate(c *fsmpb.DomainCreate, paid *Paid) (*fsmpb.Result
 	r.adoptHosts(domain)
 	result := r.createdResult(domain.ROID)
 	result.ExpiresAtMs, result.IdnTable = domain.ExpiresAt.UnixMilli(), domain.IDN.Table
-	result.DropFeeMinor = o.dropFee
-	r.settled(result, tld, registry.Sum(o.price, o.dropFee), o.years)
+	result.DropFeeMinor = o.dropFee.Minor()
+	r.settled(result, tld, o.price.Plus(o.dropFee), o.years)
 	return result, nil
 }
 
@@ -55,9 +56,9 @@ type offer struct {
 	domain    *registry.Domain
 	token     *registry.AllocationToken // nil for none
 	years     uint32
-	price     int64
+	price     money.Amount
 	// dropFee is due on top of the price.
-	dropFee int64
+	dropFee money.Amount
 	paid    *Paid
 }
 
@@ -105,15 +106,15 @@ func (r *Context) completeOffer(o *offer, c *fsmpb.DomainCreate) error {
 	}
 	quote := r.price(o.tld, policy.Sale{Operation: registry.OperationCreate, Name: o.domain.Name, Registrar: o.registrar.ID, Years: o.years, Token: o.token, At: r.now}, o.paid)
 	prices := quote.List
-	o.price = quote.Minor
+	o.price = quote.Amount
 	if o.paid != nil { // the customer has paid one price for both
-		o.dropFee = registry.Least(o.dropFee, o.price)
-		o.price = registry.Sum(o.price, -o.dropFee)
+		o.dropFee = money.Min(o.dropFee, o.price)
+		o.price = o.price.Minus(o.dropFee)
 	}
 	if err := requireDropFeeAgreed(o, c); err != nil {
 		return err
 	}
-	if err := r.requirePayment(o.tld, o.registrar, &prices, c.GetFee(), registry.Sum(o.price, o.dropFee)); err != nil {
+	if err := r.requirePayment(o.tld, o.registrar, &prices, c.GetFee(), o.price.Plus(o.dropFee)); err != nil {
 		return err
 	}
 	o.domain.Provenance, o.domain.PriceClass = r.created(r.objectROID("D", o.tld.Policy.ROIDSuffix, o.paid)), prices.Class

@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 )
 
@@ -30,9 +31,9 @@ func (r *Context) domainDelete(c *fsmpb.DomainDelete) (*fsmpb.Result, error) {
 	before := r.balance(tld)
 	refunded, isGone := r.endName(tld, domain, ending{at: r.now, refunds: true, atOnce: true})
 	if r.Has(registry.LevelAccountInResults) {
-		refunded = registry.Sum(r.balance(tld), -before) // a former sponsor may have paid
+		refunded = r.balance(tld).Minus(before) // a former sponsor may have paid
 	}
-	r.settled(result, tld, -refunded, 0)
+	r.settled(result, tld, refunded.Neg(), 0)
 	if !isGone {
 		result.Code = uint32(registry.CodeOKPending)
 	}
@@ -41,7 +42,7 @@ func (r *Context) domainDelete(c *fsmpb.DomainDelete) (*fsmpb.Result, error) {
 
 // refundForDeletion gives back what the running grace periods allow when the domain is deleted now. It returns the sum in minor units, and
 // whether the domain is in its add grace period, after which it is purged at once.
-func (r *Context) refundForDeletion(domain *registry.Domain) (refundedMinor int64, inAddGrace bool) {
+func (r *Context) refundForDeletion(domain *registry.Domain) (refunded money.Amount, inAddGrace bool) {
 	for _, g := range runningGraces(domain.Graces, r.now) {
 		inAddGrace = inAddGrace || g.Kind == registry.GraceAdd
 	}

@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -73,12 +74,12 @@ func (r *Context) importedOffer(o *offer, create *fsmpb.DomainCreate, c *fsmpb.D
 	prices := policy.PricesOfNew(r.tx, o.tld, o.domain.Name, r.now)
 	if c.GetCharged() {
 		if c.GetPremium() {
-			create.Fee = &fsmpb.Fee{AmountMinor: prices.CreateMinor(o.years)}
+			create.Fee = &fsmpb.Fee{AmountMinor: prices.CreatePrice(o.years).Minor()}
 		}
 		return r.completeOffer(o, create)
 	}
 	if r.Has(registry.LevelGate) { // or its renewals would be charged in another currency
-		if err := r.requireCredit(o.tld, o.registrar, 0); err != nil {
+		if err := r.requireCredit(o.tld, o.registrar, money.Amount{}); err != nil {
 			return err
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -65,9 +66,9 @@ func graceDays(tld *registry.TLD, kind registry.GraceKind) uint32 {
 }
 
 // renew charges the sponsor for further years and returns the new version of the domain.
-func (r *Context) renew(tld *registry.TLD, d *registry.Domain, until time.Time, years uint32, priceMinor int64, paid *Paid) *registry.Domain {
+func (r *Context) renew(tld *registry.TLD, d *registry.Domain, until time.Time, years uint32, price money.Amount, paid *Paid) *registry.Domain {
 	next := *d
-	row := r.charge(tld, d.Sponsor, store.LedgerRenew, d, years, priceMinor, paid)
+	row := r.charge(tld, d.Sponsor, store.LedgerRenew, d, years, price, paid)
 	r.extendTerm(tld, &next, extension{until: until, years: years, row: row, grace: registry.GraceRenew, at: r.now, paid: paid})
 	return &next
 }
@@ -103,7 +104,7 @@ type ending struct {
 
 // endName deletes a domain, together with all that is pending for it. It returns the refunds in
 // minor units, and whether the name is free already.
-func (r *Context) endName(tld *registry.TLD, d *registry.Domain, how ending) (refundedMinor int64, isGone bool) {
+func (r *Context) endName(tld *registry.TLD, d *registry.Domain, how ending) (refunded money.Amount, isGone bool) {
 	if d.Transfer.IsPending() {
 		d = r.FailDomainTransfer(d, registry.TransferServerCancelled, how.at)
 	}
@@ -113,7 +114,7 @@ func (r *Context) endName(tld *registry.TLD, d *registry.Domain, how ending) (re
 	if IsUngranted(d) && r.Has(registry.LevelRequestLife) {
 		if r.hasOnlyWaitingHosts(d) {
 			r.putDomain(d, nil)
-			return 0, true
+			return money.Amount{}, true
 		}
 		how = ending{at: how.at, purges: true}
 	}
@@ -122,7 +123,7 @@ func (r *Context) endName(tld *registry.TLD, d *registry.Domain, how ending) (re
 		var inAddGrace bool
 		if how.refunds {
 			expiresAt = r.expiryWithoutRefunds(d)
-			refundedMinor, inAddGrace = r.refundForDeletion(d)
+			refunded, inAddGrace = r.refundForDeletion(d)
 			how.purges = how.purges || inAddGrace
 		}
 		if !inAddGrace && !IsUngranted(d) {
@@ -130,14 +131,14 @@ func (r *Context) endName(tld *registry.TLD, d *registry.Domain, how ending) (re
 		}
 		if how.purges && how.atOnce && !r.hasServersBelow(d) {
 			r.purgeDomain(d)
-			return refundedMinor, true
+			return refunded, true
 		}
 		r.redeem(tld, d, expiresAt, how.at)
 	}
 	if how.purges {
 		r.purgeSoon(d.Name)
 	}
-	return refundedMinor, false
+	return refunded, false
 }
 
 // countEndedTerm keeps the count from which the renewal rate is computed.

@@ -35,7 +35,7 @@ func (r *Context) domainRenew(c *fsmpb.DomainRenew, paid *Paid) (*fsmpb.Result, 
 		return nil, err
 	}
 	quote := r.price(tld, policy.Renewal(domain, years, r.now), paid)
-	prices, price := quote.List, quote.Minor
+	prices, price := quote.List, quote.Amount
 	if err := r.requirePayment(tld, registrar, &prices, c.GetFee(), price); err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -25,10 +26,10 @@ func (r *Context) domainRestoreRequest(c *fsmpb.DomainRestoreRequest, paid *Paid
 		return nil, err
 	}
 	quote := r.price(tld, policy.Sale{Operation: registry.OperationRestore, Domain: domain, Registrar: registrar.ID, At: r.now}, paid)
-	prices, price := quote.List, quote.Minor
+	prices, price := quote.List, quote.Amount
 	// The renewal of an expired domain is charged when the restore is complete; that it is
 	// agreed to and can be paid is asked now.
-	if err := r.requirePayment(tld, registrar, &prices, c.GetFee(), registry.Sum(price, r.restoreRenewalMinor(tld, domain, r.now, paid))); err != nil {
+	if err := r.requirePayment(tld, registrar, &prices, c.GetFee(), price.Plus(r.restoreRenewalPrice(tld, domain, r.now, paid))); err != nil {
 		return nil, err
 	}
 	r.charge(tld, registrar.ID, store.LedgerRestore, domain, 0, price, paid)
@@ -38,7 +39,7 @@ func (r *Context) domainRestoreRequest(c *fsmpb.DomainRestoreRequest, paid *Paid
 	next.PhaseEndsAt = policy.AddDays(r.now, policy.RestoreReportDays(tld))
 	if r.Has(registry.LevelAgreedPrices) {
 		renewal := r.price(tld, policy.Renewal(domain, 1, r.now), paid)
-		next.RestoreAgreed = registry.AgreedPrices{RenewMinor: renewal.Minor, RestoreMinor: price, At: r.now}
+		next.RestoreAgreed = registry.AgreedPrices{RenewMinor: renewal.Amount.Minor(), RestoreMinor: price.Minor(), At: r.now}
 	}
 	r.updated(&next.Provenance)
 	r.setDelegation(domain, &next)
@@ -77,17 +78,17 @@ func isRenewedByRestore(domain *registry.Domain, at time.Time, paid *Paid) bool 
 	return !domain.ExpiresAt.After(at)
 }
 
-// restoreRenewalMinor is the price of the renewal that a restore brings, 0 if the
+// restoreRenewalPrice is the price of the renewal that a restore brings, 0 if the
 // registration has not expired. It is that of the time at which the restore was requested,
 // when the registrar agreed to it.
-func (r *Context) restoreRenewalMinor(tld *registry.TLD, domain *registry.Domain, requestedAt time.Time, paid *Paid) int64 {
+func (r *Context) restoreRenewalPrice(tld *registry.TLD, domain *registry.Domain, requestedAt time.Time, paid *Paid) money.Amount {
 	if !isRenewedByRestore(domain, r.now, paid) {
-		return 0
+		return money.Amount{}
 	}
 	if agreed := domain.RestoreAgreed; !agreed.At.IsZero() { // whatever the policy says by now
-		return registry.Times(agreed.RenewMinor, RestoreRenewYears)
+		return money.Of(agreed.RenewMinor).Times(RestoreRenewYears)
 	}
-	return r.price(tld, policy.Renewal(domain, RestoreRenewYears, requestedAt), paid).Minor
+	return r.price(tld, policy.Renewal(domain, RestoreRenewYears, requestedAt), paid).Amount
 }
 
 // domainRestoreReport completes a restore. The report is kept in the domain's history.
@@ -107,10 +108,10 @@ func (r *Context) domainRestoreReport(c *fsmpb.DomainRestoreReport, paid *Paid) 
 	if r.Has(registry.LevelAgreedRestore) { // only then did the fee of the request cover a renewal
 		expiredBy = domain.RestoreRequestedAt
 	}
-	var price int64
+	var price money.Amount
 	var renewal *extension
 	if isRenewedByRestore(domain, expiredBy, paid) {
-		price = r.restoreRenewalMinor(tld, domain, domain.RestoreRequestedAt, paid)
+		price = r.restoreRenewalPrice(tld, domain, domain.RestoreRequestedAt, paid)
 		r.charge(tld, domain.Sponsor, store.LedgerRenew, domain, RestoreRenewYears, price, paid)
 		renewal = &extension{until: policy.AddYears(domain.ExpiresAt, RestoreRenewYears)}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -123,9 +124,9 @@ func (r *Context) domainServerRenew(c *fsmpb.DomainServerRenew) (*fsmpb.Result, 
 	if err := policy.CheckTerm(r.now, until); err != nil {
 		return nil, err
 	}
-	var price int64
+	var price money.Amount
 	if sponsor, found := r.tx.Registrar(old.Sponsor); found && !c.GetFree() {
-		price = policy.Price(r.tx, tld, policy.Renewal(old, years, r.now)).Minor
+		price = policy.Price(r.tx, tld, policy.Renewal(old, years, r.now)).Amount
 		if err := r.requireCredit(tld, sponsor, price); err != nil {
 			return nil, err
 		}
@@ -135,7 +136,7 @@ func (r *Context) domainServerRenew(c *fsmpb.DomainServerRenew) (*fsmpb.Result, 
 	r.putDomain(old, next)
 	r.notifyChangeBy(registry.KindDomain, &next.Provenance, string(next.Name), r.changeBy(registry.ChangeRenew, c.GetCase()))
 	result := OK()
-	result.ExpiresAtMs, result.ChargedMinor, result.Currency, result.PeriodYears = until.UnixMilli(), price, tld.Policy.Currency, years
+	result.ExpiresAtMs, result.ChargedMinor, result.Currency, result.PeriodYears = until.UnixMilli(), price.Minor(), tld.Policy.Currency, years
 	return result, nil
 }
 
@@ -334,7 +335,7 @@ func (r *Context) requireNewSponsor(to registry.RegistrarID, tld *registry.TLD, 
 	case !slices.Contains(registrar.TLDs, tld.Name):
 		return Refuse(registry.CodeNotTransferable, "to", string(to), "the registrar is not accredited for .%s; see: cadastre registrar set --add-tld", tld.Name)
 	}
-	return r.requireCredit(tld, registrar, 0) // its account is in the currency of the TLD
+	return r.requireCredit(tld, registrar, money.Amount{}) // its account is in the currency of the TLD
 }
 
 // isReturnTo reports whether a registrar that is shut out, as after a theft, gets back a name that it once had.

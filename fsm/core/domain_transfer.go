@@ -7,6 +7,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -34,7 +35,7 @@ func (r *Context) completeDomainTransfer(tld *registry.TLD, d *registry.Domain, 
 	reserved := r.releaseReserved(d.Transfer)
 	row := r.postSale(d, before, store.LedgerRow{
 		Kind: store.LedgerTransfer, From: store.RegistrarAccount(d.Transfer.Requester), To: store.AccountRevenue,
-		AmountMinor: reserved.AmountMinor, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Transfer.PeriodYears, At: r.now,
+		Amount: reserved.Amount, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Transfer.PeriodYears, At: r.now,
 	})
 	moved := r.changeSponsor(d, d.Transfer.Requester, at, func(next *registry.Domain) {
 		next.Transfer, next.Orgs = ended(d.Transfer, status, at, expiresAt), nil
@@ -82,10 +83,10 @@ func (r *Context) voidAutoRenewals(d *registry.Domain, at time.Time) (voided []r
 }
 
 // reserve sets the price of a transfer aside, so that the requester can pay whenever it ends.
-func (r *Context) reserve(tld *registry.TLD, d *registry.Domain, years uint32, amountMinor int64, paid *Paid) uint64 {
+func (r *Context) reserve(tld *registry.TLD, d *registry.Domain, years uint32, amount money.Amount, paid *Paid) uint64 {
 	return r.Post(store.LedgerRow{
 		Kind: store.LedgerReserve, From: store.RegistrarAccount(r.RegistrarID()), To: store.AccountReserved,
-		AmountMinor: amountMinor, Currency: tld.Policy.Currency, Object: string(d.Name), Years: years, At: r.now, Request: paid.request(),
+		Amount: amount, Currency: tld.Policy.Currency, Object: string(d.Name), Years: years, At: r.now, Request: paid.request(),
 	})
 }
 
@@ -101,7 +102,7 @@ func (r *Context) releaseRow(number uint64) store.LedgerRow {
 		return store.LedgerRow{}
 	}
 	r.Post(store.LedgerRow{
-		Kind: store.LedgerRelease, From: row.To, To: row.From, AmountMinor: row.AmountMinor,
+		Kind: store.LedgerRelease, From: row.To, To: row.From, Amount: row.Amount,
 		Currency: row.Currency, Object: row.Object, Years: row.Years, Undoes: row.Number, At: r.now,
 	})
 	return *row
@@ -157,7 +158,7 @@ func (r *Context) domainTransferRequest(c *fsmpb.DomainTransferRequest) (*fsmpb.
 		return nil, err
 	}
 	quote := policy.Price(r.tx, tld, policy.Sale{Operation: registry.OperationTransfer, Domain: domain, Registrar: registrar.ID, Years: transfer.PeriodYears, Token: token, At: r.now})
-	prices, price := quote.List, quote.Minor
+	prices, price := quote.List, quote.Amount
 	if err := r.requirePayment(tld, registrar, &prices, c.GetFee(), price); err != nil {
 		return nil, err
 	}
@@ -261,7 +262,7 @@ func (r *Context) domainTransferCancel(c *fsmpb.DomainTransferCancel) (*fsmpb.Re
 	reserved, found := r.tx.LedgerRow(domain.Transfer.ReservedRow)
 	result := transferResult(r.FailDomainTransfer(domain, registry.TransferClientCancelled, r.now).Transfer)
 	if found {
-		r.settled(result, tld, -reserved.AmountMinor, 0)
+		r.settled(result, tld, reserved.Amount.Neg(), 0)
 	}
 	return result, nil
 }

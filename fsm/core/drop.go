@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -125,19 +126,19 @@ func namesWinnerOnly(c *fsmpb.AllocationTokenCreate) bool {
 
 // requireDropFeeAgreed refuses a create that would be charged a drop fee without naming any fee.
 func requireDropFeeAgreed(o *offer, c *fsmpb.DomainCreate) error {
-	if o.dropFee == 0 || c.GetFee() != nil {
+	if o.dropFee.IsZero() || c.GetFee() != nil {
 		return nil
 	}
 	return Refuse(registry.CodeParameterMissing, "fee", "", "the name has just become free and has a drop fee; agree to %s %s with the fee extension (RFC 8748)",
-		registry.FormatAmount(registry.Sum(o.price, o.dropFee), o.tld.Policy.Currency), o.tld.Policy.Currency)
+		o.price.Plus(o.dropFee).Format(o.tld.Policy.Currency), o.tld.Policy.Currency)
 }
 
 // chargeDropFee charges the sponsor of a new domain, whose only grace period is that of its create.
-func (r *Context) chargeDropFee(tld *registry.TLD, d *registry.Domain, amountMinor int64, paid *Paid) {
-	if amountMinor == 0 {
+func (r *Context) chargeDropFee(tld *registry.TLD, d *registry.Domain, amount money.Amount, paid *Paid) {
+	if amount.IsZero() {
 		return
 	}
-	row := r.charge(tld, d.Sponsor, store.LedgerDropFee, d, 0, amountMinor, paid)
+	row := r.charge(tld, d.Sponsor, store.LedgerDropFee, d, 0, amount, paid)
 	if tld.Policy.RefundDropFee {
 		d.Graces[0].DropFeeRow = row
 	}

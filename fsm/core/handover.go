@@ -90,7 +90,7 @@ func (r *Context) reserveInstead(released store.LedgerRow, to registry.Registrar
 	}
 	return r.Post(store.LedgerRow{
 		Kind: store.LedgerReserve, From: store.RegistrarAccount(to), To: store.AccountReserved,
-		AmountMinor: released.AmountMinor, Currency: released.Currency, Object: released.Object, Years: released.Years, At: r.now,
+		Amount: released.Amount, Currency: released.Currency, Object: released.Object, Years: released.Years, At: r.now,
 	})
 }
 

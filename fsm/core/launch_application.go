@@ -155,7 +155,7 @@ func (r *Context) allocate(a *registry.Application) error {
 	reserved := r.releaseRow(a.ReservedRow)
 	row := r.postSale(&domain, r.now, store.LedgerRow{
 		Kind: store.LedgerCreate, From: store.RegistrarAccount(domain.Sponsor), To: store.AccountRevenue,
-		AmountMinor: reserved.AmountMinor, Currency: reserved.Currency, Object: string(domain.Name), Years: a.PeriodYears, At: r.now,
+		Amount: reserved.Amount, Currency: reserved.Currency, Object: string(domain.Name), Years: a.PeriodYears, At: r.now,
 	})
 	a.ReservedRow = 0
 	domain.Statuses = domain.Statuses.Without(registry.StatusPendingCreate)
@@ -220,6 +220,6 @@ func (r *Context) launchApplicationDelete(c *fsmpb.LaunchApplicationDelete) (*fs
 	released := r.releaseRow(a.ReservedRow)
 	r.putApplication(a, nil)
 	result := OK()
-	r.settled(result, tld, -released.AmountMinor, 0)
+	r.settled(result, tld, released.Amount.Neg(), 0)
 	return result, nil
 }

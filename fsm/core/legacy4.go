@@ -116,8 +116,8 @@ func (r *Context) agreedBefore(d *registry.Domain) registry.AgreedPrices {
 		}
 	case "":
 	default: // the label has come to another class meanwhile
-		if paid != nil && paid.Years > 0 && paid.AmountMinor > 0 {
-			return registry.AgreedPrices{RenewMinor: registry.InHundredths(paid.AmountMinor) / int64(paid.Years), RestoreMinor: listed.RestoreMinor(), At: r.now}
+		if paid != nil && paid.Years > 0 && paid.Amount.IsPositive() {
+			return registry.AgreedPrices{RenewMinor: paid.Amount.Hundredths() / int64(paid.Years), RestoreMinor: listed.RestorePrice().Minor(), At: r.now}
 		}
 	}
 	return registry.AgreedPrices{}

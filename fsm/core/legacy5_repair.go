@@ -192,7 +192,7 @@ func (r *Context) repairReservations(cursor string) (string, bool) {
 		row := &rows[i]
 		if last = row.Number; row.Kind != store.LedgerReserve {
 			r.tx.EndTask(store.TaskUnreleased, strconv.FormatUint(row.Undoes, 10))
-		} else if row.AmountMinor != 0 && !r.tx.HoldsReservation(row) {
+		} else if !row.Amount.IsZero() && !r.tx.HoldsReservation(row) {
 			r.tx.PutTask(store.TaskUnreleased, strconv.FormatUint(row.Number, 10), "")
 		}
 	}

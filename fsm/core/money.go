@@ -5,27 +5,28 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
 // requirePayment says whether the registrar agrees to the price, as far as it must, and can
 // pay it.
-func (r *Context) requirePayment(tld *registry.TLD, registrar *registry.Registrar, prices *policy.Prices, agreed *fsmpb.Fee, priceMinor int64) error {
+func (r *Context) requirePayment(tld *registry.TLD, registrar *registry.Registrar, prices *policy.Prices, agreed *fsmpb.Fee, price money.Amount) error {
 	var fee *policy.Fee
 	if agreed != nil {
-		fee = &policy.Fee{AmountMinor: agreed.GetAmountMinor(), Currency: agreed.GetCurrency()}
+		fee = &policy.Fee{Amount: money.Of(agreed.GetAmountMinor()), Currency: agreed.GetCurrency()}
 	}
-	if err := policy.CheckFee(tld, prices, fee, priceMinor); err != nil {
+	if err := policy.CheckFee(tld, prices, fee, price); err != nil {
 		return err
 	}
-	return r.requireCredit(tld, registrar, priceMinor)
+	return r.requireCredit(tld, registrar, price)
 }
 
 // settled says in the result what was charged to the acting registrar (negative: given back)
 // and how its account stands.
-func (r *Context) settled(result *fsmpb.Result, tld *registry.TLD, chargedMinor int64, years uint32) {
-	result.ChargedMinor, result.Currency, result.PeriodYears = chargedMinor, tld.Policy.Currency, years
+func (r *Context) settled(result *fsmpb.Result, tld *registry.TLD, charged money.Amount, years uint32) {
+	result.ChargedMinor, result.Currency, result.PeriodYears = charged.Minor(), tld.Policy.Currency, years
 	if registrar, found := r.tx.Registrar(r.RegistrarID()); found {
 		result.Account = r.AccountState(registrar, tld.Policy.Currency)
 	}
@@ -34,9 +35,9 @@ func (r *Context) settled(result *fsmpb.Result, tld *registry.TLD, chargedMinor 
 // accounted is settled for a command that costs nothing by itself, from registry.LevelAccountInResults on: a registrar that is shown its
 // balance with some transforms is shown it with all (RFC 8748 section 3.5). before is what balance returned at its begin, so
 // that what it gave back all the same is told.
-func (r *Context) accounted(result *fsmpb.Result, tld *registry.TLD, before int64) *fsmpb.Result {
+func (r *Context) accounted(result *fsmpb.Result, tld *registry.TLD, before money.Amount) *fsmpb.Result {
 	if r.Has(registry.LevelAccountInResults) {
-		r.settled(result, tld, registry.Sum(before, -r.balance(tld)), 0)
+		r.settled(result, tld, before.Minus(r.balance(tld)), 0)
 	}
 	return result
 }
@@ -45,36 +46,36 @@ func (r *Context) accounted(result *fsmpb.Result, tld *registry.TLD, before int6
 func (r *Context) Unit(currency string) registry.Unit { return registry.UnitAt(r.level, currency) }
 
 // balance is that of the acting registrar, in the currency of the TLD.
-func (r *Context) balance(tld *registry.TLD) int64 {
-	return r.tx.BalanceMinor(store.RegistrarAccount(r.RegistrarID()), tld.Policy.Currency)
+func (r *Context) balance(tld *registry.TLD) money.Amount {
+	return r.tx.AccountBalance(store.RegistrarAccount(r.RegistrarID()), tld.Policy.Currency)
 }
 
 // requireCredit refuses an amount that the registrar cannot pay beside the tax that closings will take.
-func (r *Context) requireCredit(tld *registry.TLD, registrar *registry.Registrar, amountMinor int64) error {
+func (r *Context) requireCredit(tld *registry.TLD, registrar *registry.Registrar, amount money.Amount) error {
 	account, found := registrar.Account(tld.Policy.Currency)
 	if !found {
 		return Refuse(registry.CodeBilling, "currency", registrar.Currency, "the registrar's account is not in %s, the currency of .%s", tld.Policy.Currency, tld.Name)
 	}
-	if registrar.House || amountMinor == 0 && r.Has(registry.LevelFreeOfCharge) {
+	if registrar.House || amount.IsZero() && r.Has(registry.LevelFreeOfCharge) {
 		return nil // also of an account that renewals have overdrawn
 	}
-	spendable, tax := r.tx.SpendableMinor(registrar, account, amountMinor)
-	if !registry.IsLess(spendable, amountMinor) {
+	spendable, tax := r.tx.Spendable(registrar, account, amount)
+	if !spendable.Less(amount) {
 		return nil
 	}
-	needed := registry.FormatMoney(amountMinor, account.Currency)
-	if tax != 0 {
-		needed += " and " + registry.FormatMoney(tax, account.Currency) + " of tax on this and on what is not yet invoiced"
+	needed := amount.FormatWithCurrency(account.Currency)
+	if !tax.IsZero() {
+		needed += " and " + tax.FormatWithCurrency(account.Currency) + " of tax on this and on what is not yet invoiced"
 	}
-	balance := registry.FormatAmount(registry.Sum(spendable, tax, -account.CreditLimitMinor), account.Currency)
+	balance := spendable.Plus(tax).Minus(money.Of(account.CreditLimitMinor)).Format(account.Currency)
 	return Refuse(registry.CodeBilling, "balance", balance, "the account and its credit limit do not cover %s", needed)
 }
 
 // charge moves the amount from the registrar to the registry and returns the ledger row. d is the
 // domain before the years are added to it.
-func (r *Context) charge(tld *registry.TLD, registrar registry.RegistrarID, kind store.LedgerKind, d *registry.Domain, years uint32, amountMinor int64, paid *Paid) uint64 {
+func (r *Context) charge(tld *registry.TLD, registrar registry.RegistrarID, kind store.LedgerKind, d *registry.Domain, years uint32, amount money.Amount, paid *Paid) uint64 {
 	return r.postSale(d, d.ExpiresAt, store.LedgerRow{
-		Kind: kind, From: store.RegistrarAccount(registrar), To: store.AccountRevenue, AmountMinor: amountMinor,
+		Kind: kind, From: store.RegistrarAccount(registrar), To: store.AccountRevenue, Amount: amount,
 		Currency: tld.Policy.Currency, Object: string(d.Name), Years: years, At: r.now, Request: paid.request(),
 	})
 }
@@ -93,17 +94,17 @@ func (r *Context) postSale(d *registry.Domain, termEnd time.Time, row store.Ledg
 
 // refundGraces undoes the charges of every grace period that still runs and returns the
 // sum in minor units.
-func (r *Context) refundGraces(d *registry.Domain, at time.Time) int64 {
-	var sum int64
+func (r *Context) refundGraces(d *registry.Domain, at time.Time) money.Amount {
+	var sum money.Amount
 	for _, g := range runningGraces(d.Graces, at) {
-		sum = registry.Sum(sum, r.refundGrace(g))
+		sum = sum.Plus(r.refundGrace(g))
 	}
 	return sum
 }
 
 // refundGrace undoes the charge of a grace period and returns it in minor units.
-func (r *Context) refundGrace(g registry.Grace) int64 {
-	return r.reverse(g.ChargeRow, store.LedgerRefund).AmountMinor
+func (r *Context) refundGrace(g registry.Grace) money.Amount {
+	return r.reverse(g.ChargeRow, store.LedgerRefund).Amount
 }
 
 // reverse posts a row that undoes another one, to the cent, and returns it; nothing, if there is no
@@ -114,7 +115,7 @@ func (r *Context) reverse(number uint64, kind store.LedgerKind) store.LedgerRow 
 		return store.LedgerRow{}
 	}
 	undoing := store.LedgerRow{
-		Kind: kind, From: row.To, To: row.From, AmountMinor: row.AmountMinor,
+		Kind: kind, From: row.To, To: row.From, Amount: row.Amount,
 		Currency: row.Currency, Object: row.Object, Years: row.Years, Undoes: row.Number, At: r.now,
 	}
 	undoing.Number = r.Post(undoing)
@@ -139,7 +140,7 @@ func (r *Context) AccountState(registrar *registry.Registrar, currency string) *
 		account, _ = registrar.Account("")
 	}
 	return &fsmpb.Account{
-		BalanceMinor:     r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), account.Currency),
+		BalanceMinor:     r.tx.AccountBalance(store.RegistrarAccount(registrar.ID), account.Currency).Minor(),
 		CreditLimitMinor: account.CreditLimitMinor, Currency: account.Currency,
 	}
 }

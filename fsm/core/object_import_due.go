@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 )
 
@@ -94,14 +95,14 @@ func (m *importer) reportExpired(expiry, until time.Time) {
 // reportRenewals says what the next ticks charge. The value of the finding is the amount in
 // hundredths, a space and the currency.
 func (m *importer) reportRenewals(tld *registry.TLD, d *registry.Domain) {
-	var amount int64
+	var amount money.Amount
 	until := d.ExpiresAt
 	for ; m.isOverdue(until); until = policy.AddYears(until, autoRenewYears) {
-		amount = registry.Sum(amount, policy.Price(m.tx, tld, policy.Renewal(d, autoRenewYears, until)).Minor)
+		amount = amount.Plus(policy.Price(m.tx, tld, policy.Renewal(d, autoRenewYears, until)).Amount)
 	}
 	m.lose(LossRenewal, "its term ended at %s: it is renewed at once until %s, for which %s is charged %s %s",
-		FormatTime(d.ExpiresAt), FormatTime(until), d.Sponsor, registry.FormatAmount(amount, tld.Policy.Currency), tld.Policy.Currency,
-	).Value = registry.HundredthsText(amount) + " " + tld.Policy.Currency
+		FormatTime(d.ExpiresAt), FormatTime(until), d.Sponsor, amount.Format(tld.Policy.Currency), tld.Policy.Currency,
+	).Value = amount.HundredthsText() + " " + tld.Policy.Currency
 }
 
 func (m *importer) reportDueTransfer(t *registry.Transfer) {

@@ -3,6 +3,7 @@ package core
 import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 )
 
@@ -12,8 +13,8 @@ type Paid struct {
 	// Reference is that of her payment request.
 	Reference string
 	Years     uint32
-	// NetMinor is the whole price without tax, and FeeMinor the part of it for a restore itself.
-	NetMinor, FeeMinor int64
+	// Net is the whole price without tax, and Fee the part of it for a restore itself.
+	Net, Fee money.Amount
 }
 
 func (p *Paid) request() string {
@@ -29,9 +30,9 @@ func (r *Context) price(tld *registry.TLD, sale policy.Sale, paid *Paid) policy.
 	switch {
 	case paid == nil:
 	case sale.Operation == registry.OperationRestore:
-		quote.Minor = paid.FeeMinor
+		quote.Amount = paid.Fee
 	default:
-		quote.Minor = registry.Sum(paid.NetMinor, -paid.FeeMinor)
+		quote.Amount = paid.Net.Minus(paid.Fee)
 	}
 	return quote
 }

@@ -3,6 +3,7 @@ package core
 import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 )
 
@@ -66,7 +67,7 @@ func (m *importer) reportUnpriced(tld *registry.TLD, o *fsmpb.ImportedObject, d 
 	}
 	if listed := policy.PricesOfNew(m.tx, tld, d.Name, m.now); listed.IsPremium() {
 		m.lose(LossPremium, "it renews at the usual price, although the list of premium names says %s %s (class %s); --premium gives it that",
-			registry.FormatAmount(listed.RenewMinor(1), tld.Policy.Currency), tld.Policy.Currency, listed.Class)
+			listed.RenewPrice(1).Format(tld.Policy.Currency), tld.Policy.Currency, listed.Class)
 	}
 }
 
@@ -74,7 +75,7 @@ func (k *Checker) importedPrices(o *fsmpb.ImportedObject) {
 	k.lines("price_class", o.GetPriceClass())
 	if p := o.GetAgreedPrices(); p != nil {
 		k.TimeInRange("prices_agreed_at", p.GetAtMs())
-		k.Require(p.GetAtMs() != 0 && registry.IsBetween(p.GetRenewMinor(), 0, maxAgreedMinor) && registry.IsBetween(p.GetRestoreMinor(), 0, maxAgreedMinor),
+		k.Require(p.GetAtMs() != 0 && money.Of(p.GetRenewMinor()).IsBetween(money.Amount{}, money.Of(maxAgreedMinor)) && money.Of(p.GetRestoreMinor()).IsBetween(money.Amount{}, money.Of(maxAgreedMinor)),
 			"agreed_prices", "", "agreed prices have a date, and are neither negative nor above the highest amount")
 	}
 }

@@ -35,14 +35,14 @@ func (r *Context) changeAccounts(next *registry.Registrar, c *fsmpb.RegistrarUpd
 	if _, err := next.RequireAccount(c.GetAccountCurrency()); err != nil {
 		return err
 	}
-	limit, threshold := &next.CreditLimit, &next.LowBalanceMinor
+	limitMinor, thresholdMinor := &next.CreditLimit, &next.LowBalanceMinor
 	for i := range next.OtherAccounts {
 		if a := &next.OtherAccounts[i]; a.Currency == c.GetAccountCurrency() {
-			limit, threshold = &a.CreditLimitMinor, &a.LowBalanceMinor
+			limitMinor, thresholdMinor = &a.CreditLimitMinor, &a.LowBalanceMinor
 		}
 	}
-	setIf(limit, c.CreditLimitMinor)
-	setIf(threshold, c.LowBalanceMinor)
+	setIf(limitMinor, c.CreditLimitMinor)
+	setIf(thresholdMinor, c.LowBalanceMinor)
 	if details := c.GetBilling(); details != nil {
 		changes := TaxChangesFromProto(details.GetTaxChanges())
 		if len(changes) == 0 && !details.GetRemovesTaxChanges() && r.Has(registry.LevelKeptTaxSettings) {

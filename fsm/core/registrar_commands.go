@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -108,13 +109,13 @@ func groupsOfAccess(givesAccess bool) []registry.ApprovalGroup {
 
 func groupsOfAdmission(command Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
 	c := command.GetRegistrarCreate()
-	isMoney := c.GetHouse() || ReachesThreshold(rules, c.GetOpeningDepositMinor(), c.GetCreditLimitMinor()) // the house's credit has no limit
+	isMoney := c.GetHouse() || ReachesThreshold(rules, money.Of(c.GetOpeningDepositMinor()), money.Of(c.GetCreditLimitMinor())) // the house's credit has no limit
 	return append(groupsOfAccess(len(c.GetOwnCertificates()) > 0), GroupsIf(isMoney, registry.ApproveMoney)...)
 }
 
 func groupsOfRegistrarUpdate(command Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
 	c := command.GetRegistrarUpdate()
-	isMoney := c.GetHouse() || c.GetBilling() != nil || ReachesThreshold(rules, c.GetDepositMinor(), c.GetCreditLimitMinor())
+	isMoney := c.GetHouse() || c.GetBilling() != nil || ReachesThreshold(rules, money.Of(c.GetDepositMinor()), money.Of(c.GetCreditLimitMinor()))
 	return append(groupsOfAccess(c.GetHouse() || len(c.GetAddOwnCertificates()) > 0), GroupsIf(isMoney, registry.ApproveMoney)...)
 }
 

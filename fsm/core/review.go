@@ -73,7 +73,7 @@ func (r *Context) createPending(o *offer, c *fsmpb.DomainCreate) (*fsmpb.Result,
 	if err != nil {
 		return nil, err
 	}
-	pending.Years, pending.DropFeeMinor, pending.ReservedRow = o.years, o.dropFee, r.reserve(o.tld, o.domain, o.years, registry.Sum(o.price, o.dropFee), o.paid)
+	pending.Years, pending.DropFeeMinor, pending.ReservedRow = o.years, o.dropFee.Minor(), r.reserve(o.tld, o.domain, o.years, o.price.Plus(o.dropFee), o.paid)
 	pending.OpensReserved = r.Has(registry.LevelLabelsAtGrant) && o.token != nil && o.token.UnlocksReserved
 	o.domain.Pending = pending
 	o.domain.Statuses = o.domain.Statuses.With(registry.StatusPendingCreate)
@@ -81,8 +81,8 @@ func (r *Context) createPending(o *offer, c *fsmpb.DomainCreate) (*fsmpb.Result,
 	r.putDomain(nil, o.domain)
 	result := r.createdResult(o.domain.ROID)
 	result.Code, result.ExpiresAtMs, result.IdnTable = uint32(registry.CodeOKPending), o.domain.ExpiresAt.UnixMilli(), o.domain.IDN.Table
-	result.DropFeeMinor = o.dropFee
-	r.settled(result, o.tld, registry.Sum(o.price, o.dropFee), o.years)
+	result.DropFeeMinor = o.dropFee.Minor()
+	r.settled(result, o.tld, o.price.Plus(o.dropFee), o.years)
 	return result, nil
 }
 

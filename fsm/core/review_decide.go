@@ -9,6 +9,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -141,14 +142,14 @@ func (r *Context) grantCreate(tld *registry.TLD, d *registry.Domain) {
 	next.CreatedAt, next.ExpiresAt = r.now, policy.AddYears(r.now, d.Pending.Years)
 	row := r.postSale(d, r.now, store.LedgerRow{
 		Kind: store.LedgerCreate, From: store.RegistrarAccount(d.Sponsor), To: store.AccountRevenue, Request: reserved.Request,
-		AmountMinor: registry.Sum(reserved.AmountMinor, -d.Pending.DropFeeMinor), Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Pending.Years, At: r.now,
+		Amount: reserved.Amount.Minus(money.Of(d.Pending.DropFeeMinor)), Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Pending.Years, At: r.now,
 	})
 	next.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
 	var paid *Paid
 	if reserved.Request != "" {
 		paid = &Paid{Reference: reserved.Request}
 	}
-	r.chargeDropFee(tld, &next, d.Pending.DropFeeMinor, paid)
+	r.chargeDropFee(tld, &next, money.Of(d.Pending.DropFeeMinor), paid)
 	if paid != nil {
 		next.Graces = nil
 	}

@@ -129,7 +129,7 @@ func (r *Context) endRedemption(tld *registry.TLD, d *registry.Domain, at time.T
 // the auto-renew grace period to delete the domain and get it back.
 func (r *Context) AutoRenew(tld *registry.TLD, d *registry.Domain, at time.Time) {
 	next := *d
-	row := r.charge(tld, d.Sponsor, store.LedgerAutoRen, d, autoRenewYears, policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, at)).Minor, nil)
+	row := r.charge(tld, d.Sponsor, store.LedgerAutoRen, d, autoRenewYears, policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, at)).Amount, nil)
 	r.extendTerm(tld, &next, extension{
 		until: policy.AddYears(d.ExpiresAt, autoRenewYears), years: autoRenewYears, row: row, grace: registry.GraceAutoRenew, at: Later(at, d.PeriodsAsOf),
 	})

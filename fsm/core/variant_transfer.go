@@ -143,7 +143,7 @@ func (r *Context) takeAutoRenewals(tld *registry.TLD, d *registry.Domain, at tim
 		r.refundGrace(g)
 		d.Graces[i].ChargeRow = r.postSale(d, paid.PaysFrom, store.LedgerRow{
 			Kind: store.LedgerAutoRen, From: store.RegistrarAccount(d.Sponsor), To: store.AccountRevenue, Object: string(d.Name), Years: autoRenewYears,
-			AmountMinor: policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, at)).Minor, Currency: tld.Policy.Currency, At: r.now,
+			Amount: policy.Price(r.tx, tld, policy.Renewal(d, autoRenewYears, at)).Amount, Currency: tld.Policy.Currency, At: r.now,
 		})
 	}
 }

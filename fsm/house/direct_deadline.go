@@ -9,6 +9,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -94,7 +95,7 @@ func paidRequest(ctx *core.Context, d *registry.Domain, open []*registry.Payment
 			return p, nil
 		}
 		for _, item := range standing.Items {
-			if item.ROID == d.ROID && registry.IsLess(item.GrossMinor, cheapest.GrossMinor) {
+			if item.ROID == d.ROID && money.Of(item.GrossMinor).Less(money.Of(cheapest.GrossMinor)) {
 				cheapest = item
 			}
 		}

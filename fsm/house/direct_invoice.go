@@ -14,6 +14,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -57,16 +58,16 @@ func invoiceRequest(ctx *core.Context, p *registry.PaymentRequest) {
 	sum := store.TaxedSum{SoldIn: month, Tax: p.Tax}
 	for _, item := range p.Items {
 		if item.AwaitsInvoice() {
-			sale.Items, sum.NetMinor, sum.TaxMinor = append(sale.Items, item), registry.Sum(sum.NetMinor, item.NetMinor), registry.Sum(sum.TaxMinor, item.GrossMinor, -item.NetMinor)
+			sale.Items, sum.Net, sum.TaxAmount = append(sale.Items, item), sum.Net.Plus(money.Of(item.NetMinor)), sum.TaxAmount.Plus(money.Of(item.GrossMinor)).Minus(money.Of(item.NetMinor))
 		}
 	}
 	invoice := adoptRecovered(ctx, p, sale)
 	if invoice == nil {
 		invoice = &store.Invoice{
-			Registrar: p.Registrar, Currency: p.Currency, Month: month, NetMinor: sum.NetMinor, Sums: store.TaxedSums{sum}, Direct: sale,
+			Registrar: p.Registrar, Currency: p.Currency, Month: month, Net: sum.Net, Sums: store.TaxedSums{sum}, Direct: sale,
 			Details: registry.BillingDetails{Tax: p.Tax, BuyerReference: p.Reference},
 		}
-		if rate := latestExchangeRate(settings, p.Currency, month); rate != "" && sum.TaxMinor != 0 {
+		if rate := latestExchangeRate(settings, p.Currency, month); rate != "" && !sum.TaxAmount.IsZero() {
 			invoice.TaxCurrency, invoice.ExchangeRate = settings.TaxCurrency, rate
 		}
 		billing.Issue(ctx, &books, settings, invoice)
@@ -172,7 +173,7 @@ func adoptRecovered(ctx *core.Context, p *registry.PaymentRequest, sale *store.D
 		}
 	}
 	ctx.Tx().SetDirectSale(i, sale)
-	p.AddCreditNote(registry.Sum(i.GrossMinor(), -net, -tax))
+	p.AddCreditNote(i.Gross().Minus(net).Minus(tax).Minor())
 	return i
 }
 
@@ -180,17 +181,17 @@ func adoptRecovered(ctx *core.Context, p *registry.PaymentRequest, sale *store.D
 // It passes over the numbers in isTaken.
 func recoveredInvoiceOf(tx *store.ReadTx, p *registry.PaymentRequest, isTaken map[string]bool) *store.Invoice {
 	var names []string
-	var grossMinor int64
+	var gross money.Amount
 	for _, item := range p.Items {
 		if item.AwaitsInvoice() {
-			names, grossMinor = append(names, string(item.Name)), registry.Sum(grossMinor, item.GrossMinor)
+			names, gross = append(names, string(item.Name)), gross.Plus(money.Of(item.GrossMinor))
 		}
 	}
 	alike := slices.DeleteFunc(tx.InvoicesAwaiting(SaleDigest(BuyerOf(tx, p).Name, names)), func(i *store.Invoice) bool {
 		return i.Registrar != p.Registrar || i.Currency != p.Currency || !MayBeRepeatedAt(i, p.CreatedAt)
 	})
 	for _, i := range append(tx.RequestInvoices(p.Reference), alike...) {
-		if i.IsRecovered && i.Corrects == "" && len(i.Direct.Items) == 0 && i.GrossMinor() == grossMinor && !isTaken[i.Number] {
+		if i.IsRecovered && i.Corrects == "" && len(i.Direct.Items) == 0 && i.Gross() == gross && !isTaken[i.Number] {
 			return i
 		}
 	}
@@ -228,7 +229,7 @@ func MayBeRepeatedAt(i *store.Invoice, at time.Time) bool {
 func (Customers) Recover(ctx *core.Context, books *store.Books, invoice *store.Invoice, c *fsmpb.RecoveredInvoice) {
 	invoice.Month = min(invoice.Month, max(registry.MonthOf(invoice.IssuedAt), books.Closed.Add(1)))
 	invoice.Direct, invoice.TaxCurrency, invoice.ExchangeRate = &store.DirectSale{Request: c.GetPaymentRequest()}, c.GetTaxCurrency(), c.GetExchangeRate()
-	invoice.Sums = store.TaxedSums{{SoldIn: invoice.Month, Tax: invoice.Details.Tax, NetMinor: invoice.NetMinor, TaxMinor: invoice.TaxMinor}}
+	invoice.Sums = store.TaxedSums{{SoldIn: invoice.Month, Tax: invoice.Details.Tax, Net: invoice.Net, TaxAmount: invoice.TaxAmount}}
 	corrected, isCorrection := ctx.Tx().Invoice(invoice.Corrects)
 	if isCorrection {
 		invoice.Sums[0].SoldIn = ctx.Tx().SoldIn(corrected)
@@ -243,7 +244,7 @@ func (Customers) Recover(ctx *core.Context, books *store.Books, invoice *store.I
 	}
 	billing.BookCreditNote(ctx, invoice, &store.LedgerRow{Request: invoice.Direct.Request})
 	if p, found := ctx.Tx().PaymentRequest(invoice.Direct.Request); found && isCorrection && corrected.Direct != nil && len(corrected.Direct.Items) > 0 {
-		p.AddCreditNote(-invoice.GrossMinor())
+		p.AddCreditNote(invoice.Gross().Neg().Minor())
 		checkSoon(ctx, p)
 	}
 }
@@ -255,9 +256,9 @@ func (Customers) Credit(ctx *core.Context, books *store.Books, invoice, note *st
 		return core.Refuse(registry.CodeStatusProhibits, "invoice", invoice.Number, "no valid credit note can be issued without the buyer of the invoice and %s", billing.InvoicingSettings)
 	}
 	net, tax := ctx.Tx().UncreditedDirect(invoice)
-	sum := store.TaxedSum{SoldIn: ctx.Tx().SoldIn(invoice), Tax: invoice.Details.Tax, NetMinor: note.NetMinor}
-	if sum.TaxMinor = invoice.Unit.Share(-tax, -note.NetMinor, net); !sum.Tax.Allows(sum.NetMinor, sum.TaxMinor) {
-		sum.TaxMinor = registry.Most(-tax, sum.Tax.InUnit(sum.NetMinor, invoice.Unit))
+	sum := store.TaxedSum{SoldIn: ctx.Tx().SoldIn(invoice), Tax: invoice.Details.Tax, Net: note.Net}
+	if sum.TaxAmount = tax.Neg().Prorate(note.Net.Neg(), net, invoice.Unit); !sum.Tax.Allows(sum.Net.Minor(), sum.TaxAmount.Minor()) {
+		sum.TaxAmount = money.Max(tax.Neg(), sum.Net.Tax(sum.Tax, invoice.Unit))
 	}
 	sale := *invoice.Direct
 	sale.Items, sale.KeepUntil = nil, keepInvoiceUntil(ctx, p)
@@ -266,7 +267,7 @@ func (Customers) Credit(ctx *core.Context, books *store.Books, invoice, note *st
 	billing.Issue(ctx, books, ctx.Tx().SettingsInForce(), note)
 	ctx.Tx().PutBooks(books)
 	billing.BookCreditNote(ctx, note, row)
-	p.AddCreditNote(-note.GrossMinor())
+	p.AddCreditNote(note.Gross().Neg().Minor())
 	p.KeepUntil = core.Later(p.KeepUntil, sale.KeepUntil)
 	checkSoon(ctx, p)
 	if !IsOfFormerPerson(ctx.Read(), p) {

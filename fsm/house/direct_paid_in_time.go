@@ -8,6 +8,7 @@ import (
 	"cadastre/fsm/billing"
 	"cadastre/fsm/core"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -22,8 +23,8 @@ type timelyRestore struct {
 	paid    *registry.PaymentRequest
 	sources []*registry.PaymentRequest
 	items   []registry.PaymentItem
-	// usedMinor is the part of the sources' money that no further name can have.
-	usedMinor int64
+	// used is the part of the sources' money that no further name can have.
+	used money.Amount
 	// hasMore is set if the money is enough for a name for which there is no room among the items.
 	hasMore bool
 }
@@ -36,22 +37,22 @@ func restorePaidInTime(ctx *core.Context, p *registry.PaymentRequest) (hasMore b
 		return false
 	}
 	standing := StandingOf(ctx.Read(), p)
-	if len(standing.Items) == len(p.Items) && standing.PriceMinor == p.SpendableMinor() {
+	if len(standing.Items) == len(p.Items) && standing.Price == money.Of(p.SpendableMinor()) {
 		return false // it pays for just what was asked
 	}
 	awaitsItsTurn := func(other *registry.PaymentRequest) bool { return other.HasNewPayment }
 	others := slices.DeleteFunc(unspentFor(ctx, p, store.PartPaidOf(p.Customer)), awaitsItsTurn)
 	t := &timelyRestore{ctx: ctx, paid: p, sources: append([]*registry.PaymentRequest{p}, others...)}
-	var meant int64 // for the names of p, which may be for more years than a restore brings
+	var meant money.Amount // for the names of p, which may be for more years than a restore brings
 	for _, asked := range p.Items {
 		if t.add(&asked) {
-			meant = registry.Sum(meant, asked.GrossMinor, -asked.FeeMinor)
+			meant = meant.Plus(money.Of(asked.GrossMinor)).Minus(money.Of(asked.FeeMinor))
 		}
 	}
-	t.usedMinor = registry.Most(t.usedMinor, meant)
+	t.used = money.Max(t.used, meant)
 	for _, item := range standing.Items {
 		if standing.IsCovered() && !t.hasName(item.ROID) {
-			t.usedMinor = registry.Sum(t.usedMinor, item.GrossMinor)
+			t.used = t.used.Plus(money.Of(item.GrossMinor))
 		}
 	}
 	t.addOtherNames()
@@ -63,11 +64,11 @@ func restorePaidInTime(ctx *core.Context, p *registry.PaymentRequest) (hasMore b
 	if restore.Reference == p.Reference { // a restore costs nothing in this TLD
 		restore = p
 	}
-	before := p.SpendableMinor()
+	before := money.Of(p.SpendableMinor())
 	sources := slices.DeleteFunc(t.sources, func(source *registry.PaymentRequest) bool { return source.Reference == restore.Reference })
 	cover(ctx, restore, sources)
 	checkSoon(ctx, restore)
-	return t.hasMore && registry.IsLess(p.SpendableMinor(), before) // the turns end even if all sales are refused
+	return t.hasMore && money.Of(p.SpendableMinor()).Less(before) // the turns end even if all sales are refused
 }
 
 // addOtherNames tries the names whose restore the customer is asked to pay, in the order of their expiry.
@@ -76,7 +77,7 @@ func (t *timelyRestore) addOtherNames() {
 		return
 	}
 	read, unspent := 0, spendableOf(t.sources)
-	hasRoom := func() bool { return !t.hasMore && registry.IsLess(t.usedMinor, unspent) }
+	hasRoom := func() bool { return !t.hasMore && t.used.Less(unspent) }
 	t.ctx.Tx().EachPaymentRequest(store.OpenRequestsOf(t.paid.Customer), func(open *registry.PaymentRequest) bool {
 		for _, asked := range open.Items {
 			if asked.Operation == registry.OperationRestore && hasRoom() {
@@ -98,19 +99,19 @@ func (t *timelyRestore) add(asked *registry.PaymentItem) bool {
 	t.ctx.AddWork(1)
 	deadline := missedDeadline(tx, d)
 	item, err := OwnRenewalItem(tx, d, 0)
-	if err != nil || !isForSale(tx, t.paid, &item) || timelyMinor(tx, deadline, t.paid) <= 0 || t.isOrdered(d) {
+	if err != nil || !isForSale(tx, t.paid, &item) || !timelyAmount(tx, deadline, t.paid).IsPositive() || t.isOrdered(d) {
 		return false
 	}
-	item.GrossMinor, item.FeeMinor = priceAt(t.ctx, deadline, d, &item, t.paid), 0
-	used := registry.Sum(t.usedMinor, item.GrossMinor)
-	if registry.IsMore(used, timelyMinor(tx, deadline, t.sources...)) {
+	item.GrossMinor, item.FeeMinor = priceAt(t.ctx, deadline, d, &item, t.paid).Minor(), 0
+	used := t.used.Plus(money.Of(item.GrossMinor))
+	if used.Greater(timelyAmount(tx, deadline, t.sources...)) {
 		return false
 	}
 	if len(t.items) == MaxRequestItems {
 		t.hasMore = true
 		return false
 	}
-	t.items, t.usedMinor = append(t.items, item), used
+	t.items, t.used = append(t.items, item), used
 	return true
 }
 
@@ -128,19 +129,19 @@ func (t *timelyRestore) isOrdered(d *registry.Domain) bool {
 
 // priceAt returns what the years of a restore cost at the deadline: the price on the paid request,
 // or else the lowest of today's and those that the customer was asked for.
-func priceAt(ctx *core.Context, deadline time.Time, d *registry.Domain, restore *registry.PaymentItem, paid *registry.PaymentRequest) int64 {
+func priceAt(ctx *core.Context, deadline time.Time, d *registry.Domain, restore *registry.PaymentItem, paid *registry.PaymentRequest) money.Amount {
 	held := func(p *registry.PaymentRequest, i *registry.PaymentItem) bool {
 		return i.Operation == registry.OperationRenew && i.Years == restore.Years && (p.EndsAt.IsZero() || p.EndsAt.After(deadline))
 	}
 	for _, asked := range paid.Items {
 		if asked.ROID == d.ROID && asked.ExpiresAt.Equal(d.ExpiresAt) && held(paid, &asked) {
-			return asked.GrossMinor
+			return money.Of(asked.GrossMinor)
 		}
 	}
-	price := registry.Sum(restore.GrossMinor, -restore.FeeMinor)
+	price := money.Of(restore.GrossMinor).Minus(money.Of(restore.FeeMinor))
 	eachItemOfTerm(ctx, d, func(p *registry.PaymentRequest, asked *registry.PaymentItem) {
 		if held(p, asked) {
-			price = registry.Least(price, asked.GrossMinor)
+			price = money.Min(price, money.Of(asked.GrossMinor))
 		}
 	})
 	return price
@@ -156,30 +157,30 @@ func withoutFeeIfTimely(ctx *core.Context, d *registry.Domain, item registry.Pay
 	holder, _ := ctx.Tx().Contact(d.Registrant) // a billed name has one
 	unpaid := &registry.PaymentRequest{Customer: holder.ROID, Currency: currencyOf(ctx, d)}
 	price := priceAt(ctx, deadline, d, &item, unpaid)
-	if !registry.IsMore(price, timelyMinor(ctx.Read(), deadline, unspentFor(ctx, unpaid, store.RequestsFor(d.ROID), store.PartPaidOf(holder.ROID))...)) {
-		item.GrossMinor, item.FeeMinor = price, 0
+	if !price.Greater(timelyAmount(ctx.Read(), deadline, unspentFor(ctx, unpaid, store.RequestsFor(d.ROID), store.PartPaidOf(holder.ROID))...)) {
+		item.GrossMinor, item.FeeMinor = price.Minor(), 0
 	}
 	return item
 }
 
-// timelyMinor returns the unspent money of the requests that the bank had by the day of a deadline.
+// timelyAmount returns the unspent money of the requests that the bank had by the day of a deadline.
 // What was entered first counts as spent first, and what went back counts as late money.
-func timelyMinor(tx *store.ReadTx, deadline time.Time, requests ...*registry.PaymentRequest) (timely int64) {
+func timelyAmount(tx *store.ReadTx, deadline time.Time, requests ...*registry.PaymentRequest) (timely money.Amount) {
 	calendar := tx.Calendar()
 	for _, p := range requests {
-		unspent, returned := max(0, p.SpendableMinor()), int64(0)
-		timely = registry.Sum(timely, unspent)
+		unspent, returned := money.Of(p.SpendableMinor()).AtLeastZero(), money.Amount{}
+		timely = timely.Plus(unspent)
 		for _, row := range slices.Backward(tx.RequestPayments(p.Reference)) {
 			_, isReversed := tx.ReversalOf(row.Number)
-			switch minor := billing.PaidIn(row); {
+			switch amount := billing.PaidIn(row); {
 			case isReversed || row.Undoes != 0:
-			case minor < 0:
-				returned = registry.Sum(returned, -minor)
+			case amount.IsNegative():
+				returned = returned.Minus(amount)
 			case cmp.Or(row.BookedOn, calendar.Day(row.At)).After(calendar.Day(deadline)):
-				late := registry.Least(unspent, max(0, registry.Sum(minor, -returned)))
-				timely, unspent, returned = registry.Sum(timely, -late), registry.Sum(unspent, -late), max(0, registry.Sum(returned, -minor))
+				late := money.Min(unspent, amount.Minus(returned).AtLeastZero())
+				timely, unspent, returned = timely.Minus(late), unspent.Minus(late), returned.Minus(amount).AtLeastZero()
 			default:
-				unspent = max(0, registry.Sum(unspent, -minor))
+				unspent = unspent.Minus(amount).AtLeastZero()
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"cadastre/fsm/billing"
 	"cadastre/fsm/core"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -15,38 +16,38 @@ const maxCreditSources = 20
 
 // Standing is what a payment request asks for at this moment.
 type Standing struct {
-	// Items are those that can still be bought, and PriceMinor is their sum.
-	Items      []registry.PaymentItem
-	PriceMinor int64
-	// DueMinor is the part of the price that neither its payments nor the customer's credit cover. Without
+	// Items are those that can still be bought, and Price is their sum.
+	Items []registry.PaymentItem
+	Price money.Amount
+	// Due is the part of the price that neither its payments nor the customer's credit cover. Without
 	// items, it is what the bank has taken back after it was spent.
-	DueMinor int64
+	Due money.Amount
 }
 
 // IsCovered reports whether something is to be sold, and paid for.
-func (s Standing) IsCovered() bool { return len(s.Items) > 0 && s.DueMinor == 0 }
+func (s Standing) IsCovered() bool { return len(s.Items) > 0 && s.Due.IsZero() }
 
 // StandingOf judges a request by the present state of its names.
 func StandingOf(tx *store.ReadTx, p *registry.PaymentRequest) (s Standing) {
 	for _, item := range p.Items {
 		if isForSale(tx, p, &item) {
-			s.Items, s.PriceMinor = append(s.Items, item), registry.Sum(s.PriceMinor, item.GrossMinor)
+			s.Items, s.Price = append(s.Items, item), s.Price.Plus(money.Of(item.GrossMinor))
 		}
 	}
 	if len(s.Items) == 0 {
-		return Standing{DueMinor: max(0, -p.BalanceMinor())}
+		return Standing{Due: money.Of(p.BalanceMinor()).Neg().AtLeastZero()}
 	}
-	s.DueMinor = registry.Sum(s.PriceMinor, -p.SpendableMinor())
+	s.Due = s.Price.Minus(money.Of(p.SpendableMinor()))
 	for _, source := range creditFor(tx, p) {
-		s.DueMinor = registry.Sum(s.DueMinor, -source.SpendableMinor())
+		s.Due = s.Due.Minus(money.Of(source.SpendableMinor()))
 	}
-	s.DueMinor = max(0, s.DueMinor)
+	s.Due = s.Due.AtLeastZero()
 	return s
 }
 
 // hasOwnMoney reports whether a request can pay for its open items without credit.
 func hasOwnMoney(p *registry.PaymentRequest) bool {
-	return !registry.IsLess(p.SpendableMinor(), p.SumMinor(registry.ItemOpen))
+	return !money.Of(p.SpendableMinor()).Less(money.Of(p.SumMinor(registry.ItemOpen)))
 }
 
 func creditFor(tx *store.ReadTx, p *registry.PaymentRequest) []*registry.PaymentRequest {
@@ -83,7 +84,7 @@ func isForSale(tx *store.ReadTx, p *registry.PaymentRequest, item *registry.Paym
 func (Customers) CountPayment(ctx *core.Context, row *store.LedgerRow, isUndoing bool) {
 	if p, found := ctx.Tx().PaymentRequest(row.Request); found {
 		addPayment(ctx, p, row, isUndoing)
-		p.HasNewPayment = p.HasNewPayment || billing.PaidIn(row) > 0
+		p.HasNewPayment = p.HasNewPayment || billing.PaidIn(row).IsPositive()
 		checkSoon(ctx, p)
 	}
 }
@@ -96,36 +97,36 @@ func checkSoon(ctx *core.Context, p *registry.PaymentRequest) {
 }
 
 // moveMoney gives p up to an amount from other requests of its customer. The caller writes p.
-func moveMoney(ctx *core.Context, p *registry.PaymentRequest, minor int64, sources []*registry.PaymentRequest) {
+func moveMoney(ctx *core.Context, p *registry.PaymentRequest, amount money.Amount, sources []*registry.PaymentRequest) {
 	for _, source := range sources {
-		if moved := registry.Least(source.SpendableMinor(), minor); moved > 0 {
-			source.MovedMinor, p.MovedMinor, minor = registry.Sum(source.MovedMinor, -moved), registry.Sum(p.MovedMinor, moved), registry.Sum(minor, -moved)
+		if moved := money.Min(money.Of(source.SpendableMinor()), amount); moved.IsPositive() {
+			source.MovedMinor, p.MovedMinor, amount = money.Of(source.MovedMinor).Minus(moved).Minor(), money.Of(p.MovedMinor).Plus(moved).Minor(), amount.Minus(moved)
 			ctx.Tx().PutPaymentRequest(source)
 		}
 	}
 }
 
-func spendableOf(requests []*registry.PaymentRequest) (minor int64) {
+func spendableOf(requests []*registry.PaymentRequest) (amount money.Amount) {
 	for _, p := range requests {
-		minor = registry.Sum(minor, p.SpendableMinor())
+		amount = amount.Plus(money.Of(p.SpendableMinor()))
 	}
-	return minor
+	return amount
 }
 
 // partPaymentsFor returns the customer's credit and her payments on the listed requests, which are too
 // small to buy anything there. It reports whether they add up to what p lacks.
 func partPaymentsFor(ctx *core.Context, p *registry.PaymentRequest, lists ...store.RequestList) (sources []*registry.PaymentRequest, isEnough bool) {
 	sources = unspentFor(ctx, p, lists...)
-	return sources, !registry.IsLess(spendableOf(sources), lackingMinor(p))
+	return sources, !spendableOf(sources).Less(lackingAmount(p))
 }
 
-func lackingMinor(p *registry.PaymentRequest) int64 {
-	return registry.Sum(p.SumMinor(registry.ItemOpen), -p.SpendableMinor())
+func lackingAmount(p *registry.PaymentRequest) money.Amount {
+	return money.Of(p.SumMinor(registry.ItemOpen)).Minus(money.Of(p.SpendableMinor()))
 }
 
 // cover gives p what it lacks from the sources. The caller writes p.
 func cover(ctx *core.Context, p *registry.PaymentRequest, sources []*registry.PaymentRequest) {
-	moveMoney(ctx, p, lackingMinor(p), sources)
+	moveMoney(ctx, p, lackingAmount(p), sources)
 }
 
 // unspentFor returns the other requests whose money p can have: the listed ones with a part payment, and those with credit.
@@ -171,7 +172,7 @@ func settleDebts(ctx *core.Context, p *registry.PaymentRequest) {
 	}
 	for _, debt := range tx.PaymentRequestsIf(store.DebtsOf(p.Customer, p.Currency), maxCreditSources, isHers) {
 		if p.SpendableMinor() > 0 {
-			moveMoney(ctx, debt, -debt.BalanceMinor(), []*registry.PaymentRequest{p})
+			moveMoney(ctx, debt, money.Of(debt.BalanceMinor()).Neg(), []*registry.PaymentRequest{p})
 			checkSoon(ctx, debt)
 		}
 	}
@@ -181,7 +182,7 @@ func settleDebts(ctx *core.Context, p *registry.PaymentRequest) {
 func DebtDueAt(tx *store.ReadTx, p *registry.PaymentRequest) time.Time {
 	since := p.CreatedAt
 	for _, row := range tx.RequestPayments(p.Reference) {
-		if billing.PaidIn(row) < 0 {
+		if billing.PaidIn(row).IsNegative() {
 			since = row.At
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cadastre/fsm/billing"
 	"cadastre/fsm/core"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -20,7 +21,7 @@ func hasFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest) bool {
 func wasLastPaidByFormerPerson(tx *store.ReadTx, p *registry.PaymentRequest) bool {
 	paidAt := p.CreatedAt
 	for _, row := range tx.RequestPayments(p.Reference) {
-		if _, isReversed := tx.ReversalOf(row.Number); billing.PaidIn(row) > 0 && row.Undoes == 0 && !isReversed {
+		if _, isReversed := tx.ReversalOf(row.Number); billing.PaidIn(row).IsPositive() && row.Undoes == 0 && !isReversed {
 			paidAt = row.At
 		}
 	}
@@ -30,36 +31,36 @@ func wasLastPaidByFormerPerson(tx *store.ReadTx, p *registry.PaymentRequest) boo
 
 // JoinsFormerMoney reports whether a new payment would lie on p beside money of a former person. It must not: a request
 // has one balance, so nothing would tell whose money is spent or given back later. The rest of an open request's price buys it at once.
-func (Customers) JoinsFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest, amountMinor int64) bool {
+func (Customers) JoinsFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest, amount money.Amount) bool {
 	switch {
 	case p.BalanceMinor() <= 0:
 		return false
 	case IsOfFormerPerson(tx, p):
 		return p.RefundMinor > 0 || wasLastPaidByFormerPerson(tx, p)
 	}
-	return p.Has(registry.ItemOpen) && wasLastPaidByFormerPerson(tx, p) && registry.IsLess(amountMinor, StandingOf(tx, p).DueMinor)
+	return p.Has(registry.ItemOpen) && wasLastPaidByFormerPerson(tx, p) && amount.Less(StandingOf(tx, p).Due)
 }
 
 // addPayment counts on p a row that is about to be posted, and keeps apart what is to be paid back.
 func addPayment(ctx *core.Context, p *registry.PaymentRequest, row *store.LedgerRow, isUndoing bool) {
-	tx, minor := ctx.Read(), billing.PaidIn(row)
-	if minor > 0 && hasFormerMoney(tx, p) { // after this row, hasFormerMoney may not know
+	tx, amount := ctx.Read(), billing.PaidIn(row)
+	if amount.IsPositive() && hasFormerMoney(tx, p) { // after this row, hasFormerMoney may not know
 		p.RefundMinor = max(0, p.BalanceMinor())
 	}
 	switch {
-	case minor < 0 && isUndoing: // it comes out of what can be spent first
-	case minor < 0:
-		p.RefundMinor = registry.Sum(p.RefundMinor, minor)
+	case amount.IsNegative() && isUndoing: // it comes out of what can be spent first
+	case amount.IsNegative():
+		p.RefundMinor = money.Of(p.RefundMinor).Plus(amount).Minor()
 	case isUndoing: // a repayment has failed
-		most := p.CreditedMinor
+		most := money.Of(p.CreditedMinor)
 		application, found := tx.PortalRequest(p.Application)
 		if found && application.State != registry.RequestApproved && !p.Has(registry.ItemOpen) || IsOfFormerPerson(tx, p) {
-			most = registry.Sum(p.BalanceMinor(), minor)
+			most = money.Of(p.BalanceMinor()).Plus(amount)
 		}
-		p.RefundMinor = registry.Most(p.RefundMinor, registry.Least(registry.Sum(p.RefundMinor, minor), most))
+		p.RefundMinor = money.Max(money.Of(p.RefundMinor), money.Min(money.Of(p.RefundMinor).Plus(amount), most)).Minor()
 	}
-	p.PaidMinor = registry.Sum(p.PaidMinor, minor)
-	p.RefundMinor = max(0, registry.Least(p.RefundMinor, p.BalanceMinor()))
+	p.PaidMinor = money.Of(p.PaidMinor).Plus(amount).Minor()
+	p.RefundMinor = money.Min(money.Of(p.RefundMinor), money.Of(p.BalanceMinor())).AtLeastZero().Minor()
 }
 
 // ofSamePerson returns the other requests on a list of p's customer that are the same person's as p.
@@ -72,17 +73,17 @@ func ofSamePerson(tx *store.ReadTx, p *registry.PaymentRequest, list store.Reque
 // cancelDebt sets the credit notes of one request against the debt of another, since money that the bank
 // took back may have bought something elsewhere. It reports whether it has changed them. The caller writes both.
 func cancelDebt(debt, credited *registry.PaymentRequest) bool {
-	minor := max(0, registry.Least(-debt.BalanceMinor(), credited.CreditedRefundMinor()))
-	credited.RefundMinor, credited.MovedMinor = registry.Sum(credited.RefundMinor, -minor), registry.Sum(credited.MovedMinor, -minor)
-	debt.MovedMinor = registry.Sum(debt.MovedMinor, minor)
-	return minor > 0
+	amount := money.Min(money.Of(debt.BalanceMinor()).Neg(), money.Of(credited.CreditedRefundMinor())).AtLeastZero()
+	credited.RefundMinor, credited.MovedMinor = money.Of(credited.RefundMinor).Minus(amount).Minor(), money.Of(credited.MovedMinor).Minus(amount).Minor()
+	debt.MovedMinor = money.Of(debt.MovedMinor).Plus(amount).Minor()
+	return amount.IsPositive()
 }
 
-// RepayableMinor returns the balance of p without what its next check will set against debts.
-func (Customers) RepayableMinor(tx *store.ReadTx, p *registry.PaymentRequest) int64 {
+// Repayable returns the balance of p without what its next check will set against debts.
+func (Customers) Repayable(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount {
 	settled := *p
 	for _, debt := range ofSamePerson(tx, p, store.DebtsOf(p.Customer, p.Currency)) {
 		cancelDebt(debt, &settled)
 	}
-	return settled.BalanceMinor()
+	return money.Of(settled.BalanceMinor())
 }

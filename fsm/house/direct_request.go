@@ -9,6 +9,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -40,13 +41,13 @@ func retailTax(tx *store.ReadTx, house registry.RegistrarID) registry.Tax {
 }
 
 // ApplicantPrice returns what an applicant pays for a new name now. It includes tax if the TLD bills its customers.
-func ApplicantPrice(tx *store.ReadTx, tld *registry.TLD, house registry.RegistrarID, name registry.DomainName, years uint32) int64 {
+func ApplicantPrice(tx *store.ReadTx, tld *registry.TLD, house registry.RegistrarID, name registry.DomainName, years uint32) money.Amount {
 	if !core.BillsCustomers(tx, tld) {
 		return HousePrice(tx, tld, house, name, years)
 	}
-	tax, fee := retailTax(tx, house), policy.DropFeeMinor(tx, tld, name)
+	tax, fee := retailTax(tx, house), policy.DropFee(tx, tld, name)
 	sale := policy.Sale{Operation: registry.OperationCreate, Name: name, Registrar: house, Years: years, At: tx.Now()}
-	return registry.Sum(policy.RetailPrice(tx, tld, sale, tax), fee, tax.InUnit(fee, registry.UnitOf(tld.Policy.Currency)))
+	return policy.RetailPrice(tx, tld, sale, tax).Plus(fee).Plus(fee.Tax(tax, registry.UnitOf(tld.Policy.Currency)))
 }
 
 // RenewalItem returns what the registrant has to buy to keep a name: a renewal or, if it is deleted, its restore.
@@ -89,7 +90,7 @@ func pricedItem(tx *store.ReadTx, d *registry.Domain, years uint32) (item regist
 	forbidding := core.FirstOf(d.Statuses, registry.StatusPendingCreate)
 	if d.Phase == registry.PhaseRedemption {
 		item.Operation, item.Years = registry.OperationRestore, yearsOfRestore(tx, d)
-		item.FeeMinor = policy.RetailPrice(tx, tld, policy.Sale{Operation: item.Operation, Domain: d, Registrar: d.Sponsor, At: tx.Now()}, tax)
+		item.FeeMinor = policy.RetailPrice(tx, tld, policy.Sale{Operation: item.Operation, Domain: d, Registrar: d.Sponsor, At: tx.Now()}, tax).Minor()
 	} else {
 		item.Years, err = policy.PeriodYears(tld, years)
 		err = cmp.Or(err, policy.CheckTerm(tx.Now(), policy.AddYears(d.ExpiresAt, item.Years)))
@@ -99,7 +100,7 @@ func pricedItem(tx *store.ReadTx, d *registry.Domain, years uint32) (item regist
 		return item, core.Refuse(registry.CodeStatusProhibits, "status", string(forbidding), "the status forbids renewing or restoring %s", d.Name)
 	}
 	if item.GrossMinor = item.FeeMinor; item.Years > 0 {
-		item.GrossMinor = registry.Sum(item.GrossMinor, policy.RetailPrice(tx, tld, policy.Renewal(d, item.Years, tx.Now()), tax))
+		item.GrossMinor = money.Of(item.GrossMinor).Plus(policy.RetailPrice(tx, tld, policy.Renewal(d, item.Years, tx.Now()), tax)).Minor()
 	}
 	return item, err
 }

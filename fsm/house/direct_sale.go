@@ -7,6 +7,7 @@ import (
 	"cadastre/fsm/core"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -74,7 +75,7 @@ func checkRequest(ctx *core.Context, p *registry.PaymentRequest) (hasSold bool) 
 			hasSold = sell(ctx, p, item) || hasSold
 		}
 	}
-	if lacking := -p.SpendableMinor(); lacking > 0 && (hasSold || !IsOfFormerPerson(ctx.Read(), p)) {
+	if lacking := money.Of(p.SpendableMinor()).Neg(); lacking.IsPositive() && (hasSold || !IsOfFormerPerson(ctx.Read(), p)) {
 		moveMoney(ctx, p, lacking, creditFor(ctx.Read(), p))
 	}
 	syncApplication(ctx, p)
@@ -145,7 +146,7 @@ func givesWay(ctx *core.Context, p *registry.PaymentRequest, item *registry.Paym
 	}
 	return slices.ContainsFunc(ctx.Tx().PaymentRequests(store.RequestsFor(item.ROID), maxPastRequests), func(other *registry.PaymentRequest) bool {
 		return other.Reference != p.Reference && hasOwnMoney(other) && slices.ContainsFunc(other.Items, func(i registry.PaymentItem) bool {
-			return i.ROID == item.ROID && isForSale(ctx.Read(), other, &i) && (needsCredit || i.Years == item.Years && registry.IsLess(i.GrossMinor, item.GrossMinor))
+			return i.ROID == item.ROID && isForSale(ctx.Read(), other, &i) && (needsCredit || i.Years == item.Years && money.Of(i.GrossMinor).Less(money.Of(item.GrossMinor)))
 		})
 	})
 }
@@ -157,16 +158,16 @@ func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentI
 		p.Tax = retailTax(ctx.Read(), p.Registrar)
 	}
 	// The tax is rounded once for the whole invoice.
-	unit, gross, net := ctx.Unit(p.Currency), item.GrossMinor, int64(0)
+	unit, gross, net := ctx.Unit(p.Currency), money.Of(item.GrossMinor), money.Amount{}
 	for _, sold := range p.Items {
 		if sold.AwaitsInvoice() {
-			gross, net = registry.Sum(gross, sold.GrossMinor), registry.Sum(net, sold.NetMinor)
+			gross, net = gross.Plus(money.Of(sold.GrossMinor)), net.Plus(money.Of(sold.NetMinor))
 		}
 	}
-	net = registry.Sum(p.Tax.NetOf(gross, unit), -net)
-	paid := &core.Paid{Reference: p.Reference, Years: item.Years, NetMinor: net}
+	net = gross.WithoutTax(p.Tax, unit).Minus(net)
+	paid := &core.Paid{Reference: p.Reference, Years: item.Years, Net: net}
 	if item.Operation == registry.OperationRestore {
-		paid.FeeMinor = max(0, registry.Sum(net, -p.Tax.NetOf(registry.Sum(item.GrossMinor, -item.FeeMinor), unit)))
+		paid.Fee = net.Minus(money.Of(item.GrossMinor).Minus(money.Of(item.FeeMinor)).WithoutTax(p.Tax, unit)).AtLeastZero()
 	}
 	cause := ctx.Tx().Cause()
 	ordered := cause
@@ -179,7 +180,7 @@ func sell(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentI
 		return false
 	}
 	d, _ := ctx.Tx().Domain(item.Name)
-	if item.State, item.NetMinor = registry.ItemDone, net; core.IsUngranted(d) {
+	if item.State, item.NetMinor = registry.ItemDone, net.Minor(); core.IsUngranted(d) {
 		item.State = registry.ItemInReview
 	}
 	for _, other := range ctx.Tx().PaymentRequests(store.RequestsFor(item.ROID), maxRequestsOfName) {
@@ -205,7 +206,7 @@ func orderItem(ctx *core.Context, p *registry.PaymentRequest, item *registry.Pay
 	}
 	house, _ := ctx.Tx().Registrar(p.Registrar)
 	defer ctx.ActForHouse(house, registry.Agent{})()
-	name, fee := string(item.Name), &fsmpb.Fee{AmountMinor: paid.NetMinor}
+	name, fee := string(item.Name), &fsmpb.Fee{AmountMinor: paid.Net.Minor()}
 	if item.Operation == registry.OperationRenew {
 		_, err := ctx.Order(&fsmpb.Command{Body: &fsmpb.Command_DomainRenew{DomainRenew: &fsmpb.DomainRenew{
 			Name: name, CurrentExpiryDate: item.ExpiresAt.Format(time.DateOnly), PeriodYears: item.Years, Fee: fee,

@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm/mail"
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -62,8 +63,8 @@ func TakesApplications(tx *store.ReadTx, tld *registry.TLD) (*registry.Registrar
 }
 
 // HousePrice returns what the house registrar is charged for a new name now.
-func HousePrice(tx *store.ReadTx, tld *registry.TLD, house registry.RegistrarID, name registry.DomainName, years uint32) int64 {
-	return registry.Sum(policy.Price(tx, tld, policy.Sale{Operation: registry.OperationCreate, Name: name, Registrar: house, Years: years, At: tx.Now()}).Minor, policy.DropFeeMinor(tx, tld, name))
+func HousePrice(tx *store.ReadTx, tld *registry.TLD, house registry.RegistrarID, name registry.DomainName, years uint32) money.Amount {
+	return policy.Price(tx, tld, policy.Sale{Operation: registry.OperationCreate, Name: name, Registrar: house, Years: years, At: tx.Now()}).Amount.Plus(policy.DropFee(tx, tld, name))
 }
 
 // siteContactPrefix and the reference of a request are the id of the contact that is made for it.
@@ -125,10 +126,10 @@ func registerApplied(ctx *core.Context, request *registry.PortalRequest, agent r
 		return "", nil, err
 	}
 	create := &fsmpb.DomainCreate{
-		Name: string(request.Name), Roid: request.ID, PeriodYears: years, Registrant: string(contact), Fee: &fsmpb.Fee{AmountMinor: HousePrice(ctx.Read(), tld, house.ID, request.Name, years)},
+		Name: string(request.Name), Roid: request.ID, PeriodYears: years, Registrant: string(contact), Fee: &fsmpb.Fee{AmountMinor: HousePrice(ctx.Read(), tld, house.ID, request.Name, years).Minor()},
 	}
 	if paid != nil {
-		create.Fee.AmountMinor = paid.NetMinor
+		create.Fee.AmountMinor = paid.Net.Minor()
 	}
 	for _, role := range tld.Policy.RequiredContacts {
 		if role != "registrant" {
@@ -161,7 +162,7 @@ func completeApplication(ctx *core.Context, request *registry.PortalRequest, c *
 	ctx.Drop()
 	request.Years, request.PriceMinor, request.Currency = result.GetPeriodYears(), result.GetChargedMinor(), result.GetCurrency()
 	if house, found := ctx.Tx().HouseRegistrar(); found && core.BillsCustomers(ctx.Read(), tld) {
-		request.Payment, request.PriceMinor = registry.RequestReference(request.ID), ApplicantPrice(ctx.Read(), tld, house.ID, request.Name, request.Years)
+		request.Payment, request.PriceMinor = registry.RequestReference(request.ID), ApplicantPrice(ctx.Read(), tld, house.ID, request.Name, request.Years).Minor()
 	}
 	request.Bindings = ctx.Bind(c)
 	return nil

@@ -75,7 +75,7 @@ func rowText(tx *store.ReadTx, row *store.LedgerRow) string {
 		_, name, _ := strings.Cut(string(a), ":")
 		return name
 	}
-	return fmt.Sprintf("%s %s->%s %d for %s, %d years, at %s%s", kind, account(row.From), account(row.To), row.AmountMinor, row.Object, row.Years, row.At.Format(time.RFC3339), undone)
+	return fmt.Sprintf("%s %s->%s %d for %s, %d years, at %s%s", kind, account(row.From), account(row.To), row.Amount.Minor(), row.Object, row.Years, row.At.Format(time.RFC3339), undone)
 }
 
 func transferText(t *registry.Transfer) string {

@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/model"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -23,9 +24,9 @@ func (p *pair) compare(after string, c *fsmpb.Command) {
 	err := p.store.View(func(tx *store.ReadTx) error {
 		want, got = p.moneyAndMessages(tx)
 		for _, r := range registrars() {
-			got = append(got, fmt.Sprintf("balance %s %d", r, tx.Balance(registry.RegistrarID(r))))
+			got = append(got, fmt.Sprintf("balance %s %d", r, tx.Balance(registry.RegistrarID(r)).Minor()))
 		}
-		tx.EachBalance(func(_ store.Account, _ string, minor int64) { sum += minor })
+		tx.EachBalance(func(_ store.Account, _ string, balance money.Amount) { sum += balance.Minor() })
 		got = append(got, storeObjects(tx)...)
 		p.compared = tx.StateHash()
 		return nil

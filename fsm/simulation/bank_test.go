@@ -25,7 +25,7 @@ func bankGenerators() []generator {
 			c.Dismiss = c.GetRegistrar() == ""
 			g.w.view(func(tx *store.ReadTx) {
 				tx.BankPaymentsAfter(0, !g.oneIn(4), func(p *store.BankPayment) bool {
-					c.Number, c.AmountMinor = p.Number, p.AmountMinor
+					c.Number, c.AmountMinor = p.Number, p.Amount.Minor()
 					return g.oneIn(2)
 				})
 			})
@@ -81,16 +81,16 @@ func (w *world) checkBankPayments(tx *store.ReadTx) {
 			references[p.Reference] = true
 			return true
 		}
-		if p.Doubt == "" && (seen[p.AmountMinor] || p.AmountMinor < 0) {
+		if p.Doubt == "" && (seen[p.Amount.Minor()] || p.Amount.IsNegative()) {
 			w.books.fail(bankPayments, "", "%+v is a debit or a duplicate that was booked without a person", *p)
 		}
 		if _, isReversed := tx.ReversalOf(p.Row); p.Row != 0 && !isReversed && len(p.OtherReferences) > 0 {
-			if booked[p.AmountMinor] {
+			if booked[p.Amount.Minor()] {
 				w.books.fail(bankPayments, "", "%+v is booked twice, although nobody said that it is another payment", *p)
 			}
-			booked[p.AmountMinor] = true
+			booked[p.Amount.Minor()] = true
 		}
-		seen[p.AmountMinor] = true
+		seen[p.Amount.Minor()] = true
 		return true
 	})
 }

@@ -116,7 +116,7 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 	onDocument, references := map[string]int64{}, map[string]bool{}
 	tx.LedgerAfter(0, func(row *store.LedgerRow) bool {
 		id, _ := row.Registrar()
-		k, change := accountOfMonth{id, row.Currency, tx.Calendar().MonthOf(row.At)}, row.AmountMinor
+		k, change := accountOfMonth{id, row.Currency, tx.Calendar().MonthOf(row.At)}, row.Amount.Minor()
 		if row.From == store.RegistrarAccount(id) {
 			change = -change
 		}
@@ -136,18 +136,18 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 	credited, creditedOfLost := map[string]int64{}, map[accountOfMonth]int64{}
 	tx.InvoicesBack("", func(i *store.Invoice) bool {
 		require(registry.InvoiceSequence(i.Number) == next, "%s stands where number %d should", i.Number, next)
-		booked := i.TaxMinor
+		booked := i.TaxAmount.Minor()
 		if next--; i.Corrects != "" {
-			booked, credited[i.Corrects] = registry.Sum(booked, i.NetMinor), registry.Sum(credited[i.Corrects], -i.NetMinor)
+			booked, credited[i.Corrects] = registry.Sum(booked, i.Net.Minor()), registry.Sum(credited[i.Corrects], i.Net.Neg().Minor())
 		} else if k := (accountOfMonth{i.Registrar, i.Currency, i.Month}); i.IsRecovered { // its credit notes are later, and so have been seen
 			creditedOfLost[k] = registry.Sum(creditedOfLost[k], credited[i.Number])
 		} else if i.Direct == nil {
 			which := fmt.Sprint(k, i.Undoes, i.Details.Tax.Category == registry.TaxOutside)
 			require(!isIssued[which], "%v has two invoices", k)
-			isIssued[which], invoiced[k] = true, registry.Sum(invoiced[k], i.NetMinor)
+			isIssued[which], invoiced[k] = true, registry.Sum(invoiced[k], i.Net.Minor())
 		}
 		require(onDocument[i.Number] == booked, "the ledger has %d for %s, want %d", onDocument[i.Number], i.Number, booked)
-		require(i.DueMinor >= 0 && !registry.IsMore(i.DueMinor, max(0, i.GrossMinor())) && (i.NetMinor < 0 || tx.UncorrectedMinor(i) >= 0),
+		require(!i.Due.IsNegative() && !registry.IsMore(i.Due.Minor(), max(0, i.Gross().Minor())) && (i.Net.IsNegative() || !tx.Uncorrected(i).IsNegative()),
 			"more than all of %s is due or credited", i.Number)
 		return true
 	})
@@ -161,9 +161,9 @@ func (w *world) checkClosedMonths(tx *store.ReadTx) {
 				}
 			}
 			a, _ := tx.AccountMonth(k.id, k.currency, closed.Month)
-			require(a.OpeningMinor == opening && a.ClosingMinor == registry.Sum(opening, moved[at]) && a.PaymentsMinor == paid[at] && a.ChargesMinor == charged[at],
+			require(a.Opening.Minor() == opening && a.Closing.Minor() == registry.Sum(opening, moved[at]) && a.Payments.Minor() == paid[at] && a.Charges.Minor() == charged[at],
 				"%+v: the ledger opens at %d, moves %d, with payments of %d and charges of %d", a, opening, moved[at], paid[at], charged[at])
-			booked := registry.Sum(invoiced[at], bookedWithoutInvoice(tx, at), a.RecoveredMinor)
+			booked := registry.Sum(invoiced[at], bookedWithoutInvoice(tx, at), a.RecoveredAmount.Minor())
 			// An account that gets no documents gets none to correct a recovered invoice either.
 			getsNone := func() bool {
 				return closed.Invoices == 0 && slices.Contains(w.books.withoutInvoices, closed.Month) || wasHouseBy(tx, k.id, closed.ClosedAt)

@@ -93,7 +93,7 @@ func (g *dice) renewalFor(id registry.ContactID) *fsmpb.BillingRequest {
 func (g *dice) somePayment() (p *registry.PaymentRequest, minor int64) {
 	g.w.view(func(tx *store.ReadTx) {
 		if p = pick(g, tx.PaymentRequests(pick(g, store.OpenRequests, store.OpenRequests, store.RequestsToCheck), 50)...); p != nil {
-			due := fsmhouse.StandingOf(tx, p).DueMinor
+			due := fsmhouse.StandingOf(tx, p).Due.Minor()
 			minor = registry.Most(1, pick(g, due, due, due, registry.Sum(due, -1), registry.InHundredths(due)/2, registry.Sum(due, 300), p.Items[0].GrossMinor))
 		}
 	})
@@ -190,19 +190,19 @@ func (w *world) checkCustomersMoney(tx *store.ReadTx) {
 		switch what := fmt.Sprint(row.Request, row.Kind, row.Object); {
 		case row.Request == "":
 		case row.From == store.AccountBank:
-			left[row.Currency] = registry.Sum(left[row.Currency], row.AmountMinor)
+			left[row.Currency] = registry.Sum(left[row.Currency], row.Amount.Minor())
 		case row.To == store.AccountBank:
-			left[row.Currency] = registry.Sum(left[row.Currency], -row.AmountMinor)
+			left[row.Currency] = registry.Sum(left[row.Currency], row.Amount.Neg().Minor())
 		case row.To == store.AccountRevenue && isSold[what]:
 			w.books.fail(directSales, "", "%s was charged twice", what)
 		case row.To == store.AccountRevenue:
-			isSold[what], charged[row.Request] = true, registry.Sum(charged[row.Request], row.AmountMinor)
+			isSold[what], charged[row.Request] = true, registry.Sum(charged[row.Request], row.Amount.Minor())
 		}
 		return true
 	})
 	tx.InvoicesBack("", func(i *store.Invoice) bool {
 		if i.Direct != nil {
-			left[i.Currency], charged[i.Direct.Request] = registry.Sum(left[i.Currency], -i.GrossMinor()), registry.Sum(charged[i.Direct.Request], -max(0, i.NetMinor))
+			left[i.Currency], charged[i.Direct.Request] = registry.Sum(left[i.Currency], i.Gross().Neg().Minor()), registry.Sum(charged[i.Direct.Request], -max(0, i.Net.Minor()))
 		}
 		return true
 	})

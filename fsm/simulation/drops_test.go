@@ -93,7 +93,7 @@ func (b *books) dropFee(e *event, name registry.DomainName) (most int64) {
 func dropFeesIn(rows []store.LedgerRow) (minor int64) {
 	for _, row := range rows {
 		if row.Kind == store.LedgerDropFee {
-			minor = registry.Sum(minor, row.AmountMinor)
+			minor = registry.Sum(minor, row.Amount.Minor())
 		}
 	}
 	return minor

@@ -84,7 +84,7 @@ func (b *books) money(e *event) {
 		row := &e.rows[i]
 		b.paid(e, row)
 		if id, is := row.From.Registrar(); is && id == e.by && row.Kind != store.LedgerAutoRen {
-			taken = registry.Sum(taken, row.AmountMinor)
+			taken = registry.Sum(taken, row.Amount.Minor())
 		}
 		for _, account := range []store.Account{row.From, row.To} {
 			id, is := account.Registrar()
@@ -146,12 +146,12 @@ func (b *books) paid(e *event, row *store.LedgerRow) {
 	name, years := registry.DomainName(row.Object), int64(row.Years)
 	payer, _ := row.From.Registrar()
 	owes := func(from registry.RegistrarID, minor ...int64) {
-		b.require(e, payer == from && slices.Contains(minor, row.AmountMinor), prices, "%s paid %d for %v of %s, which was for %s to pay with %v", payer, row.AmountMinor, row.Kind, name, from, minor)
+		b.require(e, payer == from && slices.Contains(minor, row.Amount.Minor()), prices, "%s paid %d for %v of %s, which was for %s to pay with %v", payer, row.Amount.Minor(), row.Kind, name, from, minor)
 	}
 	var released []int64 // what had been set aside is what is paid, or set aside by a successor
 	for _, other := range e.rows {
 		if other.Kind == store.LedgerRelease && other.Object == row.Object {
-			released = append(released, registry.Sum(other.AmountMinor, -dropFeesIn(e.rows)))
+			released = append(released, registry.Sum(other.Amount.Minor(), -dropFeesIn(e.rows)))
 		}
 	}
 	d := e.is.domain(name)
@@ -184,7 +184,7 @@ func (b *books) paid(e *event, row *store.LedgerRow) {
 	case kind == store.LedgerRenew && e.does == "domain_restore_report":
 		r := b.names[d.ROID]
 		owes(e.by, r.restoreRenewal)
-		b.require(e, !registry.IsMore(row.AmountMinor, r.restoreFee), prices, "the fee for restoring %s left %d, and its renewal cost %d", name, r.restoreFee, row.AmountMinor)
+		b.require(e, !registry.IsMore(row.Amount.Minor(), r.restoreFee), prices, "the fee for restoring %s left %d, and its renewal cost %d", name, r.restoreFee, row.Amount.Minor())
 	case kind == store.LedgerRenew && e.executed.GetDomainServerRenew().GetFree():
 		owes(d.Sponsor, 0)
 	case kind == store.LedgerRenew:
@@ -207,7 +207,7 @@ func (b *books) refunded(e *event, row *store.LedgerRow) {
 	if row.Kind == store.LedgerRecharge {
 		return
 	}
-	b.require(e, paid != nil && !paid.isRefunded && paid.row.From == row.To && paid.row.AmountMinor == row.AmountMinor, prices, "%+v gives back %+v", *row, paid)
+	b.require(e, paid != nil && !paid.isRefunded && paid.row.From == row.To && paid.row.Amount == row.Amount, prices, "%+v gives back %+v", *row, paid)
 	if paid != nil {
 		paid.isRefunded = true
 		paid.of.paidUntil = paid.of.paidUntil.AddDate(-int(paid.years), 0, 0).Add(-paid.added)

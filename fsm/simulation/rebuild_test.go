@@ -78,7 +78,7 @@ func (s *successor) takePolicies(old *store.ReadTx) {
 		for _, label := range labels() {
 			if prices := policy.PricesOfNew(old, tld, registry.DomainName(label+".")+tld.Name, s.now); prices.IsPremium() {
 				must(0, fsm.ResultError(s.apply(operator(root), &fsmpb.PremiumLoad{Tld: string(tld.Name), Names: []*fsmpb.PremiumName{{
-					Label: label, Class: prices.Class, CreatePriceMinor: prices.CreateMinor(1), RenewPriceMinor: prices.RenewMinor(1), RestorePriceMinor: prices.RestoreMinor(),
+					Label: label, Class: prices.Class, CreatePriceMinor: prices.CreatePrice(1).Minor(), RenewPriceMinor: prices.RenewPrice(1).Minor(), RestorePriceMinor: prices.RestorePrice().Minor(),
 				}}}, "premium_load")))
 			}
 		}

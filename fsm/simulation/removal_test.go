@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -97,9 +98,9 @@ func (s *successor) beside(tld registry.DomainName) (servers map[registry.Domain
 				servers[d.Name] = d.NameServerNames()
 			}
 		}
-		tx.EachBalance(func(account store.Account, _ string, minor int64) {
+		tx.EachBalance(func(account store.Account, _ string, balance money.Amount) {
 			if account == store.AccountRevenue {
-				revenue = registry.Sum(revenue, minor)
+				revenue = registry.Sum(revenue, balance.Minor())
 			}
 		})
 	})

@@ -37,8 +37,8 @@ func (w *world) checkTaxes(tx *store.ReadTx) {
 	})
 	for k, sums := range sold {
 		for _, s := range sums {
-			if s.NetMinor == 0 && s.TaxMinor != 0 && !isExcused[k] {
-				w.books.fail(taxes, "", "%v: all sales at %+v are taken back, and %d of tax is left", k, s.Tax, s.TaxMinor)
+			if s.Net.IsZero() && !s.TaxAmount.IsZero() && !isExcused[k] {
+				w.books.fail(taxes, "", "%v: all sales at %+v are taken back, and %d of tax is left", k, s.Tax, s.TaxAmount.Minor())
 			}
 		}
 	}
@@ -48,7 +48,7 @@ func (w *world) checkTaxes(tx *store.ReadTx) {
 func bookedWithoutInvoice(tx *store.ReadTx, k accountOfMonth) (netMinor int64) {
 	for _, s := range tx.TaxedMonth(k.id, k.currency, k.month).Booked {
 		if s.Invoice == 0 && s.SoldIn != k.month {
-			netMinor = registry.Sum(netMinor, s.NetMinor)
+			netMinor = registry.Sum(netMinor, s.Net.Minor())
 		}
 	}
 	return netMinor

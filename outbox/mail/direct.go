@@ -76,9 +76,9 @@ func describePayment(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 // withBill adds what a request asks for by now, and reports whether anything is due.
 func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Item) (Item, bool) {
 	b := invoice.BillOf(tx, p)
-	item.Reference, item.Amount, item.Until, item.Text = p.Reference, registry.FormatMoney(b.DueMinor, p.Currency), b.PayBy, b.Note
-	if item.Payment = (Payment{Payee: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Link: b.Link}); registry.IsLess(b.DueMinor, b.PriceMinor) {
-		item.Payment.Covered = registry.FormatMoney(registry.Sum(b.PriceMinor, -b.DueMinor), p.Currency)
+	item.Reference, item.Amount, item.Until, item.Text = p.Reference, b.Due.FormatWithCurrency(p.Currency), b.PayBy, b.Note
+	if item.Payment = (Payment{Payee: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Link: b.Link}); b.Due.Less(b.Price) {
+		item.Payment.Covered = b.Price.Minus(b.Due).FormatWithCurrency(p.Currency)
 	}
 	for _, sold := range b.Items {
 		name := BilledName{Name: string(sold.Name), Price: registry.FormatMoney(sold.GrossMinor, p.Currency), Years: sold.Years, State: "new", Until: b.PayBy}
@@ -97,7 +97,7 @@ func (s *Sender) withBill(tx *store.ReadTx, p *registry.PaymentRequest, item Ite
 	}
 	d := b.Document(tx, p)
 	item.attach = func() ([]Attachment, error) { return s.filesOf(d) }
-	return item, b.DueMinor > 0
+	return item, b.Due.IsPositive()
 }
 
 func describeCredit(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, bool) {
@@ -125,7 +125,7 @@ func describeReceipt(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 		return Item{}, false
 	}
 	item := s.aboutRequest(tx, n, p)
-	item.Name, item.Amount, item.IsOver = i.Number, registry.FormatMoney(max(i.GrossMinor(), -i.GrossMinor()), i.Currency), i.Corrects != ""
+	item.Name, item.Amount, item.IsOver = i.Number, i.Gross().Abs().FormatWithCurrency(i.Currency), i.Corrects != ""
 	for _, sold := range i.Direct.Items {
 		if d, found := tx.Domain(sold.Name); found {
 			item.Payment.Names = append(item.Payment.Names, BilledName{

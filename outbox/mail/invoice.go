@@ -43,7 +43,7 @@ func describeInvoice(s *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	item := Item{
 		Name: i.Number, Registrar: id, Amount: d.Printed(d.Invoice.Total) + " " + i.Currency, Text: d.PaymentReference, IsOver: d.IsCreditNote(), address: invoiceAddress(tx, i),
 	}
-	if i.DueMinor > 0 {
+	if i.Due.IsPositive() {
 		item.Limit, item.Date = d.Invoice.Due+" "+i.Currency, i.DueAt()
 	}
 	item.attach = func() ([]Attachment, error) { return s.filesOf(d) }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -42,7 +43,7 @@ func describeBalance(_ *Sender, tx *store.ReadTx, n *registry.Notice) (Item, boo
 	}
 	account, _ := r.Account(n.Subject) // one that is closed has no warning level
 	b, isLow := tx.LowBalance(r, account)
-	return Item{Name: id, Amount: registry.FormatMoney(registry.Sum(b.BalanceMinor, -b.TaxMinor), b.Currency), Limit: registry.FormatMoney(b.ThresholdMinor, b.Currency)}, isLow
+	return Item{Name: id, Amount: money.Of(b.BalanceMinor).Minus(money.Of(b.TaxMinor)).FormatWithCurrency(b.Currency), Limit: registry.FormatMoney(b.ThresholdMinor, b.Currency)}, isLow
 }
 
 func findCertificates(s *Sender, tx *store.ReadTx) (found []occasion) {

@@ -37,10 +37,10 @@ func (c *checker) bankPayments() {
 }
 
 func (c *checker) isBookedAs(p *store.BankPayment) bool {
-	from, to, minor := store.AccountBank, store.RegistrarAccount(p.Registrar), p.AmountMinor
-	if minor < 0 {
-		from, to, minor = to, from, -minor
+	from, to, amount := store.AccountBank, store.RegistrarAccount(p.Registrar), p.Amount
+	if amount.IsNegative() {
+		from, to, amount = to, from, amount.Neg()
 	}
 	row, found := c.tx.LedgerRow(p.Row)
-	return found && row.From == from && row.To == to && row.AmountMinor == minor && row.Currency == p.Currency
+	return found && row.From == from && row.To == to && row.Amount == amount && row.Currency == p.Currency
 }

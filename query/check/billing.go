@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -30,7 +31,7 @@ func (c *checker) closedMonths() {
 	var last uint64
 	for _, closed := range c.tx.ClosedMonths() {
 		for _, a := range accounts {
-			*a = store.AccountMonth{OpeningMinor: a.ClosingMinor, ClosingMinor: a.ClosingMinor, PaidMinor: a.PaidMinor}
+			*a = store.AccountMonth{Opening: a.Closing, Closing: a.Closing, Paid: a.Paid}
 		}
 		of := func(line *store.BillingLine) (*store.AccountMonth, balanceKey) {
 			k := balanceKey{store.RegistrarAccount(line.Registrar), line.Currency}
@@ -40,7 +41,7 @@ func (c *checker) closedMonths() {
 			return accounts[k], k
 		}
 		end := c.tx.Calendar().End(closed.Month)
-		lines := map[balanceKey]int64{} // the charges of the stored lines
+		lines := map[balanceKey]money.Amount{} // the charges of the stored lines
 		c.tx.LedgerAfter(last, func(row *store.LedgerRow) bool {
 			if row.At.Before(end) != (row.Number <= closed.LastRow) {
 				c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "its time does not fit the end of the closed month %s", closed.Month)
@@ -55,7 +56,7 @@ func (c *checker) closedMonths() {
 			if a, k := of(line); line.Group == store.LinesRecovered {
 				a.Add(line)
 			} else if line.Group == store.LinesCharges {
-				lines[k] = registry.Sum(lines[k], registry.Times(line.UnitMinor, line.Quantity))
+				lines[k] = lines[k].Plus(line.UnitPrice.Times(line.Quantity))
 			}
 			return c.next()
 		})
@@ -72,14 +73,14 @@ func compareAccounts(a, b balanceKey) int {
 	return cmp.Or(cmp.Compare(a.account, b.account), cmp.Compare(a.currency, b.currency))
 }
 
-func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.AccountMonth, linesMinor int64) {
+func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.AccountMonth, lines money.Amount) {
 	id, _ := k.account.Registrar()
 	object := fmt.Sprintf("account %s in %s", k.account, month)
 	have, _ := c.tx.AccountMonth(id, k.currency, month)
 	want.Month, want.Registrar, want.Currency, want.Invoice = month, id, k.currency, have.Invoice
-	if want.Customer = have.Customer; have != want || linesMinor != want.ChargesMinor {
+	if want.Customer = have.Customer; have != want || lines != want.Charges {
 		c.problem(WrongLedger, object, "its recorded balances or lines differ from its ledger rows, which charge %s and end at %s",
-			formatMoney(want.ChargesMinor, k.currency), formatMoney(want.ClosingMinor, k.currency))
+			formatMoney(want.Charges, k.currency), formatMoney(want.Closing, k.currency))
 	}
 	if booked := c.tx.TaxedMonth(id, k.currency, month).Booked; len(booked) > 0 {
 		c.bookedSums(object, &want, booked)
@@ -88,20 +89,20 @@ func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.A
 	if have.Invoice == 0 {
 		return
 	}
-	invoiced := want.RecoveredMinor
+	invoiced := want.RecoveredAmount
 	invoice, found := c.tx.InvoiceAt(have.Invoice)
 	if found && !invoice.IsRecovered {
-		invoiced = registry.Sum(invoiced, invoice.NetMinor)
+		invoiced = invoiced.Plus(invoice.Net)
 	}
-	if !found || invoice.Registrar != id || invoiced != want.ChargesMinor {
-		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", formatMoney(want.ChargesMinor, k.currency), formatMoney(invoiced, k.currency))
+	if !found || invoice.Registrar != id || invoiced != want.Charges {
+		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", formatMoney(want.Charges, k.currency), formatMoney(invoiced, k.currency))
 	}
 }
 
 // bookedSums checks that a closing has booked all charges, and that its documents say what it booked.
 func (c *checker) bookedSums(object string, a *store.AccountMonth, booked store.TaxedSums) {
-	if net, _ := booked.Total(); registry.Sum(net, a.RecoveredMinor) != a.ChargesMinor {
-		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", formatMoney(a.ChargesMinor, a.Currency), formatMoney(registry.Sum(net, a.RecoveredMinor), a.Currency))
+	if net, _ := booked.Total(); net.Plus(a.RecoveredAmount) != a.Charges {
+		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", formatMoney(a.Charges, a.Currency), formatMoney(net.Plus(a.RecoveredAmount), a.Currency))
 	}
 	for _, s := range booked {
 		i, found := c.tx.InvoiceAt(s.Invoice)
@@ -114,15 +115,15 @@ func (c *checker) bookedSums(object string, a *store.AccountMonth, booked store.
 // hasRightTax reports whether the tax of a document follows from its net amounts.
 func hasRightTax(i *store.Invoice) bool {
 	if len(i.Sums) == 0 {
-		return i.TaxMinor == i.Details.Tax.InUnit(i.NetMinor, i.Unit)
+		return i.TaxAmount == i.Net.Tax(i.Details.Tax, i.Unit)
 	}
 	net, tax := i.Sums.Total()
-	return net == i.NetMinor && tax == i.TaxMinor && !slices.ContainsFunc(i.Sums, func(s store.TaxedSum) bool { return !s.Tax.Allows(s.NetMinor, s.TaxMinor) })
+	return net == i.Net && tax == i.TaxAmount && !slices.ContainsFunc(i.Sums, func(s store.TaxedSum) bool { return !s.Tax.Allows(s.Net.Minor(), s.TaxAmount.Minor()) })
 }
 
 // invoices checks that no number is missing, and that the ledger has the tax of all documents.
 func (c *checker) invoices() {
-	next, tax := c.tx.Books().LastInvoice, map[string]int64{}
+	next, tax := c.tx.Books().LastInvoice, map[string]money.Amount{}
 	c.tx.InvoicesBack("", func(i *store.Invoice) bool {
 		object := "invoice " + i.Number
 		if i.Sequence != next || registry.InvoiceSequence(i.Number) != i.Sequence {
@@ -134,14 +135,14 @@ func (c *checker) invoices() {
 		if !c.tx.IsInvoiceIndexed(i) {
 			c.problem(WrongIndex, object, "it is missing from the lists of its registrar or its month")
 		}
-		next, tax[i.Currency] = i.Sequence-1, registry.Sum(tax[i.Currency], i.TaxMinor)
+		next, tax[i.Currency] = i.Sequence-1, tax[i.Currency].Plus(i.TaxAmount)
 		return c.next()
 	})
 	c.returnedTax()
 	c.tx.EachTaxedMonth(func(m *store.TaxedMonth) bool {
 		for _, s := range m.Booked {
 			if s.Invoice == 0 {
-				tax[m.Currency] = registry.Sum(tax[m.Currency], s.TaxMinor)
+				tax[m.Currency] = tax[m.Currency].Plus(s.TaxAmount)
 			}
 		}
 		return c.next()
@@ -150,7 +151,7 @@ func (c *checker) invoices() {
 		c.problem(WrongLedger, "invoices", "those up to number %d are missing", next)
 	}
 	for _, currency := range slices.Sorted(maps.Keys(tax)) {
-		if booked := c.tx.BalanceMinor(store.AccountTax, currency); booked != tax[currency] && c.err == nil {
+		if booked := c.tx.AccountBalance(store.AccountTax, currency); booked != tax[currency] && c.err == nil {
 			c.problem(WrongLedger, "account "+string(store.AccountTax), "its balance is %s, but the invoices charge %s", formatMoney(booked, currency), formatMoney(tax[currency], currency))
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"cadastre/query/check"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -127,7 +128,7 @@ func bookDamage() map[string]damage {
 		"sponsor's index and count": found(changeRowOnly(func(d *registry.Domain) { d.Sponsor = "reg-b" }), "wrong-index: domain plain.example",
 			"wrong-counter: count of names of reg-a under .example", "wrong-counter: count of names of reg-b under .example"),
 		"names of a case": found(func(tx *store.Tx) { tx.PutCaseName("C-1", store.CaseName{Name: "free.example"}) }, "wrong-counter: count of names of the case C-1"),
-		"reserved money was taken": found(post(store.LedgerRow{Kind: store.LedgerRelease, From: store.AccountReserved, To: store.RegistrarAccount("reg-a"), AmountMinor: 1}),
+		"reserved money was taken": found(post(store.LedgerRow{Kind: store.LedgerRelease, From: store.AccountReserved, To: store.RegistrarAccount("reg-a"), Amount: money.Of(1)}),
 			"wrong-ledger: account registry:reserved"),
 		"delegation is not published": found(changePlain(func(d *registry.Domain) { d.NameServers = []registry.DomainName{"ns.one.example"} }),
 			"wrong-zone: plain.example in the zone .example"),
@@ -171,7 +172,7 @@ func TestDamageIsFound(t *testing.T) {
 func TestLostPostingsAreFound(t *testing.T) {
 	w := newSoundWorld(t)
 	err := w.store.Update(func(tx *store.Tx) error { // without the end of an entry only the balances are written
-		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount("reg-a"), AmountMinor: 5, Currency: "EUR"})
+		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: store.RegistrarAccount("reg-a"), Amount: money.Of(5), Currency: "EUR"})
 		tx.Keep()
 		return nil
 	})

@@ -7,11 +7,12 @@ import (
 	"slices"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
-func formatMoney(minor int64, currency string) string {
-	return registry.FormatMoney(minor, currency)
+func formatMoney(amount money.Amount, currency string) string {
+	return amount.FormatWithCurrency(currency)
 }
 
 // reservation checks and counts the ledger row by which a registrar set a price aside. The number
@@ -25,7 +26,7 @@ func (o *objectCheck) reservation(object string, number uint64, name registry.Do
 		o.problem(MissingReference, object, "the ledger row %d does not set its price aside", number)
 		return
 	}
-	o.reservedMinor[row.Currency] = registry.Sum(o.reservedMinor[row.Currency], row.AmountMinor)
+	o.reserved[row.Currency] = o.reserved[row.Currency].Plus(row.Amount)
 	if row.From != store.RegistrarAccount(payer) {
 		o.repairable(StalePendingChange, object, "%s will be charged for what is pending, but the money was set aside from %s", payer, row.From)
 	}
@@ -33,26 +34,26 @@ func (o *objectCheck) reservation(object string, number uint64, name registry.Do
 
 // reservedMoney checks that the reserved account holds exactly the prices of what is pending.
 func (o *objectCheck) reservedMoney() {
-	surplus := map[string]int64{}
-	o.tx.EachBalance(func(account store.Account, currency string, minor int64) {
+	surplus := map[string]money.Amount{}
+	o.tx.EachBalance(func(account store.Account, currency string, amount money.Amount) {
 		if account == store.AccountReserved {
-			surplus[currency] = minor
+			surplus[currency] = amount
 		}
 	})
-	for currency, minor := range o.reservedMinor {
-		surplus[currency] = registry.Sum(surplus[currency], -minor)
+	for currency, reserved := range o.reserved {
+		surplus[currency] = surplus[currency].Minus(reserved)
 	}
-	maps.DeleteFunc(surplus, func(_ string, minor int64) bool { return minor == 0 })
+	maps.DeleteFunc(surplus, func(_ string, amount money.Amount) bool { return amount.IsZero() })
 	if len(surplus) == 0 {
 		return
 	}
 	for _, row := range o.strandedReservations() {
-		surplus[row.Currency] = registry.Sum(surplus[row.Currency], -row.AmountMinor)
+		surplus[row.Currency] = surplus[row.Currency].Minus(row.Amount)
 		o.repairable(StrandedReservation, domainObject(registry.DomainName(row.Object)), "%s from %s are still set aside (ledger row %d), but nothing is pending",
-			formatMoney(row.AmountMinor, row.Currency), row.From, row.Number)
+			formatMoney(row.Amount, row.Currency), row.From, row.Number)
 	}
 	for _, currency := range slices.Sorted(maps.Keys(surplus)) {
-		if surplus[currency] != 0 {
+		if !surplus[currency].IsZero() {
 			o.problem(WrongLedger, "account "+string(store.AccountReserved), "its balance differs by %s from the prices of what is pending", formatMoney(surplus[currency], currency))
 		}
 	}
@@ -71,7 +72,7 @@ func (o *objectCheck) strandedReservations() []store.LedgerRow {
 		return o.next()
 	})
 	rows := slices.SortedFunc(maps.Values(open), func(a, b store.LedgerRow) int { return cmp.Compare(a.Number, b.Number) })
-	return slices.DeleteFunc(rows, func(row store.LedgerRow) bool { return row.AmountMinor == 0 || o.tx.HoldsReservation(&row) })
+	return slices.DeleteFunc(rows, func(row store.LedgerRow) bool { return row.Amount.IsZero() || o.tx.HoldsReservation(&row) })
 }
 
 // balanceKey is an account in one currency.
@@ -83,29 +84,31 @@ type balanceKey struct {
 // ledger checks that the ledger is complete and that each balance is the sum of its rows. Every row
 // moves money between two accounts, so the balances of a currency then add up to zero.
 func (c *checker) ledger() {
-	sums := map[balanceKey]int64{}
+	sums := map[balanceKey]money.Amount{}
 	var last uint64
 	c.tx.LedgerAfter(0, func(row *store.LedgerRow) bool {
 		if next := c.tx.LedgerNumberAfter(last); row.Number != next {
 			c.problem(WrongLedger, "ledger", "the rows %d to %d are missing", next, row.Number-1)
 		}
-		if last = row.Number; row.AmountMinor < 0 || row.Undoes >= row.Number {
+		if last = row.Number; row.Amount.IsNegative() || row.Undoes >= row.Number {
 			c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "its amount is negative, or it undoes a later row")
 		}
 		c.bookedOnce(row)
 		from, to := balanceKey{row.From, row.Currency}, balanceKey{row.To, row.Currency}
-		sums[from] = registry.Sum(sums[from], -row.AmountMinor)
-		sums[to] = registry.Sum(sums[to], row.AmountMinor)
+		sums[from] = sums[from].Minus(row.Amount)
+		sums[to] = sums[to].Plus(row.Amount)
 		return c.next()
 	})
 	if length := c.tx.LedgerLength(); c.tx.LedgerNumberAfter(last) != length+1 {
 		c.problem(WrongLedger, "ledger", "it ends with row %d, but %d rows were posted", last, length)
 	}
-	c.tx.EachBalance(func(account store.Account, currency string, _ int64) {
-		sums[balanceKey{account, currency}] += 0 // so that a balance without rows is compared too
+	c.tx.EachBalance(func(account store.Account, currency string, _ money.Amount) {
+		if k := (balanceKey{account, currency}); sums[k].IsZero() {
+			sums[k] = money.Amount{} // so that a balance without rows is compared too
+		}
 	})
 	for _, k := range slices.SortedFunc(maps.Keys(sums), compareAccounts) {
-		if balance := c.tx.BalanceMinor(k.account, k.currency); balance != sums[k] {
+		if balance := c.tx.AccountBalance(k.account, k.currency); balance != sums[k] {
 			c.problem(WrongLedger, "account "+string(k.account), "its balance is %s, but its rows add up to %s", formatMoney(balance, k.currency), formatMoney(sums[k], k.currency))
 		}
 	}

@@ -2,6 +2,7 @@ package check
 
 import (
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -14,14 +15,14 @@ type objectCheck struct {
 	hasCases bool
 	// awaited has the numbers of the proposals that a pending change waits for.
 	awaited map[uint64]bool
-	// reservedMinor is what pending things have set aside, by currency.
-	reservedMinor map[string]int64
+	// reserved is what pending things have set aside, by currency.
+	reserved map[string]money.Amount
 }
 
 func (c *checker) objects() {
 	o := &objectCheck{
 		checker: c, registrars: map[registry.RegistrarID]bool{}, tlds: map[registry.DomainName]*registry.TLD{},
-		awaited: map[uint64]bool{}, reservedMinor: map[string]int64{},
+		awaited: map[uint64]bool{}, reserved: map[string]money.Amount{},
 	}
 	_, isSpreading := c.tx.FirstTask(store.TaskCase)
 	o.hasCases = isSpreading || c.tx.HasOpenCases()

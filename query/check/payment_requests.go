@@ -4,22 +4,23 @@ import (
 	"slices"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
 // paymentRequests checks that each request has the money of its ledger rows, and each sale its invoice.
 func (c *checker) paymentRequests() {
 	c.tx.EachPaymentRequest(store.RequestsToCheck, func(p *registry.PaymentRequest) bool {
-		object, paid := "payment request "+p.Reference, int64(0)
+		object, paid := "payment request "+p.Reference, money.Amount{}
 		for _, row := range c.tx.RequestPayments(p.Reference) {
 			if row.To == store.AccountBank {
-				paid = registry.Sum(paid, -row.AmountMinor)
+				paid = paid.Minus(row.Amount)
 			} else {
-				paid = registry.Sum(paid, row.AmountMinor)
+				paid = paid.Plus(row.Amount)
 			}
 		}
-		if paid != p.PaidMinor {
-			c.problem(WrongLedger, object, "it counts %s as paid, but its ledger rows have %s", formatMoney(p.PaidMinor, p.Currency), formatMoney(paid, p.Currency))
+		if paid != money.Of(p.PaidMinor) {
+			c.problem(WrongLedger, object, "it counts %s as paid, but its ledger rows have %s", formatMoney(money.Of(p.PaidMinor), p.Currency), formatMoney(paid, p.Currency))
 		}
 		for _, item := range p.Items {
 			isSame := func(line registry.PaymentItem) bool {

@@ -29,7 +29,7 @@ func (w *world) repair(want ...string) {
 }
 
 func (w *world) balance(id registry.RegistrarID) (minor int64) {
-	w.view(func(tx *store.ReadTx) { minor = tx.Balance(id) })
+	w.view(func(tx *store.ReadTx) { minor = tx.Balance(id).Minor() })
 	return minor
 }
 

@@ -37,9 +37,9 @@ func (c *checker) returnedTax() {
 			s.SoldIn = k.month
 			sales.left.Add(s)
 			left := sales.left.Of(k.month, s.Tax)
-			if sales.isCorrected && !sales.isRecovered && len(i.Sums) > 0 && s.TaxMinor < 0 && left.NetMinor < 0 && left.TaxMinor < 0 {
+			if sales.isCorrected && !sales.isRecovered && len(i.Sums) > 0 && s.TaxAmount.IsNegative() && left.Net.IsNegative() && left.TaxAmount.IsNegative() {
 				c.problem(WrongLedger, "invoice "+i.Number, "with it, %s more tax was given back than was invoiced for %s",
-					formatMoney(-left.TaxMinor, i.Currency), k.month)
+					formatMoney(left.TaxAmount.Neg(), i.Currency), k.month)
 			}
 		}
 		all[k] = sales

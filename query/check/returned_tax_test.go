@@ -6,6 +6,7 @@ import (
 
 	"cadastre/query/check"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -13,10 +14,10 @@ func TestTaxThatCameBackTwiceIsFound(t *testing.T) {
 	w := newWorld(t, registry.MaxFeatureLevel)
 	month, tax := registry.MonthOf(w.now), registry.Tax{Category: registry.TaxStandard, Rate: 2100}
 	for n, i := range []store.Invoice{
-		{Number: "A-000001", NetMinor: 100}, {Number: "A-000002", NetMinor: -100, Undoes: "A-000001"}, {Number: "A-000003", NetMinor: -100, Corrects: "A-000001"},
+		{Number: "A-000001", Net: money.Of(100)}, {Number: "A-000002", Net: money.Of(-100), Undoes: "A-000001"}, {Number: "A-000003", Net: money.Of(-100), Corrects: "A-000001"},
 	} {
-		i.Sequence, i.Registrar, i.Currency, i.Month, i.TaxMinor = uint64(n+1), "reg-a", "EUR", month, tax.On(i.NetMinor)
-		i.Sums = store.TaxedSums{{SoldIn: month, Tax: tax, NetMinor: i.NetMinor, TaxMinor: i.TaxMinor}}
+		i.Sequence, i.Registrar, i.Currency, i.Month, i.TaxAmount = uint64(n+1), "reg-a", "EUR", month, money.Of(tax.On(i.Net.Minor()))
+		i.Sums = store.TaxedSums{{SoldIn: month, Tax: tax, Net: i.Net, TaxAmount: i.TaxAmount}}
 		w.write(func(tx *store.Tx) {
 			tx.AddInvoice(&i)
 			tx.PutBooks(&store.Books{LastInvoice: i.Sequence})

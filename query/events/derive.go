@@ -283,13 +283,13 @@ func paymentsOf(tx *store.ReadTx, index uint64, changes []store.Change) (payment
 		if !row.IsPayment() {
 			continue
 		}
-		amount := row.AmountMinor
+		amount := row.Amount
 		registrar, isPaidIn := row.To.Registrar()
 		if !isPaidIn {
-			amount = -amount
+			amount = amount.Neg()
 			registrar, _ = row.From.Registrar()
 		}
-		data := EventData{ID: strconv.FormatUint(row.Number, 10), Registrar: string(registrar), By: "staff", Amount: registry.FormatAmount(amount, row.Currency),
+		data := EventData{ID: strconv.FormatUint(row.Number, 10), Registrar: string(registrar), By: "staff", Amount: amount.Format(row.Currency),
 			Currency: row.Currency}
 		event := Event{Type: "payment.booked", Timestamp: timeText(row.At), Data: data}
 		payments = append(payments, &fact{Event: event, parties: []registry.RegistrarID{registrar}})

@@ -55,7 +55,7 @@ func issuedOf(invoices []*store.Invoice) (issued []*fact) {
 		if i.IsRecovered {
 			continue
 		}
-		data := EventData{ID: i.Number, Registrar: string(i.Registrar), By: "registry", Amount: i.Unit.Format(i.GrossMinor()), Currency: i.Currency}
+		data := EventData{ID: i.Number, Registrar: string(i.Registrar), By: "registry", Amount: i.Gross().FormatIn(i.Unit), Currency: i.Currency}
 		if i.Corrects != "" {
 			data.By = "staff"
 		}

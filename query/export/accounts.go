@@ -7,6 +7,7 @@ import (
 
 	"cadastre/query/ledger"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -20,8 +21,8 @@ func registrarsTable(tx *store.ReadTx) table {
 		flag("house", func(r row) bool { return r.House }),
 		list("tlds", func(r row) []registry.DomainName { return r.TLDs }),
 		text("currency", func(r row) string { return r.Currency }),
-		amount("balance_hundredths", func(r row) int64 { return tx.Balance(r.ID) }),
-		amount("credit_limit_hundredths", func(r row) int64 { return r.CreditLimit }),
+		amount("balance_hundredths", func(r row) money.Amount { return tx.Balance(r.ID) }),
+		amount("credit_limit_hundredths", func(r row) money.Amount { return money.Of(r.CreditLimit) }),
 		instant("created_at", func(r row) time.Time { return r.CreatedAt }),
 	)
 }
@@ -52,8 +53,8 @@ func ledgerTable(tx *store.ReadTx, personal bool) table {
 		text("from_account", func(p posting) store.Account { return p.From }),
 		text("to_account", func(p posting) store.Account { return p.To }),
 		text("currency", func(p posting) string { return p.Currency }),
-		amount("amount_hundredths", func(p posting) int64 { return p.AmountMinor }),
-		amount("revenue_hundredths", func(p posting) int64 { return registry.Times(p.AmountMinor, p.sale.Sign) }),
+		amount("amount_hundredths", func(p posting) money.Amount { return p.Amount }),
+		amount("revenue_hundredths", func(p posting) money.Amount { return p.Amount.Times(p.sale.Sign) }),
 		text("domain", func(p posting) string { return p.Object }),
 		text("tld", func(p posting) string { return p.sale.TLD }),
 		optional(number("years", func(p posting) uint32 { return p.Years })),

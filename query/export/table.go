@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // table is one CSV file. Its columns and their SQL types are in the order of the cells.
@@ -68,8 +68,8 @@ func number[T any, N integer](name string, get func(T) N) column[T] {
 }
 
 // amount is money in hundredths, with a decimal if it needs one.
-func amount[T any](name string, get func(T) int64) column[T] {
-	return column[T]{name, "numeric", func(value T) string { return registry.HundredthsText(get(value)) }}
+func amount[T any](name string, get func(T) money.Amount) column[T] {
+	return column[T]{name, "numeric", func(value T) string { return get(value).HundredthsText() }}
 }
 
 // optional has a column of numbers empty where 0 stands for none.

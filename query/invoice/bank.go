@@ -13,6 +13,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/house"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -38,11 +39,11 @@ type BankPayment struct {
 // PaymentOf describes a payment.
 func PaymentOf(p *store.BankPayment) BankPayment {
 	exact := ""
-	if p.ExactMinor != 0 {
-		exact = registry.FormatAmount(p.ExactMinor, p.Currency)
+	if !p.Exact.IsZero() {
+		exact = p.Exact.Format(p.Currency)
 	}
 	return BankPayment{
-		Number: p.Number, Day: p.Day.UTC().Format(time.DateOnly), Amount: registry.FormatAmount(p.AmountMinor, p.Currency), Exact: exact, Request: p.Request, Currency: p.Currency,
+		Number: p.Number, Day: p.Day.UTC().Format(time.DateOnly), Amount: p.Amount.Format(p.Currency), Exact: exact, Request: p.Request, Currency: p.Currency,
 		Reference: p.Reference, State: string(p.State), Doubt: string(p.Doubt), Registrar: string(p.Registrar), Row: p.Row, Payer: p.Payer, Text: p.Text,
 	}
 }
@@ -84,16 +85,16 @@ func (p *BankPayment) Planned() string {
 	return p.Outcome()
 }
 
-// AmountMinor returns the amount in minor units.
-func (p *BankPayment) AmountMinor() int64 {
+// Value returns the amount in minor units.
+func (p *BankPayment) Value() money.Amount {
 	minor, _ := registry.ParseAmount(p.Amount, p.Currency) // PaymentOf wrote it, and the state refuses a decision with another amount
-	return minor
+	return money.Of(minor)
 }
 
 // Decision returns the command that assigns the payment to a registrar, or dismisses it if that is "".
 // differsFrom is the last of the similar rows if a person has found that none of them is this payment.
 func (p *BankPayment) Decision(registrar string, differsFrom uint64) *fsmpb.Command {
-	decide := &fsmpb.BillingDecide{Registrar: TypedPayer(registrar), Number: p.Number, AmountMinor: p.AmountMinor(), Dismiss: registrar == "", DiffersFromRow: differsFrom}
+	decide := &fsmpb.BillingDecide{Registrar: TypedPayer(registrar), Number: p.Number, AmountMinor: p.Value().Minor(), Dismiss: registrar == "", DiffersFromRow: differsFrom}
 	return &fsmpb.Command{Body: &fsmpb.Command_BillingDecide{BillingDecide: decide}}
 }
 

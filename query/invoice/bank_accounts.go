@@ -97,8 +97,8 @@ type gap struct{ before, after store.BankBalances }
 func (g gap) String() string {
 	return fmt.Sprintf("A statement of %s is missing: the balance was %s on %s, and the next statement begins with %s on %s. Import the one between them.",
 		cmp.Or(g.after.Account, g.before.Account, "the account in "+g.after.Currency),
-		registry.FormatAmount(g.before.ClosingMinor, g.after.Currency), g.before.Day.UTC().Format(time.DateOnly),
-		registry.FormatAmount(g.after.OpeningMinor, g.after.Currency), g.after.Day.UTC().Format(time.DateOnly))
+		g.before.Closing.Format(g.after.Currency), g.before.Day.UTC().Format(time.DateOnly),
+		g.after.Opening.Format(g.after.Currency), g.after.Day.UTC().Format(time.DateOnly))
 }
 
 // findGaps does not depend on the order in which statements came. One that names no account can be of any.
@@ -129,9 +129,9 @@ func gapBefore(all []store.BankBalances, at int) (before store.BankBalances, isM
 		}
 		isSameDay := other.Day.Equal(b.Day)
 		switch {
-		case isSameDay && other.OpeningMinor == b.OpeningMinor: // it is the same beginning
+		case isSameDay && other.Opening == b.Opening: // it is the same beginning
 			continue
-		case other.ClosingMinor == b.OpeningMinor, isSameDay && other.ClosingMinor == b.ClosingMinor && other.Page == 0:
+		case other.Closing == b.Opening, isSameDay && other.Closing == b.Closing && other.Page == 0:
 			return before, false
 		case !isMissing && (!isSameDay || other.Page != 0 && other.Page < b.Page):
 			before, isMissing = other, true

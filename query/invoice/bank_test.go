@@ -51,7 +51,7 @@ func (w *world) wantBank(balanceMinor int64, named ...uint64) {
 			}
 			return true
 		})
-		if balance := -tx.BalanceMinor(store.AccountBank, "EUR"); balance != balanceMinor || !slices.Equal(got, named) {
+		if balance := tx.AccountBalance(store.AccountBank, "EUR").Neg().Minor(); balance != balanceMinor || !slices.Equal(got, named) {
 			w.t.Errorf("%d are paid in and the payments %v have payers, want %d and %v", balance, got, balanceMinor, named)
 		}
 		return nil

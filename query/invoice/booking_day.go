@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -24,20 +25,20 @@ func eachLatePayment(tx *store.ReadTx, closed *store.ClosedMonth, fn func(*store
 // eachAccount calls fn for the accounts of a closed month, with their payments by booking day, until
 // it returns false.
 func eachAccount(tx *store.ReadTx, closed *store.ClosedMonth, fn func(*store.AccountMonth) bool) {
-	opening, closing := map[account]int64{}, map[account]int64{}
+	opening, closing := map[account]money.Amount{}, map[account]money.Amount{}
 	eachLatePayment(tx, closed, func(row *store.LedgerRow) {
 		line, _ := tx.LineOf(row, closed.Month)
 		k := account{line.Registrar, line.Currency}
 		if row.CountsIn < closed.Month {
-			opening[k] = registry.Sum(opening[k], -line.SumMinor)
+			opening[k] = opening[k].Minus(line.Sum)
 		}
 		if row.Number > closed.LastRow {
-			closing[k] = registry.Sum(closing[k], -line.SumMinor)
+			closing[k] = closing[k].Minus(line.Sum)
 		}
 	})
 	tx.EachAccountMonth(closed.Month, func(a *store.AccountMonth) bool {
 		k := account{a.Registrar, a.Currency}
-		a.OpeningMinor, a.ClosingMinor, a.PaymentsMinor = registry.Sum(a.OpeningMinor, opening[k]), registry.Sum(a.ClosingMinor, closing[k]), registry.Sum(a.PaymentsMinor, closing[k], -opening[k])
+		a.Opening, a.Closing, a.Payments = a.Opening.Plus(opening[k]), a.Closing.Plus(closing[k]), a.Payments.Plus(closing[k]).Minus(opening[k])
 		return fn(a)
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"cadastre/query/texts"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 	"cadastre/store"
 )
@@ -43,13 +44,13 @@ func BillOf(tx *store.ReadTx, p *registry.PaymentRequest) *Bill {
 	if application, found := tx.PortalRequest(p.Application); found {
 		b.PayBy = application.EndsAt
 	}
-	if b.IsDebt = len(b.Items) == 0 && b.DueMinor > 0; b.IsDebt {
-		b.PayBy, b.PriceMinor = house.DebtDueAt(tx, p), registry.Most(b.DueMinor, p.SumMinor(registry.ItemDone))
+	if b.IsDebt = len(b.Items) == 0 && b.Due.IsPositive(); b.IsDebt {
+		b.PayBy, b.Price = house.DebtDueAt(tx, p), money.Max(b.Due, money.Of(p.SumMinor(registry.ItemDone)))
 		b.Items = slices.DeleteFunc(slices.Clone(p.Items), func(i registry.PaymentItem) bool { return i.State != registry.ItemDone && p.Has(registry.ItemDone) })
 	}
 	for _, item := range b.Items {
 		if tld, found := tx.TLDOf(item.Name); found {
-			b.Link, b.Note = cmp.Or(b.Link, policy.PaymentLink(tld, p.Reference, b.DueMinor, p.Currency)), cmp.Or(b.Note, tld.Policy.PortalPayment)
+			b.Link, b.Note = cmp.Or(b.Link, policy.PaymentLink(tld, p.Reference, b.Due, p.Currency)), cmp.Or(b.Note, tld.Policy.PortalPayment)
 		}
 		if d, found := tx.Domain(item.Name); found && !b.IsDebt && (b.PayBy.IsZero() || Deadline(d).Before(b.PayBy)) {
 			b.PayBy = Deadline(d)
@@ -68,7 +69,7 @@ func (b *Bill) Code() [][]bool {
 	if b.Currency != "EUR" {
 		return nil
 	}
-	cents := registry.InHundredths(b.DueMinor)
+	cents := b.Due.Hundredths()
 	rows, _ := epcqr.Transfer{Name: b.Payee, IBAN: b.IBAN, BIC: b.BIC, Reference: b.Reference, Cents: cents}.Modules() // the details stand beside it
 	return rows
 }
@@ -91,8 +92,8 @@ func (b *Bill) Document(tx *store.ReadTx, p *registry.PaymentRequest) *InvoiceDo
 	settings, amount := tx.SettingsInForce(), registry.UnitOf(p.Currency).Format
 	day := func(at time.Time) string { return tx.Calendar().Day(at).Format(time.DateOnly) }
 	return &InvoiceDocument{
-		Invoice: Invoice{Request: p.Reference, IssuedOn: day(tx.Now()), DueOn: day(b.PayBy), Currency: p.Currency, Total: amount(b.PriceMinor), Due: amount(b.DueMinor)},
-		Seller:  partyOf(&settings.Seller), Buyer: BillingDetails{Party: partyOf(new(house.BuyerOf(tx, p)))}, Prepaid: amount(registry.Sum(b.PriceMinor, -b.DueMinor)),
+		Invoice: Invoice{Request: p.Reference, IssuedOn: day(tx.Now()), DueOn: day(b.PayBy), Currency: p.Currency, Total: amount(b.Price.Minor()), Due: amount(b.Due.Minor())},
+		Seller:  partyOf(&settings.Seller), Buyer: BillingDetails{Party: partyOf(new(house.BuyerOf(tx, p)))}, Prepaid: amount(b.Price.Minus(b.Due).Minor()),
 		PaymentReference: p.Reference, Footer: settings.Footer, Language: settings.Language, Texts: textsOf(settings.Texts), Logo: settings.Logo, Bill: b,
 	}
 }
@@ -116,17 +117,17 @@ func (e *export) directSales() {
 			return true
 		}
 		items, tax := i.Direct.Items, taxOf(i.Details.Tax)
-		var netMinor int64
+		var net money.Amount
 		for _, item := range items {
-			netMinor = registry.Sum(netMinor, item.NetMinor)
+			net = net.Plus(money.Of(item.NetMinor))
 		}
-		if len(items) == 0 || netMinor != i.NetMinor { // a repeated sale may have had another tax than its recovered invoice
-			items = []registry.PaymentItem{{NetMinor: i.NetMinor, GrossMinor: i.GrossMinor()}}
+		if len(items) == 0 || net != i.Net { // a repeated sale may have had another tax than its recovered invoice
+			items = []registry.PaymentItem{{NetMinor: i.Net.Minor(), GrossMinor: i.Gross().Minor()}}
 		}
 		for _, item := range items {
 			e.row(i.Month.String(), i.Number, i.Day().Format(time.DateOnly), i.Corrects, i.Direct.Request, i.Direct.Buyer.Country, i.Currency,
 				string(item.Operation), string(item.Name), unlessZero(item.Years), tax.Category, tax.Rate,
-				i.Unit.Format(item.NetMinor), i.Unit.Format(registry.Sum(item.GrossMinor, -item.NetMinor)), i.Unit.Format(item.GrossMinor), e.paidOn(i))
+				i.Unit.Format(item.NetMinor), money.Of(item.GrossMinor).Minus(money.Of(item.NetMinor)).FormatIn(i.Unit), i.Unit.Format(item.GrossMinor), e.paidOn(i))
 		}
 		return e.err == nil
 	})
@@ -186,7 +187,7 @@ const maxLostSalesShown = 20
 func lostSaleWarnings(tx *store.ReadTx) []string {
 	var numbers []string
 	tx.EachInvoiceWithoutSale(func(i *store.Invoice) bool {
-		if house.MayBeRepeatedAt(i, tx.Now()) && tx.ReturnableMinor(i) > 0 {
+		if house.MayBeRepeatedAt(i, tx.Now()) && tx.Returnable(i).IsPositive() {
 			numbers = append(numbers, i.Number)
 		}
 		return true

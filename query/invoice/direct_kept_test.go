@@ -41,7 +41,7 @@ func TestCustomerRestoreThatIsHeldUpPastTheExpiry(t *testing.T) {
 // invoicedMinor returns the total of all invoices and credit notes.
 func (s shop) invoicedMinor() (minor int64) {
 	s.view(func(tx *store.ReadTx) error {
-		tx.InvoicesBack("", func(i *store.Invoice) bool { minor = registry.Sum(minor, i.GrossMinor()); return true })
+		tx.InvoicesBack("", func(i *store.Invoice) bool { minor = registry.Sum(minor, i.Gross().Minor()); return true })
 		return nil
 	})
 	return minor

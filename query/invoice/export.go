@@ -11,6 +11,7 @@ import (
 
 	"cadastre/query/listing"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -61,8 +62,8 @@ func (e *export) row(cells ...string) bool {
 }
 
 // amount writes an amount in the unit that its currency had when the month was closed.
-func (e *export) amount(minor int64, currency string) string {
-	return e.closed.Unit(currency).Format(minor)
+func (e *export) amount(amount money.Amount, currency string) string {
+	return amount.FormatIn(e.closed.Unit(currency))
 }
 
 func (e *export) covers(id registry.RegistrarID) bool { return e.only == "" || e.only == id }
@@ -117,8 +118,8 @@ func (e *export) lines() {
 	e.tx.EachBillingLine(e.closed.Month, func(l *store.BillingLine) bool {
 		return !isRevenue(l) || !e.covers(l.Registrar) || e.row(
 			l.Month.String(), string(l.Registrar), l.Currency, e.invoiceOf(l), string(l.TLD), l.Operation.String(), undoing(&l.Product), unlessZero(l.Years), l.Class,
-			l.ServiceFrom.String(), l.ServiceFrom.Add(serviceMonths(&l.Product)-1).String(), strconv.FormatInt(l.Quantity, 10), e.amount(l.UnitMinor, l.Currency),
-			e.amount(l.SumMinor, l.Currency), l.Text)
+			l.ServiceFrom.String(), l.ServiceFrom.Add(serviceMonths(&l.Product)-1).String(), strconv.FormatInt(l.Quantity, 10), e.amount(l.UnitPrice, l.Currency),
+			e.amount(l.Sum, l.Currency), l.Text)
 	})
 }
 
@@ -135,10 +136,10 @@ func (e *export) balances() {
 			name = cmp.Or(name, r.Name)
 		}
 		return !e.covers(a.Registrar) || e.row(
-			a.Month.String(), string(a.Registrar), name, a.Currency, e.amount(a.OpeningMinor, a.Currency), e.amount(a.PaymentsMinor, a.Currency),
-			e.amount(a.ChargesMinor, a.Currency), e.amount(a.CreditNotesMinor, a.Currency),
-			e.amount(a.TaxMinor, a.Currency), e.amount(a.ReservedMinor, a.Currency), e.amount(a.ClosingMinor, a.Currency), i.Number,
-			e.amount(i.TaxMinor, a.Currency), string(i.Details.Tax.Category), i.Details.Party.TaxNumber)
+			a.Month.String(), string(a.Registrar), name, a.Currency, e.amount(a.Opening, a.Currency), e.amount(a.Payments, a.Currency),
+			e.amount(a.Charges, a.Currency), e.amount(a.CreditNotes, a.Currency),
+			e.amount(a.TaxAmount, a.Currency), e.amount(a.Reserved, a.Currency), e.amount(a.Closing, a.Currency), i.Number,
+			e.amount(i.TaxAmount, a.Currency), string(i.Details.Tax.Category), i.Details.Party.TaxNumber)
 	})
 }
 
@@ -149,18 +150,18 @@ func (e *export) revenue() {
 		tld      registry.DomainName
 		month    registry.Month
 	}
-	sums := map[period]int64{}
+	sums := map[period]money.Amount{}
 	e.tx.EachBillingLine(e.closed.Month, func(l *store.BillingLine) bool {
 		if isRevenue(l) && e.covers(l.Registrar) {
 			months := int64(serviceMonths(&l.Product))
 			unit := e.closed.Unit(l.Currency)
-			whole := unit.Cut(l.SumMinor)
+			whole := l.Sum.Cut(unit)
 			for n := range months {
 				p := period{l.Currency, l.TLD, l.ServiceFrom.Add(int(n))}
-				sums[p] = registry.Sum(sums[p], unit.ShareDown(whole, n+1, months), -unit.ShareDown(whole, n, months))
+				sums[p] = sums[p].Plus(whole.ShareDown(n+1, months, unit)).Minus(whole.ShareDown(n, months, unit))
 			}
 			first := period{l.Currency, l.TLD, l.ServiceFrom}
-			sums[first] = registry.Sum(sums[first], l.SumMinor, -whole) // an old price may have a fraction
+			sums[first] = sums[first].Plus(l.Sum).Minus(whole) // an old price may have a fraction
 		}
 		return e.ctx.Err() == nil
 	})
@@ -184,7 +185,7 @@ func (e *export) rows() {
 		at := calendar.In(countsAt(calendar, r, e.closed.Month)).Format(time.RFC3339)
 		return line.Group == store.LinesReserved || !e.covers(line.Registrar) || e.row(
 			unlessZero(r.Number), at, string(line.Registrar), r.Currency, cmp.Or(r.Invoice, e.directInvoiceOf(r), e.invoiceOf(&line)), r.Kind.String(), cmp.Or(r.Object, r.Request),
-			unlessZero(r.Years), line.Class, begins, e.amount(line.SumMinor, r.Currency), unlessZero(r.Undoes), r.Reference, r.Text)
+			unlessZero(r.Years), line.Class, begins, e.amount(line.Sum, r.Currency), unlessZero(r.Undoes), r.Reference, r.Text)
 	}
 	entered := func(r *store.LedgerRow) bool { return r.Number <= e.closed.LastRow && (r.CountsIn != 0 || write(r)) }
 	if e.only == "" {

@@ -15,6 +15,7 @@ import (
 	"cadastre/query/texts"
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -82,7 +83,7 @@ func refuse(code registry.Code, field, value, reason string) error {
 func Summary(i *store.Invoice) Invoice {
 	s := Invoice{
 		Number: i.Number, Type: TypeInvoice, Registrar: string(i.Registrar), Month: i.Month.String(), IssuedOn: i.Day().Format(time.DateOnly), Currency: i.Currency,
-		Net: i.Unit.Format(i.NetMinor), Tax: i.Unit.Format(i.TaxMinor), Total: i.Unit.Format(i.GrossMinor()), Due: i.Unit.Format(i.DueMinor),
+		Net: i.Net.FormatIn(i.Unit), Tax: i.TaxAmount.FormatIn(i.Unit), Total: i.Gross().FormatIn(i.Unit), Due: i.Due.FormatIn(i.Unit),
 		Corrects: i.Corrects, Recovered: i.IsRecovered,
 	}
 	if i.Direct != nil {
@@ -91,9 +92,9 @@ func Summary(i *store.Invoice) Invoice {
 	switch s.Undoes = i.Undoes; {
 	case i.Registrar == "":
 		s.Type = TypeVoid
-	case i.GrossMinor() < 0:
+	case i.Gross().IsNegative():
 		s.Type = TypeCreditNote
-	case i.DueMinor > 0:
+	case i.Due.IsPositive():
 		s.DueOn = i.DueAt().Format(time.DateOnly)
 	}
 	return s
@@ -128,17 +129,17 @@ func DocumentOf(tx *store.ReadTx, i *store.Invoice) (*InvoiceDocument, error) {
 	}
 	d := &InvoiceDocument{
 		Invoice: Summary(i), Seller: partyOf(&settings.Seller), Buyer: detailsOf(&i.Details), Language: settings.Language, Texts: textsOf(settings.Texts),
-		Prepaid:          i.Unit.Format(registry.Sum(max(0, i.GrossMinor()), -i.DueMinor)),
+		Prepaid:          i.Gross().AtLeastZero().Minus(i.Due).FormatIn(i.Unit),
 		PaymentReference: registry.PaymentReference(i.Registrar), BankAccounts: []BillingBankAccount{}, Footer: append([]string{}, settings.Footer...),
 		Letterhead: settings.Revision, Logo: settings.Logo,
 	}
 	if i.Direct == nil || i.Corrects != "" {
 		d.Lines = linesOf(tx, i, d.Locale())
 	}
-	d.ConvertedTax = converted(i, i.TaxMinor)
+	d.ConvertedTax = converted(i, i.TaxAmount)
 	if len(i.Sums) > 1 {
 		for _, s := range i.Sums {
-			d.Taxes = append(d.Taxes, InvoiceTax{Tax: taxOf(s.Tax), Net: i.Unit.Format(s.NetMinor), Amount: i.Unit.Format(s.TaxMinor)})
+			d.Taxes = append(d.Taxes, InvoiceTax{Tax: taxOf(s.Tax), Net: s.Net.FormatIn(i.Unit), Amount: s.TaxAmount.FormatIn(i.Unit)})
 		}
 	}
 	for _, a := range settings.BankAccounts {
@@ -171,13 +172,13 @@ func linesOf(tx *store.ReadTx, i *store.Invoice, l texts.Locale) []InvoiceLine {
 		}
 		quantities[taxedLine{p, at}] += quantity
 	}
-	addWhole := func(p store.Product, of store.TaxedSum, netMinor int64) {
-		p.UnitMinor = max(netMinor, -netMinor)
-		add(p, of, cmp.Or(int64(cmp.Compare(netMinor, 0)), -1))
+	addWhole := func(p store.Product, of store.TaxedSum, net money.Amount) {
+		p.UnitPrice = net.Abs()
+		add(p, of, cmp.Or(int64(net.Sign()), -1))
 	}
 	if i.Corrects != "" {
 		for _, s := range sums {
-			addWhole(store.Product{Row: i.Sequence, Text: i.Text}, s, s.NetMinor)
+			addWhole(store.Product{Row: i.Sequence, Text: i.Text}, s, s.Net)
 		}
 	} else {
 		eachLineOf(tx, i, add, addWhole)
@@ -185,18 +186,18 @@ func linesOf(tx *store.ReadTx, i *store.Invoice, l texts.Locale) []InvoiceLine {
 	for at, s := range sums { // the closing gives back no more than credit notes have left
 		for _, line := range order {
 			if line.sum == at {
-				s.NetMinor = registry.Sum(s.NetMinor, -registry.Times(line.UnitMinor, quantities[line]))
+				s.Net = s.Net.Minus(line.UnitPrice.Times(quantities[line]))
 			}
 		}
-		if s.NetMinor != 0 && i.Undoes != "" {
-			addWhole(store.Product{Row: i.Sequence, Text: l.Text("product.adjustment")}, s, s.NetMinor)
+		if !s.Net.IsZero() && i.Undoes != "" {
+			addWhole(store.Product{Row: i.Sequence, Text: l.Text("product.adjustment")}, s, s.Net)
 		}
 	}
 	lines := make([]InvoiceLine, len(order))
 	for n, line := range order {
 		quantity := quantities[line]
 		lines[n] = InvoiceLine{
-			Description: describe(l, &line.Product), Quantity: quantity, UnitPrice: i.Unit.Format(line.UnitMinor), Sum: i.Unit.Format(registry.Times(line.UnitMinor, quantity)),
+			Description: describe(l, &line.Product), Quantity: quantity, UnitPrice: line.UnitPrice.FormatIn(i.Unit), Sum: line.UnitPrice.Times(quantity).FormatIn(i.Unit),
 		}
 		if len(sums) > 1 {
 			lines[n].Tax = new(taxOf(sums[line.sum].Tax))
@@ -208,7 +209,7 @@ func linesOf(tx *store.ReadTx, i *store.Invoice, l texts.Locale) []InvoiceLine {
 // eachLineOf calls charged with the quantity of each line that a closing has put on the document, and
 // billed with each net amount that it has taken off, because a recovered document had it.
 func eachLineOf(tx *store.ReadTx, i *store.Invoice,
-	charged func(p store.Product, of store.TaxedSum, quantity int64), billed func(p store.Product, of store.TaxedSum, netMinor int64),
+	charged func(p store.Product, of store.TaxedSum, quantity int64), billed func(p store.Product, of store.TaxedSum, net money.Amount),
 ) {
 	booked := bookingsOf(tx, i.Registrar, i.Currency, i.Month)
 	tx.AccountLinesAfter(i.Month, i.Registrar, i.Currency, nil, func(_ []byte, line *store.BillingLine) bool {
@@ -224,7 +225,7 @@ func eachLineOf(tx *store.ReadTx, i *store.Invoice,
 			recovered, _ := tx.InvoiceAt(line.Row)
 			for _, s := range cmp.Or(recovered, &store.Invoice{}).TaxedSums() {
 				if booked.closed.Booked.Of(s.SoldIn, s.Tax).Invoice == i.Sequence {
-					billed(line.Product, s, -s.NetMinor)
+					billed(line.Product, s, s.Net.Neg())
 				}
 			}
 		}

@@ -58,7 +58,7 @@ func TestStatementBeginsWithTheClosedBalance(t *testing.T) {
 			kinds = append(kinds, e.Kind.String())
 			return nil
 		})
-		if s.OpeningMinor != 8949 || s.ClosingMinor != 8949-2321 || fmt.Sprint(kinds) != "[tax]" {
+		if s.Opening.Minor() != 8949 || s.Closing.Minor() != 8949-2321 || fmt.Sprint(kinds) != "[tax]" {
 			t.Errorf("%+v with %v", s, kinds)
 		}
 		return err

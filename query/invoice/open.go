@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -28,7 +29,7 @@ type account struct {
 // Open returns the unpaid invoices of a registrar, or of all if id is empty, the oldest first.
 // Payments settle the oldest invoices of their account; a credit note settles the one that it names.
 func Open(tx *store.ReadTx, id registry.RegistrarID) []OpenInvoice {
-	books, paidSince := tx.Books(), map[account]int64{}
+	books, paidSince := tx.Books(), map[account]money.Amount{}
 	open := []OpenInvoice{}
 	if books.LastInvoice == 0 {
 		return open
@@ -36,15 +37,15 @@ func Open(tx *store.ReadTx, id registry.RegistrarID) []OpenInvoice {
 	tx.AccountRowsAfter(store.AccountBank, books.LastRow, func(row *store.LedgerRow) bool {
 		payer, _ := row.Registrar()
 		if row.From == store.AccountBank {
-			paidSince[account{payer, row.Currency}] = registry.Sum(paidSince[account{payer, row.Currency}], row.AmountMinor)
+			paidSince[account{payer, row.Currency}] = paidSince[account{payer, row.Currency}].Plus(row.Amount)
 		} else {
-			paidSince[account{payer, row.Currency}] = registry.Sum(paidSince[account{payer, row.Currency}], -row.AmountMinor)
+			paidSince[account{payer, row.Currency}] = paidSince[account{payer, row.Currency}].Minus(row.Amount)
 		}
 		return true
 	})
 	for owner, currency, found := tx.AccountAfter(id, ""); found && (id == "" || owner == id); owner, currency, found = tx.AccountAfter(owner, currency) {
 		closed, _ := tx.AccountMonth(owner, currency, books.Closed)
-		if owed := registry.Sum(tx.BilledMinor(owner, currency), -closed.PaidMinor, -paidSince[account{owner, currency}]); owed > 0 {
+		if owed := tx.Billed(owner, currency).Minus(closed.Paid).Minus(paidSince[account{owner, currency}]); owed.IsPositive() {
 			open = append(open, openOf(tx, account{owner, currency}, owed)...)
 		}
 	}
@@ -54,20 +55,20 @@ func Open(tx *store.ReadTx, id registry.RegistrarID) []OpenInvoice {
 	return open
 }
 
-func openOf(tx *store.ReadTx, a account, owed int64) (open []OpenInvoice) {
-	credited, today := map[string]int64{}, tx.Calendar().Day(tx.Now())
+func openOf(tx *store.ReadTx, a account, owed money.Amount) (open []OpenInvoice) {
+	credited, today := map[string]money.Amount{}, tx.Calendar().Day(tx.Now())
 	tx.InvoicesBack(a.id, func(i *store.Invoice) bool {
-		if i.GrossMinor() < 0 {
-			credited[i.Named()] = registry.Sum(credited[i.Named()], -i.GrossMinor())
+		if i.Gross().IsNegative() {
+			credited[i.Named()] = credited[i.Named()].Minus(i.Gross())
 		}
-		if part := registry.Least(owed, registry.Sum(i.GrossMinor(), -credited[i.Number])); part > 0 && i.Currency == a.currency {
-			owed = registry.Sum(owed, -part)
+		if part := money.Min(owed, i.Gross().Minus(credited[i.Number])); part.IsPositive() && i.Currency == a.currency {
+			owed = owed.Minus(part)
 			open = append(open, OpenInvoice{
 				Number: i.Number, Registrar: string(a.id), DueOn: i.DueAt().Format(time.DateOnly), DaysOverdue: max(0, int(today.Sub(i.DueAt())/(24*time.Hour))),
-				Currency: i.Currency, Total: i.Unit.Format(i.GrossMinor()), Open: i.Unit.Format(part),
+				Currency: i.Currency, Total: i.Gross().FormatIn(i.Unit), Open: part.FormatIn(i.Unit),
 			})
 		}
-		return owed > 0
+		return owed.IsPositive()
 	})
 	return open
 }

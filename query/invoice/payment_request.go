@@ -58,7 +58,7 @@ type RequestPayment struct {
 // StateOf returns the state of a request that stands so.
 func StateOf(p *registry.PaymentRequest, s house.Standing) string {
 	switch {
-	case s.DueMinor > 0:
+	case s.Due.IsPositive():
 		return RequestUnpaid
 	case s.IsCovered() || p.Has(registry.ItemInReview):
 		return RequestPaid
@@ -74,7 +74,7 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 	bill, amount, calendar := BillOf(tx, p), registry.UnitOf(p.Currency).Format, tx.Calendar()
 	r := PaymentRequest{
 		Reference: p.Reference, State: StateOf(p, bill.Standing), Contact: string(p.Contact), Application: p.Application, Currency: p.Currency,
-		CreatedOn: calendar.Day(p.CreatedAt).Format(time.DateOnly), Due: amount(bill.DueMinor), Balance: amount(p.BalanceMinor()),
+		CreatedOn: calendar.Day(p.CreatedAt).Format(time.DateOnly), Due: amount(bill.Due.Minor()), Balance: amount(p.BalanceMinor()),
 		Payments: []RequestPayment{}, Invoices: []Invoice{},
 	}
 	if r.State == RequestUnpaid {
@@ -92,9 +92,9 @@ func RequestOf(tx *store.ReadTx, p *registry.PaymentRequest) PaymentRequest {
 	}
 	for _, row := range tx.RequestPayments(p.Reference) {
 		if row.To == store.AccountBank {
-			row.AmountMinor = -row.AmountMinor
+			row.Amount = row.Amount.Neg()
 		}
-		r.Payments = append(r.Payments, RequestPayment{row.Number, cmp.Or(row.BookedOn, calendar.Day(row.At)).Format(time.DateOnly), amount(row.AmountMinor), row.Reference})
+		r.Payments = append(r.Payments, RequestPayment{row.Number, cmp.Or(row.BookedOn, calendar.Day(row.At)).Format(time.DateOnly), amount(row.Amount.Minor()), row.Reference})
 	}
 	for _, i := range tx.RequestInvoices(p.Reference) {
 		r.Invoices = append(r.Invoices, Summary(i))

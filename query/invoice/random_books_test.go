@@ -16,6 +16,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/invoice"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 	"cadastre/test/size"
 )
@@ -131,7 +132,7 @@ func (b *randomBooks) live(day int, switchesInvoices bool) {
 	}
 	b.view(func(tx *store.ReadTx) error {
 		for _, currency := range currencies() {
-			if balance := tx.BalanceMinor(store.RegistrarAccount("prepaid"), currency); balance < 0 {
+			if balance := tx.AccountBalance(store.RegistrarAccount("prepaid"), currency).Minor(); balance < 0 {
 				return fmt.Errorf("on %s the prepaid account has %d %s", b.now, balance, currency)
 			}
 		}
@@ -222,7 +223,7 @@ func (b *randomBooks) credit(id registry.RegistrarID) {
 	var left int64
 	b.view(func(tx *store.ReadTx) error {
 		tx.InvoicesBack(id, func(i *store.Invoice) bool {
-			if rest := tx.ReturnableMinor(i); rest > 0 {
+			if rest := tx.Returnable(i).Minor(); rest > 0 {
 				oldest, left = i, rest
 			}
 			return true
@@ -239,13 +240,13 @@ func TestTaxOfSalesAndUndoingsAddsUpToNothing(t *testing.T) {
 	for _, seed := range size.Of([]uint64{1}, []uint64{0, 1}) {
 		b := newRandomBooks(t, seed)
 		b.view(func(tx *store.ReadTx) error {
-			tx.EachBalance(func(account store.Account, currency string, minor int64) {
+			tx.EachBalance(func(account store.Account, currency string, balance money.Amount) {
 				want := map[store.Account]int64{store.RegistrarAccount("prepaid"): b.paid[currency], store.AccountBank: -b.paid[currency]}[account]
 				if account == store.AccountRevenue && currency == "EUR" {
-					want = -tx.Balance("both")
+					want = tx.Balance("both").Neg().Minor()
 				}
-				if minor != want && account != store.RegistrarAccount("both") {
-					t.Errorf("seed %d: all is undone, and %s has %d %s, want %d", seed, account, minor, currency, want)
+				if balance.Minor() != want && account != store.RegistrarAccount("both") {
+					t.Errorf("seed %d: all is undone, and %s has %d %s, want %d", seed, account, balance.Minor(), currency, want)
 				}
 			})
 			return nil

@@ -73,12 +73,12 @@ func (u *ublTotals) sums() (sums []*fsmpb.RecoveredSum, err error) {
 	}
 	for _, s := range u.Subtotals {
 		tax, noRate := (&BillingTax{Category: s.Category, Rate: s.Rate, Note: s.Note}).message()
-		net, noNet := registry.ParseAmount(s.Net, u.Currency)
+		netMinor, noNet := registry.ParseAmount(s.Net, u.Currency)
 		taxMinor, noTax := registry.ParseAmount(s.Tax, u.Currency)
 		if u.XMLName.Local == "CreditNote" {
-			net, taxMinor = -net, -taxMinor
+			netMinor, taxMinor = -netMinor, -taxMinor
 		}
-		sums, err = append(sums, &fsmpb.RecoveredSum{Tax: tax, NetMinor: net, TaxMinor: taxMinor}), errors.Join(err, noRate, noNet, noTax)
+		sums, err = append(sums, &fsmpb.RecoveredSum{Tax: tax, NetMinor: netMinor, TaxMinor: taxMinor}), errors.Join(err, noRate, noNet, noTax)
 	}
 	return sums, err
 }
@@ -91,9 +91,9 @@ func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 	issued, noDate := time.Parse(time.DateOnly, u.IssueDate)
 	due, noDueDate := time.Parse(time.DateOnly, cmp.Or(u.DueDate, u.IssueDate))
 	sums, noRate := u.sums()
-	net, noNet := registry.ParseAmount(u.Net, u.Currency)
+	netMinor, noNet := registry.ParseAmount(u.Net, u.Currency)
 	taxMinor, noTax := registry.ParseAmount(cmp.Or(u.Taxes...), u.Currency)
-	payable, noPayable := registry.ParseAmount(u.Payable, u.Currency)
+	payableMinor, noPayable := registry.ParseAmount(u.Payable, u.Currency)
 	unreadable := errors.Join(notXML, notExact, noDate, noDueDate, noRate, noNet, noTax, noPayable)
 	if unreadable != nil || u.Registrar == "" || due.Before(issued) || registry.InvoiceSequence(u.Number) == 0 {
 		return nil, refuse(registry.CodeParameterSyntax, "file", "", "this is not the whole UBL file of an invoice or credit note of this registry")
@@ -101,7 +101,7 @@ func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 	c := &fsmpb.RecoveredInvoice{
 		Number: u.Number, Registrar: u.Registrar, Currency: u.Currency, Month: u.Start[:min(len(u.Start), len("2027-03"))], Corrects: u.Corrects,
 		IssuedAtMs: issued.UnixMilli(), TermsDays: uint32(due.Sub(issued) / (24 * time.Hour)), Tax: sums[0].GetTax(),
-		NetMinor: net, TaxMinor: taxMinor, DueMinor: payable, PaymentRequest: u.Request, SaleDigest: u.saleDigest(),
+		NetMinor: netMinor, TaxMinor: taxMinor, DueMinor: payableMinor, PaymentRequest: u.Request, SaleDigest: u.saleDigest(),
 	}
 	if len(sums) > 1 {
 		c.Sums = sums
@@ -113,7 +113,7 @@ func ParseUBL(file []byte) (*fsmpb.RecoveredInvoice, error) {
 		c.TaxCurrency, c.ExchangeRate = u.TaxCurrency, strings.TrimSuffix(rate, " "+u.TaxCurrency)
 	}
 	if u.XMLName.Local == "CreditNote" {
-		c.NetMinor, c.TaxMinor, c.DueMinor = -net, -taxMinor, 0
+		c.NetMinor, c.TaxMinor, c.DueMinor = -netMinor, -taxMinor, 0
 	}
 	if c.GetCorrects() != "" && len(u.Credited) > 0 {
 		c.Text = u.Credited[0]

@@ -70,7 +70,7 @@ func (v SiteCustomer) Invoices(p *registry.PaymentRequest) []*store.Invoice {
 
 // Document returns one of those or, without a number, the unpaid request itself. It is nil if there is none.
 func (v SiteCustomer) Document(p *registry.PaymentRequest, number string) (*InvoiceDocument, error) {
-	if b := v.Bill(p); number == "" && b.DueMinor > 0 {
+	if b := v.Bill(p); number == "" && b.Due.IsPositive() {
 		return b.Document(v.tx, p), nil
 	}
 	for _, i := range v.Invoices(p) {

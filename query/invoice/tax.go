@@ -10,6 +10,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/texts"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -82,13 +83,13 @@ func taxChangeMessages(changes []BillingTaxChange) (all []*fsmpb.BillingTaxChang
 }
 
 // converted returns an amount of a document in its TaxCurrency, nil if it states none.
-func converted(i *store.Invoice, minor int64) *ConvertedTax {
+func converted(i *store.Invoice, sum money.Amount) *ConvertedTax {
 	rate, isRate := new(big.Rat).SetString(i.ExchangeRate)
 	if !isRate {
 		return nil
 	}
 	decimals := registry.UnitOf(i.TaxCurrency).Decimals()
-	amount := rate.Mul(rate, big.NewRat(registry.InThousandths(minor), 1000)).FloatString(decimals)
+	amount := rate.Mul(rate, big.NewRat(sum.Thousandths(), 1000)).FloatString(decimals)
 	if strings.Trim(amount, "-0.") == "" {
 		amount = strings.TrimPrefix(amount, "-")
 	}
@@ -142,13 +143,13 @@ func (e *export) taxes() {
 		"tax_currency", "exchange_rate", "converted_tax")
 	write := func(i *store.Invoice, sums store.TaxedSums) bool {
 		for _, s := range sums {
-			tax, home := taxOf(s.Tax), cmp.Or(converted(i, s.TaxMinor), &ConvertedTax{})
+			tax, home := taxOf(s.Tax), cmp.Or(converted(i, s.TaxAmount), &ConvertedTax{})
 			if i.Corrects != "" {
 				s.SoldIn = e.tx.SoldIn(i)
 			}
 			if tax.Category != "" && e.covers(i.Registrar) {
 				e.row(e.closed.Month.String(), string(i.Registrar), i.Currency, i.Number, i.Named(), s.SoldIn.String(), tax.Category, tax.Rate,
-					registry.FormatAmount(s.NetMinor, i.Currency), registry.FormatAmount(s.TaxMinor, i.Currency), home.Currency, home.Rate, home.Amount)
+					s.Net.Format(i.Currency), s.TaxAmount.Format(i.Currency), home.Currency, home.Rate, home.Amount)
 			}
 		}
 		return e.err == nil

@@ -110,7 +110,7 @@ func TestResumeWithSeveralRates(t *testing.T) {
 	w.close(registry.MonthOf(w.now).Add(-2))
 	w.close(registry.MonthOf(w.now).Add(-1))
 	w.view(func(tx *store.ReadTx) error {
-		if last, balance := tx.Books().LastInvoice, tx.Balance("acme"); last != 2 || balance != 0 {
+		if last, balance := tx.Books().LastInvoice, tx.Balance("acme").Minor(); last != 2 || balance != 0 {
 			t.Errorf("there are %d documents, and the account has %d", last, balance)
 		}
 		return nil

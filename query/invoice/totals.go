@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/billing"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -41,14 +42,14 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	if !isClosed {
 		return nil, errNotClosed(month)
 	}
-	type sum struct{ payments, charges, invoiced, tax, due int64 }
+	type sum struct{ payments, charges, invoiced, tax, due money.Amount }
 	sums, end := map[string]sum{}, tx.Calendar().End(month)
 	eachAccount(tx, &closed, func(a *store.AccountMonth) bool {
 		s := sums[a.Currency]
-		s.payments, s.charges = registry.Sum(s.payments, a.PaymentsMinor), registry.Sum(s.charges, a.ChargesMinor)
+		s.payments, s.charges = s.payments.Plus(a.Payments), s.charges.Plus(a.Charges)
 		for _, booked := range tx.TaxedMonth(a.Registrar, a.Currency, month).Booked {
 			if booked.Invoice == 0 {
-				s.tax = registry.Sum(s.tax, booked.TaxMinor)
+				s.tax = s.tax.Plus(booked.TaxAmount)
 			}
 		}
 		sums[a.Currency] = s
@@ -56,7 +57,7 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	})
 	tx.InvoicesOf(month, func(i *store.Invoice) bool {
 		if s := sums[i.Currency]; i.Direct != nil && i.Corrects == "" || !i.IsRecovered && !i.IssuedAt.Before(end) { // the others are corrections by staff
-			s.invoiced, s.tax, s.due = registry.Sum(s.invoiced, i.NetMinor), registry.Sum(s.tax, i.TaxMinor), registry.Sum(s.due, i.DueMinor)
+			s.invoiced, s.tax, s.due = s.invoiced.Plus(i.Net), s.tax.Plus(i.TaxAmount), s.due.Plus(i.Due)
 			sums[i.Currency] = s
 		}
 		return true
@@ -64,8 +65,8 @@ func ReadTotals(tx *store.ReadTx, month registry.Month) (*MonthTotals, error) {
 	t := emptyTotals(tx, month)
 	t.Accounts, t.Invoices = closed.Accounts, closed.Invoices
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
-		s, text := sums[currency], closed.Unit(currency).Format
-		t.Totals = append(t.Totals, CurrencyTotals{currency, text(s.payments), text(s.charges), text(s.invoiced), text(s.tax), text(s.due)})
+		s, unit := sums[currency], closed.Unit(currency)
+		t.Totals = append(t.Totals, CurrencyTotals{currency, s.payments.FormatIn(unit), s.charges.FormatIn(unit), s.invoiced.FormatIn(unit), s.tax.FormatIn(unit), s.due.FormatIn(unit)})
 	}
 	return t, nil
 }

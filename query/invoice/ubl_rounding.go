@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // roundingNote begins the note that has the exact amounts. ParseUBL reads it, so it must not change.
@@ -21,19 +22,19 @@ type ublRounding struct {
 	payable, amount string
 }
 
-func toTwoDecimals(minor int64) int64 { return registry.Hundredths.Share(minor, 1, 1) }
+func toTwoDecimals(amount money.Amount) money.Amount { return amount.Share(1, 1, registry.Hundredths) }
 
-// ownMinor reads an amount that this package wrote.
-func ownMinor(text, currency string) int64 {
+// ownAmount reads an amount that this package wrote.
+func ownAmount(text, currency string) money.Amount {
 	minor, _ := registry.ParseAmount(text, currency)
-	return minor
+	return money.Of(minor)
 }
 
 // hasThirdDecimals reports whether any amount but a unit price has more decimals than EN 16931 allows.
 func (d *InvoiceDocument) hasThirdDecimals() bool {
-	isFine := func(text string) bool { return registry.HasThirdDecimal(ownMinor(text, d.Invoice.Currency)) }
+	isFine := func(text string) bool { return registry.HasThirdDecimal(ownAmount(text, d.Invoice.Currency).Minor()) }
 	home := cmp.Or(d.ConvertedTax, &ConvertedTax{})
-	return isFine(d.Invoice.Due) || registry.HasThirdDecimal(ownMinor(home.Amount, home.Currency)) ||
+	return isFine(d.Invoice.Due) || registry.HasThirdDecimal(ownAmount(home.Amount, home.Currency).Minor()) ||
 		slices.ContainsFunc(d.Lines, func(l InvoiceLine) bool { return isFine(l.Sum) }) ||
 		slices.ContainsFunc(d.Breakdown(), func(t InvoiceTax) bool { return isFine(t.Amount) })
 }
@@ -45,32 +46,32 @@ func (d *InvoiceDocument) rounded() (*InvoiceDocument, ublRounding) {
 		return d, ublRounding{}
 	}
 	currency, r := d.Invoice.Currency, *d
-	round := func(text string) int64 { return toTwoDecimals(ownMinor(text, currency)) }
-	format := registry.UnitOf(currency).Format
+	round := func(text string) money.Amount { return toTwoDecimals(ownAmount(text, currency)) }
+	format := func(amount money.Amount) string { return amount.Format(currency) }
 	r.Lines, r.Taxes = slices.Clone(d.Lines), slices.Clone(d.Breakdown())
-	sums := map[BillingTax]int64{}
+	sums := map[BillingTax]money.Amount{}
 	for n, line := range d.Lines {
 		tax := *cmp.Or(line.Tax, &d.Buyer.Tax)
 		before := toTwoDecimals(sums[tax])
-		sums[tax] = registry.Sum(sums[tax], ownMinor(line.Sum, currency))
-		r.Lines[n].Sum = format(registry.Sum(toTwoDecimals(sums[tax]), -before))
+		sums[tax] = sums[tax].Plus(ownAmount(line.Sum, currency))
+		r.Lines[n].Sum = format(toTwoDecimals(sums[tax]).Minus(before))
 	}
-	var net, tax int64
+	var net, tax money.Amount
 	for n, t := range d.Breakdown() {
 		r.Taxes[n].Net, r.Taxes[n].Amount = format(round(t.Net)), format(round(t.Amount))
-		net, tax = registry.Sum(net, round(t.Net)), registry.Sum(tax, round(t.Amount))
+		net, tax = net.Plus(round(t.Net)), tax.Plus(round(t.Amount))
 	}
-	total, prepaid := registry.Sum(net, tax), round(d.Prepaid)
+	total, prepaid := net.Plus(tax), round(d.Prepaid)
 	r.Invoice.Net, r.Invoice.Tax, r.Invoice.Total, r.Prepaid = format(net), format(tax), format(total), format(prepaid)
 	if home := d.ConvertedTax; home != nil {
-		r.ConvertedTax = &ConvertedTax{home.Currency, home.Rate, registry.FormatAmount(toTwoDecimals(ownMinor(home.Amount, home.Currency)), home.Currency)}
+		r.ConvertedTax = &ConvertedTax{home.Currency, home.Rate, toTwoDecimals(ownAmount(home.Amount, home.Currency)).Format(home.Currency)}
 	}
 	// What is due is rounded up, so that a buyer who pays by the file leaves nothing open.
-	payable := registry.Hundredths.Cut(registry.Sum(ownMinor(d.Invoice.Due, currency), registry.FromThousandths(9)))
+	payable := ownAmount(d.Invoice.Due, currency).Plus(money.Of(registry.FromThousandths(9))).Cut(registry.Hundredths)
 	if d.IsCreditNote() {
-		total, payable = -total, -round(d.Invoice.Total)
+		total, payable = total.Neg(), round(d.Invoice.Total).Neg()
 	}
-	return &r, ublRounding{note: d.exactNote(), payable: format(payable), amount: format(registry.Sum(payable, prepaid, -total))}
+	return &r, ublRounding{note: d.exactNote(), payable: format(payable), amount: format(payable.Plus(prepaid).Minus(total))}
 }
 
 // exactNote has the net amount and the tax of each rate, in the order of the breakdown, and the totals.
@@ -97,14 +98,14 @@ func (u *ublTotals) restoreExact() error {
 	if len(rates) != len(u.Subtotals) || due == nil {
 		return errors.New("the note lacks exact amounts")
 	}
-	var net, tax int64
+	var net, tax money.Amount
 	for n, rate := range rates {
-		s, exactNet, exactTax := &u.Subtotals[n], ownMinor(rate[1], u.Currency), ownMinor(rate[2], u.Currency)
-		if toTwoDecimals(exactNet) != ownMinor(s.Net, u.Currency) || toTwoDecimals(exactTax) != ownMinor(s.Tax, u.Currency) {
+		s, exactNet, exactTax := &u.Subtotals[n], ownAmount(rate[1], u.Currency), ownAmount(rate[2], u.Currency)
+		if toTwoDecimals(exactNet) != ownAmount(s.Net, u.Currency) || toTwoDecimals(exactTax) != ownAmount(s.Tax, u.Currency) {
 			return errors.New("the note has other amounts than the document")
 		}
-		s.Net, s.Tax, net, tax = rate[1], rate[2], registry.Sum(net, exactNet), registry.Sum(tax, exactTax)
+		s.Net, s.Tax, net, tax = rate[1], rate[2], net.Plus(exactNet), tax.Plus(exactTax)
 	}
-	u.Net, u.Taxes, u.Payable = registry.FormatAmount(net, u.Currency), []string{registry.FormatAmount(tax, u.Currency)}, due[1]
+	u.Net, u.Taxes, u.Payable = net.Format(u.Currency), []string{tax.Format(u.Currency)}, due[1]
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"cadastre/query/report"
-	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -20,36 +20,36 @@ func (a *Account) Month(month report.Month) Month {
 			return m
 		}
 		if m.Month < month {
-			return Month{Month: month, After: m.Last, Last: m.Last, OpeningMinor: m.ClosingMinor, ClosingMinor: m.ClosingMinor}
+			return Month{Month: month, After: m.Last, Last: m.Last, Opening: m.Closing, Closing: m.Closing}
 		}
 	}
 	return Month{Month: month}
 }
 
-// ClosingMinor returns the balance at the end of one of the last RetainedDays days.
-func (a *Account) ClosingMinor(day time.Time) int64 {
+// Closing returns the balance at the end of one of the last RetainedDays days.
+func (a *Account) Closing(day time.Time) money.Amount {
 	for _, d := range a.Days {
 		if d.Begin.After(day) {
-			return d.OpeningMinor
+			return d.Opening
 		}
 	}
-	return a.BalanceMinor
+	return money.Of(a.BalanceMinor)
 }
 
-// DailySpendMinor returns the average spending per day; for a younger account, since its first
+// DailySpend returns the average spending per day; for a younger account, since its first
 // entry.
-func (a *Account) DailySpendMinor(now time.Time) int64 {
+func (a *Account) DailySpend(now time.Time) money.Amount {
 	if len(a.Days) == 0 {
-		return 0
+		return money.Amount{}
 	}
 	today := now.Truncate(24 * time.Hour)
-	days, spent := min(spendingWindowDays, max(0, int(today.Sub(a.Days[0].Begin).Hours()/24))+1), int64(0)
+	days, spent := min(spendingWindowDays, max(0, int(today.Sub(a.Days[0].Begin).Hours()/24))+1), money.Amount{}
 	for _, d := range a.Days {
 		if d.Begin.After(today.AddDate(0, 0, -days)) {
-			spent = registry.Sum(spent, d.SpentMinor)
+			spent = spent.Plus(d.Spent)
 		}
 	}
-	return registry.InHundredths(spent) / int64(days)
+	return money.Of(spent.Hundredths() / int64(days))
 }
 
 // After calls fn for the entries after the row of the number, oldest first, until it returns false.
@@ -62,8 +62,8 @@ func (a *Account) After(tx *store.ReadTx, number uint64, fn func(*report.Entry) 
 		if row.Number > a.Last || row.Currency != a.currency {
 			return row.Number <= a.Last
 		}
-		from.balanceMinor = registry.Sum(from.balanceMinor, a.changeMinor(row))
-		return row.Number <= number || fn(&report.Entry{LedgerRow: row, ChangeMinor: a.changeMinor(row), BalanceMinor: from.balanceMinor})
+		from.balance = from.balance.Plus(a.change(row))
+		return row.Number <= number || fn(&report.Entry{LedgerRow: row, Change: a.change(row), Balance: from.balance})
 	})
 }
 
@@ -71,7 +71,7 @@ func (a *Account) After(tx *store.ReadTx, number uint64, fn func(*report.Entry) 
 // false. With a kind other than 0 it leaves out the stretches that have none of it.
 func (a *Account) Before(tx *store.ReadTx, number uint64, kind store.LedgerKind, fn func(*report.Entry) bool) {
 	for i, goOn := a.markAfter(number), true; i >= 0 && goOn; i-- {
-		from, end := mark{a.Last, a.BalanceMinor, a.kinds}, uint64(0)
+		from, end := mark{a.Last, money.Of(a.BalanceMinor), a.kinds}, uint64(0)
 		if i < len(a.marks) {
 			from = a.marks[i]
 		}
@@ -85,8 +85,8 @@ func (a *Account) Before(tx *store.ReadTx, number uint64, kind store.LedgerKind,
 			if row.Number <= end || row.Currency != a.currency {
 				return row.Number > end
 			}
-			entry := &report.Entry{LedgerRow: row, ChangeMinor: a.changeMinor(row), BalanceMinor: from.balanceMinor}
-			from.balanceMinor = registry.Sum(from.balanceMinor, -entry.ChangeMinor)
+			entry := &report.Entry{LedgerRow: row, Change: a.change(row), Balance: from.balance}
+			from.balance = from.balance.Minus(entry.Change)
 			goOn = row.Number >= number || fn(entry)
 			return goOn
 		})

@@ -12,6 +12,7 @@ import (
 
 	"cadastre/query/report"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -24,27 +25,30 @@ const (
 )
 
 // Sum counts entries and what they did to the balance.
-type Sum struct{ Count, Minor int64 }
+type Sum struct {
+	Count  int64
+	Amount money.Amount
+}
 
 // Month is a month of an account. Its rows are those after the number After, up to Last.
 type Month struct {
 	report.Month
-	After, Last                uint64
-	OpeningMinor, ClosingMinor int64
+	After, Last      uint64
+	Opening, Closing money.Amount
 	// ByKind is indexed by store.LedgerKind.
 	ByKind []Sum
 }
 
-// Day is a day with entries. SpentMinor leaves out what was paid in or out.
+// Day is a day with entries. Spent leaves out what was paid in or out.
 type Day struct {
-	Begin                                  time.Time
-	OpeningMinor, ClosingMinor, SpentMinor int64
+	Begin                   time.Time
+	Opening, Closing, Spent money.Amount
 }
 
 // mark is the balance after a row.
 type mark struct {
-	number       uint64
-	balanceMinor int64
+	number  uint64
+	balance money.Amount
 	// kinds has a bit for each kind of the rows since the mark before.
 	kinds uint64
 }
@@ -79,7 +83,7 @@ type Ledger struct {
 	accounts map[accountKey]*Account
 	// transfers are the pending ones, by the row that set the price aside.
 	transfers map[uint64]transfer
-	revenue   map[revenueKey]int64
+	revenue   map[revenueKey]money.Amount
 	// renewed counts the terms that were extended, by the month in which they would have ended.
 	renewed map[termKey]int64
 	// registered counts the registrations, by the month in which they were charged.
@@ -97,7 +101,7 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 	defer b.mu.Unlock()
 	if b.accounts == nil {
 		b.accounts, b.transfers = map[accountKey]*Account{}, map[uint64]transfer{}
-		b.revenue, b.renewed, b.registered = map[revenueKey]int64{}, map[termKey]int64{}, map[termKey]int64{}
+		b.revenue, b.renewed, b.registered = map[revenueKey]money.Amount{}, map[termKey]int64{}, map[termKey]int64{}
 		b.load(tx)
 	}
 	calendar := tx.Calendar() // which never changes for a row that is there
@@ -164,33 +168,33 @@ func (b *Ledger) Account(r *registry.Registrar) *Account {
 	return &a
 }
 
-func (a *Account) changeMinor(row *store.LedgerRow) int64 {
+func (a *Account) change(row *store.LedgerRow) money.Amount {
 	if row.From == a.name {
-		return -row.AmountMinor
+		return row.Amount.Neg()
 	}
-	return row.AmountMinor
+	return row.Amount
 }
 
 func (a *Account) add(row *store.LedgerRow, in registry.Month) {
 	if day := row.At.Truncate(24 * time.Hour); len(a.Days) == 0 || day.After(a.Days[len(a.Days)-1].Begin) {
-		a.Days = append(a.Days[max(0, len(a.Days)+1-RetainedDays):], Day{Begin: day, OpeningMinor: a.BalanceMinor})
+		a.Days = append(a.Days[max(0, len(a.Days)+1-RetainedDays):], Day{Begin: day, Opening: money.Of(a.BalanceMinor)})
 	}
 	if len(a.Months) == 0 || in > a.Months[len(a.Months)-1].Month {
-		a.Months = append(a.Months, Month{Month: in, After: a.Last, OpeningMinor: a.BalanceMinor})
+		a.Months = append(a.Months, Month{Month: in, After: a.Last, Opening: money.Of(a.BalanceMinor)})
 	}
-	change, day, month := a.changeMinor(row), &a.Days[len(a.Days)-1], &a.Months[len(a.Months)-1]
-	a.Last, a.BalanceMinor = row.Number, registry.Sum(a.BalanceMinor, change)
-	day.ClosingMinor, month.ClosingMinor, month.Last = a.BalanceMinor, a.BalanceMinor, a.Last
+	change, day, month := a.change(row), &a.Days[len(a.Days)-1], &a.Months[len(a.Months)-1]
+	a.Last, a.BalanceMinor = row.Number, money.Of(a.BalanceMinor).Plus(change).Minor()
+	day.Closing, month.Closing, month.Last = money.Of(a.BalanceMinor), money.Of(a.BalanceMinor), a.Last
 	if !row.IsPayment() {
-		day.SpentMinor = registry.Sum(day.SpentMinor, -change)
+		day.Spent = day.Spent.Minus(change)
 	}
 	for len(month.ByKind) <= int(row.Kind) {
 		month.ByKind = append(month.ByKind, Sum{})
 	}
 	month.ByKind[row.Kind].Count++
-	month.ByKind[row.Kind].Minor = registry.Sum(month.ByKind[row.Kind].Minor, change)
+	month.ByKind[row.Kind].Amount = month.ByKind[row.Kind].Amount.Plus(change)
 	a.kinds |= 1 << row.Kind
 	if a.rows++; a.rows%rowsPerMark == 0 {
-		a.marks, a.kinds = append(a.marks, mark{a.Last, a.BalanceMinor, a.kinds}), 0
+		a.marks, a.kinds = append(a.marks, mark{a.Last, money.Of(a.BalanceMinor), a.kinds}), 0
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"cadastre/query/ledger"
 	"cadastre/query/report"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 	"cadastre/test/size"
 )
@@ -31,7 +32,7 @@ func fillLedger(t testing.TB, rows int, step time.Duration) *store.Store {
 			for end := min(rows, n+7); n < end; n++ {
 				tx.PostLedger(store.LedgerRow{
 					Kind: store.LedgerCreate, From: store.RegistrarAccount([]registry.RegistrarID{"a", "b"}[n%2]), To: store.AccountRevenue,
-					AmountMinor: 100, Currency: "EUR", At: start().Add(time.Duration(n) * step),
+					Amount: money.Of(100), Currency: "EUR", At: start().Add(time.Duration(n) * step),
 				})
 			}
 			tx.Keep()
@@ -64,7 +65,7 @@ func TestBalanceAtAnyRowFromBothSides(t *testing.T) {
 		for _, odd := range []uint64{1, 3, 7, 509, 511, 513, 1023, 1025, 1199} {
 			var got []int64
 			first := func(e *report.Entry) bool {
-				got = append(got, e.BalanceMinor)
+				got = append(got, e.Balance.Minor())
 				return false
 			}
 			a.After(tx, odd-1, first)
@@ -82,11 +83,11 @@ func TestMonthsDaysAndPace(t *testing.T) {
 	withAccount(t, fillLedger(t, 4*120, 6*time.Hour), func(_ *store.ReadTx, a *ledger.Account) { // 2.00 a day until 30 April
 		january := report.MonthOf(start())
 		for months, want := range map[int][2]int64{-1: {0, 0}, 1: {-31 * 200, -59 * 200}, 7: {-120 * 200, -120 * 200}} {
-			if m := a.Month(january.Add(months)); [2]int64{m.OpeningMinor, m.ClosingMinor} != want {
-				t.Errorf("%s: from %d to %d, want %v", m.Month, m.OpeningMinor, m.ClosingMinor, want)
+			if m := a.Month(january.Add(months)); [2]int64{m.Opening.Minor(), m.Closing.Minor()} != want {
+				t.Errorf("%s: from %d to %d, want %v", m.Month, m.Opening.Minor(), m.Closing.Minor(), want)
 			}
 		}
-		got := []int64{a.ClosingMinor(start().AddDate(0, 0, 49)), a.DailySpendMinor(start().AddDate(0, 0, 119)), a.DailySpendMinor(start().AddDate(0, 0, 134)), int64(len(a.Days))}
+		got := []int64{a.Closing(start().AddDate(0, 0, 49)).Minor(), a.DailySpend(start().AddDate(0, 0, 119)).Minor(), a.DailySpend(start().AddDate(0, 0, 134)).Minor(), int64(len(a.Days))}
 		if want := []int64{-50 * 200, 200, 100, ledger.RetainedDays}; !slices.Equal(got, want) {
 			t.Errorf("balance of the 50th day, pace at the end and 15 days later, days kept: %v, want %v", got, want)
 		}

@@ -94,7 +94,7 @@ func (b *Ledger) addRevenue(tx *store.ReadTx, row *store.LedgerRow, month regist
 	sale := SaleOf(tx, row)
 	charge, tld, sign := sale.Charge, sale.TLD, sale.Sign
 	k := revenueKey{month, row.Currency, tld, charge.Kind}
-	b.revenue[k] = registry.Sum(b.revenue[k], registry.Times(row.AmountMinor, sign))
+	b.revenue[k] = b.revenue[k].Plus(row.Amount.Times(sign))
 	if row.Kind == store.LedgerCreate {
 		b.registered[termKey{registry.MonthOf(row.At), tld}]++
 	}
@@ -116,9 +116,9 @@ func (b *Ledger) Revenue(tx *store.ReadTx, last registry.Month) *RevenueReport {
 			terms[termKey{month, string(tld)}] = RenewalLine{Ended: count}
 		})
 	}
-	for k, minor := range b.revenue {
+	for k, sum := range b.revenue {
 		if k.month >= first && k.month <= last {
-			r.Revenue = append(r.Revenue, RevenueLine{k.month.String(), k.currency, k.tld, k.operation.String(), registry.FormatAmount(minor, k.currency), minor})
+			r.Revenue = append(r.Revenue, RevenueLine{k.month.String(), k.currency, k.tld, k.operation.String(), sum.Format(k.currency), sum.Minor()})
 		}
 	}
 	for k, count := range b.renewed {

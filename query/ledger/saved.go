@@ -9,6 +9,7 @@ import (
 
 	"cadastre/internal/durable"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -66,7 +67,7 @@ type savedCount struct {
 }
 
 func describe(row *store.LedgerRow) string {
-	return fmt.Sprintln(row.Index, row.At.UnixMilli(), uint64(row.Kind), row.From, row.To, registry.HundredthsText(row.AmountMinor), row.Currency)
+	return fmt.Sprintln(row.Index, row.At.UnixMilli(), uint64(row.Kind), row.From, row.To, row.Amount.HundredthsText(), row.Currency)
 }
 
 // Save writes the sums to File, if there is one and it lacks at least so many of the rows that were read.
@@ -81,7 +82,7 @@ func (b *Ledger) Save(minRows uint64) error {
 	for _, a := range b.accounts {
 		account := savedAccount{Name: a.name, Currency: a.currency, Account: *a, Rows: a.rows, Kinds: a.kinds}
 		for _, m := range a.marks {
-			account.Marks = append(account.Marks, savedMark{Number: m.number, Kinds: m.kinds, BalanceMinor: m.balanceMinor})
+			account.Marks = append(account.Marks, savedMark{Number: m.number, Kinds: m.kinds, BalanceMinor: m.balance.Minor()})
 		}
 		s.Accounts = append(s.Accounts, account)
 	}
@@ -89,7 +90,7 @@ func (b *Ledger) Save(minRows uint64) error {
 		s.Transfers = append(s.Transfers, savedTransfer{row, t.name, t.losing})
 	}
 	for k, sum := range b.revenue {
-		s.Revenue = append(s.Revenue, savedSum{k.month, k.currency, k.tld, k.operation, sum})
+		s.Revenue = append(s.Revenue, savedSum{k.month, k.currency, k.tld, k.operation, sum.Minor()})
 	}
 	s.Renewed, s.Created = savedTerms(b.renewed), savedTerms(b.registered)
 	var content bytes.Buffer
@@ -129,7 +130,7 @@ func (b *Ledger) load(tx *store.ReadTx) {
 		a := &account.Account
 		a.accountKey, a.rows, a.kinds = accountKey{account.Name, account.Currency}, account.Rows, account.Kinds
 		for _, m := range account.Marks {
-			a.marks = append(a.marks, mark{m.Number, m.BalanceMinor, m.Kinds})
+			a.marks = append(a.marks, mark{m.Number, money.Of(m.BalanceMinor), m.Kinds})
 		}
 		b.accounts[a.accountKey] = a
 	}
@@ -137,7 +138,7 @@ func (b *Ledger) load(tx *store.ReadTx) {
 		b.transfers[t.Row] = transfer{t.Name, t.Losing}
 	}
 	for _, r := range s.Revenue {
-		b.revenue[revenueKey{r.Month, r.Currency, r.TLD, r.Operation}] = r.Sum
+		b.revenue[revenueKey{r.Month, r.Currency, r.TLD, r.Operation}] = money.Of(r.Sum)
 	}
 	for _, r := range s.Renewed {
 		b.renewed[termKey{r.Month, r.TLD}] = r.Sum

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -63,8 +64,8 @@ func details(r *registry.Registrar) Item {
 func deposit(tx *store.ReadTx, r *registry.Registrar) Item {
 	var amounts []string
 	for _, a := range r.Accounts() {
-		if available, _ := tx.SpendableMinor(r, a, 0); available > 0 {
-			amounts = append(amounts, registry.FormatMoney(available, a.Currency))
+		if available, _ := tx.Spendable(r, a, money.Amount{}); available.IsPositive() {
+			amounts = append(amounts, available.FormatWithCurrency(a.Currency))
 		}
 	}
 	if len(amounts) == 0 {

@@ -9,21 +9,22 @@ import (
 
 	"cadastre/query/listing"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
 // Entry is a row of the ledger as a registrar sees it.
 type Entry struct {
 	*store.LedgerRow
-	// ChangeMinor is negative for a charge; BalanceMinor is the balance after it.
-	ChangeMinor, BalanceMinor int64
-	Counterparty              store.Account
+	// Change is negative for a charge; Balance is the balance after it.
+	Change, Balance money.Amount
+	Counterparty    store.Account
 }
 
 // Statement has the balances of an account before and after a span of time, and now.
 type Statement struct {
-	Currency                                 string
-	OpeningMinor, ClosingMinor, BalanceMinor int64
+	Currency                  string
+	Opening, Closing, Balance money.Amount
 }
 
 // ReadStatement calls fn for the entries of a registrar's account from an instant on and before
@@ -34,8 +35,8 @@ func ReadStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarI
 
 // Place is the number of an entry, and the balance after it.
 type Place struct {
-	Number       uint64
-	BalanceMinor int64
+	Number  uint64
+	Balance money.Amount
 }
 
 // ContinueStatement is ReadStatement for the entries after a place, unless that is zero. It reads
@@ -50,13 +51,13 @@ func ContinueStatement(ctx context.Context, tx *store.ReadTx, id registry.Regist
 		return s, err
 	}
 	account := store.RegistrarAccount(id)
-	s.Currency, s.BalanceMinor = terms.Currency, tx.BalanceMinor(account, terms.Currency)
+	s.Currency, s.Balance = terms.Currency, tx.AccountBalance(account, terms.Currency)
 	if after.Number == 0 {
 		if after, err = placeBefore(ctx, tx, registrar, s, from); err != nil {
 			return s, err
 		}
 	}
-	s.OpeningMinor, s.ClosingMinor = after.BalanceMinor, after.BalanceMinor
+	s.Opening, s.Closing = after.Balance, after.Balance
 	tx.AccountRowsAfter(account, after.Number, func(row *store.LedgerRow) bool {
 		if err = ctx.Err(); err != nil || !to.IsZero() && !row.At.Before(to) {
 			return false
@@ -64,16 +65,16 @@ func ContinueStatement(ctx context.Context, tx *store.ReadTx, id registry.Regist
 		if row.Currency != s.Currency {
 			return true
 		}
-		change, counterparty := row.AmountMinor, row.From
+		change, counterparty := row.Amount, row.From
 		if row.From == account {
-			change, counterparty = -change, row.To
+			change, counterparty = change.Neg(), row.To
 		}
-		s.ClosingMinor = registry.Sum(s.ClosingMinor, change)
+		s.Closing = s.Closing.Plus(change)
 		if row.At.Before(from) {
-			s.OpeningMinor = s.ClosingMinor
+			s.Opening = s.Closing
 			return true
 		}
-		err = fn(&Entry{LedgerRow: row, ChangeMinor: change, BalanceMinor: s.ClosingMinor, Counterparty: counterparty})
+		err = fn(&Entry{LedgerRow: row, Change: change, Balance: s.Closing, Counterparty: counterparty})
 		return err == nil
 	})
 	return s, err
@@ -90,18 +91,18 @@ func placeBefore(ctx context.Context, tx *store.ReadTx, registrar *registry.Regi
 	}
 	if at.Sub(known) <= max(0, tx.Now().Sub(at)) {
 		before, _ := tx.AccountMonth(registrar.ID, s.Currency, closed.Month)
-		return Place{Number: closed.LastRow, BalanceMinor: before.ClosingMinor}, nil
+		return Place{Number: closed.LastRow, Balance: before.Closing}, nil
 	}
-	account, place := store.RegistrarAccount(registrar.ID), Place{BalanceMinor: s.BalanceMinor}
+	account, place := store.RegistrarAccount(registrar.ID), Place{Balance: s.Balance}
 	tx.AccountRowsBefore(account, tx.LedgerLength()+1, func(row *store.LedgerRow) bool {
 		switch {
 		case row.At.Before(at):
 			place.Number = row.Number
 		case row.Currency != s.Currency:
 		case row.From == account:
-			place.BalanceMinor = registry.Sum(place.BalanceMinor, row.AmountMinor)
+			place.Balance = place.Balance.Plus(row.Amount)
 		default:
-			place.BalanceMinor = registry.Sum(place.BalanceMinor, -row.AmountMinor)
+			place.Balance = place.Balance.Minus(row.Amount)
 		}
 		return place.Number == 0 && ctx.Err() == nil
 	})
@@ -116,37 +117,37 @@ func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writ
 	out.UseCRLF = true
 	calendar := tx.Calendar()
 	begin, end := calendar.Begin(r.Month), calendar.End(r.Month)
-	balance := func(kind string, at time.Time, minor int64, currency string) []string {
-		return []string{"", calendar.In(at).Format(timeLayout), kind, "", "", "", registry.FormatAmount(minor, currency), currency, "", "", "", ""}
+	balance := func(kind string, at time.Time, amount money.Amount, currency string) []string {
+		return []string{"", calendar.In(at).Format(timeLayout), kind, "", "", "", amount.Format(currency), currency, "", "", "", ""}
 	}
 	isOpen := false
-	open := func(minor int64, currency string) error {
+	open := func(amount money.Amount, currency string) error {
 		if isOpen {
 			return nil
 		}
 		isOpen = true
 		return out.WriteAll([][]string{
 			{"number", "at", "kind", "object", "years", "amount", "balance", "currency", "undoes", "reference", "reason", "invoice"},
-			balance("opening balance", begin, minor, currency),
+			balance("opening balance", begin, amount, currency),
 		})
 	}
 	s, err := ReadStatement(ctx, tx, r.Registrar, r.Currency, begin, end, func(e *Entry) error {
-		if err := open(registry.Sum(e.BalanceMinor, -e.ChangeMinor), e.Currency); err != nil {
+		if err := open(e.Balance.Minus(e.Change), e.Currency); err != nil {
 			return err
 		}
 		return out.Write([]string{
 			unlessZero(e.Number), calendar.In(e.At).Format(timeLayout), e.Kind.String(), listing.Inert(e.Object), unlessZero(uint64(e.Years)),
-			registry.FormatAmount(e.ChangeMinor, e.Currency), registry.FormatAmount(e.BalanceMinor, e.Currency), e.Currency, unlessZero(e.Undoes),
+			e.Change.Format(e.Currency), e.Balance.Format(e.Currency), e.Currency, unlessZero(e.Undoes),
 			listing.Inert(e.Reference), listing.Inert(e.Text), e.Invoice,
 		})
 	})
 	if err != nil {
 		return err
 	}
-	if err := open(s.OpeningMinor, s.Currency); err != nil {
+	if err := open(s.Opening, s.Currency); err != nil {
 		return err
 	}
-	return out.WriteAll([][]string{balance("closing balance", earlier(end, tx.Now()), s.ClosingMinor, s.Currency)})
+	return out.WriteAll([][]string{balance("closing balance", earlier(end, tx.Now()), s.Closing, s.Currency)})
 }
 
 func unlessZero(n uint64) string {

@@ -49,7 +49,7 @@ func (r *rebuild) endMonth(tx *store.ReadTx, at time.Time) {
 		return true
 	})
 	for _, registrar := range tx.Registrars() {
-		r.balances[cell{month: monthOf(at), registrar: string(registrar.ID)}] = tx.Balance(registrar.ID)
+		r.balances[cell{month: monthOf(at), registrar: string(registrar.ID)}] = tx.Balance(registrar.ID).Minor()
 	}
 }
 

@@ -45,8 +45,8 @@ func Offers(tx *store.ReadTx, p *registry.Person, text string) (offers []Offer) 
 			continue
 		}
 		quote := policy.Price(tx, tld, policy.Sale{Operation: registry.OperationCreate, Name: name, Registrar: p.Registrar, Years: years, At: tx.Now()})
-		minor := registry.Sum(quote.Minor, policy.DropFeeMinor(tx, tld, name))
-		offer := Offer{Name: string(name), Price: registry.FormatAmount(minor, tld.Policy.Currency), PriceMinor: minor, Currency: tld.Policy.Currency,
+		amount := quote.Amount.Plus(policy.DropFee(tx, tld, name))
+		offer := Offer{Name: string(name), Price: amount.Format(tld.Policy.Currency), PriceMinor: amount.Minor(), Currency: tld.Policy.Currency,
 			Years: years, Promotion: quote.Promotion}
 		if quote.List.IsPremium() {
 			offer.Class = quote.List.Class

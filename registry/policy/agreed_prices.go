@@ -6,19 +6,20 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // Agreed returns what a name that is registered now at these prices costs later.
 func (p *Prices) Agreed(now time.Time) registry.AgreedPrices {
-	return registry.AgreedPrices{RenewMinor: p.renew, RestoreMinor: p.restore, At: now}
+	return registry.AgreedPrices{RenewMinor: p.renew.Minor(), RestoreMinor: p.restore.Minor(), At: now}
 }
 
 // agreedPrices returns the prices of a premium name that was registered with them. A change for its
 // class that was announced since applies from its date on.
 func agreedPrices(tld *registry.TLD, d *registry.Domain, at time.Time) Prices {
-	p := Prices{Class: d.PriceClass, create: d.Agreed.RenewMinor, renew: d.Agreed.RenewMinor, transfer: d.Agreed.RenewMinor, restore: d.Agreed.RestoreMinor}
+	p := Prices{Class: d.PriceClass, create: money.Of(d.Agreed.RenewMinor), renew: money.Of(d.Agreed.RenewMinor), transfer: money.Of(d.Agreed.RenewMinor), restore: money.Of(d.Agreed.RestoreMinor)}
 	if c := priceChange(tld, d.PriceClass, at); c != nil && c.From.After(d.Agreed.At) {
-		p.create, p.renew, p.transfer, p.restore = c.CreatePriceMinor, c.RenewPriceMinor, c.RenewPriceMinor, c.RestorePriceMinor
+		p.create, p.renew, p.transfer, p.restore = money.Of(c.CreatePriceMinor), money.Of(c.RenewPriceMinor), money.Of(c.RenewPriceMinor), money.Of(c.RestorePriceMinor)
 	}
 	return p
 }

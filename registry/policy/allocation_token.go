@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // MaxDiscountPercent is a discount that leaves nothing to pay.
@@ -34,17 +35,17 @@ func CheckToken(t *registry.AllocationToken, registrar registry.RegistrarID, tld
 	return &registry.Error{Code: registry.CodeAuthorization, Field: "allocationToken", Reason: reason}
 }
 
-// TokenPriceMinor is what years cost with the token, nil for none, in place of the price,
+// PriceOfToken is what years cost with the token, nil for none, in place of the price,
 // which is one of those prices.
 // A discount is rounded in the registrar's favour.
-func TokenPriceMinor(token *registry.AllocationToken, prices *Prices, priceMinor int64, years uint32, unit registry.Unit) int64 {
+func PriceOfToken(token *registry.AllocationToken, prices *Prices, price money.Amount, years uint32, unit registry.Unit) money.Amount {
 	switch {
 	case token == nil, token.SparesPremium && prices.IsPremium():
-		return priceMinor
+		return price
 	case token.HasPrice:
-		return registry.Times(token.PriceMinor, int64(years))
+		return money.Of(token.PriceMinor).Times(int64(years))
 	default:
-		return discounted(priceMinor, token.DiscountPercent, unit)
+		return discounted(price, token.DiscountPercent, unit)
 	}
 }
 

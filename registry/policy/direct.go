@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 const (
@@ -19,11 +20,11 @@ const (
 
 // checkDirect returns the rule that the settings for direct customers break, or "".
 func checkDirect(p *registry.TLDPolicy) string {
-	link := fillPaymentLink(p.DirectPaymentLink, "", 0, "")
+	link := fillPaymentLink(p.DirectPaymentLink, "", money.Amount{}, "")
 	isOdd := func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune(`{}<>"`, r) }
 	switch {
-	case registry.Least(p.DirectCreatePriceMinor, p.DirectRenewPriceMinor, p.DirectRestorePriceMinor) < 0,
-		registry.IsMore(registry.Most(p.DirectCreatePriceMinor, p.DirectRenewPriceMinor, p.DirectRestorePriceMinor), maxRetailMinor):
+	case money.Min(money.Of(p.DirectCreatePriceMinor), money.Of(p.DirectRenewPriceMinor), money.Of(p.DirectRestorePriceMinor)).IsNegative(),
+		money.Max(money.Of(p.DirectCreatePriceMinor), money.Of(p.DirectRenewPriceMinor), money.Of(p.DirectRestorePriceMinor)).Greater(money.Of(maxRetailMinor)):
 		return "a price is between 0 and " + registry.FormatAmount(maxRetailMinor, p.Currency)
 	case p.DirectEnabled && len(p.ExpiryNoticeDays) == 0:
 		return "payment requests are mailed on the days of expiry_notices: set those too, such as [45, 14, 3]"
@@ -39,12 +40,12 @@ func checkDirect(p *registry.TLDPolicy) string {
 }
 
 // PaymentLink returns the page of the payment provider for an amount, "" if the TLD has none.
-func PaymentLink(tld *registry.TLD, reference string, minor int64, currency string) string {
-	return fillPaymentLink(tld.Policy.DirectPaymentLink, reference, minor, currency)
+func PaymentLink(tld *registry.TLD, reference string, amount money.Amount, currency string) string {
+	return fillPaymentLink(tld.Policy.DirectPaymentLink, reference, amount, currency)
 }
 
-func fillPaymentLink(link, reference string, minor int64, currency string) string {
-	return strings.NewReplacer("{reference}", reference, "{amount}", registry.FormatAmount(minor, currency), "{currency}", currency).Replace(link)
+func fillPaymentLink(link, reference string, amount money.Amount, currency string) string {
+	return strings.NewReplacer("{reference}", reference, "{amount}", amount.Format(currency), "{currency}", currency).Replace(link)
 }
 
 // InvoiceYears returns for how many years after that of its issue an invoice keeps its buyer. tld is nil if it was removed.
@@ -57,27 +58,27 @@ func InvoiceYears(tld *registry.TLD) int {
 
 // RetailPrice returns what a direct customer pays for a sale, with tax. Where the TLD has no retail
 // price, and for a premium name, that is the house registrar's price plus tax.
-func RetailPrice(lists Lists, tld *registry.TLD, s Sale, tax registry.Tax) int64 {
+func RetailPrice(lists Lists, tld *registry.TLD, s Sale, tax registry.Tax) money.Amount {
 	unit := registry.UnitOf(tld.Policy.Currency)
-	withTax := func(minor int64) int64 { return registry.Sum(minor, tax.InUnit(minor, unit)) }
-	listed := tld.Policy.DirectRestorePriceMinor
+	withTax := func(amount money.Amount) money.Amount { return amount.Plus(amount.Tax(tax, unit)) }
+	listed := money.Of(tld.Policy.DirectRestorePriceMinor)
 	if s.Operation == registry.OperationCreate {
-		listed = registry.Times(tld.Policy.DirectCreatePriceMinor, int64(s.Years))
+		listed = money.Of(tld.Policy.DirectCreatePriceMinor).Times(int64(s.Years))
 	}
 	if s.Operation == registry.OperationRenew {
-		listed = registry.Times(tld.Policy.DirectRenewPriceMinor, int64(s.Years))
+		listed = money.Of(tld.Policy.DirectRenewPriceMinor).Times(int64(s.Years))
 	}
-	if quote := Price(lists, tld, s); listed == 0 || quote.List.IsPremium() {
-		return withTax(quote.Minor)
+	if quote := Price(lists, tld, s); listed.IsZero() || quote.List.IsPremium() {
+		return withTax(quote.Amount)
 	}
 	lowest := listed
 	for i := range tld.Policy.Promotions {
 		switch p := &tld.Policy.Promotions[i]; {
 		case !covers(p, &s):
 		case p.DiscountPercent != 0:
-			lowest = registry.Least(lowest, discounted(listed, p.DiscountPercent, unit))
+			lowest = money.Min(lowest, discounted(listed, p.DiscountPercent, unit))
 		default:
-			lowest = registry.Least(lowest, withTax(registry.Times(p.PriceMinor, int64(max(1, s.Years)))))
+			lowest = money.Min(lowest, withTax(money.Of(p.PriceMinor).Times(int64(max(1, s.Years)))))
 		}
 	}
 	return lowest

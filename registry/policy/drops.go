@@ -7,6 +7,7 @@ import (
 
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/money"
 )
 
 const (
@@ -180,27 +181,27 @@ func checkNotHeld(names Names, req *NameRequest, named registry.IDN) (err error)
 	return err
 }
 
-// DropFeeMinor returns what a create of the name costs now on top of its price. The winner of an
+// DropFee returns what a create of the name costs now on top of its price. The winner of an
 // auction pays none. For a deleted domain it is what the first to register it will pay.
-func DropFeeMinor(names Names, tld *registry.TLD, name registry.DomainName) int64 {
+func DropFee(names Names, tld *registry.TLD, name registry.DomainName) money.Amount {
 	fees := tld.Policy.DropFees
 	if len(fees) == 0 {
-		return 0
+		return money.Amount{}
 	}
 	if d, found := names.Domain(name); found {
 		if d.Phase == registry.PhaseNone || names.IsPurgeOrdered(d) {
-			return 0
+			return money.Amount{}
 		}
-		return fees[0].AmountMinor
+		return money.Of(fees[0].AmountMinor)
 	}
 	if held, _ := HeldName(names, name); held != nil {
-		return 0
+		return money.Amount{}
 	}
 	most := feeSinceRelease(names, fees, name)
 	if OffersIDNs(tld) { // whoever has a variant keeps all others from the name until its fee has ended
 		names.EachReleasedVariant(tld.Name, VariantKeyOf(tld, name), func(other registry.DomainName) bool {
 			if _, isTaken := names.Domain(other); !isTaken {
-				most = registry.Most(most, feeSinceRelease(names, fees, other))
+				most = money.Max(most, feeSinceRelease(names, fees, other))
 			}
 			return true
 		})
@@ -209,17 +210,17 @@ func DropFeeMinor(names Names, tld *registry.TLD, name registry.DomainName) int6
 }
 
 // feeSinceRelease returns the step of the table that the name has reached, 0 for none.
-func feeSinceRelease(names Names, fees []registry.DropFee, name registry.DomainName) int64 {
+func feeSinceRelease(names Names, fees []registry.DropFee, name registry.DomainName) money.Amount {
 	released, found := names.ReleasedName(name)
 	if !found || names.Now().Before(afterFree(names, released, 0)) {
-		return 0
+		return money.Amount{}
 	}
 	for _, fee := range fees {
 		if names.Now().Before(afterFree(names, released, fee.Days)) {
-			return fee.AmountMinor
+			return money.Of(fee.AmountMinor)
 		}
 	}
-	return 0
+	return money.Amount{}
 }
 
 // VariantKeyOf is VariantKey by the present tables of the TLD. The key is the same in all tables.
@@ -254,10 +255,10 @@ func checkDropFees(fees []registry.DropFee, currency string) string {
 		switch {
 		case fee.Days < 1 || fee.Days > maxDropFeeDays:
 			return fmt.Sprintf("entry %d has %d days: give 1 to %d", i+1, fee.Days, maxDropFeeDays)
-		case fee.AmountMinor <= 0 || registry.IsMore(fee.AmountMinor, maxDropFeeMinor):
+		case fee.AmountMinor <= 0 || money.Of(fee.AmountMinor).Greater(money.Of(maxDropFeeMinor)):
 			return fmt.Sprintf("entry %d has the amount %s: give more than 0 and up to %s, since the fee ends by itself after the last entry",
 				i+1, registry.FormatAmount(fee.AmountMinor, currency), registry.FormatAmount(maxDropFeeMinor, currency))
-		case i > 0 && (fee.Days <= fees[i-1].Days || !registry.IsLess(fee.AmountMinor, fees[i-1].AmountMinor)):
+		case i > 0 && (fee.Days <= fees[i-1].Days || !money.Of(fee.AmountMinor).Less(money.Of(fees[i-1].AmountMinor))):
 			return fmt.Sprintf("entry %d needs more days and a lower amount than the one before it: the days count from when a name became free", i+1)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 func TestLaunchPhasesAreChecked(t *testing.T) {
@@ -99,7 +100,7 @@ func TestTokenPrices(t *testing.T) {
 		{&registry.AllocationToken{HasPrice: true}, 1000, 3, 0},
 		{&registry.AllocationToken{HasPrice: true, PriceMinor: 150}, 1000, 3, 450},
 	} {
-		if got := TokenPriceMinor(test.token, &Prices{}, test.price, test.years, registry.Hundredths); got != test.want {
+		if got := PriceOfToken(test.token, &Prices{}, money.Of(test.price), test.years, registry.Hundredths).Minor(); got != test.want {
 			t.Errorf("%+v, %d: got %d, want %d", test.token, test.price, got, test.want)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
+	"cadastre/registry/money"
 )
 
 // Prices is what operations on one name cost, in minor units of the TLD's currency.
@@ -13,28 +14,28 @@ type Prices struct {
 	// Class is the price class of a premium name, "" for a name at the TLD's usual prices.
 	Class string
 	// yearly prices of a registration and of a renewal
-	create, renew int64
+	create, renew money.Amount
 	// transfer is the price of a transfer, which includes a year.
-	transfer, restore int64
+	transfer, restore money.Amount
 }
 
 // IsPremium says whether the prices are not the usual ones of the TLD.
 func (p *Prices) IsPremium() bool { return p.Class != "" }
 
-// CreateMinor is the price of a registration for years.
-func (p *Prices) CreateMinor(years uint32) int64 { return registry.Times(p.create, int64(years)) }
+// CreatePrice is the price of a registration for years.
+func (p *Prices) CreatePrice(years uint32) money.Amount { return p.create.Times(int64(years)) }
 
-// RenewMinor is the price of a renewal for years.
-func (p *Prices) RenewMinor(years uint32) int64 { return registry.Times(p.renew, int64(years)) }
+// RenewPrice is the price of a renewal for years.
+func (p *Prices) RenewPrice(years uint32) money.Amount { return p.renew.Times(int64(years)) }
 
-// TransferMinor is the price of a transfer: that of the transfer, which includes a year,
+// TransferPrice is the price of a transfer: that of the transfer, which includes a year,
 // and of a renewal for every further year.
-func (p *Prices) TransferMinor(years uint32) int64 {
-	return registry.Sum(p.transfer, registry.Times(p.renew, int64(years-1)))
+func (p *Prices) TransferPrice(years uint32) money.Amount {
+	return p.transfer.Plus(p.renew.Times(int64(years - 1)))
 }
 
-// RestoreMinor is the price of a restore without the renewal that it may bring.
-func (p *Prices) RestoreMinor() int64 { return p.restore }
+// RestorePrice is the price of a restore without the renewal that it may bring.
+func (p *Prices) RestorePrice() money.Amount { return p.restore }
 
 // PricesOfNew returns the prices, at a time, of a name that is not registered.
 func PricesOfNew(lists Lists, tld *registry.TLD, name registry.DomainName, at time.Time) Prices {
@@ -44,9 +45,9 @@ func PricesOfNew(lists Lists, tld *registry.TLD, name registry.DomainName, at ti
 	}
 	// A transfer of a premium name renews it by a year at its own price.
 	if c := priceChange(tld, p.Class, at); c != nil {
-		return Prices{Class: p.Class, create: c.CreatePriceMinor, renew: c.RenewPriceMinor, transfer: c.RenewPriceMinor, restore: c.RestorePriceMinor}
+		return Prices{Class: p.Class, create: money.Of(c.CreatePriceMinor), renew: money.Of(c.RenewPriceMinor), transfer: money.Of(c.RenewPriceMinor), restore: money.Of(c.RestorePriceMinor)}
 	}
-	return Prices{Class: p.Class, create: p.CreatePriceMinor, renew: p.RenewPriceMinor, transfer: p.RenewPriceMinor, restore: p.RestorePriceMinor}
+	return Prices{Class: p.Class, create: money.Of(p.CreatePriceMinor), renew: money.Of(p.RenewPriceMinor), transfer: money.Of(p.RenewPriceMinor), restore: money.Of(p.RestorePriceMinor)}
 }
 
 // PricesOf returns the prices of a registered domain at a time. One that was registered at the usual
@@ -68,21 +69,21 @@ func PricesOf(lists Lists, tld *registry.TLD, d *registry.Domain, at time.Time) 
 // UsualPrices returns the prices, at a time, of names that are not premium ones.
 func UsualPrices(tld *registry.TLD, at time.Time) Prices {
 	if c := priceChange(tld, "", at); c != nil {
-		return Prices{create: c.CreatePriceMinor, renew: c.RenewPriceMinor, transfer: c.TransferPriceMinor, restore: c.RestorePriceMinor}
+		return Prices{create: money.Of(c.CreatePriceMinor), renew: money.Of(c.RenewPriceMinor), transfer: money.Of(c.TransferPriceMinor), restore: money.Of(c.RestorePriceMinor)}
 	}
 	p := &tld.Policy
-	return Prices{create: p.CreatePriceMinor, renew: p.RenewPriceMinor, transfer: p.TransferPriceMinor, restore: p.RestorePriceMinor}
+	return Prices{create: money.Of(p.CreatePriceMinor), renew: money.Of(p.RenewPriceMinor), transfer: money.Of(p.TransferPriceMinor), restore: money.Of(p.RestorePriceMinor)}
 }
 
 // Fee is what a registrar agrees to pay (RFC 8748 section 3.4).
 type Fee struct {
-	AmountMinor int64
-	Currency    string // "" stands for that of the TLD
+	Amount   money.Amount
+	Currency string // "" stands for that of the TLD
 }
 
 // CheckFee says whether the fee that a registrar gave, nil if it gave none, covers the
 // price. Only premium names ask for one (RFC 8748 section 3.8).
-func CheckFee(tld *registry.TLD, prices *Prices, fee *Fee, priceMinor int64) error {
+func CheckFee(tld *registry.TLD, prices *Prices, fee *Fee, price money.Amount) error {
 	wrong := func(code registry.Code, field, value, reason string, args ...any) error {
 		return &registry.Error{Code: code, Field: field, Value: value, Reason: fmt.Sprintf(reason, args...)}
 	}
@@ -90,14 +91,14 @@ func CheckFee(tld *registry.TLD, prices *Prices, fee *Fee, priceMinor int64) err
 	switch {
 	case fee == nil && prices.IsPremium():
 		return wrong(registry.CodeParameterMissing, "fee", "", "the name is of the price class %s; agree to %s %s with the fee extension (RFC 8748)",
-			prices.Class, registry.FormatAmount(priceMinor, currency), currency)
+			prices.Class, price.Format(currency), currency)
 	case fee == nil:
 		return nil
 	case fee.Currency != "" && fee.Currency != currency:
 		return wrong(registry.CodeParameterRange, "currency", fee.Currency, "prices under this TLD are in %s", currency)
-	case registry.IsLess(fee.AmountMinor, priceMinor):
-		return wrong(registry.CodeParameterRange, "fee", registry.FormatAmount(fee.AmountMinor, currency), "the price is %s",
-			registry.FormatMoney(priceMinor, currency))
+	case fee.Amount.Less(price):
+		return wrong(registry.CodeParameterRange, "fee", fee.Amount.Format(currency), "the price is %s",
+			price.FormatWithCurrency(currency))
 	}
 	return nil
 }

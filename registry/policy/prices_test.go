@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/registry/policy"
 )
 
@@ -31,7 +32,7 @@ func TestPrices(t *testing.T) {
 		"not of the list": {policy.PricesOfNew(nil, tld, "goldx.example", time.Time{}), 2, 4, 5, 4, false},
 	} {
 		p := test.prices
-		if p.CreateMinor(2) != test.create || p.RenewMinor(2) != test.renew || p.TransferMinor(2) != test.transfer || p.RestoreMinor() != test.restore || p.IsPremium() != test.premium {
+		if p.CreatePrice(2).Minor() != test.create || p.RenewPrice(2).Minor() != test.renew || p.TransferPrice(2).Minor() != test.transfer || p.RestorePrice().Minor() != test.restore || p.IsPremium() != test.premium {
 			t.Errorf("%s: %+v", label, p)
 		}
 	}
@@ -58,15 +59,15 @@ func TestPricesByDate(t *testing.T) {
 		{at: later},
 	} {
 		for _, p := range []policy.Prices{policy.PricesOfNew(nil, tld, "a.example", test.at), policy.PricesOf(nil, tld, kept, test.at)} {
-			if p.CreateMinor(1) != test.create || p.RenewMinor(1) != test.renew || p.TransferMinor(1) != test.transfer || p.RestoreMinor() != test.restore {
+			if p.CreatePrice(1).Minor() != test.create || p.RenewPrice(1).Minor() != test.renew || p.TransferPrice(1).Minor() != test.transfer || p.RestorePrice().Minor() != test.restore {
 				t.Errorf("at %v: %+v", test.at, p)
 			}
 		}
 	}
-	if p := policy.PricesOfNew(nil, tld, "gold.example", later); p.CreateMinor(1) != 1000 || p.TransferMinor(2) != 4000 || p.RestoreMinor() != 4000 || p.Class != "tier 1" {
+	if p := policy.PricesOfNew(nil, tld, "gold.example", later); p.CreatePrice(1).Minor() != 1000 || p.TransferPrice(2).Minor() != 4000 || p.RestorePrice().Minor() != 4000 || p.Class != "tier 1" {
 		t.Errorf("the premium name: %+v", p)
 	}
-	if p := policy.PricesOfNew(nil, tld, "gold.example", next.Add(-1)); p.CreateMinor(1) != 10 {
+	if p := policy.PricesOfNew(nil, tld, "gold.example", next.Add(-1)); p.CreatePrice(1).Minor() != 10 {
 		t.Errorf("the premium name before: %+v", p)
 	}
 }
@@ -80,17 +81,17 @@ func TestCheckFee(t *testing.T) {
 		want   registry.Code
 	}{
 		"usual without":     {usual, nil, registry.CodeOK},
-		"usual enough":      {usual, &policy.Fee{AmountMinor: 100}, registry.CodeOK},
-		"usual too low":     {usual, &policy.Fee{AmountMinor: 99}, registry.CodeParameterRange},
-		"usual currency":    {usual, &policy.Fee{AmountMinor: 100, Currency: "USD"}, registry.CodeParameterRange},
+		"usual enough":      {usual, &policy.Fee{Amount: money.Of(100)}, registry.CodeOK},
+		"usual too low":     {usual, &policy.Fee{Amount: money.Of(99)}, registry.CodeParameterRange},
+		"usual currency":    {usual, &policy.Fee{Amount: money.Of(100), Currency: "USD"}, registry.CodeParameterRange},
 		"premium without":   {premium, nil, registry.CodeParameterMissing},
-		"premium more":      {premium, &policy.Fee{AmountMinor: 101, Currency: "EUR"}, registry.CodeOK},
-		"premium too low":   {premium, &policy.Fee{AmountMinor: 0, Currency: "EUR"}, registry.CodeParameterRange},
-		"premium currency":  {premium, &policy.Fee{AmountMinor: 100, Currency: "eur"}, registry.CodeParameterRange},
+		"premium more":      {premium, &policy.Fee{Amount: money.Of(101), Currency: "EUR"}, registry.CodeOK},
+		"premium too low":   {premium, &policy.Fee{Amount: money.Amount{}, Currency: "EUR"}, registry.CodeParameterRange},
+		"premium currency":  {premium, &policy.Fee{Amount: money.Of(100), Currency: "eur"}, registry.CodeParameterRange},
 		"premium no number": {premium, &policy.Fee{}, registry.CodeParameterRange},
 	} {
 		got := registry.CodeOK
-		if err, refused := errors.AsType[*registry.Error](policy.CheckFee(tld, &test.prices, test.fee, 100)); refused {
+		if err, refused := errors.AsType[*registry.Error](policy.CheckFee(tld, &test.prices, test.fee, money.Of(100))); refused {
 			got = err.Code
 		}
 		if got != test.want {

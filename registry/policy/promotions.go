@@ -8,6 +8,7 @@ import (
 
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
+	"cadastre/registry/money"
 )
 
 const (
@@ -69,7 +70,7 @@ func checkPromotion(p *registry.Promotion) string {
 		return "names years, but a restore has no term: give restores a promotion of their own"
 	case len(p.Registrars) > MaxPromotionRegistrars:
 		return fmt.Sprintf("names more than %d registrars", MaxPromotionRegistrars)
-	case p.PriceMinor < 0 || registry.IsMore(p.PriceMinor, maxPromotionMinor):
+	case p.PriceMinor < 0 || money.Of(p.PriceMinor).Greater(money.Of(maxPromotionMinor)):
 		return "has a price that is negative or too high"
 	case p.DiscountPercent > MaxDiscountPercent || p.DiscountPercent != 0 && p.PriceMinor != 0:
 		return "needs either a price or a discount of 1 to 100 per cent"

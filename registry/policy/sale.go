@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // Sale is an operation on a name that a registrar pays for.
@@ -23,7 +24,7 @@ type Sale struct {
 
 // Quote is what a sale costs.
 type Quote struct {
-	Minor int64
+	Amount money.Amount
 	// List has the name's prices before tokens and promotions.
 	List Prices
 	// Promotion names the one that gave the price, if one did.
@@ -42,14 +43,14 @@ func Price(lists Lists, tld *registry.TLD, s Sale) Quote {
 	} else {
 		q.List = PricesOfNew(lists, tld, s.Name, s.At)
 	}
-	listed := q.List.minorOf(s.Operation, s.Years)
+	listed := q.List.priceOf(s.Operation, s.Years)
 	unit := registry.UnitOf(tld.Policy.Currency)
 	if unit != registry.Hundredths && lists != nil {
 		unit = registry.UnitAt(lists.FeatureLevel(), tld.Policy.Currency)
 	}
-	q.Minor = TokenPriceMinor(s.Token, &q.List, listed, s.Years, unit)
+	q.Amount = PriceOfToken(s.Token, &q.List, listed, s.Years, unit)
 	if unit != registry.Thousandths { // a list or a token may be from a time when the TLD had another currency
-		q.Minor = registry.Hundredths.Cut(q.Minor)
+		q.Amount = q.Amount.Cut(registry.Hundredths)
 	}
 	if t := s.Token; t != nil && t.HasPrice && !(t.SparesPremium && q.List.IsPremium()) {
 		return q
@@ -59,12 +60,12 @@ func Price(lists Lists, tld *registry.TLD, s Sale) Quote {
 		if !covers(p, &s) || q.List.IsPremium() && !p.IncludesPremium {
 			continue
 		}
-		minor := registry.Times(p.PriceMinor, int64(max(1, s.Years)))
+		amount := money.Of(p.PriceMinor).Times(int64(max(1, s.Years)))
 		if p.DiscountPercent != 0 {
-			minor = discounted(listed, p.DiscountPercent, unit)
+			amount = discounted(listed, p.DiscountPercent, unit)
 		}
-		if registry.IsLess(minor, q.Minor) {
-			q.Minor, q.Promotion = minor, p.Name
+		if amount.Less(q.Amount) {
+			q.Amount, q.Promotion = amount, p.Name
 		}
 	}
 	return q
@@ -75,16 +76,16 @@ func Renewal(d *registry.Domain, years uint32, at time.Time) Sale {
 	return Sale{Operation: registry.OperationRenew, Domain: d, Registrar: d.Sponsor, Years: years, At: at}
 }
 
-func (p *Prices) minorOf(operation registry.Operation, years uint32) int64 {
+func (p *Prices) priceOf(operation registry.Operation, years uint32) money.Amount {
 	switch operation {
 	case registry.OperationCreate:
-		return p.CreateMinor(years)
+		return p.CreatePrice(years)
 	case registry.OperationRenew:
-		return p.RenewMinor(years)
+		return p.RenewPrice(years)
 	case registry.OperationTransfer:
-		return p.TransferMinor(years)
+		return p.TransferPrice(years)
 	default:
-		return p.RestoreMinor()
+		return p.RestorePrice()
 	}
 }
 
@@ -94,10 +95,10 @@ func covers(p *registry.Promotion, s *Sale) bool {
 }
 
 // discounted rounds to the unit in the registrar's favour.
-func discounted(minor int64, percent uint32, unit registry.Unit) int64 {
+func discounted(amount money.Amount, percent uint32, unit registry.Unit) money.Amount {
 	if percent == 0 {
-		return minor
+		return amount
 	}
 	kept := int64(MaxDiscountPercent - min(percent, MaxDiscountPercent))
-	return unit.ShareDown(minor, kept, MaxDiscountPercent)
+	return amount.ShareDown(kept, MaxDiscountPercent, unit)
 }

@@ -43,8 +43,8 @@ func TestOrderOfPrices(t *testing.T) {
 		if test.sale.Name == "" {
 			test.sale.Name = "plain.example"
 		}
-		if got := policy.Price(nil, tld, test.sale); got.Minor != test.minor || got.Promotion != test.by {
-			t.Errorf("%s: %d by %q, want %d by %q", name, got.Minor, got.Promotion, test.minor, test.by)
+		if got := policy.Price(nil, tld, test.sale); got.Amount.Minor() != test.minor || got.Promotion != test.by {
+			t.Errorf("%s: %d by %q, want %d by %q", name, got.Amount.Minor(), got.Promotion, test.minor, test.by)
 		}
 	}
 }

@@ -35,7 +35,7 @@ func TestTransferPolicy(t *testing.T) {
 	tld := &registry.TLD{Policy: registry.TLDPolicy{TransferPriceMinor: 700, RenewPriceMinor: 1000, MinPeriodYears: 2, MaxPeriodYears: 5}}
 	for years, want := range map[uint32]int64{1: 700, 2: 1700, 5: 4700} {
 		prices := policy.PricesOfNew(nil, tld, "a.example", time.Time{})
-		if got := prices.TransferMinor(years); got != want {
+		if got := prices.TransferPrice(years).Minor(); got != want {
 			t.Errorf("%d years cost %d", years, got)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // Warnings names what is allowed in a policy and has hurt people all the same.
@@ -34,9 +35,9 @@ func Warnings(tld *registry.TLD) []string {
 	warn(p.RedemptionDays+p.PendingDeleteDays == 0, "redemption_days and pending_delete_days are zero: a domain that is deleted or expires is free at once, for anybody")
 	for _, price := range []struct {
 		key   string
-		minor int64
-	}{{"create_price", p.CreatePriceMinor}, {"renew_price", p.RenewPriceMinor}, {"transfer_price", p.TransferPriceMinor}, {"restore_price", p.RestorePriceMinor}} {
-		warn(price.minor == 0, "%s is zero", price.key)
+		minor money.Amount
+	}{{"create_price", money.Of(p.CreatePriceMinor)}, {"renew_price", money.Of(p.RenewPriceMinor)}, {"transfer_price", money.Of(p.TransferPriceMinor)}, {"restore_price", money.Of(p.RestorePriceMinor)}} {
+		warn(price.minor.IsZero(), "%s is zero", price.key)
 	}
 	for i := range p.LaunchPhases {
 		open := &p.LaunchPhases[i]

@@ -39,7 +39,7 @@ type rule struct {
 
 // rules lists what each package may import beside internal. Everything else is forbidden.
 func rules() []rule {
-	types := []string{"registry", "registry/idn"}
+	types := []string{"registry", "registry/idn", "registry/money"}
 	policy := append(slices.Clip(types), "registry/policy")
 	state := append(slices.Clip(policy), "store")
 	core := append(slices.Clip(state), "fsm/fsmpb", "fsm/core")
@@ -55,7 +55,8 @@ func rules() []rule {
 	const edge = "services import neither each other nor raftnode or cluster"
 	return []rule{
 		{"internal", nil, "a small library knows nothing of a registry"},
-		{"registry", types, "domain types know no storage, protocol or rule"},
+		{"registry", []string{"registry/idn"}, "domain types know no storage, protocol or rule"},
+		{"registry/money", []string{"registry"}, "amounts know units and tax, and no rule"},
 		{"registry/idn", nil, "label rules stand alone"},
 		{"registry/policy", types, "rules are pure functions of the TLD record"},
 		{"registry/policy/document", policy, "what operators write and read knows no commands"},

@@ -100,8 +100,8 @@ func TestStoryRehearsalComesTrue(t *testing.T) {
 		account := report.Account(id, "EUR")
 		_, line, _ := strings.Cut(c.MustCLI("registrar", "list"), id)
 		line, _, _ = strings.Cut(line, "\n")
-		if !slices.Contains(strings.Fields(line), registry.FormatAmount(account.EndMinor(), account.Currency)) || account.EndMinor() >= account.StartMinor {
-			t.Errorf("%s has %s, and the rehearsal had %d after %d", id, line, account.EndMinor(), account.StartMinor)
+		if !slices.Contains(strings.Fields(line), registry.FormatAmount(account.End().Minor(), account.Currency)) || account.End().Minor() >= account.StartMinor {
+			t.Errorf("%s has %s, and the rehearsal had %d after %d", id, line, account.End().Minor(), account.StartMinor)
 		}
 	}
 }

@@ -308,7 +308,7 @@ func readKept(t *testing.T, dir string, m *upgradeManifest) {
 		if m.HasFeatures {
 			requireCompressed(t, tx)
 		}
-		paid, reserved := keptCreditMinor-tx.Balance("registrar-a"), tx.BalanceMinor(store.AccountReserved, "EUR")
+		paid, reserved := keptCreditMinor-tx.Balance("registrar-a").Minor(), tx.AccountBalance(store.AccountReserved, "EUR").Minor()
 		if level := tx.FeatureLevel(); level != m.Level || paid != m.PaidMinor || reserved != m.ReservedMinor {
 			t.Errorf("level %d, paid %d, set aside %d, want %d, %d, %d", level, paid, reserved, m.Level, m.PaidMinor, m.ReservedMinor)
 		}

@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"reflect"
 	"time"
+
+	"cadastre/registry/money"
 )
 
 // Fill sets what the pointer leads to, and everything in it that is exported, to something else
@@ -20,6 +22,9 @@ func fill(v reflect.Value, n *int) {
 	switch known := v.Addr().Interface().(type) {
 	case *time.Time:
 		*known = time.UnixMilli(1_000_000_000 + int64(*n)).UTC()
+		return
+	case *money.Amount:
+		*known = money.Of(int64(*n))
 		return
 	case *netip.Addr:
 		*known = netip.AddrFrom4([4]byte{192, 0, 2, byte(*n)})

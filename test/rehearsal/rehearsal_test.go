@@ -175,7 +175,7 @@ func TestHealthyRegistry(t *testing.T) {
 	// The ZSK is from noon of 27 February. Each step waits for a TTL of a day, and an hour.
 	requireEvents(t, report.Events, "2027-03-05 new prices: 12.00 EUR", "2027-03-11 automatic renewal of 20 names", "2027-03-21 the certificate expires",
 		"2027-03-19 ZSK new 1 is published", "2027-03-20 ZSK new 1 becomes active")
-	if got := report.Account("acme", "EUR").EndMinor(); got != 30000-20*1200 {
+	if got := report.Account("acme", "EUR").End().Minor(); got != 30000-20*1200 {
 		t.Errorf("the balance at the end is %d", got)
 	}
 	if z := report.Zone("example"); z.NamesAtEnd() != 20 || z.Expired[10] != 20 || z.CountedSignatures == 0 || len(report.Dates) != 31 {

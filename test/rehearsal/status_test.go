@@ -72,7 +72,7 @@ func TestStoryRenewalRate(t *testing.T) {
 		w := newWorld(t, setup{names: 200, leftMinor: 5000, policy: noRenewal})
 		report := w.rehearse(rehearsal.Job{Days: 14, RenewalPercent: percent}, "", nil)
 		z, account := report.Zone("example"), report.Account("acme", "EUR")
-		if left := z.NamesAtEnd(); left < want[0] || left > want[1] || z.Renewed[10] != left || account.EndMinor() != 5000-left*1000 {
+		if left := z.NamesAtEnd(); left < want[0] || left > want[1] || z.Renewed[10] != left || account.End().Minor() != 5000-left*1000 {
 			t.Errorf("%d%%: %+v, %+v, %+v", percent, z, account, report.Events)
 		}
 		isLoss := func(f calendar.Finding) bool { return strings.Contains(f.Text, "through expiry") }

@@ -12,7 +12,7 @@ import (
 	"cadastre/cmd/cadastre/clustercmd"
 	"cadastre/internal/tempdir"
 	"cadastre/node"
-	"cadastre/registry"
+	"cadastre/registry/money"
 )
 
 // rehearse runs a copy of the registry through the next 400 days, in which both names are renewed.
@@ -46,8 +46,8 @@ func (s *demo) rehearse(ctx context.Context) (err error) {
 		}
 	}
 	for _, a := range report.Accounts {
-		if spent := registry.Sum(a.StartMinor, -a.EndMinor()); spent > 0 {
-			s.show(fmt.Sprintf("%s  %s has paid %s %s for renewals", calendar.Date(report.Until), a.Registrar, registry.FormatAmount(spent, a.Currency), a.Currency))
+		if spent := money.Of(a.StartMinor).Minus(a.End()); spent.IsPositive() {
+			s.show(fmt.Sprintf("%s  %s has paid %s %s for renewals", calendar.Date(report.Until), a.Registrar, spent.Format(a.Currency), a.Currency))
 		}
 	}
 	return nil

@@ -194,7 +194,7 @@ func (c *registrarChange) readAmounts(ctx context.Context, client *cli.Client, g
 	currency := c.currency
 	for _, field := range []struct {
 		flag, text string
-		into       **int64
+		minor      **int64
 	}{
 		{"credit-limit", c.credit, &update.CreditLimitMinor}, {"deposit", c.deposit, &update.DepositMinor}, {"low-balance", c.lowBalance, &update.LowBalanceMinor},
 	} {
@@ -209,7 +209,7 @@ func (c *registrarChange) readAmounts(ctx context.Context, client *cli.Client, g
 		if err != nil {
 			return "", fmt.Errorf("--%s: %w", field.flag, err)
 		}
-		*field.into = &minor
+		*field.minor = &minor
 	}
 	return currency, nil
 }

@@ -60,8 +60,8 @@ func newTLDListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 						servers = append(servers, s.GetName())
 					}
 					prices := policy.UsualPrices(tld, now)
-					rows = append(rows, []string{t.GetName(), registry.FormatAmount(prices.CreateMinor(1), p.GetCurrency()),
-						registry.FormatAmount(prices.RenewMinor(1), p.GetCurrency()), registry.FormatAmount(prices.RestoreMinor(), p.GetCurrency()),
+					rows = append(rows, []string{t.GetName(), prices.CreatePrice(1).Format(p.GetCurrency()),
+						prices.RenewPrice(1).Format(p.GetCurrency()), prices.RestorePrice().Format(p.GetCurrency()),
 						p.GetCurrency(), strings.Join(servers, ","), cli.FormatTime(t.GetCreatedAtMs())})
 				}
 				return a.PrintResult(document.Of(tlds...), a.FormatNameTable(rows))

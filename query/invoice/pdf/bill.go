@@ -19,7 +19,7 @@ func (s *sheet) bill(b *invoice.Bill) {
 	s.lines()
 	s.room(60 + codeWidth)
 	s.rule(left, s.y)
-	if s.y += 2; b.DueMinor != b.PriceMinor {
+	if s.y += 2; b.Due != b.Price {
 		s.row(plain(), "", "", s.words.Text("invoice.total", "currency", b.Currency), s.printed(d.Invoice.Total))
 		s.row(plain(), "", "", s.words.Text("invoice.paid"), s.printed(d.Prepaid))
 	}

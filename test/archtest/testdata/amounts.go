@@ -6,13 +6,15 @@ import (
 	"cadastre/registry"
 )
 
-func mistakes(p *registry.TLDPolicy, sums map[string]int64) {
-	price := max(0, registry.Sum(p.CreatePriceMinor, -p.RenewPriceMinor))
-	sums["a"] += price
-	_ = sums["b"] < 100
-	_ = min(price, 100)
-	_ = float64(price)
-	_ = fmt.Sprint(twice(price))
+func mistakes(p *registry.TLDPolicy) {
+	price := p.CreatePriceMinor
+	p.RenewPriceMinor += price
+	_ = -p.RenewPriceMinor < 100
+	_ = min(p.RenewPriceMinor, 100)
+	_ = float64(p.RenewPriceMinor)
+	_ = fmt.Sprint(p.RenewPriceMinor)
+	_ = twice(p.RenewPriceMinor)
+	_ = registry.Sum(p.CreatePriceMinor, p.RenewPriceMinor)
 }
 
 func twice(n int64) int64 { return n * 2 }

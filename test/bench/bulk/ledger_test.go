@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/money"
 	"cadastre/store"
 )
 
@@ -80,7 +81,7 @@ func (f *filler) charge(random *rand.Rand, id registry.RegistrarID, n int) store
 	kinds := [...]store.LedgerKind{store.LedgerCreate, store.LedgerRenew, store.LedgerAutoRen}
 	years := 1 + random.Uint32N(5)
 	return store.LedgerRow{
-		Kind: kinds[random.IntN(len(kinds))], From: store.RegistrarAccount(id), To: store.AccountRevenue, AmountMinor: 703 * int64(years), Currency: f.tld.Policy.Currency,
+		Kind: kinds[random.IntN(len(kinds))], From: store.RegistrarAccount(id), To: store.AccountRevenue, Amount: money.Of(703 * int64(years)), Currency: f.tld.Policy.Currency,
 		Object: Name(n) + "." + string(f.tld.Name), Years: years, At: f.now, PaysFrom: f.now.AddDate(0, random.IntN(3), 0),
 	}
 }
