@@ -56,7 +56,7 @@ func (s *Service) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grpc.Ser
 		return err
 	}
 	if request.Type == escrow.Diff {
-		request.Memory = &s.depositMemory
+		request.Cache = &s.depositCache
 	}
 	if req.GetAtMs() != 0 {
 		request.At = time.UnixMilli(req.GetAtMs()).UTC()

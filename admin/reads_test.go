@@ -114,7 +114,7 @@ func TestWaitSettledLeavesTheArchive(t *testing.T) {
 		})
 	}
 	clustertest.Update(t, n.store, func(tx *store.Tx) {
-		if tx.CarryOnArchive(); !tx.IsArchiving() || !fsm.Rules().HasWork(&tx.ReadTx) {
+		if tx.ContinueArchive(); !tx.IsArchiving() || !fsm.Rules().HasWork(&tx.ReadTx) {
 			t.Error("no pass is left to the next ticks")
 		}
 	})

@@ -69,8 +69,8 @@ type Service struct {
 	isStopping  atomic.Bool
 	// ledger is read only when somebody asks for the revenue.
 	ledger *ledger.Ledger
-	// depositMemory is for the differential deposits that operators ask for.
-	depositMemory escrow.Memory
+	// depositCache is for the differential deposits that operators ask for.
+	depositCache escrow.Cache
 
 	// Semaphores that bound how many of the long calls run at once.
 	zoneExports, deposits, reporting, checks, tableExports chan struct{}

@@ -19,8 +19,8 @@ const (
 	// rollCallTimeout bounds the wait for a node to say whether it has a prober, beside the time
 	// for the link.
 	rollCallTimeout = 2 * time.Second
-	// noProberMemory is for how long commands do not ask again after no node had a prober.
-	noProberMemory = 5 * time.Second
+	// noProberCacheTime is for how long commands do not ask again after no node had a prober.
+	noProberCacheTime = 5 * time.Second
 	// returnMargin is the part of a caller's time that is kept for another node's answer, beside the
 	// round trip to it.
 	returnMargin = 400 * time.Millisecond
@@ -115,7 +115,7 @@ func (p *Probers) onAny(ctx context.Context, do func(nodeID string) error) error
 	if nearest != "" && do(nearest) == nil {
 		return nil
 	}
-	if time.Since(noneAt) < noProberMemory {
+	if time.Since(noneAt) < noProberCacheTime {
 		return errNoProber()
 	}
 	nearest = ""

@@ -25,8 +25,8 @@ const (
 	maxWatchedRegistrars = 8
 )
 
-// overviewMemory is the same for all who may see it.
-type overviewMemory struct {
+// overviewCache is the same for all who may see it.
+type overviewCache struct {
 	cluster  lastAnswer[*clusterState]
 	activity lastAnswer[map[registry.RegistrarID]nodeActivities]
 }

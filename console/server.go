@@ -100,7 +100,7 @@ type Config struct {
 type Server struct {
 	ledger                 *ledger.Ledger
 	connections            sync.Map // by registry.RegistrarID, of *lastAnswer[nodeActivities]
-	overview               overviewMemory
+	overview               overviewCache
 	base                   *url.URL
 	loginRate, refusalRate *prefixlimit.Limiter
 

@@ -122,7 +122,7 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 		if old != nil {
 			p.Button = "Change " + counted(len(p.Rows), "setting", "settings")
 			p.Notes = append(p.Notes, tldReach(tx, old)+". The change holds for them from the moment it is made; prices and phases with a date hold from that date.")
-			return policy.CheckPricesHold(old, next, req.now)
+			return policy.CheckPricesTakeEffect(old, next, req.now)
 		}
 		if _, exists := tx.TLD(next.Name); exists {
 			return invalid("name", "The TLD "+name+" is here already")

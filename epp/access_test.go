@@ -103,7 +103,7 @@ func TestSourcesOfLogins(t *testing.T) {
 func TestAWrongSourceTakesAsLongAsAWrongPassword(t *testing.T) {
 	h := newHarness(t, Limits{PasswordChecks: 1}, io.Discard)
 	h.changeRegistrar(t, &fsmpb.RegistrarUpdate{AddSources: []string{"192.0.2.0/24"}})
-	if err := h.server.passwords.turns.Take(t.Context(), "another"); err != nil { // as if one were running
+	if err := h.server.passwords.semaphore.Acquire(t.Context(), "another"); err != nil { // as if one were running
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)

@@ -110,9 +110,9 @@ func (s *Server) Activity(id registry.RegistrarID) Activity {
 	return out
 }
 
-// remember keeps logins and refusals. Before a login they go to the registrar of the certificate,
+// recordActivity keeps logins and refusals. Before a login they go to the registrar of the certificate,
 // whomever the client claims to be.
-func (s *session) remember(c *call, verb eppxml.Verb, a *commandResult) {
+func (s *session) recordActivity(c *call, verb eppxml.Verb, a *commandResult) {
 	isRefused := a.code >= codeUnknownCommand
 	if !isRefused && verb != eppxml.VerbLogin {
 		return

@@ -16,7 +16,7 @@ func TestRefusalsAreBoundedAndCountedByDay(t *testing.T) {
 	server := &Server{cfg: Config{Now: func() time.Time { return now }}, slots: newSlots(Limits{})}
 	refuse := func(id registry.RegistrarID, clTRID string) {
 		c := &call{clTRID: clTRID}
-		(&session{server: server, registrar: id}).remember(c, eppxml.VerbCreate, c.refused(codeObjectExists, eppxml.Value{}, strings.Repeat("€", 1000)))
+		(&session{server: server, registrar: id}).recordActivity(c, eppxml.VerbCreate, c.refused(codeObjectExists, eppxml.Value{}, strings.Repeat("€", 1000)))
 	}
 	refuse("quiet", "only")
 	for i := range maxRecentRefusals + 5 {

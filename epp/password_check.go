@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	// passwordMemory is for how long the outcome of a password check is known: clients that log in
-	// for each command take a core for the first one only.
-	passwordMemory = 5 * time.Minute
-	// passwordMemoryEntries bounds what is known, at some 100 bytes each; the entry that gives way
+	// passwordCacheTime is for how long the result of a password's hash is cached, for clients that
+	// log in for each command.
+	passwordCacheTime = 5 * time.Minute
+	// passwordCacheEntries bounds what is known, at some 100 bytes each; the entry that gives way
 	// is an arbitrary one.
-	passwordMemoryEntries = 10_000
+	passwordCacheEntries = 10_000
 )
 
 // passwordDigest stands for a password that a party showed for a stored hash. Nothing can be
@@ -28,8 +28,8 @@ type passwordDigest [sha256.Size]byte
 
 // passwordChecks compares passwords, a few at a time, because each takes memory and a core.
 type passwordChecks struct {
-	turns *shares.Turns
-	key   []byte
+	semaphore *shares.Semaphore
+	key       []byte
 
 	mu    sync.Mutex // guards what follows
 	known map[passwordDigest]passwordOutcome
@@ -45,7 +45,7 @@ func newPasswordChecks(atOnce int) (*passwordChecks, error) {
 	if _, err := rand.Read(key); err != nil {
 		return nil, fmt.Errorf("draw a key: %w", err)
 	}
-	return &passwordChecks{turns: shares.NewTurns(atOnce), key: key, known: map[passwordDigest]passwordOutcome{}}, nil
+	return &passwordChecks{semaphore: shares.NewSemaphore(atOnce), key: key, known: map[passwordDigest]passwordOutcome{}}, nil
 }
 
 // digest is another one for each party, so that no party finds out from a quick answer what another
@@ -63,10 +63,10 @@ func (p *passwordChecks) verify(ctx context.Context, party, hash, password strin
 	if outcome, known := p.outcome(presented, time.Now()); known {
 		return outcome, presented, nil
 	}
-	if err := p.turns.Take(ctx, party); err != nil {
+	if err := p.semaphore.Acquire(ctx, party); err != nil {
 		return false, presented, fmt.Errorf("wait for a password check: %w", err)
 	}
-	defer p.turns.Release()
+	defer p.semaphore.Release()
 	if outcome, known := p.outcome(presented, time.Now()); known { // while it waited, for another session
 		return outcome, presented, nil
 	}
@@ -83,10 +83,10 @@ func (p *passwordChecks) hash(ctx context.Context, party, password string) (stri
 	if err != nil {
 		return "", err
 	}
-	if err := p.turns.Take(ctx, party); err != nil {
+	if err := p.semaphore.Acquire(ctx, party); err != nil {
 		return "", fmt.Errorf("wait for a password hash: %w", err)
 	}
-	defer p.turns.Release()
+	defer p.semaphore.Release()
 	return argon2id.Hash(password, salt), nil
 }
 
@@ -100,10 +100,10 @@ func (p *passwordChecks) outcome(presented passwordDigest, now time.Time) (match
 func (p *passwordChecks) record(presented passwordDigest, matches bool, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.known) >= passwordMemoryEntries {
-		evict(p.known, passwordMemoryEntries, func(o passwordOutcome) bool { return !now.Before(o.until) })
+	if len(p.known) >= passwordCacheEntries {
+		evict(p.known, passwordCacheEntries, func(o passwordOutcome) bool { return !now.Before(o.until) })
 	}
-	p.known[presented] = passwordOutcome{matches: matches, until: now.Add(passwordMemory)}
+	p.known[presented] = passwordOutcome{matches: matches, until: now.Add(passwordCacheTime)}
 }
 
 // evictionSample bounds the entries of a full map that are looked at to make room.

@@ -21,7 +21,7 @@ func TestRegistrarsShareThePasswordChecks(t *testing.T) {
 			t.Fatal(err)
 		}
 		hash := cheapHash("right")
-		if err := checks.turns.Take(t.Context(), "somebody"); err != nil {
+		if err := checks.semaphore.Acquire(t.Context(), "somebody"); err != nil {
 			t.Fatal(err)
 		}
 		var verifying sync.WaitGroup
@@ -39,17 +39,17 @@ func TestRegistrarsShareThePasswordChecks(t *testing.T) {
 		verify("other", "right")
 		synctest.Wait()
 		verifying.Go(func() { // its turn comes after one of each party
-			if err := checks.turns.Take(t.Context(), "observer"); err != nil {
+			if err := checks.semaphore.Acquire(t.Context(), "observer"); err != nil {
 				t.Error(err)
 				return
 			}
-			defer checks.turns.Release()
+			defer checks.semaphore.Release()
 			if _, isKnown := checks.known[checks.digest("other", hash, "right")]; !isKnown || len(checks.known) != 2 {
 				t.Errorf("the first round has %d checks, with the other one's: %v", len(checks.known), isKnown)
 			}
 		})
 		synctest.Wait()
-		checks.turns.Release()
+		checks.semaphore.Release()
 		verifying.Wait()
 		if len(checks.known) != 9 {
 			t.Errorf("%d of 9 checks were made", len(checks.known))
@@ -62,7 +62,7 @@ func TestRegistrarsShareThePasswordChecks(t *testing.T) {
 func TestAPasswordIsVerifiedOnceInAWhile(t *testing.T) {
 	h := newHarness(t, Limits{PasswordChecks: 1}, io.Discard)
 	h.login(t, registrarA, passwordA)
-	if err := h.server.passwords.turns.Take(t.Context(), "somebody"); err != nil {
+	if err := h.server.passwords.semaphore.Acquire(t.Context(), "somebody"); err != nil {
 		t.Fatal(err)
 	}
 	h.login(t, registrarA, passwordA)

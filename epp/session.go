@@ -170,7 +170,7 @@ func (s *session) answer(working context.Context, frame []byte) (response []byte
 	s.server.commands.note(verb, a.code, time.Since(started))
 	c.countTime(verb, time.Since(started))
 	s.note(c, verb, a, time.Since(started))
-	s.remember(c, verb, a)
+	s.recordActivity(c, verb, a)
 	return s.response(a, c), !endsSession(a.code)
 }
 

@@ -80,7 +80,7 @@ func (c *content) countBeside() {
 func (c *content) countAccounts() {
 	held := map[store.Account]bool{}
 	for id, r := range c.registrars {
-		if c.holdsRegistrar(r) {
+		if c.hasRegistrar(r) {
 			held[store.RegistrarAccount(id)] = true
 			c.notHeld.count("registrars' credentials", r.PasswordHash != "" || len(r.CertificateSHA256) > 0)
 			c.tx.AccountRowsAfter(store.RegistrarAccount(id), 0, func(first *store.LedgerRow) bool {

@@ -28,7 +28,7 @@ func Write(ctx context.Context, tx *store.ReadTx, request *Request, out io.Write
 	}
 	defer now.close()
 	d := &deposit{out: bufio.NewWriterSize(out, bufferBytes), request: request, content: now}
-	if request.isRemembered() {
+	if request.isCached() {
 		now.timetable = newTimetable(now.watermark)
 	}
 	write := d.writeAll
@@ -36,8 +36,8 @@ func Write(ctx context.Context, tx *store.ReadTx, request *Request, out io.Write
 		write = d.writeDiff
 	}
 	summary, err := write()
-	if err == nil && request.isRemembered() {
-		request.Memory.remember(now)
+	if err == nil && request.isCached() {
+		request.Cache.put(now)
 	}
 	return summary, err
 }

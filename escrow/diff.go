@@ -18,7 +18,7 @@ func (d *deposit) writeDiff() (*Summary, error) {
 		return nil, err
 	}
 	defer before.close()
-	d.isFromChanges = d.request.isRemembered() && narrow(d.request.Memory.recall(now), before, now)
+	d.isFromChanges = d.request.isCached() && narrow(d.request.Cache.get(now), before, now)
 	rest, err := os.CreateTemp(d.request.Dir, ".deposit-*")
 	if err != nil {
 		return nil, fmt.Errorf("write the deposit: %w", err)

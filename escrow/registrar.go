@@ -15,9 +15,9 @@ const maxLineChars, maxPostalCodeChars, maxPhoneChars = 255, 16, 17
 
 func cut(text string, chars int) string { return fmt.Sprintf("%.*s", chars, text) }
 
-// holdsRegistrar reports whether the written objects name the registrar, or it may register under the
+// hasRegistrar reports whether the written objects name the registrar, or it may register under the
 // TLD.
-func (c *content) holdsRegistrar(r *registry.Registrar) bool {
+func (c *content) hasRegistrar(r *registry.Registrar) bool {
 	mayRegister := c.request.Type != Thin && c.request.Registrar == "" && (c.isOnly || slices.Contains(r.TLDs, c.tld.Name))
 	return c.named[r.ID] > 0 || mayRegister && c.takesPart(r.ID)
 }
@@ -26,7 +26,7 @@ func (c *content) holdsRegistrar(r *registry.Registrar) bool {
 func (c *content) eachRegistrar(emit func(key string) bool) {
 	for _, id := range slices.Sorted(maps.Keys(c.registrars)) {
 		r := c.registrars[id]
-		if !c.holdsRegistrar(r) {
+		if !c.hasRegistrar(r) {
 			continue
 		}
 		c.registrar(r)

@@ -46,8 +46,8 @@ type Request struct {
 	EPP Services
 	// Dir is the directory for temporary files; "" means the system's.
 	Dir string
-	// Memory, if set, has this deposit remembered, and makes a differential one faster.
-	Memory *Memory
+	// Cache, if set, has this deposit remembered, and makes a differential one faster.
+	Cache *Cache
 }
 
 // Services are the namespaces of objects and extensions that EPP servers offer.
@@ -68,7 +68,7 @@ type Summary struct {
 	Omitted uint64
 	// NotHeld counts what else the registry has and the deposit has not.
 	NotHeld []NotHeld
-	// IsFromChanges is set if the request's Memory made it needless to read all objects.
+	// IsFromChanges is set if the request's Cache made it needless to read all objects.
 	IsFromChanges bool
 }
 

@@ -146,11 +146,11 @@ func (c *content) countPresent() {
 	})
 	c.tx.EachOrgAfter("", func(o *registry.Org) bool {
 		sponsor, found := c.registrars[o.Sponsor]
-		c.notHeldNow.count("organisations", found && c.holdsRegistrar(sponsor))
+		c.notHeldNow.count("organisations", found && c.hasRegistrar(sponsor))
 		return c.canContinue()
 	})
 	for id, r := range c.registrars {
-		if c.holdsRegistrar(r) {
+		if c.hasRegistrar(r) {
 			c.notHeldNow.add("messages that registrars have not read", c.tx.PollQueue(id).Count)
 		}
 	}

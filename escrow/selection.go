@@ -25,8 +25,8 @@ type selection struct {
 
 // narrow limits the two contents of a differential deposit to the objects that may differ, and has
 // their totals begin with those of all other objects. It reports false, and leaves them whole, if
-// those totals do not follow from the memo.
-func narrow(known *memo, before, now *content) bool {
+// those totals do not follow from the cachedTotals.
+func narrow(known *cachedTotals, before, now *content) bool {
 	if known == nil || known.rules != before.rules() || known.rules != now.rules() || now.tx.HasRelinkedVariantsSince(before.watermark) {
 		return false
 	}
@@ -46,7 +46,7 @@ func narrow(known *memo, before, now *content) bool {
 		for range then.objects(k) { // only their totals are needed
 		}
 	}
-	// The totals of then must be as they were when the memo was made. Two things change the past: the state
+	// The totals of then must be as they were when the cachedTotals was made. Two things change the past: the state
 	// forgets a freeze that held up what was due, and an erasure takes a contact's right with its evidence.
 	hasChanged := then.past.LastLateEntry() > known.applied || then.past.HasReadErased() && known.totals.notHeld[rightsToSkipReview] > 0
 	rest, isPart := known.totals.without(&then.totals)

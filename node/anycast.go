@@ -41,8 +41,8 @@ func (n *node) checkDrained() bool {
 // drainInterval is how often a node looks for the mark on behalf of its status.
 const drainInterval = time.Second
 
-// followDrain keeps n.isDrained up to date, so that the node's status does not wait for a disk that hangs.
-func (n *node) followDrain(ctx context.Context) error {
+// watchDrain keeps n.isDrained up to date, so that the node's status does not wait for a disk that hangs.
+func (n *node) watchDrain(ctx context.Context) error {
 	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = drainInterval {
 		n.checkDrained()
 	}

@@ -58,8 +58,8 @@ func (p *leaderProgress) missing(applied uint64, now time.Time) uint64 {
 	return max(p.samples[0].index, p.samples[len(p.samples)-1].index) - applied
 }
 
-// followLeaderProgress keeps n.leaderProgress up to date until ctx ends.
-func (n *node) followLeaderProgress(ctx context.Context) error {
+// watchLeaderProgress keeps n.leaderProgress up to date until ctx ends.
+func (n *node) watchLeaderProgress(ctx context.Context) error {
 	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = lagInterval {
 		for _, status := range n.askLeader(ctx) {
 			if status.GetIsLeader() {

@@ -103,13 +103,13 @@ func (n *node) startUpkeep(base *stage) {
 func (n *node) startMonitoring(monitor *stage) {
 	monitor.start(n.watchMetrics)
 	monitor.start(n.showExits)
-	monitor.start(n.followSystemd)
+	monitor.start(n.serveSystemd)
 	if n.metrics != nil {
 		monitor.start(n.serveMetrics)
 	}
 	if n.metrics != nil && n.dns != nil {
-		monitor.start(n.followLeaderProgress)
-		monitor.start(n.followDrain)
+		monitor.start(n.watchLeaderProgress)
+		monitor.start(n.watchDrain)
 	}
 }
 

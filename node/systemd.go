@@ -22,9 +22,9 @@ func (n *node) notifySystemd(state string) {
 	}
 }
 
-// followSystemd tells the service manager when the node serves, and reloads the configuration when
+// serveSystemd tells the service manager when the node serves, and reloads the configuration when
 // it asks.
-func (n *node) followSystemd(ctx context.Context) error {
+func (n *node) serveSystemd(ctx context.Context) error {
 	if !n.awaitServing(ctx) {
 		return nil
 	}

@@ -45,9 +45,9 @@ func (tx *Tx) BeginAddressKeys() {
 	}
 }
 
-// CarryOnAddressKeys moves further rows. A session with an older key ends, since it reaches no
+// BackfillAddressKeys moves further rows. A session with an older key ends, since it reaches no
 // contact any more.
-func (tx *Tx) CarryOnAddressKeys() {
+func (tx *Tx) BackfillAddressKeys() {
 	if cursor, found := tx.Task(TaskAddressKeys, indexOfContacts); found {
 		for _, c := range nextWithOlderKey(tx, indexOfContacts, tableContact, cursor, decodeContact, (*registry.Contact).MailAddress) {
 			older := registry.AddressKeyAsWritten(c.MailAddress())

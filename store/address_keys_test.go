@@ -49,8 +49,8 @@ func TestBothSpellingsOfAMailboxAreFoundAfterTheRaise(t *testing.T) {
 			tx.BeginAddressKeys()
 			steps := 0
 			for ; !tx.KnowsAddresses(); steps++ {
-				tx.CarryOnAddressKeys()
-				tx.CarryOnContactAddresses()
+				tx.BackfillAddressKeys()
+				tx.BackfillContactAddresses()
 				for _, n := range []int{1 + steps, contacts - 1 - steps} {
 					tx.PutContact(contactWithAddress(n, unicodeAddress), contactWithAddress(n, "new@müller.test"))
 				}
@@ -82,7 +82,7 @@ func fillWithBothSpellings(t *testing.T, tx *store.Tx, contacts int, isComplete 
 		tx.PutContact(nil, contactWithAddress(n, unicodeAddress))
 		tx.Keep()
 	}
-	tx.CarryOnContactAddresses()
+	tx.BackfillContactAddresses()
 	tx.PutPortalRequest(nil, &registry.PortalRequest{ID: "23456789AB", Kind: registry.RequestErasure, State: registry.RequestWaiting, Address: unicodeAddress})
 	if found := contactsAt(tx, asciiAddress); found != 1 {
 		t.Errorf("the older level finds %d contacts by the address with A-labels", found)

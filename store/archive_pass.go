@@ -45,9 +45,9 @@ func (tx *ReadTx) lastArchivePass() archivePass {
 // IsArchiving reports whether ticks are moving rows of the past into compressed blocks.
 func (tx *ReadTx) IsArchiving() bool { return tx.lastArchivePass().next != "" }
 
-// CarryOnArchive does a step of the pass that is under way, or of today's if that has not begun. It
+// ContinueArchive does a step of the pass that is under way, or of today's if that has not begun. It
 // waits for the index of changes by time, whose filling adds rows under old keys.
-func (tx *Tx) CarryOnArchive() {
+func (tx *Tx) ContinueArchive() {
 	if tx.FeatureLevel() < registry.LevelArchive {
 		return
 	}

@@ -204,7 +204,7 @@ func (m *archiveModel) applyEntry(tx *Tx) {
 		case 0:
 			m.change(tx)
 		case 1:
-			tx.CarryOnArchive()
+			tx.ContinueArchive()
 		case 2:
 			tx.Keep()
 		default:

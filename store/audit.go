@@ -121,8 +121,8 @@ func (tx *Tx) BeginAudit() {
 	tx.PutTask(TaskAudit, strconv.FormatUint(tx.at.Index, 10), "")
 }
 
-// CarryOnAudit has some more of them found.
-func (tx *Tx) CarryOnAudit() {
+// BackfillAudit has some more of them found.
+func (tx *Tx) BackfillAudit() {
 	task, found := tx.FirstTask(TaskAudit)
 	if !found {
 		return

@@ -53,7 +53,7 @@ func TestChangesAreFoundByTime(t *testing.T) {
 	entry(raised+2, func(tx *Tx) { tx.RecordClusterChange("n4") })
 	steps := 0
 	for ; !s.isAuditComplete(t); steps++ {
-		entry(raised+3+uint64(steps), func(tx *Tx) { tx.CarryOnAudit() })
+		entry(raised+3+uint64(steps), func(tx *Tx) { tx.BackfillAudit() })
 	}
 	if steps != 2 {
 		t.Errorf("%d old versions took %d steps", auditStep+20, steps)

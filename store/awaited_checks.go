@@ -95,11 +95,11 @@ func (tx *ReadTx) NamesWithDeadline(id registry.ContactID, limit int) (names []r
 // registry that is done at once.
 func (tx *Tx) BeginAwaitedChecks() {
 	tx.PutTask(TaskAwaitedChecks, "", "")
-	tx.CarryOnAwaitedChecks()
+	tx.BackfillAwaitedChecks()
 }
 
-// CarryOnAwaitedChecks indexes further names. Those that changed meanwhile get the same row again.
-func (tx *Tx) CarryOnAwaitedChecks() {
+// BackfillAwaitedChecks indexes further names. Those that changed meanwhile get the same row again.
+func (tx *Tx) BackfillAwaitedChecks() {
 	cursor, found := tx.Task(TaskAwaitedChecks, "")
 	if !found {
 		return

@@ -40,10 +40,10 @@ type Books struct {
 	LastRow uint64
 	// LastInvoice is the last place in the sequence of invoices and credit notes that is taken.
 	LastInvoice uint64
-	// IsHeld is set from a restore until staff have said which invoices were issued after the backup.
-	IsHeld bool
-	// HoldsMonths extends IsHeld to a registry without invoices, from registry.LevelRestoreHolds on.
-	HoldsMonths bool
+	// IsStopped is set from a restore until staff have said which invoices were issued after the backup.
+	IsStopped bool
+	// StopsMonths extends IsHeld to a registry without invoices, from registry.LevelRestoreHolds on.
+	StopsMonths bool
 	// FirstRecovered is the earliest month of such an invoice.
 	FirstRecovered registry.Month
 	// PredatesAccruedTax is set if the registry had a ledger before registry.LevelAccruedTax.
@@ -87,7 +87,7 @@ func (tx *Tx) PutBooks(b *Books) { tx.set(tableMeta.key().tail(metaBooks), write
 // AwaitsResume reports whether no invoice may be issued and no month closed, because a restore may
 // have lost invoices or exports that others have seen.
 func (b *Books) AwaitsResume() bool {
-	return b.IsHeld && (b.IssuesInvoices || b.HoldsMonths && b.SettingsRevision != 0)
+	return b.IsStopped && (b.IssuesInvoices || b.StopsMonths && b.SettingsRevision != 0)
 }
 
 // NextMonth returns the month to close next. Before the first closing that is a matter of choice,
@@ -136,15 +136,15 @@ func (tx *ReadTx) MonthToClose(b *Books) registry.Month {
 	return tx.NextMonth(b)
 }
 
-// CanCarryOn reports whether a month is being closed and waits for nobody.
-func (b *Books) CanCarryOn() bool {
+// CanContinue reports whether a month is being closed and waits for nobody.
+func (b *Books) CanContinue() bool {
 	return b.Closing != nil && b.Closing.WaitsFor == "" && !b.AwaitsResume()
 }
 
 // IsClosingDue reports whether ticks can begin to close a month, or go on with it.
 func (tx *ReadTx) IsClosingDue() bool {
 	books := tx.Books()
-	return books.CanCarryOn() || tx.MonthToClose(&books) != 0
+	return books.CanContinue() || tx.MonthToClose(&books) != 0
 }
 
 // BillingSettings returns a revision of the settings; 0 stands for the one in force.
@@ -214,7 +214,7 @@ func booksFields(f *fields, b *Books) {
 	monthField(f, 5, &b.Closed)
 	number(f, 6, &b.LastRow)
 	number(f, 7, &b.LastInvoice)
-	f.flag(8, &b.IsHeld)
+	f.flag(8, &b.IsStopped)
 	monthField(f, 9, &b.FirstRecovered)
 	number(f, 58, &b.UncountedRows)
 	optional(f, 10, &b.Closing, func(f *fields, c *Closing) {
@@ -232,7 +232,7 @@ func booksFields(f *fields, b *Books) {
 		texts(f, 52, &c.Recovered)
 		number(f, 53, &c.PaidRow)
 	})
-	f.flag(11, &b.HoldsMonths)
+	f.flag(11, &b.StopsMonths)
 	f.flag(50, &b.PredatesAccruedTax)
 }
 

@@ -19,8 +19,8 @@ func (tx *ReadTx) KnowsAddresses() bool {
 	return tx.FeatureLevel() >= registry.LevelPortal && !isUnderWay && !hasOlderKeys
 }
 
-// CarryOnContactAddresses indexes further contacts.
-func (tx *Tx) CarryOnContactAddresses() {
+// BackfillContactAddresses indexes further contacts.
+func (tx *Tx) BackfillContactAddresses() {
 	cursor, found := tx.Task(TaskContactAddresses, "")
 	if !found {
 		return

@@ -35,7 +35,7 @@ func TestContactsOfAnOlderLevelAreFoundByAddress(t *testing.T) {
 		tx.SetFeatureLevel(registry.LevelPortal)
 		tx.BeginContactAddresses()
 		for step := 0; !tx.KnowsAddresses(); step++ {
-			tx.CarryOnContactAddresses()
+			tx.BackfillContactAddresses()
 			tx.PutContact(contact(step, "old@mail.test"), contact(step, "New@Mail.test"))
 			tx.PutContact(contact(contacts-1-step, "old@mail.test"), contact(contacts-1-step, "new@mail.test"))
 			tx.Keep()

@@ -10,9 +10,9 @@ import (
 // The id of a deleted contact can go to another one. Notes, messages and the index of former uses have
 // only the id, so their time has to tell which contact they are about.
 
-// heldUntil returns the last instant at which the id stood for a deleted contact, or zero if no other
+// deletedContactUntil returns the last instant at which the id stood for a deleted contact, or zero if no other
 // has got it since. An instant in which both existed counts for both.
-func (tx *ReadTx) heldUntil(id registry.ContactID, contact registry.ROID) time.Time {
+func (tx *ReadTx) deletedContactUntil(id registry.ContactID, contact registry.ROID) time.Time {
 	holders := tx.ROIDsOf(registry.KindContact, id.Key())
 	if next := slices.Index(holders, contact) + 1; next > 0 && next < len(holders) && tx.LastVersionOf(contact).Deleted {
 		if first := tx.FirstVersionOf(holders[next]); first != nil {
@@ -40,7 +40,7 @@ func (s *search) isOfOtherHolder(q *Quote) bool {
 	case q.At.Before(s.since):
 		return holders[0] != s.roid
 	}
-	until := s.tx.heldUntil(s.id, s.roid)
+	until := s.tx.deletedContactUntil(s.id, s.roid)
 	return !until.IsZero() && q.At.After(until)
 }
 
@@ -51,7 +51,7 @@ func (tx *ReadTx) isUseOf(use FormerUse, contact registry.ROID) (is bool) {
 		return false
 	}
 	id := registry.ContactID(created.Key)
-	until := tx.heldUntil(id, contact)
+	until := tx.deletedContactUntil(id, contact)
 	if tx.FeatureLevel() < registry.LevelOwnContactID || until.IsZero() || !use.Until.After(until) {
 		return true
 	}

@@ -13,8 +13,8 @@ const contactNamesStep = 500
 // BeginContactNames has the following ticks write the rows of the names of all contacts again.
 func (tx *Tx) BeginContactNames() { tx.PutTask(TaskContactNames, "", "") }
 
-// CarryOnContactNames writes the rows of further contacts again.
-func (tx *Tx) CarryOnContactNames() {
+// BackfillContactNames writes the rows of further contacts again.
+func (tx *Tx) BackfillContactNames() {
 	cursor, found := tx.Task(TaskContactNames, "")
 	if !found {
 		return

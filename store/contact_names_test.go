@@ -62,7 +62,7 @@ func TestNamesOfContactsAreWrittenAnew(t *testing.T) {
 		if n := found("ivan"); n != contacts+ticks {
 			t.Errorf("after %d ticks %d are found, want %d", ticks, n, contacts+ticks)
 		}
-		update(func(tx *store.Tx) { tx.CarryOnContactNames() })
+		update(func(tx *store.Tx) { tx.BackfillContactNames() })
 		update(func(tx *store.Tx) { // on both sides of where the ticks are
 			tx.PutContact(contact(2, "Old"), contact(2, "Old"))
 			tx.PutContact(contact(contacts-2-ticks, "Old"), contact(contacts-2-ticks, "New"))

@@ -271,8 +271,8 @@ func (tx *Tx) putErasureJob(job *erasureJob) {
 	tx.PutTask(TaskErase, job.subject(), string(writeRow(job, erasureJobFields)))
 }
 
-// CarryOnErasures does about as much work as reading budget rows.
-func (tx *Tx) CarryOnErasures(budget int, proposals RedactProposal) {
+// ContinueErasures does about as much work as reading budget rows.
+func (tx *Tx) ContinueErasures(budget int, proposals RedactProposal) {
 	for budget > 0 && tx.KnowsFormerUses() {
 		task, found := tx.FirstTask(TaskErase)
 		if !found {

@@ -26,9 +26,9 @@ func (tx *ReadTx) CountUnrelatedQuotes(erasures []registry.Erasure, proposals Re
 			return budget > previewBudget/2
 		})
 		tx.removeValuesOfNeighbours(e, values)
-		if s.holdsID && slices.Contains(e.FieldsAt(tx.LastVersionOf(e.ROID).Place()), registry.AllFields) {
+		if s.containsID && slices.Contains(e.FieldsAt(tx.LastVersionOf(e.ROID).Place()), registry.AllFields) {
 			deleted = append(deleted, s.id.Key())
-		} else if present, found := tx.Contact(s.id); found && s.holdsID {
+		} else if present, found := tx.Contact(s.id); found && s.containsID {
 			values.Remove(present)
 		}
 	}

@@ -16,7 +16,7 @@ var formerUseSources = []table{tableHistory, tableApplication, tableChanges}
 // small registry that is done at once.
 func (tx *Tx) BeginFormerUses() {
 	tx.PutTask(TaskFormerUses, "", "")
-	tx.CarryOnFormerUses()
+	tx.BackfillFormerUses()
 }
 
 // KnowsFormerUses reports whether the indexes are complete.
@@ -25,8 +25,8 @@ func (tx *ReadTx) KnowsFormerUses() bool {
 	return tx.indexesFormerUses() && !isUnderway
 }
 
-// CarryOnFormerUses indexes further rows. The cursor of its task is the key of the next one.
-func (tx *Tx) CarryOnFormerUses() {
+// BackfillFormerUses indexes further rows. The cursor of its task is the key of the next one.
+func (tx *Tx) BackfillFormerUses() {
 	cursor, found := tx.Task(TaskFormerUses, "")
 	if !found {
 		return

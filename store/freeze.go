@@ -52,7 +52,7 @@ func (tx *Tx) PutFrozen(tlds []registry.DomainName) {
 // IsFrozen reports whether the TLD is frozen, by itself or with all others, or follows another registry.
 func (tx *ReadTx) IsFrozen(tld registry.DomainName) bool {
 	frozen := tx.Frozen()
-	return slices.Contains(frozen, "") || slices.Contains(frozen, tld) || tx.IsFollowing(tld)
+	return slices.Contains(frozen, "") || slices.Contains(frozen, tld) || tx.IsMirror(tld)
 }
 
 // Freezes returns the present and the recent freezes, in the order in which they began.

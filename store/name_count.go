@@ -124,9 +124,9 @@ func (tx *Tx) BeginNameCounts() {
 	}
 }
 
-// CarryOnNameCounts counts up to limit further domains and applications, and calls fix for each of
+// BackfillNameCounts counts up to limit further domains and applications, and calls fix for each of
 // the domains, which may change what it costs. It reports whether there are more.
-func (tx *Tx) CarryOnNameCounts(limit int, repair func(*registry.Domain)) (more bool) {
+func (tx *Tx) BackfillNameCounts(limit int, repair func(*registry.Domain)) (more bool) {
 	cursor, found := tx.Task(TaskNameCounts, "")
 	if !found {
 		return false

@@ -64,12 +64,12 @@ func (tx *Tx) moveOfRegistrar(before, after []key) {
 // registry that is done at once.
 func (tx *Tx) BeginOfRegistrar() {
 	tx.PutTask(TaskOfRegistrar, "", string(tableContact.key()))
-	tx.CarryOnOfRegistrar()
-	tx.CarryOnOwned()
+	tx.BackfillOfRegistrar()
+	tx.BackfillOwned()
 }
 
-// CarryOnOfRegistrar indexes further ones. Those that changed meanwhile get the same row again.
-func (tx *Tx) CarryOnOfRegistrar() {
+// BackfillOfRegistrar indexes further ones. Those that changed meanwhile get the same row again.
+func (tx *Tx) BackfillOfRegistrar() {
 	cursor, found := tx.Task(TaskOfRegistrar, "")
 	if !found {
 		return

@@ -40,8 +40,8 @@ func (tx *ReadTx) FindsOwned() bool {
 	return isBegun && cursor == ""
 }
 
-// CarryOnOwned indexes further organisations and applications, unless all are.
-func (tx *Tx) CarryOnOwned() {
+// BackfillOwned indexes further organisations and applications, unless all are.
+func (tx *Tx) BackfillOwned() {
 	if tx.FindsOwned() {
 		return
 	}

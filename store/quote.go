@@ -101,11 +101,11 @@ type search struct {
 	tx   *ReadTx
 	id   registry.ContactID
 	roid registry.ROID
-	// since is when the contact was made, and holdsID is set while it exists. At other times its id
+	// since is when the contact was made, and containsID is set while it exists. At other times its id
 	// may be another contact's.
-	since   time.Time
-	holdsID bool
-	values  *registry.PersonalValues
+	since      time.Time
+	containsID bool
+	values     *registry.PersonalValues
 	// isWide adds the cases and textTables, which are read from end to end.
 	isWide bool
 	// isWhole has the notes about the contact count whatever they say.
@@ -126,7 +126,7 @@ func (tx *ReadTx) newSearch(roid registry.ROID, proposals RedactProposal, budget
 	s := &search{tx: tx, roid: roid, values: registry.NewPersonalValues(tx.FeatureLevel()), level: tx.FeatureLevel(), proposals: proposals, budget: budget}
 	if first := tx.FirstVersionOf(roid); first != nil && first.Kind == registry.KindContact {
 		present, found := tx.Contact(registry.ContactID(first.Key))
-		s.id, s.since, s.holdsID = registry.ContactID(first.Key), first.At, found && present.ROID == roid
+		s.id, s.since, s.containsID = registry.ContactID(first.Key), first.At, found && present.ROID == roid
 	}
 	return s
 }
@@ -225,7 +225,7 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 	switch {
 	case stage == stageContact && from == "":
 		parts, found = s.partsOfObject(string(s.id), s.roid), true
-	case stage == stageUsers && s.holdsID:
+	case stage == stageUsers && s.containsID:
 		first(tableContactUse.key().str(s.id.Key()), func(rest, _ []byte) []searchPart {
 			if d, exists := s.tx.Domain(registry.DomainName(rest)); exists {
 				return s.partsOfObject(string(d.Name), d.ROID)
@@ -383,7 +383,7 @@ func (s *search) about(subject string) func() bool {
 			return was
 		}
 		return name == s.id.Key() && !s.tx.namesOtherThanContact(subject) ||
-			s.holdsID && s.tx.has(tableContactUse.key().str(s.id.Key()).tail(name)) ||
+			s.containsID && s.tx.has(tableContactUse.key().str(s.id.Key()).tail(name)) ||
 			wasUser(registry.KindDomain) || wasUser(registry.KindApplication) || wasUser(registry.KindOrg)
 	}
 }

@@ -34,8 +34,8 @@ func (tx *Tx) BeginLedgerTexts() {
 	}
 }
 
-// CarryOnLedgerTexts does one step of that.
-func (tx *Tx) CarryOnLedgerTexts() {
+// BackfillLedgerTexts does one step of that.
+func (tx *Tx) BackfillLedgerTexts() {
 	cursor, found := tx.Task(TaskLedgerTexts, "")
 	if !found {
 		return

@@ -139,8 +139,8 @@ func (tx *Tx) beginKeptTexts(caseID string) {
 	}
 }
 
-// CarryOnKeptTexts does about as much of that work as reading budget rows.
-func (tx *Tx) CarryOnKeptTexts(budget int, proposals RedactProposal) {
+// ContinueKeptTexts does about as much of that work as reading budget rows.
+func (tx *Tx) ContinueKeptTexts(budget int, proposals RedactProposal) {
 	task, found := tx.FirstTask(TaskKeptTexts)
 	if !found {
 		return
@@ -160,7 +160,7 @@ func (tx *Tx) CarryOnKeptTexts(budget int, proposals RedactProposal) {
 		}
 		s := tx.newSearch(contact, proposals, &budget)
 		s.write, s.values, s.isWide, s.closed = tx, registry.ValuesOfTerms(kept.terms), true, &closedCase{id: task.Subject, until: kept.until}
-		if present, exists := tx.Contact(s.id); exists && s.holdsID {
+		if present, exists := tx.Contact(s.id); exists && s.containsID {
 			s.values.Remove(present)
 		}
 		if s.run(&job.search) {

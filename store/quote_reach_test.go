@@ -223,7 +223,7 @@ func (w *quoteWorld) erase() (left []string) {
 		tx.BeginErasure(&registry.Erasure{ROID: quotedROID, At: tx.Now(), Fields: tx.FormerFields(quotedROID, tx.LastVersionOf(quotedROID))}, "ann")
 	})
 	w.entry(func(tx *Tx) {
-		tx.CarryOnErasures(1_000_000, redactCommand)
+		tx.ContinueErasures(1_000_000, redactCommand)
 		left = tx.LeftOf(quotedROID)
 	})
 	return left

@@ -2,9 +2,9 @@ package store
 
 import "cadastre/registry"
 
-// taskHeldHistory has a row for each contact whose old versions an open case keeps. Its subject is the
+// taskKeptHistory has a row for each contact whose old versions an open case keeps. Its subject is the
 // ROID.
-const taskHeldHistory TaskKind = 184
+const taskKeptHistory TaskKind = 184
 
 // historyWalk is how far the retention of history has come. The first walk under some periods looks at
 // all contacts that there ever were. Later ones follow tableChanges as its versions grow old.
@@ -13,20 +13,20 @@ type historyWalk struct {
 	// the number of its changes that are dealt with. It is empty if that is not known.
 	row  string
 	done uint32
-	// isFollowing is set once all before that are dealt with.
-	isFollowing bool
+	// isCaughtUp is set once all before that are dealt with.
+	isCaughtUp bool
 }
 
 func historyWalkFields(f *fields, w *historyWalk) {
 	text(f, 1, &w.row)
 	number(f, 2, &w.done)
-	f.flag(3, &w.isFollowing)
+	f.flag(3, &w.isCaughtUp)
 }
 
 // eraseOldHistory does the stage walkHistory, and reports whether it is done for today.
 func (tx *Tx) eraseOldHistory(walk *retentionWalk, period registry.RetentionPeriod, budget *int) (isDone bool) {
-	if walk.history.isFollowing {
-		return tx.followOldChanges(&walk.history, period, budget)
+	if walk.history.isCaughtUp {
+		return tx.visitOldChanges(&walk.history, period, budget)
 	}
 	if walk.row == "" && tx.IsAuditComplete() {
 		// The walk leaves nothing that is old as it begins. Two more days allow for those that some
@@ -37,12 +37,12 @@ func (tx *Tx) eraseOldHistory(walk *retentionWalk, period registry.RetentionPeri
 	walk.row, isDone = tx.walkRows(contactROIDsPrefix(), walk.row, budget, func(_, value []byte) bool {
 		return tx.eraseOldVersions(registry.ROID(value), period, budget)
 	})
-	walk.history.isFollowing = isDone && walk.history.row != ""
+	walk.history.isCaughtUp = isDone && walk.history.row != ""
 	return isDone
 }
 
-// followOldChanges looks at the contacts of the versions that have stood for the period by now.
-func (tx *Tx) followOldChanges(walk *historyWalk, period registry.RetentionPeriod, budget *int) (isDone bool) {
+// visitOldChanges looks at the contacts of the versions that have stood for the period by now.
+func (tx *Tx) visitOldChanges(walk *historyWalk, period registry.RetentionPeriod, budget *int) (isDone bool) {
 	for ; *budget > 0; walk.row, walk.done = walk.row+"\x00", 0 {
 		*budget -= costScan
 		row, changes := "", []Change(nil) // an erasure rewrites such rows, and is not to disturb the scan
@@ -73,12 +73,12 @@ func (tx *Tx) followOldChanges(walk *historyWalk, period registry.RetentionPerio
 	return false
 }
 
-// noteHeldHistory records whether a contact has to be looked at each day.
-func (tx *Tx) noteHeldHistory(roid registry.ROID, isHeld bool) {
-	switch _, wasHeld := tx.Task(taskHeldHistory, string(roid)); {
+// noteKeptHistory records whether a contact has to be looked at each day.
+func (tx *Tx) noteKeptHistory(roid registry.ROID, isHeld bool) {
+	switch _, wasHeld := tx.Task(taskKeptHistory, string(roid)); {
 	case isHeld && !wasHeld:
-		tx.PutTask(taskHeldHistory, string(roid), "")
+		tx.PutTask(taskKeptHistory, string(roid), "")
 	case wasHeld && !isHeld:
-		tx.EndTask(taskHeldHistory, string(roid))
+		tx.EndTask(taskKeptHistory, string(roid))
 	}
 }

@@ -50,7 +50,7 @@ const (
 	walkHistory
 	walkDataRequests
 	walkAbuseReports
-	walkHeldHistory
+	walkKeptHistory
 	walkEnd
 )
 
@@ -82,9 +82,9 @@ func (tx *ReadTx) dueRetentionWalk() (walk retentionWalk, isDue bool) {
 	return retentionWalk{day: today, history: walk.history}, true
 }
 
-// CarryOnRetention does about as much of today's walk as reading budget rows. It calls unused for
+// ContinueRetention does about as much of today's walk as reading budget rows. It calls unused for
 // each contact, which returns the cost of what it did.
-func (tx *Tx) CarryOnRetention(budget int, unused func(*registry.Contact) (cost int)) {
+func (tx *Tx) ContinueRetention(budget int, unused func(*registry.Contact) (cost int)) {
 	walk, isDue := tx.dueRetentionWalk()
 	if !isDue || !tx.KnowsFormerUses() || tx.IsErasing() {
 		return
@@ -110,8 +110,8 @@ func (tx *Tx) CarryOnRetention(budget int, unused func(*registry.Contact) (cost 
 			})
 		case walk.stage == walkHistory && periods.History.IsSet():
 			isDone = tx.eraseOldHistory(&walk, periods.History, &budget)
-		case walk.stage == walkHeldHistory && periods.History.IsSet():
-			walk.row, isDone = tx.walkRows(taskKey(taskHeldHistory, ""), walk.row, &budget, func(roid, _ []byte) bool {
+		case walk.stage == walkKeptHistory && periods.History.IsSet():
+			walk.row, isDone = tx.walkRows(taskKey(taskKeptHistory, ""), walk.row, &budget, func(roid, _ []byte) bool {
 				return tx.eraseOldVersions(registry.ROID(roid), periods.History, &budget)
 			})
 		}
@@ -194,7 +194,7 @@ func (tx *ReadTx) oldVersion(roid registry.ROID, period registry.RetentionPeriod
 func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeriod, budget *int) (isDone bool) {
 	old, seen := tx.oldVersion(roid, period, tx.Now())
 	if *budget -= 1 + costScan + seen; old == nil {
-		tx.noteHeldHistory(roid, seen > 0)
+		tx.noteKeptHistory(roid, seen > 0)
 		return true
 	}
 	*budget -= 2 * costWrite
@@ -210,7 +210,7 @@ func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeri
 	if seen == maxComparedVersions {
 		return false
 	}
-	tx.noteHeldHistory(roid, false)
+	tx.noteKeptHistory(roid, false)
 	return true
 }
 

@@ -52,7 +52,7 @@ func TestScrubLeavesNothingInFiles(t *testing.T) {
 		tx.DeleteContact(contact(-1, marker))
 		tx.BeginErasure(&registry.Erasure{ROID: "C-1-EX", Fields: []registry.ErasedField{{Field: registry.AllFields, Before: tx.Place()}}}, "ann")
 	})
-	write(t, st, 3, func(tx *store.Tx) { tx.CarryOnErasures(1000, nil) })
+	write(t, st, 3, func(tx *store.Tx) { tx.ContinueErasures(1000, nil) })
 	scrubAfter := func(index uint64, days int, want bool) {
 		t.Helper()
 		write(t, st, index, func(tx *store.Tx) { tx.SetNow(now().AddDate(0, 0, days)) })

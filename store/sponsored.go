@@ -52,9 +52,9 @@ func (tx *Tx) BeginSponsored() {
 	}
 }
 
-// CarryOnSponsored adds further ones. Those that came or moved meanwhile have their row already,
+// BackfillSponsored adds further ones. Those that came or moved meanwhile have their row already,
 // and get the same again.
-func (tx *Tx) CarryOnSponsored() {
+func (tx *Tx) BackfillSponsored() {
 	cursor, found := tx.Task(TaskSponsored, "")
 	if !found {
 		return

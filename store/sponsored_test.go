@@ -55,7 +55,7 @@ func TestNamesByRegistrar(t *testing.T) {
 				t.Errorf("after %d ticks: complete %v, work %v", tick, tx.HasNamesByRegistrar(), hasWork)
 			}
 		})
-		entry(30, (*store.Tx).CarryOnSponsored)
+		entry(30, (*store.Tx).BackfillSponsored)
 	}
 	view(t, st, func(tx *store.ReadTx) {
 		places := map[registry.RegistrarID]string{}

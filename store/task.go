@@ -33,7 +33,7 @@ const (
 	TaskForgetLists    TaskKind = 94  // deletes the lists of labels of a TLD that is gone
 	TaskThaw           TaskKind = 100 // makes due again what was parked during a freeze
 	TaskLockedNames    TaskKind = 101 // adds the indexes of registry.LevelGate, and pauses the names that were locked before it
-	TaskFollowed       TaskKind = 163 // forgets which objects the source of a TLD had, once it no longer follows
+	TaskMirrored       TaskKind = 163 // forgets which objects the source of a TLD had, once it no longer follows
 	TaskStoppedTime    TaskKind = 102 // writes the periods that a freeze has extended
 	TaskParking        TaskKind = 106 // has the names without name servers of a TLD computed anew
 	TaskFormerUses     TaskKind = 114 // fills the indexes of registry.LevelErasure

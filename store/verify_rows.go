@@ -98,9 +98,9 @@ func (tx *ReadTx) HasRelock(d *registry.Domain) bool {
 	return found
 }
 
-// HoldsReservation reports whether something pending still holds the money that the ledger row set
+// IsStillReserved reports whether something pending still holds the money that the ledger row set
 // aside: a registration that waits for staff, a transfer, or an application.
-func (tx *ReadTx) HoldsReservation(row *LedgerRow) (held bool) {
+func (tx *ReadTx) IsStillReserved(row *LedgerRow) (held bool) {
 	name := registry.DomainName(row.Object)
 	if d, found := tx.Domain(name); found {
 		if d.Pending != nil && d.Pending.ReservedRow == row.Number || d.Transfer.IsPending() && d.Transfer.ReservedRow == row.Number {

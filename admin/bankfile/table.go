@@ -272,11 +272,11 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 			ends[i] = movement{balance: milli, hasBalance: true}
 		}
 	}
-	opening, closing, err := follow(slices.Concat(ends[:1], movements, ends[1:]), t.currency)
+	opening, closing, err := balancesAround(slices.Concat(ends[:1], movements, ends[1:]), t.currency)
 	if err != nil {
 		slices.Reverse(movements)
 		var reversedErr error
-		if opening, closing, reversedErr = follow(slices.Concat(ends[:1], movements, ends[1:]), t.currency); reversedErr != nil {
+		if opening, closing, reversedErr = balancesAround(slices.Concat(ends[:1], movements, ends[1:]), t.currency); reversedErr != nil {
 			return err
 		}
 	}
@@ -303,8 +303,8 @@ func (f *File) checkBalances(t *table, movements []movement) error {
 	return nil
 }
 
-// follow returns the balances before and after the movements, if all of them agree.
-func follow(movements []movement, currency string) (opening, closing int64, err error) {
+// balancesAround returns the balances before and after the movements, if all of them agree.
+func balancesAround(movements []movement, currency string) (opening, closing int64, err error) {
 	var moved int64
 	isKnown := false
 	for _, m := range movements {

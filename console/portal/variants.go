@@ -12,7 +12,7 @@ import (
 func (v *visit) tellOfVariants(state policy.Names, s *section, name registry.DomainName) {
 	var names []string
 	if d, found := state.Domain(name); found {
-		for _, variant := range policy.HeldVariants(state, d) {
+		for _, variant := range policy.VariantsOfSameHolder(state, d) {
 			names = append(names, idn.Display(string(variant.Name)))
 		}
 	}

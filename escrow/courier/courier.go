@@ -62,7 +62,7 @@ type Courier struct {
 	// InTurn calls fn when the node may do heavy work. Only Run needs it.
 	InTurn func(ctx context.Context, what string, fn func(context.Context) error) error
 
-	memory escrow.Memory
+	cache escrow.Cache
 }
 
 // Run sends deposits until ctx ends.

@@ -67,7 +67,7 @@ func (a *attempt) deliver(ctx context.Context) error {
 		}
 		request := a.request()
 		if a.recipient.Type == escrow.Diff { // its full deposits too
-			request.Memory = &a.memory
+			request.Cache = &a.cache
 		}
 		if archive, err = a.Pack(ctx, request, to, a.recipient.PartMB); err != nil {
 			return err

@@ -77,6 +77,6 @@ func (m *importer) reportScope(d *deposit) {
 		m.loseNamed(lossPartial, nil, "%s leaves out %s names, whose registrars have no IANA number: ask for one with all_registrars", d.file, d.omitted)
 	}
 	if m.summary.NotHeld, m.isOwnDeposit = d.notHeld, d.isOurs; !d.isOurs {
-		m.untold[registry.KindDomain] = core.FactPrices
+		m.omitted[registry.KindDomain] = core.FactPrices
 	}
 }

@@ -46,7 +46,7 @@ func newFollower(t testing.TB, now time.Time) *world {
 
 func (w *world) finish() error {
 	var run uint64
-	w.view(func(tx *store.ReadTx) { run = must(core.FollowingTLD(tx, "example")).Following.Run })
+	w.view(func(tx *store.ReadTx) { run = must(core.MirrorTLD(tx, "example")).Following.Run })
 	return fsm.ResultError(w.apply(command("operator", "import_finish", `"tld": "example", "run": %d`, run))[0])
 }
 

@@ -50,14 +50,14 @@ func (o *outbox) add(r *record) error {
 
 // prepareCorrection says what a correction is to leave alone, in a command that the cluster takes.
 func (o *outbox) prepareCorrection(r *record) {
-	r.Untold, r.Premium = r.GetUntold()|uint32(o.untold[r.kind()]), o.Premium && r.kind() == registry.KindDomain
+	r.Untold, r.Premium = r.GetUntold()|uint32(o.omitted[r.kind()]), o.Premium && r.kind() == registry.KindDomain
 	switch r.role {
 	case roleMention:
 		r.Untold = uint32(core.AllFacts)
 	case roleAttribute:
 		r.Untold = uint32(core.AllFacts &^ core.FactAddresses)
 	}
-	r.UntoldColumns |= uint32(o.untoldColumns[r.kind()])
+	r.UntoldColumns |= uint32(o.omittedColumns[r.kind()])
 	if o.LacksColumns || o.IsBelowLevel6 {
 		r.UntoldColumns, r.StandInEmail = 0, ""
 	}
@@ -96,7 +96,7 @@ func (o *outbox) begin(records []*record) *call {
 	}
 	o.callers.Go(func() {
 		defer close(c.ended)
-		if o.follow != nil {
+		if o.sendMirror != nil {
 			c.results, c.err = o.mirror(commands)
 			return
 		}
@@ -110,7 +110,7 @@ func (o *outbox) begin(records []*record) *call {
 func (o *outbox) send(left int) error {
 	if len(o.waiting) > 0 {
 		c := o.begin(o.waiting)
-		if !o.isWriting && !o.DryRun && o.follow == nil {
+		if !o.isWriting && !o.DryRun && o.sendMirror == nil {
 			<-c.ended
 			if o.isWriting = slices.ContainsFunc(c.results, hasNew); o.isWriting {
 				c = o.begin(o.waiting)

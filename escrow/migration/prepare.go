@@ -82,7 +82,7 @@ func (m *importer) prepareDomain(r *record) {
 // takes a following TLD, and files that have all addresses.
 func (m *importer) mayRemoveGlue() bool {
 	const host = registry.KindHost
-	return m.follow != nil && !m.isDifferential() && m.complete[host] && !m.damaged[host] && m.untold[host]&core.FactAddresses == 0
+	return m.sendMirror != nil && !m.isDifferential() && m.complete[host] && !m.damaged[host] && m.omitted[host]&core.FactAddresses == 0
 }
 
 func (m *importer) prepareServers(r *record) {
@@ -112,7 +112,7 @@ func (m *importer) prepareServers(r *record) {
 		}
 	}
 	d.NameServers, d.HostAttributes = servers, glue
-	if len(servers) == 0 && m.hasOnlyAttributes && m.follow == nil {
+	if len(servers) == 0 && m.hasOnlyAttributes && m.sendMirror == nil {
 		r.Untold |= uint32(core.FactNameServers)
 		m.note(r, "its host_attributes are empty and there is no column name_servers: it keeps any name servers that it has here")
 	}
@@ -187,7 +187,7 @@ func (m *importer) preparePeriods(r *record, tld *registry.TLD) {
 		if start.After(m.asOf) || !end.After(m.asOf) { // the date was not that of its beginning: nobody is to lose a day
 			end = policy.AddDays(m.asOf, days)
 		}
-		p.EndsAtMs, p.IsEstimated = end.UnixMilli(), m.follow != nil
+		p.EndsAtMs, p.IsEstimated = end.UnixMilli(), m.sendMirror != nil
 		m.note(r, "the end of its %s is not given; by its dates and the policy here it is %s", p.GetStatus(), end.UTC().Format(time.RFC3339))
 	}
 }

@@ -84,7 +84,7 @@ func (m *importer) nameHosts() error {
 		until := m.lastRank(records)
 		slices.SortStableFunc(records, func(a, b *record) int { return m.rank(b) - m.rank(a) })
 		if m.isDifferential() && until > 0 {
-			m.leaveHeldName(records, name)
+			m.leaveStoredName(records, name)
 		}
 		for _, r := range records {
 			if r.role != roleObject || m.rank(r) == 0 || m.rank(r) == until {
@@ -102,7 +102,7 @@ func (m *importer) nameHosts() error {
 		return nil
 	}, func(domain *record) error {
 		if name == "" && m.isDifferential() {
-			name = m.heldHostName(domain.GetRoid())
+			name = m.storedHostName(domain.GetRoid())
 		}
 		domain.Domain.NameServers = []string{cmp.Or(name, "with the ROID "+domain.GetRoid())}
 		domain.role, domain.Roid = rolePart, ""
@@ -116,7 +116,7 @@ func (m *importer) resolve() error {
 	fits := false
 	err := m.eachGroup(&m.byName, func(records []*record) error {
 		wholes := m.latest(records)
-		if len(wholes) == 0 && m.follow != nil {
+		if len(wholes) == 0 && m.sendMirror != nil {
 			m.resolveAbsent(records)
 		}
 		for i, r := range wholes {
@@ -130,8 +130,8 @@ func (m *importer) resolve() error {
 			} else if r.kind() == registry.KindDomain {
 				m.tlds[tld], fits = true, true
 			}
-			if m.follow != nil {
-				m.follow.countTold(r)
+			if m.sendMirror != nil {
+				m.sendMirror.countInSource(r)
 			}
 			m.prepare(r)
 		}

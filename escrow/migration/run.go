@@ -2,7 +2,7 @@
 // 9022) or from tables. It reads all files before it changes anything, sorts on disk, and then
 // hands over registrars, contacts, hosts and domains in that order. It keeps no state: a second run
 // asks the registry what is there, and goes on where the first one ended. For a TLD that follows the
-// other registry it also deletes what the source no longer has (follow.go).
+// other registry it also deletes what the source no longer has (mirror.go).
 //
 // Start with run.go.
 package migration
@@ -96,8 +96,8 @@ type importer struct {
 	parents  map[registry.DomainName]bool
 	// damaged has the kinds with a row of which it is not certain which object it is about.
 	damaged map[registry.ObjectKind]bool
-	// follow is set for a following TLD. absentDomains and absent have what it holds and the source lacks.
-	follow                *following
+	// sendMirror is set for a following TLD. absentDomains and absent have what it holds and the source lacks.
+	sendMirror            *mirror
 	absentDomains, absent pile
 	// byROID and byName have what was read, named the contacts and hosts that count, domains the
 	// domains with their amendments.
@@ -113,11 +113,11 @@ type importer struct {
 	// accepted has the names of the accepted losses, and defaults the map's stand-ins, by fact.
 	accepted []string
 	defaults map[string]string
-	// untold has the facts about which the source says nothing, by the kind of object.
-	untold map[registry.ObjectKind]core.ImportFacts
-	// untoldColumns has the same for parts of facts, and hasOnlyAttributes is set for a table that has
+	// omitted has the facts about which the source says nothing, by the kind of object.
+	omitted map[registry.ObjectKind]core.ImportFacts
+	// omittedColumns has the same for parts of facts, and hasOnlyAttributes is set for a table that has
 	// the column host_attributes without name_servers.
-	untoldColumns     map[registry.ObjectKind]core.ImportColumns
+	omittedColumns    map[registry.ObjectKind]core.ImportColumns
 	hasOnlyAttributes bool
 	callers           sync.WaitGroup
 	isWriting         bool
@@ -133,7 +133,7 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 	m := &importer{
 		Options: options, ctx: ctx, asOf: options.Now, summary: newSummary(options.DryRun), accepted: options.Accept,
 		renamed: map[string][]renaming{}, recentHosts: map[string]bool{}, registrarIDs: map[string]string{}, registrars: map[string]*record{},
-		tlds: map[registry.DomainName]bool{}, untold: map[registry.ObjectKind]core.ImportFacts{}, untoldColumns: map[registry.ObjectKind]core.ImportColumns{},
+		tlds: map[registry.DomainName]bool{}, omitted: map[registry.ObjectKind]core.ImportFacts{}, omittedColumns: map[registry.ObjectKind]core.ImportColumns{},
 		damaged: map[registry.ObjectKind]bool{}, complete: map[registry.ObjectKind]bool{}, parents: map[registry.DomainName]bool{},
 	}
 	defer m.callers.Wait()
@@ -145,8 +145,8 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 		defer sorter.Remove()
 	}
 	for _, step := range []func() error{
-		func() error { return source.read(m) }, m.findFollowing, m.nameHosts, m.refuseRenamings, m.resolve, m.readZone, m.matchRegistrars, m.requireNoBlocker,
-		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.sendAbsent, m.readHeldZone, m.compareZone, m.endRun,
+		func() error { return source.read(m) }, m.findMirror, m.nameHosts, m.refuseRenamings, m.resolve, m.readZone, m.matchRegistrars, m.requireNoBlocker,
+		m.beginRun, m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.sendAbsent, m.readStoredZone, m.compareZone, m.endRun,
 	} {
 		if err := step(); err != nil || m.failed() != nil {
 			return nil, cmp.Or(err, m.failed())

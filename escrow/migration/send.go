@@ -34,7 +34,7 @@ func (m *importer) sendNamed() error {
 	reserved, isThere := map[registry.DomainName][]*record{}, false
 	heirs := map[string]*record{}
 	err := m.eachGroup(&m.named, func(records []*record) error {
-		records = m.withoutHeld(records)
+		records = m.withoutStored(records)
 		if isThere = len(records) > 0; !isThere {
 			return nil
 		}
@@ -91,7 +91,7 @@ func (m *importer) trimForeignHost(r *record) {
 	if above := m.superordinate(r.GetKey()); above == "" || m.tlds[registry.DomainName(above).Parent()] {
 		return
 	}
-	if m.follow == nil { // a following TLD never changes such a host
+	if m.sendMirror == nil { // a following TLD never changes such a host
 		r.Untold = uint32(core.AllFacts)
 		if m.isOwnDeposit { // it has addresses only below its cluster's TLDs, which are rebuilt in any order
 			return
@@ -169,7 +169,7 @@ func (m *importer) reserve(waiting map[registry.DomainName][]*record, r *record)
 
 // sendReserved takes the way of every list, with its role and its second person.
 func (m *importer) sendReserved(tld registry.DomainName, records []*record) error {
-	if m.follow != nil {
+	if m.sendMirror != nil {
 		return m.mirrorReserved(records)
 	}
 	for _, class := range []registry.ReservedClass{registry.NotReserved, registry.ClassBlocked} {

@@ -33,8 +33,8 @@ func factOf(kind registry.ObjectKind, field string) core.ImportFacts {
 	return 0
 }
 
-// untold returns what the table has no column for, which a correction therefore leaves alone.
-func (t *table) untold() core.ImportFacts {
+// omitted returns what the table has no column for, which a correction therefore leaves alone.
+func (t *table) omitted() core.ImportFacts {
 	untold := core.AllFacts
 	for _, field := range slices.Concat(t.fields...) {
 		untold &^= factOf(t.kind, field)
@@ -42,8 +42,8 @@ func (t *table) untold() core.ImportFacts {
 	return untold
 }
 
-// untoldColumns returns the parts of facts that the table has no column for.
-func (t *table) untoldColumns() (untold core.ImportColumns) {
+// omittedColumns returns the parts of facts that the table has no column for.
+func (t *table) omittedColumns() (untold core.ImportColumns) {
 	columns := map[string]core.ImportColumns{
 		"creator": core.ColumnCreator, "updater": core.ColumnUpdater, "updated_at": core.ColumnUpdatedAt, "transferred_at": core.ColumnTransferredAt,
 		"expires_at": core.ColumnExpiresAt, "contact_admin": core.ColumnAdmin, "contact_tech": core.ColumnTech, "contact_billing": core.ColumnBilling,

@@ -15,7 +15,7 @@ func (m *importer) unusedColumn(file, column string, filledCells int) {
 }
 
 func (m *importer) checkColumns(file string, t *table, headings []string) {
-	m.untold[t.kind], m.untoldColumns[t.kind] = t.untold(), t.untoldColumns()
+	m.omitted[t.kind], m.omittedColumns[t.kind] = t.omitted(), t.omittedColumns()
 	for i, fields := range t.fields {
 		for _, field := range fields {
 			if !isList(field) && t.columnsOf(field) > 1 {
@@ -37,7 +37,7 @@ func (m *importer) checkColumns(file string, t *table, headings []string) {
 			m.note(nil, "%s has no column name_servers: new domains will not be in the zone", file)
 		}
 	}
-	if t.kind == registry.KindContact && m.untold[t.kind]&core.FactPostal != 0 {
+	if t.kind == registry.KindContact && m.omitted[t.kind]&core.FactPostal != 0 {
 		m.note(nil, "%s has no column city: contacts that are here already keep their names and postal addresses", file)
 	}
 	if t.kind == registry.KindDomain && t.columnsOf("created_at") == 0 {

@@ -32,7 +32,7 @@ func TestDepositsKeepTheLinksBetweenVariants(t *testing.T) {
 		t.Helper()
 		d := w.domain("strasse.example")
 		w.view(func(tx *store.ReadTx) {
-			if held := policy.HeldVariants(tx, d); len(held) != count {
+			if held := policy.VariantsOfSameHolder(tx, d); len(held) != count {
 				t.Errorf("%d variants go with the name, want %d", len(held), count)
 			}
 		})

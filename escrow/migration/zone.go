@@ -56,8 +56,8 @@ func (m *importer) readZone() error {
 		m.obstruct("%s does not begin with the SOA record of a TLD that is imported", m.Zone)
 		return nil
 	}
-	if err == nil && m.isDifferential() && (m.DryRun || record.Owner != m.follow.tld.Name) {
-		m.note(nil, "%s is not compared: with differential deposits alone that needs a real run, and the zone of .%s itself", m.Zone, m.follow.tld.Name)
+	if err == nil && m.isDifferential() && (m.DryRun || record.Owner != m.sendMirror.tld.Name) {
+		m.note(nil, "%s is not compared: with differential deposits alone that needs a real run, and the zone of .%s itself", m.Zone, m.sendMirror.tld.Name)
 		return nil
 	}
 	if err == nil {
@@ -132,14 +132,14 @@ func signerText(ds *registry.DelegationSigner) string {
 
 func (m *importer) noteGlue(host string, addresses [][]byte) {
 	for _, raw := range addresses {
-		if addr, ok := netip.AddrFromSlice(raw); ok && !m.comparesHeldZone() && m.isCompared(registry.DomainName(host)) {
+		if addr, ok := netip.AddrFromSlice(raw); ok && !m.comparesStoredZone() && m.isCompared(registry.DomainName(host)) {
 			m.noteRecord(registry.DomainName(host), addressText(addr), asGlue)
 		}
 	}
 }
 
 func (m *importer) noteDelegation(r *record) {
-	if m.summary.Zone == nil || m.comparesHeldZone() {
+	if m.summary.Zone == nil || m.comparesStoredZone() {
 		return
 	}
 	for _, glue := range r.GetDomain().GetHostAttributes() {
@@ -147,7 +147,7 @@ func (m *importer) noteDelegation(r *record) {
 	}
 	tld := m.TLDs[registry.DomainName(r.GetKey()).Parent()]
 	d := core.ImportedDelegation(tld, r.ImportedObject)
-	if m.summary.Zone.holds(tld.Name) && d.IsParkable() {
+	if m.summary.Zone.hadDelegations(tld.Name) && d.IsParkable() {
 		for _, addr := range tld.Policy.Parking.Addresses {
 			m.noteRecord(d.Name, addressText(addr), inNewZone)
 			m.noteRecord(registry.ParkedWWW(d.Name), addressText(addr), inNewZone)
@@ -161,7 +161,7 @@ func (m *importer) noteDelegation(r *record) {
 			m.noteRecord(server, "", asGlue)
 		}
 	}
-	if !m.summary.Zone.holds(tld.Name) {
+	if !m.summary.Zone.hadDelegations(tld.Name) {
 		return
 	}
 	for _, server := range d.NameServerNames() {

@@ -10,8 +10,8 @@ import (
 
 func isWithin(name, zone registry.DomainName) bool { return name == zone || name.IsBelow(zone) }
 
-// holds reports whether the old zone had the delegations of the TLD's names.
-func (c *ZoneComparison) holds(tld registry.DomainName) bool {
+// hadDelegations reports whether the old zone had the delegations of the TLD's names.
+func (c *ZoneComparison) hadDelegations(tld registry.DomainName) bool {
 	return isWithin(tld, c.TLD) && !slices.ContainsFunc(c.delegated, func(cut registry.DomainName) bool { return isWithin(tld, cut) })
 }
 

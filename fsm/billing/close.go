@@ -95,7 +95,7 @@ func continueClosing(ctx *core.Context) (more bool) {
 	switch month := ctx.Tx().MonthToClose(&books); {
 	case month != 0:
 		beginClosing(ctx, &books, month, "")
-	case !books.CanCarryOn():
+	case !books.CanContinue():
 		return false
 	case books.Closing.BegunIndex == ctx.Tx().At().Index:
 		return true
@@ -105,7 +105,7 @@ func continueClosing(ctx *core.Context) (more bool) {
 		closeAccounts(ctx, &books)
 	}
 	ctx.Tx().PutBooks(&books)
-	return books.CanCarryOn() || ctx.Tx().MonthToClose(&books) != 0
+	return books.CanContinue() || ctx.Tx().MonthToClose(&books) != 0
 }
 
 // sumLedger adds the next ledger rows to the lines of the month. Registry time never goes back, so

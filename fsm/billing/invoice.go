@@ -89,7 +89,7 @@ func addressLike(invoice *store.Invoice, settings *registry.BillingSettings, reg
 // issueCreditNote corrects an invoice at that invoice's tax rates, and completes the row that books it.
 func issueCreditNote(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *store.LedgerRow) error {
 	registrar, books := from.Registrar, ctx.Tx().Books()
-	if books.IsHeld {
+	if books.IsStopped {
 		return errAwaitsResume()
 	}
 	invoice, found := ctx.Tx().Invoice(c.GetInvoice())
@@ -167,7 +167,7 @@ func BookCreditNote(ctx *core.Context, note *store.Invoice, row *store.LedgerRow
 // given out their numbers. It also closes no month, which may have been exported with other figures.
 func stopInvoices(ctx *core.Context) {
 	books := ctx.Tx().Books()
-	books.IsHeld, books.HoldsMonths = true, ctx.Has(registry.LevelRestoreHolds)
+	books.IsStopped, books.StopsMonths = true, ctx.Has(registry.LevelRestoreHolds)
 	ctx.Tx().PutBooks(&books)
 }
 
@@ -177,7 +177,7 @@ func billingResume(ctx *core.Context, customers Customers, c *fsmpb.BillingResum
 	books := ctx.Tx().Books()
 	settings, found := ctx.Tx().BillingSettings(0)
 	switch {
-	case !books.IsHeld:
+	case !books.IsStopped:
 		return nil, core.Refuse(registry.CodeStatusProhibits, "invoices", "", "invoices are not on hold; this is needed only after a restore")
 	case !found:
 		return nil, core.Refuse(registry.CodeStatusProhibits, "settings", "", "set the registry's details for invoices first: cadastre billing settings -f FILE")
@@ -194,7 +194,7 @@ func billingResume(ctx *core.Context, customers Customers, c *fsmpb.BillingResum
 	case c.GetLastNumber() < books.LastInvoice:
 		return nil, core.Refuse(registry.CodeParameterRange, "last", fmt.Sprint(c.GetLastNumber()), "the registry knows documents up to number %d", books.LastInvoice)
 	case c.GetLastNumber() < next:
-		books.IsHeld, books.HoldsMonths = false, false
+		books.IsStopped, books.StopsMonths = false, false
 	case len(c.GetInvoices()) < MaxRecoveredInvoices:
 		return nil, errInvoiceMissing(next)
 	}

@@ -21,7 +21,7 @@ func PreviewClosing(rules *core.Rules, tx *store.ReadTx, c *fsmpb.BillingClose, 
 			return nil, err
 		}
 	}
-	for books := trial.Books(); books.CanCarryOn() && stopped() == nil; books = trial.Books() {
+	for books := trial.Books(); books.CanContinue() && stopped() == nil; books = trial.Books() {
 		continueClosing(step())
 	}
 	return &trial.ReadTx, stopped()

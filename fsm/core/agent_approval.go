@@ -11,7 +11,7 @@ import (
 // also with a token that they created for a colleague.
 func (r *Context) requireOtherReviewer(p *registry.Proposal) error {
 	staff := ProposedCommand(p).GetActor().GetStaff()
-	if staff == "" || !r.isOrderHeldFor(effectRegistrant|effectHold|When(r.Has(registry.LevelOrdersAtGate), EffectUnlock)) {
+	if staff == "" || !r.orderNeedsApprovalFor(effectRegistrant|effectHold|When(r.Has(registry.LevelOrdersAtGate), EffectUnlock)) {
 		return nil
 	}
 	creator, err := r.tokenCreator()

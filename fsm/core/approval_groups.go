@@ -20,8 +20,8 @@ type SecondPerson struct {
 	Groups groupsFunc
 	// Later returns what the command has the following ticks do.
 	Later func(*Context, Command) Effect
-	// holds reports whether the hold that an urgent command has set is still in force.
-	holds func(*Context, *registry.Proposal, Command) bool
+	// isHoldInForce reports whether the hold that an urgent command has set is still in force.
+	isHoldInForce func(*Context, *registry.Proposal, Command) bool
 	// Version names the state that the proposal was made for. It is stored, so its form must not change.
 	Version func(*store.ReadTx, Command) string
 	// Forget takes the personal data out of the command of a proposal that has ended.

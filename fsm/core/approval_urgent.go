@@ -33,7 +33,7 @@ func (r *Context) isHoldInForce(p *registry.Proposal) (isInForce, isKnown bool) 
 		return false, false
 	}
 	command := r.rules.Proposed(p)
-	holds := command.row.Second.holds
+	holds := command.row.Second.isHoldInForce
 	return holds != nil && holds(r, p, command), holds != nil
 }
 

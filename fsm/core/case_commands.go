@@ -24,7 +24,7 @@ var caseCommands = map[protoreflect.Name]Row{
 		Target: About(registry.KindCase, (*fsmpb.CaseOpen).GetId), within: caseStaysWithin,
 		Second: SecondPerson{
 			Request: "Add names to case", Later: (*Context).effectsOfWidening,
-			holds: (*Context).isWideningInForce, Version: versionOfWidening,
+			isHoldInForce: (*Context).isWideningInForce, Version: versionOfWidening,
 		},
 		Handler: Handle((*Checker).caseOpen, (*Context).caseOpen),
 	},
@@ -33,7 +33,7 @@ var caseCommands = map[protoreflect.Name]Row{
 		Target: About(registry.KindCase, (*fsmpb.CaseAct).GetId), within: caseStaysWithin,
 		Second: SecondPerson{
 			Request: "Take an action in case", Groups: groupsOfCaseAction,
-			Later: (*Context).effectsOfCaseAction, holds: (*Context).isCaseActionInForce, Version: versionOfSubject,
+			Later: (*Context).effectsOfCaseAction, isHoldInForce: (*Context).isCaseActionInForce, Version: versionOfSubject,
 		},
 		Handler: Handle((*Checker).caseAct, (*Context).caseAct),
 	},

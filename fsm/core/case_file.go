@@ -214,11 +214,11 @@ func (r *Context) putCase(file *store.CaseFile) {
 	old, _ := r.tx.CaseFile(file.ID)
 	r.tx.MoveRedirectServers(old, file)
 	r.tx.PutCaseFile(file)
-	r.followCase(file, "")
+	r.applyCaseToNames(file, "")
 }
 
-// carryOnCases goes on with the names of one case.
-func (r *Context) carryOnCases() {
+// continueCases goes on with the names of one case.
+func (r *Context) continueCases() {
 	task, found := r.tx.FirstTask(store.TaskCase)
 	if !found {
 		return
@@ -235,10 +235,10 @@ func (r *Context) carryOnCases() {
 		file.Cause.Case = file.ID
 	}
 	defer r.actAs(&file.Cause)()
-	r.followCase(file, registry.DomainName(task.Cursor))
+	r.applyCaseToNames(file, registry.DomainName(task.Cursor))
 }
 
-func (r *Context) followCase(file *store.CaseFile, after registry.DomainName) {
+func (r *Context) applyCaseToNames(file *store.CaseFile, after registry.DomainName) {
 	names := r.tx.CaseNamesAfter(file.ID, after, caseStep)
 	for i := range names {
 		n := &names[i]

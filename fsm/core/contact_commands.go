@@ -14,7 +14,7 @@ var contactCommands = map[protoreflect.Name]Row{
 	"contact_verify": {
 		Title: "Identity checked", Since: 5, From: FromOperator | ForSupport,
 		Target: About(registry.KindContact, (*fsmpb.ContactVerify).GetId), within: checkStaysWithin,
-		Second:  SecondPerson{Request: "Record a check of", Later: (*Context).effectsOfCheck, holds: (*Context).isCheckOpen, Version: versionOfSubject},
+		Second:  SecondPerson{Request: "Record a check of", Later: (*Context).effectsOfCheck, isHoldInForce: (*Context).isCheckOpen, Version: versionOfSubject},
 		Handler: Handle((*Checker).contactVerify, (*Context).contactVerify),
 	},
 	"contact_verification_request": {
@@ -22,7 +22,7 @@ var contactCommands = map[protoreflect.Name]Row{
 		Target: About(registry.KindContact, (*fsmpb.ContactVerificationRequest).GetId), within: checkStaysWithin,
 		Second: SecondPerson{
 			Request: "Request or withdraw the verification of", Later: (*Context).effectsOfCheck,
-			holds: (*Context).isCheckOpen, Version: versionOfSubject,
+			isHoldInForce: (*Context).isCheckOpen, Version: versionOfSubject,
 		},
 		Handler: Handle((*Checker).contactVerificationRequest, (*Context).contactVerificationRequest),
 	},

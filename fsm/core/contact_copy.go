@@ -176,8 +176,8 @@ func (r *Context) replaceLeftContact(c *registry.Contact) {
 	r.replaceInUsers(c.ID, c.Sponsor, replacement, "")
 }
 
-// carryOnLeftContacts goes on with the names of one contact.
-func (r *Context) carryOnLeftContacts() {
+// continueLeftContacts goes on with the names of one contact.
+func (r *Context) continueLeftContacts() {
 	task, found := r.tx.FirstTask(store.TaskContactLeft)
 	if !found {
 		return
@@ -221,9 +221,9 @@ func (r *Context) replaceInUsers(left registry.ContactID, sponsor registry.Regis
 	r.tx.PutTask(store.TaskContactLeft, left.Key(), joinFields(string(sponsor), string(replacement), string(users[len(users)-1])))
 }
 
-// carryOnContactCopies gives further names of a TLD that has contacts copied from now on those of
+// continueContactCopies gives further names of a TLD that has contacts copied from now on those of
 // their own registrar.
-func (r *Context) carryOnContactCopies() {
+func (r *Context) continueContactCopies() {
 	task, found := r.tx.FirstTask(store.TaskContactsCopy)
 	if !found {
 		return

@@ -43,13 +43,13 @@ func (r *Context) recordEmailOrigin(old, next *registry.Contact) {
 	case old.Sponsor != next.Sponsor:
 		next.HasUnconfirmedEmail = r.isEmailUnconfirmedAt(old, next.Sponsor)
 	case old.HasUnconfirmedEmail:
-		r.followUnconfirmedEmail(old, next)
+		r.changeUnconfirmedEmail(old, next)
 	}
 }
 
-// followUnconfirmedEmail completes the change of a contact whose address is marked. Staff confirm or
+// changeUnconfirmedEmail completes the change of a contact whose address is marked. Staff confirm or
 // replace the first address, so an additional one of the former registrar then stops being the primary one.
-func (r *Context) followUnconfirmedEmail(old, next *registry.Contact) {
+func (r *Context) changeUnconfirmedEmail(old, next *registry.Contact) {
 	isReplaced := r.party == byRegistrar && r.tx.AddressKeyOf(old.Email) != r.tx.AddressKeyOf(next.Email)
 	if (isReplaced || !next.HasUnconfirmedEmail) && next.AdditionalEmail == old.AdditionalEmail {
 		next.AdditionalEmail.Primary = false

@@ -128,7 +128,7 @@ func (r *Context) apply(command Command) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	if rules, applies := r.approvalRulesFor(command); applies {
-		return r.runOrHold(command, &rules)
+		return r.runOrPropose(command, &rules)
 	}
 	if r.actor.GetContact() != "" {
 		return r.runForContact(command)

@@ -102,9 +102,9 @@ func (r *Context) delegationReport(c *fsmpb.DelegationReport) (*fsmpb.Result, er
 	return OK(), nil
 }
 
-// followFailing keeps the record of a failing delegation true when its domain is written. It ends
+// updateFailing keeps the record of a failing delegation true when its domain is written. It ends
 // with the delegation that it is about, and goes with the domain to another registrar.
-func (r *Context) followFailing(old, next *registry.Domain) {
+func (r *Context) updateFailing(old, next *registry.Domain) {
 	if old == nil || !r.Has(registry.LevelDelegationChecks) {
 		return
 	}

@@ -26,7 +26,7 @@
 //   - A plan does no more than its preview. Both run the same code for each object (plan_item.go), and the start
 //     names the digest of the items. Ticks keep or drop each item by itself. An undo's items point to versions and
 //     hold no values (undo.go).
-//   - Only imports change a TLD that mirrors another registry (gate_following.go), and only there do they delete
+//   - Only imports change a TLD that mirrors another registry (gate_mirror.go), and only there do they delete
 //     (mirror.go). The importer checks each object on a view first, which also rehearses it (mirror_policy.go),
 //     and sends only those that differ.
 //   - An address gives control only by a record. One that another registrar set is marked until the house

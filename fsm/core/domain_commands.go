@@ -72,7 +72,7 @@ var domainCommands = map[protoreflect.Name]Row{
 		Target: About(registry.KindDomain, (*fsmpb.DomainServerUpdate).GetName),
 		Second: SecondPerson{
 			Request: "Change the locks of", Groups: groupsOfStatuses[*fsmpb.DomainServerUpdate],
-			holds: (*Context).isServerHoldInForce, Version: versionOfSubject,
+			isHoldInForce: (*Context).isServerHoldInForce, Version: versionOfSubject,
 		},
 		Handler: Handle((*Checker).domainServerUpdate, (*Context).domainServerUpdate),
 	},

@@ -190,7 +190,7 @@ func (r *Context) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 	r.behalf = ""
 	changed, result := []*registry.Domain{&next}, OK()
 	if changesRegistrantOnly(old, &next) {
-		for _, variant := range policy.HeldVariants(r.tx, old) {
+		for _, variant := range policy.VariantsOfSameHolder(r.tx, old) {
 			if err := requireLockNamed(old, variant); err != nil {
 				return nil, err
 			}

@@ -112,7 +112,7 @@ func (r *Context) releaseRow(number uint64) store.LedgerRow {
 // 2): all of them, because one left behind would lie below a domain of somebody else.
 func (r *Context) moveSubordinateHosts(d *registry.Domain, at time.Time) {
 	if r.Has(registry.LevelHostsFollow) {
-		r.haveHostsFollow(d, "")
+		r.passSponsorToHosts(d, "")
 		return
 	}
 	r.moveAllHosts(d, at)
@@ -220,7 +220,7 @@ func (r *Context) domainTransferApprove(c *fsmpb.DomainTransferApprove) (*fsmpb.
 	if err := cmp.Or(r.requireReceiver(domain.Transfer.Requester, tld.Name), r.requireVariantsUnlocked(tld, domain)); err != nil {
 		return nil, err
 	}
-	if domain, err = r.holdTransfer(tld, domain, true); err != nil {
+	if domain, err = r.sendTransferToReview(tld, domain, true); err != nil {
 		return nil, err
 	}
 	if waitsOnlyForStaff(domain) {

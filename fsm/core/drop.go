@@ -93,7 +93,7 @@ func (r *Context) releaseName(tld *registry.TLD, d *registry.Domain, at time.Tim
 func (r *Context) awardName(token *registry.AllocationToken) error {
 	name := token.Name
 	tld, _ := r.tx.TLDOf(name) // the caller has seen that there is one
-	held, until := policy.HeldName(r.tx, name)
+	held, until := policy.AuctionName(r.tx, name)
 	switch {
 	case r.tx.HasDomain(name):
 		return Refuse(registry.CodeObjectExists, "name", string(name), "the name is registered: ask for a token after the event auction.opened, and before the winner has registered it")
@@ -153,7 +153,7 @@ func (r *Context) postponeRelease(d *registry.Domain) {
 	withFreezes, _ := r.tx.Postponed(d.TLD, d.CreatedAt, r.now)
 	waited := max(0, r.now.Sub(d.CreatedAt)-withFreezes.Sub(r.now)) // a freeze postpones both by itself
 	if won, found := r.tx.ReleasedName(d.Name); found && len(won.WinnerSHA256) > 0 && !d.CreatedAt.Before(won.PurgedAt) {
-		if until, _ := policy.HeldUntil(r.tx, won); until.After(d.CreatedAt) {
+		if until, _ := policy.AuctionUntil(r.tx, won); until.After(d.CreatedAt) {
 			won.FreeAt = won.FreeAt.Add(waited)
 			r.tx.PutReleasedName(won)
 		}
@@ -174,8 +174,8 @@ func (r *Context) postponeRelease(d *registry.Domain) {
 	}
 }
 
-// holdsUpDropFee reports whether a create of the name or of a variant waits, so that its fee may go on.
-func (r *Context) holdsUpDropFee(n *registry.ReleasedName) bool {
+// delaysDropFee reports whether a create of the name or of a variant waits, so that its fee may go on.
+func (r *Context) delaysDropFee(n *registry.ReleasedName) bool {
 	if !r.Has(registry.LevelDropFeeWaits) {
 		return false
 	}
@@ -189,7 +189,7 @@ func (r *Context) holdsUpDropFee(n *registry.ReleasedName) bool {
 // forgetReleases goes on with the daily walk over released names, and reports whether there are more.
 func (r *Context) forgetReleases() (more bool) {
 	return r.tx.WalkReleasedNames(r.now, tickRetentionLimit, func(n *registry.ReleasedName) {
-		if tld, found := r.tx.TLD(n.Name.Parent()); !found || policy.ForgetsRelease(r.tx, tld, n) && !r.holdsUpDropFee(n) {
+		if tld, found := r.tx.TLD(n.Name.Parent()); !found || policy.ForgetsRelease(r.tx, tld, n) && !r.delaysDropFee(n) {
 			r.tx.DeleteReleasedName(n)
 		}
 	})

@@ -18,9 +18,9 @@ import (
 const (
 	// dsChangesStep bounds the domains whose DS records get their usual TTL back in one tick.
 	dsChangesStep = 100
-	// maxFollowedPerDay bounds the automatic changes of a domain in any 24 hours. Whoever runs its zone
+	// maxAutomaticPerDay bounds the automatic changes of a domain in any 24 hours. Whoever runs its zone
 	// could otherwise fill its history and its registrar's poll queue. No rollover needs half as many.
-	maxFollowedPerDay = 10
+	maxAutomaticPerDay = 10
 	// maxVersionsRead bounds the history that is searched for those changes.
 	maxVersionsRead = 100
 	// maxSignedAhead is by how much the clock of a node that has verified a signature may be ahead.
@@ -42,9 +42,9 @@ func (k *Checker) dsRollback(c *fsmpb.DSRollback) {
 	k.SHA256("digest", c.GetDigest())
 }
 
-// followedDomain returns a domain if it still has the delegation that a node has asked, so that a
+// scannedDomain returns a domain if it still has the delegation that a node has asked, so that a
 // command that comes twice or late changes nothing. A freeze refuses even such a command.
-func (r *Context) followedDomain(name string, digest []byte) (*registry.Domain, *registry.TLD, *registry.Registrar, error) {
+func (r *Context) scannedDomain(name string, digest []byte) (*registry.Domain, *registry.TLD, *registry.Registrar, error) {
 	d, tld, err := r.pendingDomain(name)
 	if err != nil {
 		return nil, nil, nil, err
@@ -68,8 +68,8 @@ func CheckNotReplayed(d *registry.Domain, signedAt, last time.Time) error {
 	return nil
 }
 
-// CheckMayFollowNow returns why a domain cannot follow its zone for the time being.
-func CheckMayFollowNow(tx *store.ReadTx, d *registry.Domain) error {
+// CheckMayMirrorNow returns why a domain cannot follow its zone for the time being.
+func CheckMayMirrorNow(tx *store.ReadTx, d *registry.Domain) error {
 	if tx.IsFrozen(d.TLD) {
 		return errFrozen(string(d.Name))
 	}
@@ -84,8 +84,8 @@ func CheckMayFollowNow(tx *store.ReadTx, d *registry.Domain) error {
 		read++
 		return read < maxVersionsRead
 	})
-	if followed >= maxFollowedPerDay {
-		return Refuse(registry.CodeStatusProhibits, "name", string(d.Name), "it was changed automatically %d times in the last 24 hours, which is the limit", maxFollowedPerDay)
+	if followed >= maxAutomaticPerDay {
+		return Refuse(registry.CodeStatusProhibits, "name", string(d.Name), "it was changed automatically %d times in the last 24 hours, which is the limit", maxAutomaticPerDay)
 	}
 	return nil
 }
@@ -96,12 +96,12 @@ func (r *Context) requireTimely(d *registry.Domain, signedAt, last time.Time) er
 	if signedAt.After(r.now.Add(maxSignedAhead)) {
 		return Refuse(registry.CodeConflict, "name", string(d.Name), "the signature of the records begins in the future; check the node's clock")
 	}
-	return cmp.Or(CheckNotReplayed(d, signedAt, last), CheckMayFollowNow(&r.tx.ReadTx, d))
+	return cmp.Or(CheckNotReplayed(d, signedAt, last), CheckMayMirrorNow(&r.tx.ReadTx, d))
 }
 
 // dsFollow gives a domain the DS records or keys that its zone asks for.
 func (r *Context) dsFollow(c *fsmpb.DSFollow) (*fsmpb.Result, error) {
-	old, tld, sponsor, err := r.followedDomain(c.GetName(), c.GetDigest())
+	old, tld, sponsor, err := r.scannedDomain(c.GetName(), c.GetDigest())
 	if err != nil {
 		return nil, err
 	}
@@ -131,13 +131,13 @@ func (r *Context) dsFollow(c *fsmpb.DSFollow) (*fsmpb.Result, error) {
 		cause = registry.CauseDSRemoved
 	}
 	defer r.As(byAutomation)()
-	r.putFollowed(old, &next, cause)
+	r.putAutomaticChange(old, &next, cause)
 	return OK(), nil
 }
 
 // dsRollback brings back the DS records that an automatic change has just replaced.
 func (r *Context) dsRollback(c *fsmpb.DSRollback) (*fsmpb.Result, error) {
-	old, _, _, err := r.followedDomain(c.GetName(), c.GetDigest())
+	old, _, _, err := r.scannedDomain(c.GetName(), c.GetDigest())
 	if err != nil {
 		return nil, err
 	}
@@ -151,12 +151,12 @@ func (r *Context) dsRollback(c *fsmpb.DSRollback) (*fsmpb.Result, error) {
 	if r.Has(registry.LevelJudgedRollback) {
 		defer r.As(byRollback)()
 	}
-	r.putFollowed(old, &next, registry.CauseDSRolledBack)
+	r.putAutomaticChange(old, &next, registry.CauseDSRolledBack)
 	return OK(), nil
 }
 
-// putFollowed writes an automatic change, and tells the registrar.
-func (r *Context) putFollowed(old, next *registry.Domain, cause registry.ChangeCause) {
+// putAutomaticChange writes an automatic change, and tells the registrar.
+func (r *Context) putAutomaticChange(old, next *registry.Domain, cause registry.ChangeCause) {
 	r.ServerUpdated(&next.Provenance)
 	r.putDomain(old, next)
 	r.notifyRegistryChange(registry.KindDomain, &next.Provenance, string(next.Name), cause)

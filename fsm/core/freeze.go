@@ -82,11 +82,11 @@ func (r *Context) endFreeze(matches func(store.Freeze) bool) {
 	r.tx.PutFreezes(freezes)
 	r.tx.PutTask(store.TaskStoppedTime, "", "")
 	r.tx.PutTask(store.TaskThaw, "", "")
-	r.carryOnThaw()
+	r.continueThaw()
 }
 
-// carryOnThaw makes further objects due again that were parked during a freeze.
-func (r *Context) carryOnThaw() {
+// continueThaw makes further objects due again that were parked during a freeze.
+func (r *Context) continueThaw() {
 	cursor, found := r.tx.Task(store.TaskThaw, "")
 	if !found {
 		return

@@ -47,9 +47,9 @@ func (r *Context) As(p Party) (end func()) {
 	return func() { r.party = own }
 }
 
-// asFollowUp lets the registry make the changes that a registrar's command entails for other objects,
+// asSideEffect lets the registry make the changes that a registrar's command entails for other objects,
 // whose data stay the same. The freeze of another TLD that uses them is then no obstacle.
-func (r *Context) asFollowUp() (end func()) {
+func (r *Context) asSideEffect() (end func()) {
 	if r.party != byRegistrar || !r.Has(registry.LevelWholeFreeze) {
 		return func() {}
 	}

@@ -16,7 +16,7 @@ func (r *Context) putDomain(old, next *registry.Domain) { r.putDomainOn(OnAnyOth
 // putDomainOn is putDomain for an occasion that subjects need to know.
 func (r *Context) putDomainOn(on Occasion, old, next *registry.Domain) {
 	if r.Has(registry.LevelVerification) && next != nil {
-		r.followRegistrant(old, next)
+		r.inheritDeadline(old, next)
 	}
 	if r.Has(registry.LevelPausedPeriods) && next != nil {
 		r.pauseOrResume(old, next)
@@ -30,7 +30,7 @@ func (r *Context) putDomainOn(on Occasion, old, next *registry.Domain) {
 	r.gate(&domainChange{old: old, next: next})
 	r.shareRegistrant(old, next)
 	r.forgetTransferVariants(old, next)
-	r.followFailing(old, next)
+	r.updateFailing(old, next)
 	r.countDeparture(old, next)
 	r.domainChanged(old, next, on)
 	if r.Has(registry.LevelDerivedPublication) {

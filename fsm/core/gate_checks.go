@@ -10,7 +10,7 @@ import (
 )
 
 // What a change of a contact means for its checks and for the deadlines of its names follows from
-// its two versions, whichever command made it. followRegistrant does the same for a domain.
+// its two versions, whichever command made it. inheritDeadline does the same for a domain.
 
 // PutContact writes a contact. old is nil for a new one, and next is nil for one that is deleted.
 // The reports are about the values of next. An import brings checks and deadlines as they are.
@@ -31,7 +31,7 @@ func (r *Context) PutContact(old, next *registry.Contact, reports ...*fsmpb.Chec
 	}
 	r.WriteContact(old, next)
 	if len(recheck) > 0 || !slices.Equal(old.Checks, next.Checks) {
-		r.followChecks(next, checksProgress{recheck: append(recheck, r.unfinishedRecheck(old, next)...)})
+		r.applyChecksToNames(next, checksProgress{recheck: append(recheck, r.unfinishedRecheck(old, next)...)})
 	}
 	if old.MailAddress() != next.MailAddress() {
 		r.EndLinks(next.ID)
@@ -46,12 +46,12 @@ func (r *Context) WriteContact(old, next *registry.Contact) {
 	} else {
 		r.gate(&contactChange{old: old, next: next})
 	}
-	r.followLinks(old, next)
+	r.endStaleLinks(old, next)
 }
 
 // completeChecks ends the checks of the values that change, and records those that are reported.
 func (r *Context) completeChecks(old, next *registry.Contact, reports []*fsmpb.CheckReport) error {
-	if err := r.followWrongValues(old, next); err != nil {
+	if err := r.trackWrongValues(old, next); err != nil {
 		return err
 	}
 	if !keepsIdentity(old, next) || getsFirstNumber(old, next) && r.Has(registry.LevelChecksFollowValues) {

@@ -195,7 +195,7 @@ func (r *Context) needOfUnseenUsers(reached *reach, reviewed []registry.DomainNa
 }
 
 // needOf returns for which of the effects the TLD asks staff, 0 for none. Transfers are reviewed by
-// holdTransfer.
+// sendTransferToReview.
 func (r *Context) needOf(name registry.DomainName, e Effect, registrant registry.ContactID) registry.StaffNeed {
 	tld, found := r.tx.TLD(name)
 	switch {

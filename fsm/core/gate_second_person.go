@@ -51,11 +51,11 @@ func (r *Context) orderNeedsSecondPerson(c change) bool {
 	if !r.Has(registry.LevelOrdersAtGate) {
 		return r.orderNeededSecondPersonAtLevel6(c)
 	}
-	return r.isOrderHeldFor(r.effectsOfOrder(c))
+	return r.orderNeedsApprovalFor(r.effectsOfOrder(c))
 }
 
-// isOrderHeldFor reports whether a rule is on that is for one of the effects of an order.
-func (r *Context) isOrderHeldFor(e Effect) bool {
+// orderNeedsApprovalFor reports whether a rule is on that is for one of the effects of an order.
+func (r *Context) orderNeedsApprovalFor(e Effect) bool {
 	rules := r.tx.ApprovalRules()
 	return slices.ContainsFunc(groupsOfEffects(e&^routineEffects), rules.Asks) || e.has(accessEffects) && rules.Asks(registry.ApproveNames)
 }
@@ -153,7 +153,7 @@ func parkingEffects(tx *store.ReadTx, old, next *registry.Domain) Effect {
 
 // withComingDeadline returns the next version of a domain with the deadline and the hold that its
 // new registrant is going to bring, so that an order can wait for what the gate would refuse. Unlike
-// followRegistrant, it writes nothing.
+// inheritDeadline, it writes nothing.
 func (r *Context) withComingDeadline(tld *registry.TLD, old, next *registry.Domain) *registry.Domain {
 	if r.actor.GetStaff() == "" || !r.Has(registry.LevelOrdersAtGate) || old.Registrant.Key() == next.Registrant.Key() {
 		return next

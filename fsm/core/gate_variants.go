@@ -40,7 +40,7 @@ func (r *Context) noteVariantOrigin(old, next *registry.Domain) {
 	case next == nil:
 		r.tx.PutVariantOrigin(old, "")
 	case old != nil && old.Registrant != "" && next.Registrant == "":
-		for _, variant := range policy.HeldVariants(r.tx, old) {
+		for _, variant := range policy.VariantsOfSameHolder(r.tx, old) {
 			r.tx.PutVariantOrigin(variant, r.tx.VariantOrigin(old))
 		}
 	case old == nil && r.party != ByImport:
@@ -75,7 +75,7 @@ func (r *Context) shareRegistrant(old, next *registry.Domain) {
 	}
 	r.isSharingRegistrant = true
 	defer func() { r.isSharingRegistrant = false }()
-	for _, variant := range policy.HeldVariants(r.tx, old) {
+	for _, variant := range policy.VariantsOfSameHolder(r.tx, old) {
 		variant = r.endRequestsOfHolder(r.WithStoppedTime(variant))
 		changed := *variant
 		changed.Registrant, changed.AuthInfo = next.Registrant, registry.AuthInfo{} // the former holder's code would open the whole set
@@ -94,7 +94,7 @@ func (r *Context) shareRegistrant(old, next *registry.Domain) {
 // RequireVariantsUpdatable refuses a registrar's change of registrant that a status of a variant
 // forbids. The registrar cannot lift those of a deleted variant, so they do not count.
 func (r *Context) RequireVariantsUpdatable(d *registry.Domain) error {
-	for _, variant := range policy.HeldVariants(r.tx, d) {
+	for _, variant := range policy.VariantsOfSameHolder(r.tx, d) {
 		if err := r.requireUpdatable(variant.Statuses, false, nil, nil); err != nil && variant.Phase == registry.PhaseNone {
 			return refuseForVariant(variant, err)
 		}

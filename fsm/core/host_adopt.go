@@ -26,8 +26,8 @@ func (r *Context) isExternal(h *registry.Host) bool {
 // seekAdoption has the following ticks look for hosts that lie in a TLD by now.
 func (r *Context) seekAdoption() { r.tx.PutTask(store.TaskHostsAdopt, "", "") }
 
-// carryOnAdoption looks at further hosts.
-func (r *Context) carryOnAdoption() {
+// continueAdoption looks at further hosts.
+func (r *Context) continueAdoption() {
 	continueWalk(r, store.TaskHostsAdopt, r.Bound(adoptStep), r.allHosts, func(host *registry.Host) bool {
 		if _, isTLD := r.tx.TLD(host.Superordinate); isTLD || host.Superordinate == "" {
 			r.place(host)
@@ -50,7 +50,7 @@ func (r *Context) place(host *registry.Host) {
 		r.tx.PutTask(store.TaskHostsWait, string(next.Superordinate), "")
 		return
 	}
-	r.follow(domain, &next)
+	r.inheritSponsor(domain, &next)
 }
 
 // adoptHosts gives the hosts that waited for a domain to its sponsor.
@@ -60,7 +60,7 @@ func (r *Context) adoptHosts(d *registry.Domain) {
 	}
 	if _, found := r.tx.Task(store.TaskHostsWait, string(d.Name)); found {
 		r.tx.EndTask(store.TaskHostsWait, string(d.Name))
-		r.haveHostsFollow(d, "")
+		r.passSponsorToHosts(d, "")
 	}
 }
 

@@ -14,7 +14,7 @@ func (r *Context) hostServerUpdate(c *fsmpb.HostServerUpdate) (*fsmpb.Result, er
 	if !found {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "name", c.GetName(), "there is no such host")
 	}
-	old = r.followed(old)
+	old = r.withInheritedSponsor(old)
 	next := *old
 	var err error
 	if next.Statuses, err = changeServerStatuses(registry.KindHost, old.Statuses, c.GetAddStatuses(), c.GetRemoveStatuses()); err != nil {

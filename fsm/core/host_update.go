@@ -62,7 +62,7 @@ func (r *Context) ownHost(name string) (*registry.Host, error) {
 	if !found {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "name", name, "there is no such host")
 	}
-	host = r.followed(host)
+	host = r.withInheritedSponsor(host)
 	if err := r.requireSponsor(&host.Provenance, "name", name); err != nil {
 		return host, err
 	}

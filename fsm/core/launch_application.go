@@ -195,7 +195,7 @@ func (r *Context) requireStillFree(tld *registry.TLD, a *registry.Application, d
 // winnersTokenUsedFor returns the token of an auction's winner if the domain's registrar has applied
 // for the name with it, and nil otherwise.
 func (r *Context) winnersTokenUsedFor(d *registry.Domain) *registry.AllocationToken {
-	held, _ := policy.HeldName(r.tx, d.Name)
+	held, _ := policy.AuctionName(r.tx, d.Name)
 	if held == nil || !r.Has(registry.LevelWinnerApplies) {
 		return nil
 	}

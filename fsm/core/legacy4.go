@@ -161,8 +161,8 @@ func (r *Context) markGlueAtLevel4(tld, server registry.DomainName) {
 // second a million take seven minutes.
 const hostsStep = 500
 
-// carryOnHosts has the addresses of further hosts published again.
-func (r *Context) carryOnHosts() {
+// republishHosts has the addresses of further hosts published again.
+func (r *Context) republishHosts() {
 	continueWalk(r, store.TaskHostsPublish, hostsStep, r.allHosts, func(host *registry.Host) bool {
 		if len(host.Addresses) > 0 {
 			r.markHostDirty(host.Name)

@@ -39,8 +39,8 @@ func (r *Context) beginRepair() {
 	r.tx.PutTask(store.TaskHostsPublish, "", "") // glue of orphaned hosts came and went unnoticed
 }
 
-// carryOnRepair does one step of the repair.
-func (r *Context) carryOnRepair() {
+// continueRepair does one step of the repair.
+func (r *Context) continueRepair() {
 	state, found := r.tx.Task(store.TaskRepair, "")
 	if !found {
 		return
@@ -192,7 +192,7 @@ func (r *Context) repairReservations(cursor string) (string, bool) {
 		row := &rows[i]
 		if last = row.Number; row.Kind != store.LedgerReserve {
 			r.tx.EndTask(store.TaskUnreleased, strconv.FormatUint(row.Undoes, 10))
-		} else if !row.Amount.IsZero() && !r.tx.HoldsReservation(row) {
+		} else if !row.Amount.IsZero() && !r.tx.IsStillReserved(row) {
 			r.tx.PutTask(store.TaskUnreleased, strconv.FormatUint(row.Number, 10), "")
 		}
 	}

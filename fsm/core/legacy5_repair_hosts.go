@@ -41,7 +41,7 @@ func (r *Context) repairHost(host *registry.Host, budget *int) bool {
 	case r.HasVersion(host.ROID):
 		return false
 	case found && !isMoving && (host.CreatedAt.After(parent.CreatedAt) || slices.Contains(parent.NameServers, host.Name)):
-		r.follow(parent, host) // it is of this registration, or its holder has chosen it
+		r.inheritSponsor(parent, host) // it is of this registration, or its holder has chosen it
 		return true
 	}
 	tld, inside := r.tx.TLDOf(host.Name)

@@ -136,9 +136,9 @@ func (r *Context) beginProposalLife() {
 // lockedNamesStep bounds the domains at which one tick looks after the level was raised.
 const lockedNamesStep = 1000
 
-// carryOnLockedNames adds the indexes of registry.LevelGate for further names, and pauses those
+// backfillLockedNames adds the indexes of registry.LevelGate for further names, and pauses those
 // that were locked before it.
-func (r *Context) carryOnLockedNames() {
+func (r *Context) backfillLockedNames() {
 	continueWalk(r, store.TaskLockedNames, r.Bound(lockedNamesStep), r.allDomains, func(d *registry.Domain) bool {
 		if r.StandsStill(gracePeriods, d) && d.PausedAt.IsZero() {
 			if r.HasVersion(d.ROID) {

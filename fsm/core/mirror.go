@@ -23,12 +23,12 @@ type mirror struct {
 	trial *store.Tx
 }
 
-// follow makes the importer a mirror, if the objects are for a following TLD.
-func (m *importer) follow(source *fsmpb.FollowedSource) error {
+// beginMirror makes the importer a mirror, if the objects are for a following TLD.
+func (m *importer) beginMirror(source *fsmpb.FollowedSource) error {
 	if source == nil {
 		return nil
 	}
-	tld, err := FollowingTLD(m.tx, source.GetTld())
+	tld, err := MirrorTLD(m.tx, source.GetTld())
 	if err != nil {
 		return err
 	}
@@ -68,17 +68,17 @@ func (m *mirror) take(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	}
 }
 
-func (m *mirror) followed(o *fsmpb.ImportedObject) (store.Followed, bool) {
-	return m.tx.Followed(m.tld.Name, registry.ObjectKind(o.GetKind()), o.GetKey())
+func (m *mirror) mirrored(o *fsmpb.ImportedObject) (store.Mirrored, bool) {
+	return m.tx.Mirrored(m.tld.Name, registry.ObjectKind(o.GetKind()), o.GetKey())
 }
 
-// remember records what stands for the object here. That counts as a correction if nothing else does.
-func (m *mirror) remember(o *fsmpb.ImportedObject, as store.Followed, outcome ImportOutcome) ImportOutcome {
-	if known, found := m.followed(o); found && known == as {
+// recordMirrored records what stands for the object here. That counts as a correction if nothing else does.
+func (m *mirror) recordMirrored(o *fsmpb.ImportedObject, as store.Mirrored, outcome ImportOutcome) ImportOutcome {
+	if known, found := m.mirrored(o); found && known == as {
 		return outcome
 	}
 	if m.writer != nil {
-		m.writer.tx.PutFollowed(m.tld.Name, registry.ObjectKind(o.GetKind()), o.GetKey(), as)
+		m.writer.tx.PutMirrored(m.tld.Name, registry.ObjectKind(o.GetKind()), o.GetKey(), as)
 	}
 	if outcome == ImportPresent {
 		return ImportCorrected
@@ -88,7 +88,7 @@ func (m *mirror) remember(o *fsmpb.ImportedObject, as store.Followed, outcome Im
 
 func (m *mirror) forget(o *fsmpb.ImportedObject) ImportOutcome {
 	if m.writer != nil {
-		m.writer.tx.DeleteFollowed(m.tld.Name, registry.ObjectKind(o.GetKind()), o.GetKey())
+		m.writer.tx.DeleteMirrored(m.tld.Name, registry.ObjectKind(o.GetKind()), o.GetKey())
 	}
 	return ImportRemoved
 }
@@ -117,7 +117,7 @@ func mirrored[T any](facts []fact[T], have, told *T, untold ImportFacts) (next *
 // takeReserved reserves or releases a name. A label that staff have reserved is left to them.
 func (m *mirror) takeReserved(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	label, class := registry.DomainName(o.GetKey()).FirstLabel(), registry.ReservedClass(o.GetReservedClass())
-	_, isFollowed := m.followed(o)
+	_, isFollowed := m.mirrored(o)
 	have, outcome := m.tx.ReservedClass(m.tld.Name, label), ImportCreated
 	switch {
 	case !isFollowed && (o.GetIsRemoved() || have != registry.NotReserved):
@@ -143,7 +143,7 @@ func (m *mirror) takeReserved(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		_, err := m.writer.reservedLoad(&fsmpb.ReservedLoad{Tld: string(m.tld.Name), Labels: []string{label}, Class: uint32(class)})
 		m.writer.refusal = cmp.Or(m.writer.refusal, err)
 	}
-	return m.remember(o, store.Followed{IsPattern: o.GetIsPattern()}, outcome), nil
+	return m.recordMirrored(o, store.Mirrored{IsPattern: o.GetIsPattern()}, outcome), nil
 }
 
 // isOnlyName reports whether the object has no data, which only a mirror can take.

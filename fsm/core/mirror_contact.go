@@ -36,13 +36,13 @@ func (m *mirror) takeContact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 			return 0, Refuse(registry.CodeObjectExists, "id", string(id), "the contact id is taken")
 		}
 	}
-	as, told := store.Followed{ROID: roid}, m.toldContact(o, roid, id)
+	as, told := store.Mirrored{ROID: roid}, m.sourceContact(o, roid, id)
 	if string(id) != o.GetKey() {
 		as.OtherID = id
 		m.lose(LossContactID, "its id is %s here: its own is taken, or not 3 to 16 printable ASCII characters", id)
 	}
 	if have != nil {
-		return m.remember(o, as, m.updateContact(o, have, told)), nil
+		return m.recordMirrored(o, as, m.updateContact(o, have, told)), nil
 	}
 	if replaced != nil && replaced.ID == id {
 		m.removeReplaced(replaced)
@@ -51,13 +51,13 @@ func (m *mirror) takeContact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		r.tx.AvoidROID(roid)
 		r.PutContact(nil, told)
 	}
-	return m.remember(o, as, ImportCreated), nil
+	return m.recordMirrored(o, as, ImportCreated), nil
 }
 
 // identifyContact returns the ROID that the contact has or gets here. If the source has given the id
 // to a new contact, it also returns the former one, unless that must stay.
 func (m *mirror) identifyContact(o *fsmpb.ImportedObject) (_ registry.ROID, replaced *registry.Contact, _ error) {
-	known, isKnown := m.followed(o)
+	known, isKnown := m.mirrored(o)
 	if isKnown && string(known.ROID) == o.GetRoid() {
 		return known.ROID, nil, nil
 	}
@@ -71,7 +71,7 @@ func (m *mirror) identifyContact(o *fsmpb.ImportedObject) (_ registry.ROID, repl
 		}
 		return roid, nil, nil
 	}
-	former, isHere := m.followedContact(o, known)
+	former, isHere := m.mirroredContact(o, known)
 	// A file that gains ROIDs, or corrects dates, must not bring an erased contact back as a new one.
 	if m.hasErasure(known.ROID) && m.existedAt(o, known.ROID) || isHere && !isSuccessor(o, roid, &former.Provenance) {
 		return known.ROID, nil, nil
@@ -118,18 +118,18 @@ func (m *mirror) hasErasure(roid registry.ROID) bool {
 	return m.tx.IsErased(roid) || m.hasErasedVersion(roid) || m.tx.IsBeingErased(roid)
 }
 
-func (m *mirror) followedContact(o *fsmpb.ImportedObject, known store.Followed) (*registry.Contact, bool) {
+func (m *mirror) mirroredContact(o *fsmpb.ImportedObject, known store.Mirrored) (*registry.Contact, bool) {
 	c, found := m.tx.Contact(cmp.Or(known.OtherID, registry.ContactID(o.GetKey())))
 	return c, found && c.ROID == known.ROID
 }
 
 // isOnlyOurs reports whether a contact came with this TLD's imports, and no other TLD needs it.
 func (m *mirror) isOnlyOurs(c *registry.Contact) bool {
-	return m.cameByFollowing(c.ROID) && len(m.tx.Followers(registry.KindContact, string(c.ID), c.ROID)) == 1 && !mayHaveLiveUser(m.tx, contactLink(c))
+	return m.cameByMirror(c.ROID) && len(m.tx.Followers(registry.KindContact, string(c.ID), c.ROID)) == 1 && !mayHaveLiveUser(m.tx, contactLink(c))
 }
 
-// cameByFollowing reports whether an import brought the object since a TLD began to follow.
-func (m *mirror) cameByFollowing(roid registry.ROID) bool {
+// cameByMirror reports whether an import brought the object since a TLD began to follow.
+func (m *mirror) cameByMirror(roid registry.ROID) bool {
 	first := m.firstVersion(roid)
 	for _, tld := range m.tx.TLDs() {
 		if tld.IsFollowing() && first != nil && isImported(first) && !first.At.Before(tld.Following.Since) {
@@ -140,7 +140,7 @@ func (m *mirror) cameByFollowing(roid registry.ROID) bool {
 }
 
 func (m *mirror) updateContact(o *fsmpb.ImportedObject, have, told *registry.Contact) ImportOutcome {
-	untold := untoldFacts(o)
+	untold := omittedFacts(o)
 	if have.Transfer.IsPending() && have.Sponsor != told.Sponsor {
 		untold &^= FactState
 	}
@@ -156,7 +156,7 @@ func (m *mirror) updateContact(o *fsmpb.ImportedObject, have, told *registry.Con
 		return m.stays(changed, "former values of it have been erased, and the file may have those; give it a later updated_at, or have its registrar update it once the TLD is live")
 	case mayHaveLiveUser(m.tx, contactLink(have)):
 		return m.stays(changed, "names of a live TLD use it, or too many names to tell")
-	case !m.cameByFollowing(have.ROID) && !m.isUntouched(have.ROID):
+	case !m.cameByMirror(have.ROID) && !m.isUntouched(have.ROID):
 		return m.stays(changed, "it was here before, and has been changed here")
 	}
 	if lacksChecks(o) {
@@ -169,8 +169,8 @@ func (m *mirror) updateContact(o *fsmpb.ImportedObject, have, told *registry.Con
 }
 
 func (m *mirror) removeContact(o *fsmpb.ImportedObject) ImportOutcome {
-	known, isKnown := m.followed(o)
-	switch c, isHere := m.followedContact(o, known); {
+	known, isKnown := m.mirrored(o)
+	switch c, isHere := m.mirroredContact(o, known); {
 	case !isKnown:
 		return ImportPresent
 	case !isHere:

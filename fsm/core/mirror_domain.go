@@ -24,7 +24,7 @@ func (m *mirror) takeDomain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		m.reportOverdue(have)
 		return ImportPresent, nil
 	}
-	told, _, err := m.toldDomain(m.tld, o)
+	told, _, err := m.sourceDomain(m.tld, o)
 	if err != nil {
 		return 0, err
 	}
@@ -55,7 +55,7 @@ func (m *mirror) takeDomain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 func (m *mirror) updateDomain(o *fsmpb.ImportedObject, have, told *registry.Domain) (ImportOutcome, error) {
 	m.keepDeadline(have, told)
 	keepEstimates(o, have, told)
-	untold := untoldFacts(o) | m.partlyTaken(o, have, told)
+	untold := omittedFacts(o) | m.partlyTaken(o, have, told)
 	if told.PriceClass != "" {
 		untold &^= FactPrices
 	}
@@ -135,10 +135,10 @@ func (m *mirror) removeDomain(d *registry.Domain) {
 // contactOf returns the id here of a contact of the source, "" if it is not here. An id in another
 // case may be a stranger's, so it only keeps a link that the domain has already.
 func (m *mirror) contactOf(domain registry.DomainName, id string) registry.ContactID {
-	known, found := m.tx.Followed(m.tld.Name, registry.KindContact, id)
+	known, found := m.tx.Mirrored(m.tld.Name, registry.KindContact, id)
 	contact, isHere := m.tx.Contact(cmp.Or(known.OtherID, registry.ContactID(id)))
 	if isHere && !found && m.usesContact(domain, contact.ID) {
-		known, found = m.tx.Followed(m.tld.Name, registry.KindContact, string(contact.ID))
+		known, found = m.tx.Mirrored(m.tld.Name, registry.KindContact, string(contact.ID))
 	}
 	switch {
 	case isHere && contact.ROID == known.ROID:

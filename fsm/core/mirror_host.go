@@ -18,7 +18,7 @@ func (m *mirror) takeHost(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	if found && ImportFacts(o.GetUntold()) == AllFacts { // a domain only names it
 		return ImportPresent, nil
 	}
-	told, _, err := m.toldHost(o, m.identifyHost)
+	told, _, err := m.sourceHost(o, m.identifyHost)
 	if err != nil {
 		return 0, err
 	}
@@ -35,13 +35,13 @@ func (m *mirror) takeHost(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	if !found {
 		return m.addHost(o, told), nil
 	}
-	known, _ := m.followed(o)
-	if !m.isInside(told) && (have.ROID != known.ROID && have.ROID != told.ROID || !m.cameByFollowing(have.ROID)) {
+	known, _ := m.mirrored(o)
+	if !m.isInside(told) && (have.ROID != known.ROID && have.ROID != told.ROID || !m.cameByMirror(have.ROID)) {
 		return ImportPresent, nil
 	}
-	isReplaced := o.GetRoid() != "" && have.ROID != told.ROID && m.cameByFollowing(have.ROID)
+	isReplaced := o.GetRoid() != "" && have.ROID != told.ROID && m.cameByMirror(have.ROID)
 	facts := append(hostFacts(), valueFact(FactState, func(h *registry.Host) *registry.DomainName { return &h.FormerName }))
-	next, changed := mirrored(facts, have, completedHost(o, have, told), untoldFacts(o))
+	next, changed := mirrored(facts, have, completedHost(o, have, told), omittedFacts(o))
 	outcome := ImportPresent
 	switch {
 	case changed == 0 && !isReplaced:
@@ -56,7 +56,7 @@ func (m *mirror) takeHost(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		next.Superordinate, outcome = told.Superordinate, ImportCorrected
 		m.putHost(have, next)
 	}
-	return m.remember(o, store.Followed{ROID: have.ROID}, outcome), nil
+	return m.recordMirrored(o, store.Mirrored{ROID: have.ROID}, outcome), nil
 }
 
 // identifyHost lets a host keep its ROID under another name, unless it has to stay under the former.
@@ -66,7 +66,7 @@ func (m *mirror) identifyHost(o *fsmpb.ImportedObject, suffix string) (registry.
 		former, first := m.hostByROID(roid), m.firstVersion(roid)
 		switch {
 		case first == nil || first.Kind != registry.KindHost:
-		case former == nil && m.cameByFollowing(roid), former != nil && (string(former.Name) == o.GetKey() || m.mayRename(former)):
+		case former == nil && m.cameByMirror(roid), former != nil && (string(former.Name) == o.GetKey() || m.mayRename(former)):
 			return roid, first, nil
 		case former != nil:
 			own := registry.ROID(derivedID(o) + "-" + suffix)
@@ -93,7 +93,7 @@ func (m *mirror) mayRename(h *registry.Host) bool {
 
 // isOwnHost reports whether the source may delete or rename a host that no other TLD uses.
 func (m *mirror) isOwnHost(h *registry.Host) bool {
-	return m.isInside(h) || len(h.Addresses) == 0 && m.cameByFollowing(h.ROID)
+	return m.isInside(h) || len(h.Addresses) == 0 && m.cameByMirror(h.ROID)
 }
 
 // addHost writes a host under a name that is free. If it had another name, its users move with it:
@@ -110,7 +110,7 @@ func (m *mirror) addHost(o *fsmpb.ImportedObject, host *registry.Host) ImportOut
 	m.putHost(former, host)
 	r.markHostDirty(host.Name)
 	if former != nil {
-		r.tx.DeleteFollowed(m.tld.Name, registry.KindHost, string(former.Name))
+		r.tx.DeleteMirrored(m.tld.Name, registry.KindHost, string(former.Name))
 		for _, user := range r.tx.HostUsers(former.Name, maxRenameUsers) {
 			d, _ := r.tx.Domain(user) // the index has it
 			next := *d
@@ -119,11 +119,11 @@ func (m *mirror) addHost(o *fsmpb.ImportedObject, host *registry.Host) ImportOut
 			r.putDomain(d, &next)
 		}
 	}
-	return m.remember(o, store.Followed{ROID: host.ROID}, outcome)
+	return m.recordMirrored(o, store.Mirrored{ROID: host.ROID}, outcome)
 }
 
 func (m *mirror) removeHost(o *fsmpb.ImportedObject) ImportOutcome {
-	known, isKnown := m.followed(o)
+	known, isKnown := m.mirrored(o)
 	if !isKnown {
 		return ImportPresent
 	}

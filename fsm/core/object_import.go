@@ -68,7 +68,7 @@ func (rules *Rules) CheckImport(tx *store.ReadTx, c *fsmpb.ObjectImport) *fsmpb.
 }
 
 func (m *importer) run(c *fsmpb.ObjectImport) (*fsmpb.Result, error) {
-	if err := m.follow(c.GetSource()); err != nil {
+	if err := m.beginMirror(c.GetSource()); err != nil {
 		return nil, err
 	}
 	m.result = OK()

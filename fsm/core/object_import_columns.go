@@ -53,11 +53,11 @@ func lacksColumn(o *fsmpb.ImportedObject, column ImportColumns) bool {
 
 // lacksChecks reports whether the source says nothing about a contact's checks.
 func lacksChecks(o *fsmpb.ImportedObject) bool {
-	return untoldFacts(o)&FactChecks != 0 || lacksColumn(o, ColumnCheck)
+	return omittedFacts(o)&FactChecks != 0 || lacksColumn(o, ColumnCheck)
 }
 
-// keepUntold sets a value to the one that is here if the source lacks its column.
-func keepUntold[V any](o *fsmpb.ImportedObject, column ImportColumns, told *V, have V) {
+// keepIfOmitted sets a value to the one that is here if the source lacks its column.
+func keepIfOmitted[V any](o *fsmpb.ImportedObject, column ImportColumns, told *V, have V) {
 	if lacksColumn(o, column) {
 		*told = have
 	}
@@ -65,11 +65,11 @@ func keepUntold[V any](o *fsmpb.ImportedObject, column ImportColumns, told *V, h
 
 func completeProvenance(o *fsmpb.ImportedObject, have, told *registry.Provenance) {
 	if have.Creator != have.Sponsor { // otherwise it may only be the default, which follows the sponsor
-		keepUntold(o, ColumnCreator, &told.Creator, have.Creator)
+		keepIfOmitted(o, ColumnCreator, &told.Creator, have.Creator)
 	}
-	keepUntold(o, ColumnUpdater, &told.Updater, have.Updater)
-	keepUntold(o, ColumnUpdatedAt, &told.UpdatedAt, have.UpdatedAt)
-	keepUntold(o, ColumnTransferredAt, &told.TransferredAt, have.TransferredAt)
+	keepIfOmitted(o, ColumnUpdater, &told.Updater, have.Updater)
+	keepIfOmitted(o, ColumnUpdatedAt, &told.UpdatedAt, have.UpdatedAt)
+	keepIfOmitted(o, ColumnTransferredAt, &told.TransferredAt, have.TransferredAt)
 }
 
 func completedTTLs(o *fsmpb.ImportedObject, have, told registry.TTLs) registry.TTLs {
@@ -87,7 +87,7 @@ func completedTTLs(o *fsmpb.ImportedObject, have, told registry.TTLs) registry.T
 func completedHost(o *fsmpb.ImportedObject, have, told *registry.Host) *registry.Host {
 	h := *told
 	completeProvenance(o, &have.Provenance, &h.Provenance)
-	keepUntold(o, ColumnFormerName, &h.FormerName, have.FormerName)
+	keepIfOmitted(o, ColumnFormerName, &h.FormerName, have.FormerName)
 	h.TTLs = completedTTLs(o, have.TTLs, h.TTLs)
 	return &h
 }
@@ -95,18 +95,18 @@ func completedHost(o *fsmpb.ImportedObject, have, told *registry.Host) *registry
 func completedDomain(o *fsmpb.ImportedObject, have, told *registry.Domain) *registry.Domain {
 	d := *told
 	completeProvenance(o, &have.Provenance, &d.Provenance)
-	keepUntold(o, ColumnExpiresAt, &d.ExpiresAt, have.ExpiresAt)
-	keepUntold(o, ColumnMaxSigLife, &d.MaxSigLifeSeconds, have.MaxSigLifeSeconds)
+	keepIfOmitted(o, ColumnExpiresAt, &d.ExpiresAt, have.ExpiresAt)
+	keepIfOmitted(o, ColumnMaxSigLife, &d.MaxSigLifeSeconds, have.MaxSigLifeSeconds)
 	if len(d.DS)+len(d.Keys) == 0 { // a domain has only one of the two
-		keepUntold(o, ColumnDS, &d.DS, have.DS)
-		keepUntold(o, ColumnKey, &d.Keys, have.Keys)
+		keepIfOmitted(o, ColumnDS, &d.DS, have.DS)
+		keepIfOmitted(o, ColumnKey, &d.Keys, have.Keys)
 	}
 	d.TTLs, d.Contacts = completedTTLs(o, have.TTLs, d.TTLs), completedRoles(o, have.Contacts, d.Contacts)
 	d.HostAttributes = slices.Clone(d.HostAttributes)
 	for i, server := range d.HostAttributes {
 		at := slices.IndexFunc(have.HostAttributes, func(held registry.HostAttribute) bool { return held.Name == server.Name })
 		if at >= 0 && len(server.Addresses) == 0 {
-			keepUntold(o, ColumnGlue, &d.HostAttributes[i], have.HostAttributes[at])
+			keepIfOmitted(o, ColumnGlue, &d.HostAttributes[i], have.HostAttributes[at])
 		}
 	}
 	return &d
@@ -132,24 +132,24 @@ func completedContact(o *fsmpb.ImportedObject, have, told *registry.Contact) *re
 	completeProvenance(o, &have.Provenance, &c.Provenance)
 	completePhone(o, ColumnVoice, ColumnVoiceExtension, have.Voice, &c.Voice)
 	completePhone(o, ColumnFax, ColumnFaxExtension, have.Fax, &c.Fax)
-	keepUntold(o, ColumnKind, &c.Kind, have.Kind)
-	keepUntold(o, ColumnIdentity, &c.Identity, have.Identity)
-	keepUntold(o, ColumnCheck, &c.Checks, have.Checks)
+	keepIfOmitted(o, ColumnKind, &c.Kind, have.Kind)
+	keepIfOmitted(o, ColumnIdentity, &c.Identity, have.Identity)
+	keepIfOmitted(o, ColumnCheck, &c.Checks, have.Checks)
 	// An additional address ends with the first one, or it could keep getting the mail.
 	if c.AdditionalEmail.Address == "" && c.Email == have.Email {
-		keepUntold(o, ColumnAdditionalEmail, &c.AdditionalEmail, have.AdditionalEmail)
+		keepIfOmitted(o, ColumnAdditionalEmail, &c.AdditionalEmail, have.AdditionalEmail)
 	}
 	if !c.HasUnconfirmedEmail && have.Email != o.GetStandInEmail() { // the mark of a stand-in comes and goes with it
-		keepUntold(o, ColumnUnconfirmedEmail, &c.HasUnconfirmedEmail, have.HasUnconfirmedEmail)
+		keepIfOmitted(o, ColumnUnconfirmedEmail, &c.HasUnconfirmedEmail, have.HasUnconfirmedEmail)
 	}
 	c.Disclose, _ = completedWishes(o, have.Disclose, c.Disclose)
 	return &c
 }
 
 func completePhone(o *fsmpb.ImportedObject, number, extension ImportColumns, have registry.Phone, told *registry.Phone) {
-	keepUntold(o, number, &told.Number, have.Number)
+	keepIfOmitted(o, number, &told.Number, have.Number)
 	if told.Number != "" {
-		keepUntold(o, extension, &told.Extension, have.Extension)
+		keepIfOmitted(o, extension, &told.Extension, have.Extension)
 	}
 }
 

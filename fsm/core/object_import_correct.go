@@ -16,7 +16,7 @@ import (
 // From registry.LevelImportCorrection on, an object that only imports have touched takes the values
 // of a corrected file. Its ROID stays, and so does what the file says nothing about.
 
-func untoldFacts(o *fsmpb.ImportedObject) ImportFacts {
+func omittedFacts(o *fsmpb.ImportedObject) ImportFacts {
 	untold := ImportFacts(o.GetUntold())
 	if o.GetCreatedAtMs() == 0 {
 		untold |= FactCreation
@@ -80,7 +80,7 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 		m.lose(LossROID, "it keeps the ROID %s of the first import", have.ROID)
 	}
 	m.keepDeadline(have, told)
-	facts, untold := m.domainFacts(), untoldFacts(o)|m.partlyTaken(o, have, told)
+	facts, untold := m.domainFacts(), omittedFacts(o)|m.partlyTaken(o, have, told)
 	if told.PriceClass != "" {
 		untold &^= FactPrices
 	}
@@ -176,7 +176,7 @@ func checkUsersMayChange(tx *store.ReadTx, link registry.ObjectLink) (err error)
 // correctContact finds that a contact is here as told, or makes it so.
 func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.Contact) ImportOutcome {
 	m.reportLostWishes(o, have, told)
-	facts, untold := contactFacts(o), untoldFacts(o)
+	facts, untold := contactFacts(o), omittedFacts(o)
 	if have.Transfer.IsPending() && have.Sponsor != told.Sponsor {
 		untold &^= FactState
 	}
@@ -216,7 +216,7 @@ func (m *importer) isCorrectionOf(have, told *registry.Host) bool {
 // correctHost finds that a host is here as told, or makes it so. It never takes all addresses
 // away: a registry of another TLD knows the same host without any.
 func (m *importer) correctHost(o *fsmpb.ImportedObject, have, told *registry.Host) ImportOutcome {
-	untold := untoldFacts(o)
+	untold := omittedFacts(o)
 	if len(told.Addresses) == 0 {
 		untold |= FactAddresses | FactTTLs
 	}

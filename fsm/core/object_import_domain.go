@@ -18,7 +18,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	if !found {
 		return 0, Refuse(registry.CodeParameterPolicy, "name", o.GetKey(), ".%s is no TLD of this registry", name.Parent())
 	}
-	d, first, err := m.toldDomain(tld, o)
+	d, first, err := m.sourceDomain(tld, o)
 	if err != nil {
 		return 0, err
 	}
@@ -59,8 +59,8 @@ func (m *importer) deletedDomain(roid registry.ROID) ImportOutcome {
 	return ImportDeleted
 }
 
-// toldDomain returns the domain as the source has it, and its first version if it has been here.
-func (m *importer) toldDomain(tld *registry.TLD, o *fsmpb.ImportedObject) (*registry.Domain, *store.Version, error) {
+// sourceDomain returns the domain as the source has it, and its first version if it has been here.
+func (m *importer) sourceDomain(tld *registry.TLD, o *fsmpb.ImportedObject) (*registry.Domain, *store.Version, error) {
 	name := registry.DomainName(o.GetKey())
 	roid, first, err := m.identify(o, tld.Policy.ROIDSuffix)
 	if err != nil {
@@ -133,7 +133,7 @@ func (m *importer) requireCurrency(tld *registry.TLD, sponsor registry.Registrar
 // requireFree refuses a name to which somebody has a right here.
 func (m *importer) requireFree(tld *registry.TLD, d *registry.Domain) error {
 	_, isTLD := m.tx.TLD(d.Name)
-	held, _ := policy.HeldName(m.tx, d.Name)
+	held, _ := policy.AuctionName(m.tx, d.Name)
 	var reason string
 	switch {
 	case m.tx.HasDomain(d.Name):
@@ -277,7 +277,7 @@ func (r *Context) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) 
 	r.tx.AvoidROID(d.ROID)
 	r.setDelegation(old, d)
 	if old != nil && old.Sponsor != d.Sponsor {
-		r.haveHostsFollow(d, "")
+		r.passSponsorToHosts(d, "")
 	}
 	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited || IsUngranted(d) && r.Has(registry.LevelGate) { // they wait for staff too
 		return nil

@@ -62,7 +62,7 @@ func (m *importer) earlierContact(o *fsmpb.ImportedObject) (_ registry.ROID, isH
 		have, found := m.tx.Contact(id)
 		isHere := found && have.ROID == roid
 		isSame := func(c *registry.Contact) bool {
-			return hasToldEmail(c, o) && !m.isOtherPerson(c, o) || c.Email == registry.ErasedEmail &&
+			return hasImportedEmail(c, o) && !m.isOtherPerson(c, o) || c.Email == registry.ErasedEmail &&
 				(!isHere || string(c.Sponsor) == o.GetSponsor() || c.CreatedAt.UnixMilli() == o.GetCreatedAtMs())
 		}
 		if isHere && isSame(have) || (isHere || m.existedAt(o, roid)) && wasImportedAs(m, roid, isSame, (*store.Version).Contact) {
@@ -99,21 +99,21 @@ func (m *importer) staysErased(roid registry.ROID) bool {
 	return isErased
 }
 
-// withoutErased puts placeholders into the fields of which such a log has erased values, as a restore
+// redactImported puts placeholders into the fields of which such a log has erased values, as a restore
 // does. Nothing tells which values those were, so only a row that is newer than the erasure is spared.
-func (m *importer) withoutErased(told *registry.Contact) *registry.Contact {
-	for _, e := range m.tx.UnmetErasures(told.ROID) {
+func (m *importer) redactImported(imported *registry.Contact) *registry.Contact {
+	for _, e := range m.tx.UnmetErasures(imported.ROID) {
 		var fields []registry.PersonalField
 		for _, f := range e.Fields {
 			fields = append(fields, f.Field)
 		}
-		if !told.UpdatedAt.After(e.At) && told.HasValuesIn(fields...) {
-			told = told.Without(fields...)
+		if !imported.UpdatedAt.After(e.At) && imported.HasValuesIn(fields...) {
+			imported = imported.Without(fields...)
 			m.lose(LossOtherData, "without its values in %s, which may be those that were erased before a restore; give it an updated_at after %s, or have its registrar update it",
 				strings.Join(e.FieldNames(), ", "), e.At.UTC().Format(time.RFC3339))
 		}
 	}
-	return told
+	return imported
 }
 
 // isByAnyImport reports whether an import of objects or of a zone file wrote the version.

@@ -96,7 +96,7 @@ func (m *importer) likeness(o *fsmpb.ImportedObject, roid registry.ROID) int {
 		if v.Deleted || v.Kind != registry.KindContact {
 			return true
 		}
-		if c := v.Contact(); hasToldEmail(c, o) && !m.isOtherPerson(c, o) {
+		if c := v.Contact(); hasImportedEmail(c, o) && !m.isOtherPerson(c, o) {
 			best = alike
 		} else if string(c.Sponsor) == o.GetSponsor() || c.Email == registry.ErasedEmail {
 			best = perhapsAlike
@@ -106,14 +106,14 @@ func (m *importer) likeness(o *fsmpb.ImportedObject, roid registry.ROID) int {
 	return best
 }
 
-// hasToldEmail reports whether the contact has the e-mail address of the file. Strangers share a
+// hasImportedEmail reports whether the contact has the e-mail address of the file. Strangers share a
 // stand-in, so with that the name must be the same too.
-func hasToldEmail(c *registry.Contact, o *fsmpb.ImportedObject) bool {
+func hasImportedEmail(c *registry.Contact, o *fsmpb.ImportedObject) bool {
 	isStandIn := o.GetStandInEmail() != "" && c.Email == o.GetStandInEmail()
-	return c.Email == o.GetContact().GetEmail() && (!isStandIn || hasToldName(c, o))
+	return c.Email == o.GetContact().GetEmail() && (!isStandIn || hasImportedName(c, o))
 }
 
-func hasToldName(c *registry.Contact, o *fsmpb.ImportedObject) bool {
+func hasImportedName(c *registry.Contact, o *fsmpb.ImportedObject) bool {
 	return len(c.Postal) > 0 && slices.ContainsFunc(o.GetContact().GetPostal(), func(p *fsmpb.PostalInfo) bool { return c.Postal[0].Name == p.GetName() })
 }
 
@@ -126,7 +126,7 @@ func (m *importer) isOtherPerson(c *registry.Contact, o *fsmpb.ImportedObject) b
 	}
 	isDated := o.GetCreatedAtMs() != 0 && !c.CreatedAt.Equal(m.firstVersion(c.ROID).At) // otherwise it has that of its import
 	gap := c.CreatedAt.Sub(importedTime(o.GetCreatedAtMs())).Abs()
-	hasOtherName, hasOtherSponsor := !hasToldName(c, o) && !m.hasErasedVersion(c.ROID), string(c.Sponsor) != o.GetSponsor()
+	hasOtherName, hasOtherSponsor := !hasImportedName(c, o) && !m.hasErasedVersion(c.ROID), string(c.Sponsor) != o.GetSponsor()
 	if isDated && gap > Day {
 		return hasOtherName || hasOtherSponsor
 	}

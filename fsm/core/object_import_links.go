@@ -45,7 +45,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		other = ImportOtherID
 		m.lose(LossContactID, "its id is %s here: its own is taken, or not 3 to 16 printable ASCII characters", id)
 	}
-	contact := m.toldContact(o, roid, id)
+	contact := m.sourceContact(o, roid, id)
 	if first != nil {
 		have, found := m.tx.Contact(id)
 		if !found || have.ROID != roid {
@@ -64,8 +64,8 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	return other | ImportCreated, nil
 }
 
-// toldContact returns the contact as the source has it, apart from what must stay erased.
-func (m *importer) toldContact(o *fsmpb.ImportedObject, roid registry.ROID, id registry.ContactID) *registry.Contact {
+// sourceContact returns the contact as the source has it, apart from what must stay erased.
+func (m *importer) sourceContact(o *fsmpb.ImportedObject, roid registry.ROID, id registry.ContactID) *registry.Contact {
 	c := o.GetContact()
 	contact := &registry.Contact{
 		Provenance: m.provenance(o, roid), ID: id, Statuses: m.statuses(o), Transfer: m.transfer(o), Voice: PhoneFromProto(c.GetVoice()),
@@ -76,19 +76,19 @@ func (m *importer) toldContact(o *fsmpb.ImportedObject, roid registry.ROID, id r
 	for _, p := range c.GetPostal() {
 		contact.Postal = append(contact.Postal, PostalFromProto(p))
 	}
-	return m.withoutErased(contact)
+	return m.redactImported(contact)
 }
 
 // host comes before the domain above it, which may be delegated to it, and waits for that like one
 // known before its TLD.
 func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
-	host, first, err := m.toldHost(o, m.identify)
+	host, first, err := m.sourceHost(o, m.identify)
 	if err != nil {
 		return 0, err
 	}
 	have, found := m.tx.Host(host.Name)
 	switch {
-	case found && m.tx.IsFollowing(have.Superordinate.Parent()):
+	case found && m.tx.IsMirror(have.Superordinate.Parent()):
 		return ImportPresent, nil
 	case first != nil && !found:
 		return m.deleted(), nil
@@ -114,8 +114,8 @@ func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 // identifier is importer.identify, or a function like it.
 type identifier func(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error)
 
-// toldHost returns the host as the source has it, and its first version if it has been here.
-func (m *importer) toldHost(o *fsmpb.ImportedObject, identify identifier) (*registry.Host, *store.Version, error) {
+// sourceHost returns the host as the source has it, and its first version if it has been here.
+func (m *importer) sourceHost(o *fsmpb.ImportedObject, identify identifier) (*registry.Host, *store.Version, error) {
 	name, suffix := registry.DomainName(o.GetKey()), repositorySuffixOf(m.tx)
 	if _, isTLD := m.tx.TLD(name); isTLD {
 		return nil, nil, Refuse(registry.CodeParameterPolicy, "name", o.GetKey(), "a TLD is not a host name")

@@ -12,8 +12,8 @@ import (
 // five ticks a second a million take under four minutes.
 const parkingStep = 1000
 
-// followParking has all names without name servers published again if their records change.
-func (r *Context) followParking(old, next *registry.TLD) {
+// republishParked has all names without name servers published again if their records change.
+func (r *Context) republishParked(old, next *registry.TLD) {
 	if policy.ChangesParking(old, next) {
 		r.tx.PutTask(store.TaskParking, string(next.Name), "")
 	}
@@ -34,10 +34,10 @@ func (r *Context) mayHaveParked(name registry.DomainName) bool {
 	return isChanging
 }
 
-// carryOnParking goes on with one zone whose parking has changed. Like republish, it passes over
+// continueParking goes on with one zone whose parking has changed. Like republish, it passes over
 // those whose publisher is behind. The cursor holds the last name that was looked at and the last
 // that was marked.
-func (r *Context) carryOnParking() {
+func (r *Context) continueParking() {
 	for _, task := range r.tx.Tasks(store.TaskParking, maxWaitingZones) {
 		tld := registry.DomainName(task.Subject)
 		last, marked, _ := strings.Cut(task.Cursor, " ")

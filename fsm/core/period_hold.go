@@ -77,10 +77,10 @@ func (r *Context) endPeriodHold() {
 	r.endFreeze(func(f store.Freeze) bool { return f.IsRestore })
 }
 
-// followPeriodHold ends the hold when its time is up, and reports whether it did. Time in which the
+// endPeriodHoldIfOver ends the hold when its time is up, and reports whether it did. Time in which the
 // registry did not run does not count: the node may be started days after the restore, and registry
 // time makes up the age of an old backup only when the clock is confirmed.
-func (r *Context) followPeriodHold() (hasEnded bool) {
+func (r *Context) endPeriodHoldIfOver() (hasEnded bool) {
 	hold, isHeld := r.tx.PeriodHold()
 	if !isHeld {
 		return false

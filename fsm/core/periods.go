@@ -108,9 +108,9 @@ func (r *Context) isPurgeDecided(d *registry.Domain) bool {
 // those that it changes.
 const stoppedTimeStep, stoppedTimeWrites = 1000, 100
 
-// carryOnStoppedTime writes the extended periods into further domains after a freeze, so that EPP,
+// continueStoppedTime writes the extended periods into further domains after a freeze, so that EPP,
 // RDAP and deposits show them.
-func (r *Context) carryOnStoppedTime() {
+func (r *Context) continueStoppedTime() {
 	written := 0
 	continueWalk(r, store.TaskStoppedTime, r.Bound(stoppedTimeStep), r.allDomains, func(d *registry.Domain) bool {
 		if written == r.Bound(stoppedTimeWrites) || r.HasVersion(d.ROID) {

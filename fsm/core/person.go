@@ -40,7 +40,7 @@ func (r *Context) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	if err := r.requirePeople(people, c.GetName()); err != nil {
 		return nil, err
 	}
-	r.followIdentity(person)
+	r.onIdentityChanged(person)
 	var hadTLDs []registry.DomainName
 	if former, found := r.tx.StaffPerson(person.Name); found {
 		hadTLDs = former.TLDs

@@ -25,7 +25,7 @@ var planCommands = map[protoreflect.Name]Row{
 		Target: Named(planSubject[*fsmpb.PlanStart]), within: planStaysWithin,
 		Second: SecondPerson{
 			Request: "Change the names of", Groups: groupsOfPlan, Later: (*Context).effectsOfPlan,
-			holds: (*Context).isPlannedHoldInForce, Version: versionOfPlan,
+			isHoldInForce: (*Context).isPlannedHoldInForce, Version: versionOfPlan,
 		},
 		Handler: Handle((*Checker).planStart, (*Context).planStart),
 	},

@@ -20,7 +20,7 @@ func (r *Context) queueMessage(m registry.PollMessage, about *registry.Domain) {
 
 // notifyDomain tells the registrar what the message says, about the domain.
 func (r *Context) notifyDomain(told registry.RegistrarID, d *registry.Domain, m registry.PollMessage) {
-	if r.tx.IsFollowing(d.TLD) { // the old registry tells them
+	if r.tx.IsMirror(d.TLD) { // the old registry tells them
 		return
 	}
 	m.Registrar, m.Object, m.Key, m.ROID = told, registry.KindDomain, string(d.Name), d.ROID

@@ -25,7 +25,7 @@ func (r *Context) premiumLoad(c *fsmpb.PremiumLoad) (*fsmpb.Result, error) {
 			return nil, err
 		}
 		if r.Has(registry.LevelAgreedPrices) {
-			if err := policy.CheckPremiumHolds(tld, listed, r.now); err != nil {
+			if err := policy.CheckPremiumTakesEffect(tld, listed, r.now); err != nil {
 				return nil, err
 			}
 		}

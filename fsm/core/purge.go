@@ -185,7 +185,7 @@ func (r *Context) sacrifice(tld *registry.TLD, d *registry.Domain, name registry
 		return ""
 	}
 	if !r.hasAnotherName(host) {
-		host = r.followed(host)
+		host = r.withInheritedSponsor(host)
 	}
 	return r.moveBelowSacrificial(tld, d.Name, host)
 }

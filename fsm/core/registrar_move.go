@@ -33,7 +33,7 @@ func (r *Context) registrarMove(c *fsmpb.RegistrarMove) (*fsmpb.Result, error) {
 	}
 	for _, tld := range tlds {
 		if tld.IsFollowing() {
-			return nil, ErrFollowing(tld.Name)
+			return nil, ErrMirror(tld.Name)
 		}
 		if err := r.requireNewSponsor(move.To, tld, nil); err != nil {
 			return nil, err

@@ -18,8 +18,8 @@ const (
 	maxMoveUsers = 1000
 )
 
-// carryOnMoves continues a move that began below registry.LevelPlans. Later ones run as plans.
-func (r *Context) carryOnMoves() {
+// continueMoves continues a move that began below registry.LevelPlans. Later ones run as plans.
+func (r *Context) continueMoves() {
 	var first *store.RegistrarMove
 	r.tx.EachRegistrarMove(func(move *store.RegistrarMove) bool {
 		if move.Cause.Plan == 0 {
@@ -48,7 +48,7 @@ func (r *Context) continueMove(move *store.RegistrarMove) {
 	case part == registry.MoveContacts && isIndexed:
 		isDone = move.TLD != "" || moveIndexed(move, most, r.tx.EachContactOf, r.moveContact)
 	case isOwned && !r.tx.FindsOwned():
-		r.tx.CarryOnOwned()
+		r.tx.BackfillOwned()
 		isDone = false
 	case isOwned && part == registry.MoveOrgs:
 		isDone = moveIndexed(move, most, r.tx.EachOrgOf, r.moveOrg)
@@ -115,7 +115,7 @@ func (r *Context) moveSet(move *store.RegistrarMove, d *registry.Domain) (isMove
 	if !r.Has(registry.LevelPlans) || d.Sponsor != move.From || !move.Concerns(d.TLD) {
 		return r.moveDomain(move, d)
 	}
-	for _, member := range append(policy.HeldVariants(r.tx, d), d) {
+	for _, member := range append(policy.VariantsOfSameHolder(r.tx, d), d) {
 		if present, found := r.tx.Domain(member.Name); found { // it may have gone with a variant since it was read
 			isMoved = r.moveDomain(move, present) || isMoved
 		}

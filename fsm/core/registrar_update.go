@@ -76,7 +76,7 @@ func (r *Context) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	next.UpdatedAt = r.now
 	r.watchBalance(next.ID, cmp.Or(c.GetAccountCurrency(), next.Currency))
 	r.tx.PutRegistrar(&next)
-	r.followRegistrarState(old, &next)
+	r.onRegistrarStateChanged(old, &next)
 	return OK(), r.registrarChanged(&next, c)
 }
 

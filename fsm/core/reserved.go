@@ -21,7 +21,7 @@ func (r *Context) reservedLoad(c *fsmpb.ReservedLoad) (*fsmpb.Result, error) {
 	for _, label := range c.GetLabels() {
 		r.putReserved(&next, label, cmp.Or(registry.ReservedClass(c.GetClass()), r.tx.ReservedClass(tld.Name, label), registry.ClassReserved))
 		if tld.IsFollowing() && !r.isMirroring { // it is the staff's from now on, whatever the source does
-			r.tx.DeleteFollowed(tld.Name, registry.KindReservedName, label+"."+string(tld.Name))
+			r.tx.DeleteMirrored(tld.Name, registry.KindReservedName, label+"."+string(tld.Name))
 		}
 	}
 	if len(next.ReservedPatterns) > len(tld.ReservedPatterns) {

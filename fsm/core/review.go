@@ -116,9 +116,9 @@ func (r *Context) transferNeedsStaff(tld *registry.TLD, d *registry.Domain) bool
 	return !d.Transfer.IsReviewed && (r.needsStaff(tld, registry.NeedTransfer, d.Registrant) || r.exceedsLimit(d.Sponsor, r.changeLimit(d.Sponsor), names))
 }
 
-// holdTransfer has a transfer that could be completed wait for staff, if it was sent there or its
+// sendTransferToReview has a transfer that could be completed wait for staff, if it was sent there or its
 // sponsor is over its change limit. It returns the domain as it is then.
-func (r *Context) holdTransfer(tld *registry.TLD, d *registry.Domain, counts bool) (*registry.Domain, error) {
+func (r *Context) sendTransferToReview(tld *registry.TLD, d *registry.Domain, counts bool) (*registry.Domain, error) {
 	pending := d.Pending
 	if pending == nil && counts && r.transferNeedsStaff(tld, d) {
 		actor := r.actor

@@ -30,7 +30,7 @@ func (r *Context) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 		return false, err
 	}
 	if tld.IsFollowing() {
-		return false, ErrFollowing(tld.Name)
+		return false, ErrMirror(tld.Name)
 	}
 	d = r.WithStoppedTime(d)
 	if !approve {

@@ -19,10 +19,10 @@ func (r *Context) approvalRulesFor(command Command) (rules registry.ApprovalRule
 	return rules, len(rules.Groups) > 0
 }
 
-// runOrHold does an operator's command, or keeps it for a second person if it or its effects come
+// runOrPropose does an operator's command, or keeps it for a second person if it or its effects come
 // under a rule. What would be refused is refused at once. An urgent one is done all the same, where
 // that is allowed, and is to be confirmed.
-func (r *Context) runOrHold(command Command, rules *registry.ApprovalRules) (*fsmpb.Result, error) {
+func (r *Context) runOrPropose(command Command, rules *registry.ApprovalRules) (*fsmpb.Result, error) {
 	groups, later := command.row.Second.groupsOf(command, rules), r.laterEffects(command)
 	if !r.Has(registry.LevelGate) && r.widensHold(command.GetCaseOpen()) {
 		groups = []registry.ApprovalGroup{registry.ApproveHold}

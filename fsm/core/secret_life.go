@@ -53,9 +53,9 @@ func (r *Context) endSecretsOfMakers(ends func(owner *registry.Logins, m secretM
 	})
 }
 
-// followRegistrarState ends the sessions, tokens and invitations of the people of a registrar that is
+// onRegistrarStateChanged ends the sessions, tokens and invitations of the people of a registrar that is
 // disabled. They would otherwise work again when it is enabled.
-func (r *Context) followRegistrarState(old, next *registry.Registrar) {
+func (r *Context) onRegistrarStateChanged(old, next *registry.Registrar) {
 	// Those of a registrar that was disabled at a lower level end when it is enabled.
 	if (old.State == registry.RegistrarDisabled) == (next.State == registry.RegistrarDisabled) || !r.Has(registry.LevelSecretsEnd) {
 		return
@@ -82,9 +82,9 @@ func (r *Context) changeLogins(remove func(*registry.Logins)) (isChanged bool) {
 	return isChanged
 }
 
-// followLinks ends the links in a contact's mail when it is deleted or gets another address, and those
+// endStaleLinks ends the links in a contact's mail when it is deleted or gets another address, and those
 // that verify the address when that is settled in another way. Otherwise they would answer a later request.
-func (r *Context) followLinks(old, next *registry.Contact) {
+func (r *Context) endStaleLinks(old, next *registry.Contact) {
 	switch {
 	case old == nil || !r.Has(registry.LevelSecretsEnd):
 	case next == nil || old.MailAddress() != next.MailAddress():

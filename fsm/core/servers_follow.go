@@ -26,7 +26,7 @@ func (k *Checker) serversFollow(c *fsmpb.ServersFollow) {
 
 // serversFollow gives a domain the name servers and glue that its zone asks for (RFC 7477).
 func (r *Context) serversFollow(c *fsmpb.ServersFollow) (*fsmpb.Result, error) {
-	old, tld, sponsor, err := r.followedDomain(c.GetName(), c.GetDigest())
+	old, tld, sponsor, err := r.scannedDomain(c.GetName(), c.GetDigest())
 	if err != nil {
 		return nil, err
 	}
@@ -47,13 +47,13 @@ func (r *Context) serversFollow(c *fsmpb.ServersFollow) (*fsmpb.Result, error) {
 		next.HostAttributes = nil
 		err = r.addHostAttributes(tld, &next, c.GetServers())
 	} else {
-		err = r.followHosts(tld, &next, c.GetServers())
+		err = r.syncHosts(tld, &next, c.GetServers())
 	}
 	r.behalf = ""
 	if err != nil {
 		return nil, err
 	}
-	r.putFollowed(old, &next, registry.CauseServersFollowed)
+	r.putAutomaticChange(old, &next, registry.CauseServersFollowed)
 	return OK(), nil
 }
 
@@ -75,8 +75,8 @@ func glueOf(server *fsmpb.HostAttribute) []netip.Addr {
 	return slices.Compact(slices.SortedFunc(slices.Values(addressesFromProto(server.GetAddresses())), netip.Addr.Compare))
 }
 
-// followHosts gives the hosts in a domain their addresses, and then the domain its hosts.
-func (r *Context) followHosts(tld *registry.TLD, domain *registry.Domain, servers []*fsmpb.HostAttribute) error {
+// syncHosts gives the hosts in a domain their addresses, and then the domain its hosts.
+func (r *Context) syncHosts(tld *registry.TLD, domain *registry.Domain, servers []*fsmpb.HostAttribute) error {
 	var names []string
 	for _, server := range servers {
 		names = append(names, server.GetName())
@@ -84,15 +84,15 @@ func (r *Context) followHosts(tld *registry.TLD, domain *registry.Domain, server
 		if len(addresses) == 0 {
 			continue
 		}
-		if err := r.followGlue(tld, registry.DomainName(server.GetName()), addresses); err != nil {
+		if err := r.syncGlue(tld, registry.DomainName(server.GetName()), addresses); err != nil {
 			return err
 		}
 	}
 	return r.replaceNameServers(tld, domain, names)
 }
 
-// followGlue creates or updates a host of the sponsor.
-func (r *Context) followGlue(tld *registry.TLD, name registry.DomainName, addresses []netip.Addr) error {
+// syncGlue creates or updates a host of the sponsor.
+func (r *Context) syncGlue(tld *registry.TLD, name registry.DomainName, addresses []netip.Addr) error {
 	old, found := r.tx.Host(name)
 	if found && slices.Equal(old.Addresses, addresses) {
 		return nil

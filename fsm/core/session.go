@@ -116,9 +116,9 @@ func (r *Context) actingPerson() (*registry.Person, bool) {
 	return r.tx.ConsolePerson(r.RegistrarID(), r.actor.GetPerson())
 }
 
-// followIdentity ends the sessions, passkeys and tokens of somebody who loses a certificate or an
+// onIdentityChanged ends the sessions, passkeys and tokens of somebody who loses a certificate or an
 // OpenID identity: whoever had that may have made them.
-func (r *Context) followIdentity(next *registry.Person) {
+func (r *Context) onIdentityChanged(next *registry.Person) {
 	logins := r.tx.LoginsOf(next.Registrar, next.Name)
 	old, found := r.tx.Person(next.Registrar, next.Name)
 	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) || old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
@@ -133,8 +133,8 @@ func (r *Context) followIdentity(next *registry.Person) {
 	r.tx.PutLogins(logins)
 }
 
-// followRevocation does the same for an operator of whom one certificate, or all, are revoked.
-func (r *Context) followRevocation(name string, isOfAll bool) {
+// onCertificateRevoked does the same for an operator of whom one certificate, or all, are revoked.
+func (r *Context) onCertificateRevoked(name string, isOfAll bool) {
 	person, found := r.tx.Person("", name)
 	isRevoked := isOfAll && found && person.OpenID.Subject != "" || r.tx.LoginsOf("", name).IsRevoked
 	r.tx.PutLogins(&registry.Logins{Name: name, IsRevoked: isRevoked})

@@ -29,9 +29,9 @@ const (
 
 // standstill is a state of a name in which periods stand still.
 type standstill struct {
-	stops period
-	since uint32 // feature level
-	holds func(*Context, *registry.Domain) bool
+	stops   period
+	since   uint32 // feature level
+	applies func(*Context, *registry.Domain) bool
 }
 
 var standstills = []standstill{
@@ -48,7 +48,7 @@ var standstills = []standstill{
 // with nothing but its TLD will do.
 func (r *Context) StandsStill(p period, d *registry.Domain) bool {
 	for _, s := range standstills {
-		if s.stops&p != 0 && r.Has(s.since) && s.holds(r, d) {
+		if s.stops&p != 0 && r.Has(s.since) && s.applies(r, d) {
 			return true
 		}
 	}

@@ -15,11 +15,11 @@ var tickJobs = []Job{
 	{
 		// The end of the hold ends the tick, because the audit log records it only for a command that changes no object.
 		Name: "period_hold", Title: "ending the hold on periods that followed a restore",
-		Since: EveryLevel, Pending: isPeriodHoldOver, InEveryPart: true, Run: Exclusive((*Context).followPeriodHold),
+		Since: EveryLevel, Pending: isPeriodHoldOver, InEveryPart: true, Run: Exclusive((*Context).endPeriodHoldIfOver),
 	},
 	{
 		Name: "thaw", Title: "resuming the periods that stood still during a freeze",
-		Since: EveryLevel, Tasks: Tasks(store.TaskThaw), Run: Step((*Context).carryOnThaw),
+		Since: EveryLevel, Tasks: Tasks(store.TaskThaw), Run: Step((*Context).continueThaw),
 	},
 	{
 		// Notices of expiry take turns with all else that is due, in the order of time.
@@ -32,7 +32,7 @@ var tickJobs = []Job{
 	},
 	{
 		Name: "parking", Title: "publishing the names without name servers again after parking changed",
-		Since: EveryLevel, Tasks: Tasks(store.TaskParking), Run: Step((*Context).carryOnParking),
+		Since: EveryLevel, Tasks: Tasks(store.TaskParking), Run: Step((*Context).continueParking),
 	},
 	{
 		Name: "host_return", Title: "giving renamed hosts their former names back",
@@ -48,7 +48,7 @@ var tickJobs = []Job{
 		// One of the stages of a move fills the index that only moves use.
 		Name: "registrar_move", Title: "moving the names and other objects of one registrar to another",
 		Since: registry.LevelTickTasks, onlyIf: wasNothingDue, Tasks: Tasks(store.TaskOwned), Pending: isAnyRegistrarMoving,
-		Run: Step((*Context).carryOnMoves),
+		Run: Step((*Context).continueMoves),
 	},
 	{
 		// A purge that is under way has hosts under two names, so it ends first.
@@ -61,11 +61,11 @@ var tickJobs = []Job{
 	},
 	{
 		Name: "followed_objects", Title: "forgetting which objects came from the registry that a TLD followed",
-		Since: registry.LevelFollowing, Tasks: Tasks(store.TaskFollowed), Run: Step((*Context).forgetFollowed),
+		Since: registry.LevelFollowing, Tasks: Tasks(store.TaskMirrored), Run: Step((*Context).forgetMirrored),
 	},
 	{
 		Name: "cases", Title: "applying a case to its names, or lifting it",
-		Since: registry.LevelTickTasks, onlyIf: wasNothingDue, Tasks: Tasks(store.TaskCase), Run: Step((*Context).carryOnCases),
+		Since: registry.LevelTickTasks, onlyIf: wasNothingDue, Tasks: Tasks(store.TaskCase), Run: Step((*Context).continueCases),
 	},
 	{
 		Name: "relock", Title: "bringing back registry locks that were lifted for a while",
@@ -78,11 +78,11 @@ var tickJobs = []Job{
 	},
 	{
 		Name: "contact_copies", Title: "giving the names of a TLD contacts of their own registrar",
-		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskContactsCopy), Run: Step((*Context).carryOnContactCopies),
+		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskContactsCopy), Run: Step((*Context).continueContactCopies),
 	},
 	{
 		Name: "transferred_contacts", Title: "replacing a transferred contact in the names that stay with its former registrar",
-		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskContactLeft), Run: Step((*Context).carryOnLeftContacts),
+		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskContactLeft), Run: Step((*Context).continueLeftContacts),
 	},
 	{
 		Name: "contact_secrets", Title: "ending the transfer codes of the names whose registrant has changed",
@@ -94,47 +94,47 @@ var tickJobs = []Job{
 	},
 	{
 		Name: "host_adoption", Title: "looking for hosts that now lie in one of the registry's TLDs",
-		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskHostsAdopt), Run: Step((*Context).carryOnAdoption),
+		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskHostsAdopt), Run: Step((*Context).continueAdoption),
 	},
 	{
 		Name: "host_sponsors", Title: "giving the hosts below a name to its new registrar",
-		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskHostsFollow), Run: Step((*Context).carryOnFollowing),
+		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskHostsFollow), Run: Step((*Context).continueHostSponsors),
 	},
 	{
 		Name: "host_addresses", Title: "publishing the addresses of all hosts again after an upgrade",
-		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskHostsPublish), Run: Step((*Context).carryOnHosts),
+		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskHostsPublish), Run: Step((*Context).republishHosts),
 	},
 	{
 		Name: "sponsor_index", Title: "indexing names by their registrar after an upgrade",
-		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskSponsored), Run: storeStep((*store.Tx).CarryOnSponsored),
+		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskSponsored), Run: storeStep((*store.Tx).BackfillSponsored),
 	},
 	{
 		Name: "contact_name_index", Title: "indexing contacts for searches after an upgrade",
-		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskContactNames), Run: storeStep((*store.Tx).CarryOnContactNames),
+		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskContactNames), Run: storeStep((*store.Tx).BackfillContactNames),
 	},
 	{
 		Name: "audit_index", Title: "indexing older changes for the audit log after an upgrade",
-		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskAudit), Run: storeStep((*store.Tx).CarryOnAudit),
+		Since: registry.LevelTickTasks, Tasks: Tasks(store.TaskAudit), Run: storeStep((*store.Tx).BackfillAudit),
 	},
 	{
 		Name: "locked_names", Title: "indexing locked names and pausing their periods after an upgrade",
-		Since: EveryLevel, Tasks: Tasks(store.TaskLockedNames), Run: Step((*Context).carryOnLockedNames),
+		Since: EveryLevel, Tasks: Tasks(store.TaskLockedNames), Run: Step((*Context).backfillLockedNames),
 	},
 	{
 		Name: "extended_periods", Title: "writing the periods that a freeze has extended into the names",
-		Since: EveryLevel, Tasks: Tasks(store.TaskStoppedTime), Run: Step((*Context).carryOnStoppedTime),
+		Since: EveryLevel, Tasks: Tasks(store.TaskStoppedTime), Run: Step((*Context).continueStoppedTime),
 	},
 	{
 		Name: "repair", Title: "repairing what earlier releases left behind",
-		Since: EveryLevel, Tasks: Tasks(store.TaskRepair), Run: Step((*Context).carryOnRepair),
+		Since: EveryLevel, Tasks: Tasks(store.TaskRepair), Run: Step((*Context).continueRepair),
 	},
 	{
 		Name: "former_use_index", Title: "indexing where contacts were used after an upgrade; erasures wait for this",
-		Since: registry.LevelErasure, Tasks: Tasks(store.TaskFormerUses), Run: storeStep((*store.Tx).CarryOnFormerUses),
+		Since: registry.LevelErasure, Tasks: Tasks(store.TaskFormerUses), Run: storeStep((*store.Tx).BackfillFormerUses),
 	},
 	{
 		Name: "ledger_text_index", Title: "indexing the reasons in the ledger for erasures after an upgrade",
-		Since: registry.LevelAllTexts, Tasks: Tasks(store.TaskLedgerTexts), Run: storeStep((*store.Tx).CarryOnLedgerTexts),
+		Since: registry.LevelAllTexts, Tasks: Tasks(store.TaskLedgerTexts), Run: storeStep((*store.Tx).BackfillLedgerTexts),
 	},
 	{
 		Name: "registrant_counts", Title: "counting the names of each registrant for a TLD's new limit",
@@ -142,12 +142,12 @@ var tickJobs = []Job{
 	},
 	{
 		Name: "registrar_index", Title: "indexing hosts and requested transfers by registrar after an upgrade",
-		Since: EveryLevel, Tasks: Tasks(store.TaskOfRegistrar), Run: storeStep((*store.Tx).CarryOnOfRegistrar),
+		Since: EveryLevel, Tasks: Tasks(store.TaskOfRegistrar), Run: storeStep((*store.Tx).BackfillOfRegistrar),
 	},
 	{
 		Name: "archive", Title: "compressing the history",
 		Since: registry.LevelArchive, Tasks: Tasks(store.TaskArchive), Pending: (*store.ReadTx).IsArchiving, changesNoAnswer: true,
-		Run: storeStep((*store.Tx).CarryOnArchive),
+		Run: storeStep((*store.Tx).ContinueArchive),
 	},
 	{
 		Name: "ds_ttls", Routine: "a short TTL of DS records does no harm for a few seconds more",
@@ -178,23 +178,23 @@ var tickJobs = []Job{
 	{
 		Name: "name_counts", Title: "counting the names of each TLD and registrar after an upgrade",
 		Since: EveryLevel, Tasks: Tasks(store.TaskNameCounts),
-		Run: Batch(func(r *Context) bool { return r.tx.CarryOnNameCounts(tickNameLimit, r.repairPrices) }),
+		Run: Batch(func(r *Context) bool { return r.tx.BackfillNameCounts(tickNameLimit, r.repairPrices) }),
 	},
 	{
 		Name: "verification", Title: "applying the verification of a contact to its names",
-		Since: EveryLevel, Tasks: Tasks(store.TaskVerification), Run: Batch((*Context).carryOnChecks),
+		Since: EveryLevel, Tasks: Tasks(store.TaskVerification), Run: Batch((*Context).continueChecks),
 	},
 	{
 		Name: "deadline_index", Title: "indexing the deadlines for verification by registrant after an upgrade",
-		Since: registry.LevelLargeHolders, Tasks: Tasks(store.TaskAwaitedChecks), Run: storeStep((*store.Tx).CarryOnAwaitedChecks),
+		Since: registry.LevelLargeHolders, Tasks: Tasks(store.TaskAwaitedChecks), Run: storeStep((*store.Tx).BackfillAwaitedChecks),
 	},
 	{
 		Name: "contact_address_index", Title: "indexing contacts by e-mail address for the site for registrants after an upgrade",
-		Since: registry.LevelPortal, Tasks: Tasks(store.TaskContactAddresses), Run: storeStep((*store.Tx).CarryOnContactAddresses),
+		Since: registry.LevelPortal, Tasks: Tasks(store.TaskContactAddresses), Run: storeStep((*store.Tx).BackfillContactAddresses),
 	},
 	{
 		Name: "address_keys", Title: "indexing e-mail addresses with internationalised domains after an upgrade",
-		Since: registry.LevelMailboxKeys, Tasks: Tasks(store.TaskAddressKeys), Run: storeStep((*store.Tx).CarryOnAddressKeys),
+		Since: registry.LevelMailboxKeys, Tasks: Tasks(store.TaskAddressKeys), Run: storeStep((*store.Tx).BackfillAddressKeys),
 	},
 	{
 		Name: "old_results", Routine: "it only frees space",

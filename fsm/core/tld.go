@@ -72,7 +72,7 @@ func (r *Context) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	if !exists {
 		r.takePlace(tld, neighbours)
 	} else {
-		r.followContacts(old, tld)
+		r.beginContactCopies(old, tld)
 	}
 	if r.tldChanged(old, tld); exists {
 		r.publishNewPolicy(old, tld)
@@ -84,7 +84,7 @@ func (r *Context) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 
 // publishNewPolicy has the records published again that a change of the policy affects.
 func (r *Context) publishNewPolicy(old, tld *registry.TLD) {
-	r.followParking(old, tld)
+	r.republishParked(old, tld)
 	r.markApexDirty(old)
 	r.noteShorterTTLs(old, tld)
 	if policy.ChangesTTLs(old, tld) || r.Has(registry.LevelRepublishFairly) && policy.ChangesSigned(old, tld) {
@@ -181,9 +181,9 @@ func (r *Context) fillLeftOut(old, next *registry.TLD) {
 	}
 }
 
-// followContacts has the names of earlier transfers get contacts of their own registrar where a
+// beginContactCopies has the names of earlier transfers get contacts of their own registrar where a
 // policy begins to ask for that.
-func (r *Context) followContacts(old, next *registry.TLD) {
+func (r *Context) beginContactCopies(old, next *registry.TLD) {
 	if next.Policy.ContactsAtTransfer == registry.ContactsCopied && old.Policy.ContactsAtTransfer != registry.ContactsCopied && !next.IsFollowing() {
 		r.tx.PutTask(store.TaskContactsCopy, string(next.Name), "")
 	}
@@ -353,7 +353,7 @@ func (r *Context) dropTLD(tld *registry.TLD) {
 		}
 	}
 	r.tx.RemoveTLD(tld)
-	r.endFollowing(tld)
+	r.endMirroring(tld)
 	r.effects.Published = true // or the name servers would keep the zone until another one changes
 	r.tldChanged(tld, nil)
 	r.tx.EndTask(store.TaskRepublish, string(tld.Name))
@@ -455,5 +455,5 @@ func (r *Context) checkRevision(old, next *registry.TLD, c *fsmpb.TLDPut) error 
 	if err := r.requirePromotedRegistrars(old, next); err != nil {
 		return err
 	}
-	return policy.CheckPricesHold(old, next, r.now)
+	return policy.CheckPricesTakeEffect(old, next, r.now)
 }

@@ -33,7 +33,7 @@ func (r *Context) endDomainTransfer(tld *registry.TLD, d *registry.Domain) {
 	}
 	mayNot := cmp.Or(r.requireReceiver(d.Transfer.Requester, tld.Name), r.requireVariantsUnlocked(tld, d))
 	counts := r.Has(registry.LevelGate) && mayNot == nil
-	d, err := r.holdTransfer(tld, d, counts)
+	d, err := r.sendTransferToReview(tld, d, counts)
 	switch {
 	case waitsOnlyForStaff(d):
 	case err != nil || mayNot != nil:

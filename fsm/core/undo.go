@@ -67,8 +67,8 @@ func isToUndo(u *fsmpb.Undo, v *store.Version) bool {
 	return isInTime(u, &v.Cause) && slices.Contains(actorsOf(&v.Cause), u.GetActor())
 }
 
-// followsZone reports whether the registry made a version because the name's own servers asked for it.
-func followsZone(v *store.Version) bool {
+// isAutomaticChange reports whether the registry made a version because the name's own servers asked for it.
+func isAutomaticChange(v *store.Version) bool {
 	verb := CauseVerb(&v.Cause)
 	return verb == "ds_follow" || verb == "ds_rollback" || verb == "servers_follow"
 }
@@ -99,7 +99,7 @@ func VersionsOfPart(tx *store.ReadTx, item *fsmpb.PlanItem, part *fsmpb.UndoPart
 
 // versionsOf reads the versions of a part. It does not take the sender's word for whose they are.
 func (c *itemChange) versionsOf(part *fsmpb.UndoPart) (PartVersions, error) {
-	isOwn := func(v *store.Version) bool { return c.isActors(c.roid(), v) || followsZone(v) }
+	isOwn := func(v *store.Version) bool { return c.isActors(c.roid(), v) || isAutomaticChange(v) }
 	v, found := VersionsOfPart(c.past, c.item, part)
 	// A name's contacts are also replaced when it leaves its registrar, and when staff return it.
 	isLink := found && v.First.Kind == registry.KindDomain && isLinkPart(part.GetPart())

@@ -99,11 +99,11 @@ func (s *undoSearch) noteAutomatic(v *store.Version) {
 	}
 }
 
-// followsActor reports whether a version is an automatic change that the actor's servers asked for.
+// isAskedByActor reports whether a version is an automatic change that the actor's servers asked for.
 // Addresses alone give no power over a signed name, and DS records alone give none over its servers.
-func (f *runFinder[T]) followsActor(v *store.Version) bool {
+func (f *runFinder[T]) isAskedByActor(v *store.Version) bool {
 	d, isDomain := any(f.present).(*registry.Domain)
-	if isDomain && followsZone(v) &&
+	if isDomain && isAutomaticChange(v) &&
 		(f.hasActorsValue(partNameServers) || (!d.IsSigned() || f.hasActorsValue(partDS)) && f.hasActorsAddresses(d, v.Place())) {
 		f.noteAutomatic(v)
 	}

@@ -47,7 +47,7 @@ func (c *itemChange) undoDomain() error {
 	}
 	var variants []*registry.Domain
 	if changesRegistrantOnly(u.old, &u.next) {
-		variants = policy.HeldVariants(c.tx, u.old)
+		variants = policy.VariantsOfSameHolder(c.tx, u.old)
 	}
 	c.ServerUpdated(&u.next.Provenance)
 	c.putDomain(u.old, &u.next)
@@ -241,7 +241,7 @@ func (u *domainUndo) hasServersOf(version *store.Version) bool {
 	servers, wanted, walked := serversOf(version.Domain()), serversOf(&u.next), 0
 	u.past.VersionsBack(u.roid(), version.Index, version.InEntry, func(v *store.Version) bool {
 		earlier := serversOf(v.Domain())
-		isOwn := slices.Equal(earlier, servers) || u.isActors(u.roid(), version) || followsZone(version) && !slices.Equal(servers, wanted)
+		isOwn := slices.Equal(earlier, servers) || u.isActors(u.roid(), version) || isAutomaticChange(version) && !slices.Equal(servers, wanted)
 		if walked++; !isOwn || version.At.UnixMilli() < u.action.GetUndo().GetSinceMs() {
 			return false
 		}

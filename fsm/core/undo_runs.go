@@ -119,7 +119,7 @@ func (f *runFinder[T]) read(v *store.Version) {
 // extendRuns takes in one version. It also counts as the actor's if it follows the actor's name servers,
 // or requests a transfer while the actor's code is set.
 func (f *runFinder[T]) extendRuns(next *T, v *store.Version, isOwn bool) {
-	isOwn = isOwn || f.followsActor(v)
+	isOwn = isOwn || f.isAskedByActor(v)
 	for _, part := range f.parts {
 		switch run := f.runs[part.name]; {
 		case part.same(f.present, next):

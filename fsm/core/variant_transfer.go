@@ -21,7 +21,7 @@ func (r *Context) includeVariants(tld *registry.TLD, d *registry.Domain) error {
 	if err := policy.CheckVariantsKnown(r.tx, tld, d.Name); err != nil {
 		return err
 	}
-	variants := policy.HeldVariants(r.tx, d)
+	variants := policy.VariantsOfSameHolder(r.tx, d)
 	if len(variants) == 0 {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (r *Context) VariantsInTransfer(tld *registry.TLD, d *registry.Domain) []*r
 }
 
 func variantsTakenAlong(tx *store.ReadTx, tld *registry.TLD, d *registry.Domain) []*registry.Domain {
-	variants := policy.HeldVariants(tx, d)
+	variants := policy.VariantsOfSameHolder(tx, d)
 	for _, noted := range tx.TransferVariants(d) {
 		if !containsDomain(variants, noted) && (policy.SharesHolder(tx, tld, d, noted) || isPartedByMove(tx, d, noted)) {
 			variants = append(variants, noted)
@@ -68,7 +68,7 @@ func PendingTransferOf(tx *store.ReadTx, d *registry.Domain) (asked *registry.Do
 
 // variantInTransfer returns a variant whose pending transfer takes d along.
 func variantInTransfer(tx *store.ReadTx, d *registry.Domain) (*registry.Domain, bool) {
-	variants := policy.HeldVariants(tx, d)
+	variants := policy.VariantsOfSameHolder(tx, d)
 	if asked, isNoted := tx.TransferOfVariant(d); isNoted {
 		if tld, found := tx.TLD(d.TLD); found && containsDomain(variantsTakenAlong(tx, tld, asked), d) {
 			variants = append(variants, asked)
@@ -161,5 +161,5 @@ func (r *Context) variantsOfDecision(tld *registry.TLD, d *registry.Domain) ([]*
 	if !r.Has(registry.LevelVariantSets) {
 		return policy.VariantsOf(r.tx, tld, d.Name, d.IDN), nil
 	}
-	return policy.HeldVariants(r.tx, d), policy.CheckVariantsKnown(r.tx, tld, d.Name)
+	return policy.VariantsOfSameHolder(r.tx, d), policy.CheckVariantsKnown(r.tx, tld, d.Name)
 }

@@ -17,9 +17,9 @@ import (
 // verificationWindow those that it looks at.
 const VerificationStep, verificationWindow = 200, 1000
 
-// followChecks brings the next names of a contact in line with its checks. The following ticks do
+// applyChecksToNames brings the next names of a contact in line with its checks. The following ticks do
 // what is too much.
-func (r *Context) followChecks(c *registry.Contact, progress checksProgress) {
+func (r *Context) applyChecksToNames(c *registry.Contact, progress checksProgress) {
 	if r.party == byRegistrar { // no lock of a name keeps its hold in place
 		defer r.As(ByRegistry)()
 	}
@@ -49,14 +49,14 @@ func (r *Context) followChecks(c *registry.Contact, progress checksProgress) {
 	r.tx.PutTask(store.TaskVerification, c.ID.Key(), progress.cursor())
 }
 
-// carryOnChecks goes on with the names of one contact, and reports whether there was any.
-func (r *Context) carryOnChecks() bool {
+// continueChecks goes on with the names of one contact, and reports whether there was any.
+func (r *Context) continueChecks() bool {
 	task, found := r.tx.FirstTask(store.TaskVerification)
 	if !found {
 		return false
 	}
 	if contact, found := r.tx.Contact(registry.ContactID(task.Subject)); found {
-		r.followChecks(contact, parseChecksProgress(task.Cursor))
+		r.applyChecksToNames(contact, parseChecksProgress(task.Cursor))
 	} else {
 		r.tx.EndTask(store.TaskVerification, task.Subject)
 	}
@@ -137,9 +137,9 @@ func (r *Context) setDeadline(old, next *registry.Domain, v *registry.Verificati
 	})
 }
 
-// followRegistrant completes each new version of a domain: with a new registrant it joins that
+// inheritDeadline completes each new version of a domain: with a new registrant it joins that
 // contact's deadline and keeps its own, and a deletion that waited gets a new date.
-func (r *Context) followRegistrant(old, next *registry.Domain) {
+func (r *Context) inheritDeadline(old, next *registry.Domain) {
 	if old == nil || old.Registrant.Key() != next.Registrant.Key() {
 		r.passOnWrongValues(old, next)
 		brought := next.Verification
@@ -159,7 +159,7 @@ func (r *Context) deadlineWithNewRegistrant(old, next *registry.Domain) *registr
 	d := *next
 	var former *registry.Contact
 	if old != nil && old.Registrant != "" {
-		if former, _ = r.tx.Contact(old.Registrant); former != nil { // followChecks may not have come to this name yet
+		if former, _ = r.tx.Contact(old.Registrant); former != nil { // applyChecksToNames may not have come to this name yet
 			d.Verification = r.deadlineWith(&d, former.Checks)
 		}
 	}
@@ -218,7 +218,7 @@ func (r *Context) requestByPolicy(tld *registry.TLD, c *registry.Contact) regist
 	}
 	r.requestChecks(&next, fields, "")
 	if !isShared {
-		defer r.asFollowUp()()
+		defer r.asSideEffect()()
 		r.WriteContact(c, &next) // it holds no name that could follow
 	}
 	return next.Checks
@@ -256,7 +256,7 @@ func (r *Context) resumesDeletion(d *registry.Domain) bool {
 // verificationDue puts a name on hold or deletes it.
 func (r *Context) verificationDue(tld *registry.TLD, d *registry.Domain) {
 	if contact, found := r.tx.Contact(d.Registrant); found && r.deadlineWith(d, contact.Checks) == nil {
-		r.putDeadline(d, nil) // followChecks has not come to this name yet
+		r.putDeadline(d, nil) // applyChecksToNames has not come to this name yet
 		return
 	}
 	v := *d.Verification

@@ -56,9 +56,9 @@ func keepsWrongValue(tx *store.ReadTx, old, next *registry.Contact, field regist
 	return tx.FeatureLevel() >= registry.LevelWrongValues && FailedByStaff(tx, old.Checks.Of(field)) && repeatsValue(old, next, field)
 }
 
-// followWrongValues remembers the wrong values that a change corrects, and refuses one that it
+// trackWrongValues remembers the wrong values that a change corrects, and refuses one that it
 // brings back.
-func (r *Context) followWrongValues(old, next *registry.Contact) error {
+func (r *Context) trackWrongValues(old, next *registry.Contact) error {
 	if !r.Has(registry.LevelWrongValues) || hasSameData(old, next) {
 		return nil
 	}
@@ -127,7 +127,7 @@ func (r *Context) passOnWrongValues(old, next *registry.Domain) {
 	}
 	warned := *registrant
 	warned.WrongValues = slices.Concat(registrant.WrongValues, findings)
-	defer r.asFollowUp()()
+	defer r.asSideEffect()()
 	r.WriteContact(registrant, &warned)
 }
 

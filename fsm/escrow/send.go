@@ -33,7 +33,7 @@ func escrowSend(ctx *core.Context, c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 	case len(tld.Policy.Escrow) == 0:
 		return nil, core.Refuse(registry.CodeObjectDoesNotExist, "tld", c.GetTld(), `its policy has no [[escrow]]; see docs/operators/escrow.md`)
 	case tld.IsFollowing():
-		return nil, core.ErrFollowing(tld.Name)
+		return nil, core.ErrMirror(tld.Name)
 	case day.After(ctx.Now()):
 		return nil, core.Refuse(registry.CodeParameterRange, "date", date, "that day has not begun")
 	case !tld.CreatedAt.Before(day):

@@ -24,7 +24,7 @@ import (
 
 func canIssue(tx *store.ReadTx) bool {
 	books := tx.Books()
-	return books.IssuesInvoices && !books.IsHeld
+	return books.IssuesInvoices && !books.IsStopped
 }
 
 func hasInvoiceWork(tx *store.ReadTx) bool {

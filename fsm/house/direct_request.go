@@ -78,8 +78,8 @@ func RenewalBar(d *registry.Domain) registry.Status {
 
 // pricedItem is RenewalItem without regard to RenewalBar.
 func pricedItem(tx *store.ReadTx, d *registry.Domain, years uint32) (item registry.PaymentItem, err error) {
-	if tx.IsFollowing(d.TLD) {
-		return item, core.ErrFollowing(d.TLD)
+	if tx.IsMirror(d.TLD) {
+		return item, core.ErrMirror(d.TLD)
 	}
 	tld, found := tx.TLD(d.TLD)
 	if !found || !core.IsBilledDirectly(tx, tld, d) {

@@ -71,7 +71,7 @@ func checkRequest(ctx *core.Context, p *registry.PaymentRequest) (hasSold bool) 
 		case item.State != registry.ItemOpen:
 		case hasLapsed || !isForSale(ctx.Read(), p, item):
 			item.State = registry.ItemVoid
-		case isCovered && !isSaleHeldUp(ctx, p, item):
+		case isCovered && !isSaleDelayed(ctx, p, item):
 			hasSold = sell(ctx, p, item) || hasSold
 		}
 	}
@@ -128,8 +128,8 @@ func offerRestores(ctx *core.Context, p *registry.PaymentRequest) {
 	}
 }
 
-// isSaleHeldUp reports whether a paid item has to wait for something that ends without the customer.
-func isSaleHeldUp(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
+// isSaleDelayed reports whether a paid item has to wait for something that ends without the customer.
+func isSaleDelayed(ctx *core.Context, p *registry.PaymentRequest, item *registry.PaymentItem) bool {
 	house, _ := ctx.Tx().Registrar(p.Registrar) // isForSale has found it
 	d, isRegistered := ctx.Tx().Domain(item.Name)
 	return house.State != registry.RegistrarActive || ctx.Tx().IsFrozen(item.Name.Parent()) ||

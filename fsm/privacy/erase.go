@@ -256,7 +256,7 @@ func deleteContactFor(ctx *core.Context, c *registry.Contact, cause registry.Cha
 
 // continueErasures does a step of the erasures that are under way.
 func continueErasures(ctx *core.Context) {
-	ctx.Tx().CarryOnErasures(tickErasureBudget, proposalRedactor(ctx.Rules()))
+	ctx.Tx().ContinueErasures(tickErasureBudget, proposalRedactor(ctx.Rules()))
 }
 
 // EachQuote calls fn for the records that quote a contact, until it returns false.
@@ -340,5 +340,5 @@ func EraseRequest(ctx *core.Context, request *registry.PortalRequest) {
 }
 
 func continueKeptTexts(ctx *core.Context) {
-	ctx.Tx().CarryOnKeptTexts(tickErasureBudget, proposalRedactor(ctx.Rules()))
+	ctx.Tx().ContinueKeptTexts(tickErasureBudget, proposalRedactor(ctx.Rules()))
 }

@@ -15,7 +15,7 @@ import (
 // when it was ordered.
 func erasureRepeat(ctx *core.Context, site SiteRequests, c *fsmpb.ErasureRepeat) (*fsmpb.Result, error) {
 	if c.GetErasure() == nil {
-		ctx.Tx().CarryOnFormerUses()
+		ctx.Tx().BackfillFormerUses()
 		continueErasures(ctx)
 		result := core.OK()
 		result.MoreDue = ctx.Tx().IsErasing()

@@ -72,7 +72,7 @@ func checkRetentionSet(k *core.Checker, c *fsmpb.RetentionSet) {
 // continueRetention does a step of the daily walk.
 func continueRetention(ctx *core.Context) {
 	period := ctx.Tx().Retention().UnusedContacts
-	ctx.Tx().CarryOnRetention(tickRetentionBudget, func(c *registry.Contact) int { return retireContact(ctx, c, period) })
+	ctx.Tx().ContinueRetention(tickRetentionBudget, func(c *registry.Contact) int { return retireContact(ctx, c, period) })
 }
 
 // UnusedUntil returns when the retention period of a contact ends. It reports false if the contact

@@ -18,7 +18,7 @@ import (
 
 // dayJobs is what a node keeps of those jobs.
 type dayJobs struct {
-	memory escrow.Memory
+	memory escrow.Cache
 	// days counts the steps that began a new day, and fromChanges the deposits that read no whole TLD.
 	days, fromChanges int
 }
@@ -55,9 +55,9 @@ func (w *world) passDays(target time.Time) {
 
 // checkDifferential compares a deposit that may be made from the changes with one from all objects.
 func (w *world) checkDifferential(tx *store.ReadTx, tld registry.DomainName, midnight time.Time) {
-	write := func(memory *escrow.Memory) string {
+	write := func(memory *escrow.Cache) string {
 		var text strings.Builder
-		request := &escrow.Request{TLD: tld, Type: escrow.Diff, At: midnight, AllRegistrars: len(tld)%2 == 1, Memory: memory}
+		request := &escrow.Request{TLD: tld, Type: escrow.Diff, At: midnight, AllRegistrars: len(tld)%2 == 1, Cache: memory}
 		summary, err := escrow.Write(context.Background(), tx, request, &text)
 		if err != nil {
 			return err.Error()

@@ -125,8 +125,8 @@ func (r *Reporter) save() {
 	}
 }
 
-// follow takes in a status, and returns how many nodes have their turn before this one.
-func (r *Reporter) follow(status *Status, now time.Time) (turn int) {
+// takeStatus takes in a status, and returns how many nodes have their turn before this one.
+func (r *Reporter) takeStatus(status *Status, now time.Time) (turn int) {
 	for _, f := range status.Findings {
 		if r.followed[f.key()] == nil && len(r.followed) < maxFindings {
 			r.followed[f.key()] = &followed{Since: now}
@@ -151,7 +151,7 @@ func (r *Reporter) follow(status *Status, now time.Time) (turn int) {
 // news returns the findings to mail, new and ended ones, and forgets those whose end needs no mail
 // from this node.
 func (r *Reporter) news(status *Status, now time.Time) (fresh, ended []*followed) {
-	turn := r.follow(status, now)
+	turn := r.takeStatus(status, now)
 	for key, f := range r.followed {
 		isReplaced := slices.ContainsFunc(status.Findings, func(other Finding) bool { return other.Subject == f.Subject })
 		switch {

@@ -124,7 +124,7 @@ func (s *Sender) propose(ctx context.Context, step *fsmpb.MailStep) error {
 
 // round queues what is owed and sends what is due, until nothing is left.
 func (s *Sender) round(ctx context.Context) error {
-	served := &turns{last: map[lane]int{}}
+	served := &roundRobin{last: map[lane]int{}}
 	for {
 		seen := s.promptMailAt()
 		groups, err := s.plan(ctx)
@@ -135,7 +135,7 @@ func (s *Sender) round(ctx context.Context) error {
 		if err != nil {
 			return s.broken(err)
 		}
-		if areLeft, err := s.sendInTurns(ctx, t, served, groups, seen); err != nil || !areLeft && !mayBeCut(groups) {
+		if areLeft, err := s.sendRoundRobin(ctx, t, served, groups, seen); err != nil || !areLeft && !mayBeCut(groups) {
 			return err
 		}
 	}

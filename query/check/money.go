@@ -72,7 +72,7 @@ func (o *objectCheck) strandedReservations() []store.LedgerRow {
 		return o.next()
 	})
 	rows := slices.SortedFunc(maps.Values(open), func(a, b store.LedgerRow) int { return cmp.Compare(a.Number, b.Number) })
-	return slices.DeleteFunc(rows, func(row store.LedgerRow) bool { return row.Amount.IsZero() || o.tx.HoldsReservation(&row) })
+	return slices.DeleteFunc(rows, func(row store.LedgerRow) bool { return row.Amount.IsZero() || o.tx.IsStillReserved(&row) })
 }
 
 // balanceKey is an account in one currency.

@@ -44,7 +44,7 @@ func (c *checker) objects() {
 	o.reservedMoney()
 	o.webhooks()
 	o.periodHold()
-	o.followedObjects()
+	o.mirroredObjects()
 	o.trademarks()
 	o.idnTables()
 	o.apiTokens()

@@ -8,8 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// isFollowingChecks reports whether ticks are still carrying the checks of a contact to its names.
-func (o *objectCheck) isFollowingChecks(id registry.ContactID) bool {
+// isApplyingChecks reports whether ticks are still carrying the checks of a contact to its names.
+func (o *objectCheck) isApplyingChecks(id registry.ContactID) bool {
 	_, found := o.tx.Task(store.TaskVerification, id.Key())
 	return found
 }
@@ -24,14 +24,14 @@ func (o *objectCheck) deadline(object string, d *registry.Domain) {
 	switch {
 	case !found:
 		o.problem(WrongDeadline, object, "it has a deadline for verification, but no registrant whose check could end it")
-	case hasTLD && !o.isFollowingChecks(contact.ID) && policy.DeadlineOf(tld, d.Verification, contact.Checks, o.tx.Now()) == nil:
+	case hasTLD && !o.isApplyingChecks(contact.ID) && policy.DeadlineOf(tld, d.Verification, contact.Checks, o.tx.Now()) == nil:
 		o.problem(WrongDeadline, object, "it has a deadline for verification, although its registrant is verified")
 	}
 }
 
 // requests checks that every name of a contact with an open request has a deadline.
 func (o *objectCheck) requests(contact *registry.Contact) {
-	if !slices.ContainsFunc(contact.Checks, registry.ContactCheck.IsOpen) || o.isFollowingChecks(contact.ID) {
+	if !slices.ContainsFunc(contact.Checks, registry.ContactCheck.IsOpen) || o.isApplyingChecks(contact.ID) {
 		return
 	}
 	o.tx.EachContactUser(contact.ID, "", func(name registry.DomainName) bool {

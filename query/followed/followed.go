@@ -80,7 +80,7 @@ func (p *Page) hasRoomAfter(cursor string) bool {
 
 // Read returns a page.
 func Read(tx *store.ReadTx, req *Request) (*Page, error) {
-	tld, err := core.FollowingTLD(tx, string(req.TLD))
+	tld, err := core.MirrorTLD(tx, string(req.TLD))
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +89,7 @@ func Read(tx *store.ReadTx, req *Request) (*Page, error) {
 		p.addIf(name.Parent() == tld.Name, string(name))
 		return p.hasRoomAfter(string(name))
 	}
-	object := func(name string, o store.Followed) bool {
+	object := func(name string, o store.Mirrored) bool {
 		p.addIf(req.List != Patterns || o.IsPattern, name)
 		return p.hasRoomAfter(name)
 	}
@@ -97,11 +97,11 @@ func Read(tx *store.ReadTx, req *Request) (*Page, error) {
 	case Domains:
 		tx.EachDomainFrom("", req.After, domain)
 	case Contacts:
-		tx.EachFollowed(tld.Name, registry.KindContact, req.After, object)
+		tx.EachMirrored(tld.Name, registry.KindContact, req.After, object)
 	case Hosts:
-		tx.EachFollowed(tld.Name, registry.KindHost, req.After, object)
+		tx.EachMirrored(tld.Name, registry.KindHost, req.After, object)
 	case Reserved, Patterns:
-		tx.EachFollowed(tld.Name, registry.KindReservedName, req.After, object)
+		tx.EachMirrored(tld.Name, registry.KindReservedName, req.After, object)
 	case Due:
 		return p, p.readDue(tx, req)
 	case Overdue:

@@ -110,7 +110,7 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 			return false
 		}
 		// These two read the state. If that fails, the row must not count as read, or the file would lack it for ever.
-		b.followTransfer(tx, row)
+		b.countTransfer(tx, row)
 		month := calendar.MonthOf(row.At)
 		b.addRevenue(tx, row, month)
 		b.last, b.lastRow, b.unsaved = row.Number, *row, b.unsaved+1
@@ -129,7 +129,7 @@ func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 	return limit >= 0
 }
 
-func (b *Ledger) followTransfer(tx *store.ReadTx, row *store.LedgerRow) {
+func (b *Ledger) countTransfer(tx *store.ReadTx, row *store.LedgerRow) {
 	delete(b.transfers, row.Undoes)
 	if row.Kind != store.LedgerReserve {
 		return

@@ -46,7 +46,7 @@ func Auctions(tx *store.ReadTx, tlds []registry.DomainName, after registry.Domai
 			after = ""
 		}
 		tx.EachReleasedName(tld.Name, after, func(n *registry.ReleasedName) bool {
-			until, isHeld := policy.HeldUntil(tx, n)
+			until, isHeld := policy.AuctionUntil(tx, n)
 			if read++; read > maxReleasesRead || isHeld && len(page) == limit {
 				next = last
 				return false

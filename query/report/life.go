@@ -22,9 +22,9 @@ type follower struct {
 	isDeletedInAddGrace bool
 }
 
-// follow counts what happened to a domain in the month and returns it as it was at the end, nil if
+// countDomain counts what happened to a domain in the month and returns it as it was at the end, nil if
 // it was not there.
-func (t *tally) follow(versions store.Life) (last *registry.Domain) {
+func (t *tally) countDomain(versions store.Life) (last *registry.Domain) {
 	f := follower{tally: t}
 	for at, d := range versions {
 		if !at.Before(t.end) {

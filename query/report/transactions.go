@@ -81,7 +81,7 @@ func writeTransactions(ctx context.Context, tx *store.ReadTx, r *Request, end ti
 	servers := newNameServers(r.Dir)
 	defer servers.sorter.Remove()
 	tx.Before(t.begin).EachDomainVersions(r.TLD, func(versions store.Life) bool {
-		if d := t.follow(versions); d != nil && d.WasRegistered() {
+		if d := t.countDomain(versions); d != nil && d.WasRegistered() {
 			t.line(d.Sponsor)[totalDomains]++
 			err = servers.add(d)
 		}

@@ -49,7 +49,7 @@ func (m *matcher) split() (own derivation, err error) {
 		}
 		isMapped := false
 		for _, v := range e.Variants {
-			if v.Text == e.Text && m.holds(v.When, from, to) {
+			if v.Text == e.Text && m.matches(v.When, from, to) {
 				own.types, isMapped = own.types|v.Type, true
 			}
 		}
@@ -63,7 +63,7 @@ func (m *matcher) longestEntry(from int) (*Entry, int, error) {
 	var misplaced *Entry
 	for to := min(from+m.rules.longest, m.length); to > from; to-- {
 		if e := m.rules.entries[m.text(from, to)]; e != nil {
-			if m.holds(e.When, from, to) {
+			if m.matches(e.When, from, to) {
 				return e, to, nil
 			}
 			misplaced = e
@@ -82,7 +82,7 @@ func (m *matcher) decide(d derivation) Action {
 		hasAny := d.types&a.Types != 0
 		hasAll := hasAny && d.types&^a.Types == 0
 		triggers := [...]bool{Always: true, AnyVariant: hasAny, AllVariants: hasAll, OnlyVariants: hasAll && !d.hasUnmapped}
-		if triggers[a.Trigger] && m.holds(a.When, 0, m.length) {
+		if triggers[a.Trigger] && m.matches(a.When, 0, m.length) {
 			return a
 		}
 	}
@@ -103,7 +103,7 @@ func (r *indexedRuleset) allocates(original, variant string) bool {
 	reached[0] = []derivation{{}}
 	for from := range source.length {
 		for to := from + 1; to <= min(from+r.longest, source.length); to++ {
-			if e := r.entries[source.text(from, to)]; e != nil && source.holds(e.When, from, to) {
+			if e := r.entries[source.text(from, to)]; e != nil && source.matches(e.When, from, to) {
 				source.replace(e, from, to, variant, reached)
 			}
 		}
@@ -127,7 +127,7 @@ func (m *matcher) replace(e *Entry, from, to int, wanted string, reached [][]der
 	}
 	isReflexive := false
 	for _, v := range e.Variants {
-		if m.holds(v.When, from, to) {
+		if m.matches(v.When, from, to) {
 			extend(v, false)
 			isReflexive = isReflexive || v.Text == e.Text
 		}

@@ -46,8 +46,8 @@ func (m *matcher) text(from, to int) string { return m.label[m.offsets[from]:m.o
 // all returns every position of the label.
 func (m *matcher) all() positions { return 1<<(m.length+1) - 1 }
 
-// holds reports whether the condition is met for the code points between two positions.
-func (m *matcher) holds(c Condition, from, to int) bool {
+// matches reports whether the condition is met for the code points between two positions.
+func (m *matcher) matches(c Condition, from, to int) bool {
 	if m.steps++; c.Rule == 0 {
 		return true
 	}

@@ -24,9 +24,9 @@ func agreedPrices(tld *registry.TLD, d *registry.Domain, at time.Time) Prices {
 	return p
 }
 
-// CheckPricesHold refuses prices of a new policy that would have no effect, because a change of
+// CheckPricesTakeEffect refuses prices of a new policy that would have no effect, because a change of
 // prices holds in their place. Those that are as before are left alone.
-func CheckPricesHold(old, next *registry.TLD, now time.Time) error {
+func CheckPricesTakeEffect(old, next *registry.TLD, now time.Time) error {
 	o, n := &old.Policy, &next.Policy
 	isSame := o.CreatePriceMinor == n.CreatePriceMinor && o.RenewPriceMinor == n.RenewPriceMinor && o.TransferPriceMinor == n.TransferPriceMinor && o.RestorePriceMinor == n.RestorePriceMinor
 	if c := priceChange(next, "", now); !isSame && c != nil &&
@@ -35,7 +35,7 @@ func CheckPricesHold(old, next *registry.TLD, now time.Time) error {
 			Reason: fmt.Sprintf("the price_changes from %s hold in place of create_price, renew_price, transfer_price and restore_price; add a change with the new prices, or take that one out", c.From.Format(time.RFC3339))}
 	}
 	for i := range n.PriceChanges {
-		if err := checkChangeHolds(old, next, &n.PriceChanges[i], now); err != nil {
+		if err := checkChangeTakesEffect(old, next, &n.PriceChanges[i], now); err != nil {
 			return err
 		}
 	}
@@ -45,16 +45,16 @@ func CheckPricesHold(old, next *registry.TLD, now time.Time) error {
 		if known, found := before[p.Label]; found && *known == *p {
 			continue
 		}
-		if err := CheckPremiumHolds(next, p, now); err != nil {
+		if err := CheckPremiumTakesEffect(next, p, now); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// checkChangeHolds refuses a new change of prices that another one, dated later, has replaced
+// checkChangeTakesEffect refuses a new change of prices that another one, dated later, has replaced
 // already.
-func checkChangeHolds(old, next *registry.TLD, c *registry.PriceChange, now time.Time) error {
+func checkChangeTakesEffect(old, next *registry.TLD, c *registry.PriceChange, now time.Time) error {
 	holds := priceChange(next, c.Class, now)
 	if holds == nil || !c.From.Before(holds.From) || slices.ContainsFunc(old.Policy.PriceChanges, func(known registry.PriceChange) bool {
 		return known.From.Equal(c.From) && known.Class == c.Class && known.CreatePriceMinor == c.CreatePriceMinor && known.RenewPriceMinor == c.RenewPriceMinor &&
@@ -66,9 +66,9 @@ func checkChangeHolds(old, next *registry.TLD, c *registry.PriceChange, now time
 		Reason: fmt.Sprintf("the change of prices from %s holds already, so that an earlier one would have no effect; give it a date to come", holds.From.Format(time.RFC3339))}
 }
 
-// CheckPremiumHolds refuses prices of a premium name that would have no effect, because a change of
+// CheckPremiumTakesEffect refuses prices of a premium name that would have no effect, because a change of
 // prices for its class holds in their place.
-func CheckPremiumHolds(tld *registry.TLD, p *registry.PremiumName, now time.Time) error {
+func CheckPremiumTakesEffect(tld *registry.TLD, p *registry.PremiumName, now time.Time) error {
 	c := priceChange(tld, p.Class, now)
 	if c == nil || c.CreatePriceMinor == p.CreatePriceMinor && c.RenewPriceMinor == p.RenewPriceMinor && c.RestorePriceMinor == p.RestorePriceMinor {
 		return nil

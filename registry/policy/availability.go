@@ -174,7 +174,7 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 		return hinder(UnavailableApplication, &registry.Error{Code: registry.CodeStatusProhibits, Field: "name", Value: string(req.Name),
 			Reason: "somebody applied for the name, or a variant of it, in an earlier phase of the launch, and the registry has not decided yet (RFC 8334 section 2.4)"})
 	}
-	if err := checkNotHeld(names, req, named); err != nil {
+	if err := checkNotInAuction(names, req, named); err != nil {
 		return registry.IDN{}, err
 	}
 	return named, nil
@@ -188,7 +188,7 @@ func checkNotInCase(names Names, req *NameRequest) error {
 		return nil
 	}
 	if !slices.ContainsFunc(kept, names.IsInKnownCase) {
-		if err := checkNotHeld(names, req, registry.IDN{}); err != nil || req.IsAnnouncement {
+		if err := checkNotInAuction(names, req, registry.IDN{}); err != nil || req.IsAnnouncement {
 			return err
 		}
 	}

@@ -105,7 +105,7 @@ func DropOf(names Names, tld *registry.TLD, name registry.DomainName) (Drop, boo
 		if tld.Policy.AuctionDays > 0 {
 			drop.AuctionAt = purge
 		}
-	} else if held, until := HeldName(names, name); held != nil {
+	} else if held, until := AuctionName(names, name); held != nil {
 		drop.FreeAt, drop.AuctionAt = until, held.PurgedAt
 	} else {
 		return Drop{}, false
@@ -123,21 +123,21 @@ func IsOpenAfterDrop(names Names, tld *registry.TLD, name registry.DomainName, a
 	return err == nil
 }
 
-// HeldName returns the record of a name that is held for an auction, and until when; nil if it is
+// AuctionName returns the record of a name that is held for an auction, and until when; nil if it is
 // not held.
-func HeldName(names Names, name registry.DomainName) (*registry.ReleasedName, time.Time) {
+func AuctionName(names Names, name registry.DomainName) (*registry.ReleasedName, time.Time) {
 	released, found := names.ReleasedName(name)
 	if !found {
 		return nil, time.Time{}
 	}
-	if until, isHeld := HeldUntil(names, released); isHeld {
+	if until, isHeld := AuctionUntil(names, released); isHeld {
 		return released, until
 	}
 	return nil, time.Time{}
 }
 
-// HeldUntil returns when the hold of a released name ends, and reports whether that is still to come.
-func HeldUntil(clock Clock, n *registry.ReleasedName) (time.Time, bool) {
+// AuctionUntil returns when the hold of a released name ends, and reports whether that is still to come.
+func AuctionUntil(clock Clock, n *registry.ReleasedName) (time.Time, bool) {
 	until := afterFree(clock, n, 0)
 	return until, until.After(clock.Now())
 }
@@ -153,16 +153,16 @@ func afterFree(clock Clock, n *registry.ReleasedName, days uint32) time.Time {
 	return end
 }
 
-// checkNotHeld refuses a name that is held for an auction, except to the winner. It refuses the
+// checkNotInAuction refuses a name that is held for an auction, except to the winner. It refuses the
 // variants too, since their holder could keep the winner from the name.
-func checkNotHeld(names Names, req *NameRequest, named registry.IDN) (err error) {
+func checkNotInAuction(names Names, req *NameRequest, named registry.IDN) (err error) {
 	if req.IsAfterDrop || !names.HadAuction(req.TLD.Name) {
 		return nil
 	}
 	refusal := func(reason string) error {
 		return &unavailable{reason: UnavailableAuction, err: &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(req.Name), Reason: reason}}
 	}
-	if held, until := HeldName(names, req.Name); held != nil {
+	if held, until := AuctionName(names, req.Name); held != nil {
 		if req.Token != nil && bytes.Equal(req.Token.SHA256, held.WinnerSHA256) {
 			return nil
 		}
@@ -171,7 +171,7 @@ func checkNotHeld(names Names, req *NameRequest, named registry.IDN) (err error)
 	if OffersIDNs(req.TLD) {
 		names.EachReleasedVariant(req.TLD.Name, VariantKey(req.Name, named), func(other registry.DomainName) bool {
 			if _, isWon := names.Domain(other); !isWon {
-				if held, _ := HeldName(names, other); held != nil {
+				if held, _ := AuctionName(names, other); held != nil {
 					err = refusal("a variant of the name is held for an auction")
 				}
 			}
@@ -194,7 +194,7 @@ func DropFee(names Names, tld *registry.TLD, name registry.DomainName) money.Amo
 		}
 		return money.Of(fees[0].AmountMinor)
 	}
-	if held, _ := HeldName(names, name); held != nil {
+	if held, _ := AuctionName(names, name); held != nil {
 		return money.Amount{}
 	}
 	most := feeSinceRelease(names, fees, name)

@@ -30,9 +30,9 @@ func MayShareHolder(names Names, tld *registry.TLD, a, b *registry.Domain) bool 
 	return found && IsThin(tld, sponsor) && (a.Registrant == "" || b.Registrant == "")
 }
 
-// HeldVariants returns the variants that change their registrant and registrar together with the
+// VariantsOfSameHolder returns the variants that change their registrant and registrar together with the
 // domain. Those of other holders, which an import or a new table can bring about, are left out.
-func HeldVariants(names Names, d *registry.Domain) []*registry.Domain {
+func VariantsOfSameHolder(names Names, d *registry.Domain) []*registry.Domain {
 	tld, found := names.TLD(d.TLD)
 	if !found || names.FeatureLevel() < registry.LevelVariantSets {
 		return nil

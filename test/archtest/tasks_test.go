@@ -12,7 +12,7 @@ var mereNotes = map[string]string{
 	"TaskHostsWait":    "hosts lie below a name that is not registered",
 	"TaskHostsRenamed": "how many domains renames of hosts have rewritten just now",
 	"TaskUnreleased":   "a ledger row that the repair has yet to match",
-	"taskHeldHistory":  "a case keeps the old versions of a contact, at which the retention job looks each day",
+	"taskKeptHistory":  "a case keeps the old versions of a contact, at which the retention job looks each day",
 	"taskRemovedTLD":   "the ROID of a TLD that is gone",
 	"taskFrozenChange": "when a name of a frozen TLD last changed",
 	"taskOrderedPurge": "a domain is purged without waiting for its periods",

@@ -393,13 +393,13 @@ func addRowsOfLevel7(tx *store.ReadTx, kind string, add func(row any) bool) {
 		}
 	case "followed":
 		for _, of := range []registry.ObjectKind{registry.KindHost, registry.KindContact} {
-			tx.EachFollowed("follows", of, "", func(name string, f store.Followed) bool { return add([]any{name, f}) })
+			tx.EachMirrored("follows", of, "", func(name string, f store.Mirrored) bool { return add([]any{name, f}) })
 		}
 	case "plans":
 		tx.PlansBack(0, func(p *store.Plan) bool { return add(p) })
 	case "holds":
 		hold, _ := tx.PeriodHold()
-		add([]any{hold, tx.Freezes(), tx.Books().IsHeld, tx.Outbox().IsHeld()})
+		add([]any{hold, tx.Freezes(), tx.Books().IsStopped, tx.Outbox().IsHeld()})
 	case "pauses":
 		guard := tx.ZoneGuard("paused")
 		add([]any{guard.HeldAt, guard.Delegations, guard.Removed, guard.Recent})

@@ -28,7 +28,7 @@ func (w *world) nextDay() {
 // dailyJobs returns the rows that the jobs read which follow the changes, after a day with some.
 func (w *world) dailyJobs() map[string]float64 {
 	w.nextDay()
-	request := escrow.Request{TLD: "example", Type: escrow.Full, At: w.now, AllRegistrars: true, Memory: &escrow.Memory{}}
+	request := escrow.Request{TLD: "example", Type: escrow.Full, At: w.now, AllRegistrars: true, Cache: &escrow.Cache{}}
 	var deposit strings.Builder
 	write := func(tx *store.ReadTx) error {
 		deposit.Reset()

@@ -35,7 +35,7 @@ func Problems(s *RolloverInput) (problems []string) {
 		switch {
 		case k.State > registry.KeyActive || k.State == registry.KeyStandby && !k.Rolling:
 		case s.isAway(k):
-			if !s.followsAway(k) {
+			if !s.leavesWithOther(k) {
 				problems = append(problems, s.missingKeyProblem(k))
 			}
 		case !k.DSMissingAt.IsZero() && s.Parent != "":
@@ -71,9 +71,9 @@ func (s *RolloverInput) isAway(k *registry.ZoneKey) bool {
 	return s.AtHand != nil && !s.AtHand(k.ID) && s.Now.Sub(k.CreatedAt) >= takeOverTime
 }
 
-// followsAway reports whether the key is of no use without another of a new algorithm that is out
+// leavesWithOther reports whether the key is of no use without another of a new algorithm that is out
 // of reach too and that the parent points to: what to do about that one comes first.
-func (s *RolloverInput) followsAway(k *registry.ZoneKey) bool {
+func (s *RolloverInput) leavesWithOther(k *registry.ZoneKey) bool {
 	return slices.ContainsFunc(s.Keys, func(o registry.ZoneKey) bool {
 		return o.ID != k.ID && k.IsSuccessor() && o.IsSuccessor() && o.Algorithm == k.Algorithm && policy.IsNewAlgorithm(s.Keys, k.Algorithm) &&
 			!o.DSSeenAt.IsZero() && s.isAway(&o)

@@ -115,7 +115,7 @@ func (w *scanWorld) start(node string) {
 
 // pass moves the registry's clock, and has the nodes do what is due.
 func (w *scanWorld) pass(d time.Duration) {
-	<-time.After(2 * liveMemory)
+	<-time.After(2 * liveCacheTime)
 	w.now = w.now.Add(d)
 	w.must(`"system", "tick": {}`)
 	for _, node := range w.Live(w.t.Context()) {

@@ -64,7 +64,7 @@ type Prober struct {
 	jobs   []Job
 	// urgent holds a place for each urgent test. More at once would only share the node's queries,
 	// so that none ends in time.
-	urgent   *shares.Turns
+	urgent   *shares.Semaphore
 	requests chan registry.DomainName
 
 	mu sync.Mutex
@@ -81,7 +81,7 @@ type Prober struct {
 // New returns a prober that does the weekly tests and the further jobs once it runs.
 func New(options Options, jobs ...Job) *Prober {
 	p := &Prober{
-		Options: options, urgent: shares.NewTurns(options.Client.limiter.perSecond / 10),
+		Options: options, urgent: shares.NewSemaphore(options.Client.limiter.perSecond / 10),
 		requests: make(chan registry.DomainName, maxRequests), requested: map[registry.DomainName]registry.RegistrarID{},
 		places: shares.New[registry.RegistrarID](maxRequests, maxRequestsOfRegistrar, maxRequests),
 	}
@@ -114,7 +114,7 @@ func (p *Prober) Test(ctx context.Context, d *registry.Delegation, urgency regis
 	test := p.Client.Session(tld, urgency).Test(ctx, d)
 	test.Node = p.NodeID
 	if urgency == registry.Urgent {
-		test.Findings = append(test.Findings, p.unfollowed(ctx, tld, d)...)
+		test.Findings = append(test.Findings, p.ungranted(ctx, tld, d)...)
 		slices.SortStableFunc(test.Findings, func(a, b registry.Finding) int { return cmp.Compare(a.Fault.Severity(), b.Fault.Severity()) })
 	}
 	return test, nil
@@ -126,7 +126,7 @@ func (p *Prober) admit(ctx context.Context, party registry.RegistrarID) bool {
 	deadline, _ := ctx.Deadline()
 	ctx, cancel := context.WithTimeout(ctx, time.Until(deadline)/2)
 	defer cancel()
-	return p.urgent.Take(ctx, string(party)) == nil
+	return p.urgent.Acquire(ctx, string(party)) == nil
 }
 
 // Request has this node visit a domain as soon as it can, whichever node's turn it would be. It

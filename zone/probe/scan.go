@@ -31,8 +31,8 @@ const (
 	requestWorkers = 16
 	// visitTimeout bounds one job's work for one domain.
 	visitTimeout = 30 * time.Minute
-	// liveMemory is for how long the list of nodes with a prober is used before they are asked again.
-	liveMemory = 5 * time.Second
+	// liveCacheTime is for how long the list of nodes with a prober is used before they are asked again.
+	liveCacheTime = 5 * time.Second
 	// scanFile has the registry time up to which this node has done its part of the schedule.
 	scanFile = "prober-scan.json"
 )
@@ -184,7 +184,7 @@ func (p *Prober) round(ctx context.Context, from, until, now time.Time) error {
 // liveNodes returns the nodes that have a prober, as of a few seconds ago.
 func (p *Prober) liveNodes(ctx context.Context) []string {
 	p.mu.Lock()
-	live, isOld := p.live, time.Since(p.liveAt) > liveMemory
+	live, isOld := p.live, time.Since(p.liveAt) > liveCacheTime
 	if isOld && live != nil {
 		p.liveAt = time.Now() // others go on with the old list meanwhile
 	}

@@ -17,16 +17,16 @@ import (
 	"cadastre/zone"
 )
 
-// unfollowed returns findings that say why the registry has not granted what a domain's zone asks
+// ungranted returns findings that say why the registry has not granted what a domain's zone asks
 // for. There are none unless d is the delegation that the domain has.
-func (p *Prober) unfollowed(ctx context.Context, tld *registry.TLD, d *registry.Delegation) (findings []registry.Finding) {
+func (p *Prober) ungranted(ctx context.Context, tld *registry.TLD, d *registry.Delegation) (findings []registry.Finding) {
 	var domain *registry.Domain
 	var dsObstacle, removalObstacle, serversObstacle error
 	_ = p.State.View(func(tx *store.ReadTx) error { // it fails while the state is replaced
 		if present, found := tx.Domain(d.Name); found && describe(zone.DelegationOf(tx, present)) == describe(d) {
 			domain = present
 			sponsor, _ := tx.Registrar(domain.Sponsor)
-			forNow := core.CheckMayFollowNow(tx, domain)
+			forNow := core.CheckMayMirrorNow(tx, domain)
 			dsObstacle = cmp.Or(policy.CheckFollowDS(tld, sponsor, domain), forNow)
 			removalObstacle = policy.CheckRemoveDS(tx.FeatureLevel(), tld, domain)
 			serversObstacle = cmp.Or(policy.CheckFollowServers(tx.FeatureLevel(), tld, sponsor, domain), forNow)

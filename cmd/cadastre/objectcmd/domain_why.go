@@ -51,7 +51,7 @@ Exits with status 0 if the name resolves, 3 if it does not or if none of its ser
 					if err != nil {
 						return err
 					}
-					judgeOutside(out, found)
+					evaluateProbes(out, found)
 				}
 				if err := a.PrintResult(out, listing.WithWrittenNames(out.Text())); err != nil || out.Resolves {
 					return err
@@ -86,8 +86,8 @@ type serverAnswer struct {
 	chain string
 }
 
-// judgeOutside goes on where the registry's own knowledge ends.
-func judgeOutside(e *diagnose.Explanation, o *probeResult) {
+// evaluateProbes adds to the explanation what the DNS probes have found.
+func evaluateProbes(e *diagnose.Explanation, o *probeResult) {
 	if o.registryError != "" {
 		e.Evidence = append(e.Evidence, fmt.Sprintf("node %s: %s", o.node, o.registryError))
 		e.Because("not_served", "The zone has "+e.Domain+", but a node does not serve its delegation.", "cadastre status")

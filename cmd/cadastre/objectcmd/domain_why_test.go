@@ -71,7 +71,7 @@ func TestProbes(t *testing.T) {
 		{"none", []serverAnswer{{address: silent.LocalAddr().String()}, {address: refuses}}, nil, "servers_silent"},
 	} {
 		e := &diagnose.Explanation{Domain: "shop.example"}
-		judgeOutside(e, &probeResult{servers: probeServers(t.Context(), "shop.example", c.servers, c.ds)})
+		evaluateProbes(e, &probeResult{servers: probeServers(t.Context(), "shop.example", c.servers, c.ds)})
 		if e.Reason != c.want || e.Resolves != (c.want == "") || len(e.Evidence) != len(c.servers) {
 			t.Errorf("%s: %+v, want the reason %q", c.name, e, c.want)
 		}

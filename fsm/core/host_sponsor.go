@@ -9,18 +9,18 @@ import (
 // section 2) in steps: a hosting company may have as many as it likes. The rights to a host are
 // those to the domain above it all the while.
 
-// followStep bounds the hosts that one command gives to the sponsor of the domain above them.
-const followStep = 100
+// hostSponsorStep bounds the hosts that one command gives to the sponsor of the domain above them.
+const hostSponsorStep = 100
 
-// haveHostsFollow gives the hosts below the domain, from the one after the given on, to its
+// passSponsorToHosts gives the hosts below the domain, from the one after the given on, to its
 // sponsor. What is too much for one command the next ticks do.
-func (r *Context) haveHostsFollow(d *registry.Domain, after registry.DomainName) {
+func (r *Context) passSponsorToHosts(d *registry.Domain, after registry.DomainName) {
 	hosts := listOfNames(func(after registry.DomainName, most int) []registry.DomainName {
 		return r.tx.SubordinateHostsAfter(d.Name, after, most)
 	})
-	Walk(r, store.TaskHostsFollow, store.Task{Subject: string(d.Name), Cursor: string(after)}, r.Bound(followStep), hosts, func(name registry.DomainName) bool {
+	Walk(r, store.TaskHostsFollow, store.Task{Subject: string(d.Name), Cursor: string(after)}, r.Bound(hostSponsorStep), hosts, func(name registry.DomainName) bool {
 		if host, found := r.tx.Host(name); found {
-			r.follow(d, host)
+			r.inheritSponsor(d, host)
 			if len(host.Addresses) > 0 && r.Has(registry.LevelDerivedPublication) {
 				r.markHostDirty(name) // if it was imported before its domain, it had no glue until now
 			}
@@ -30,8 +30,8 @@ func (r *Context) haveHostsFollow(d *registry.Domain, after registry.DomainName)
 	})
 }
 
-// follow gives a host to the sponsor of the domain above it, and returns it as it is then.
-func (r *Context) follow(d *registry.Domain, host *registry.Host) *registry.Host {
+// inheritSponsor gives a host to the sponsor of the domain above it, and returns it as it is then.
+func (r *Context) inheritSponsor(d *registry.Domain, host *registry.Host) *registry.Host {
 	if host.Sponsor == d.Sponsor {
 		return host
 	}
@@ -45,24 +45,24 @@ func (r *Context) follow(d *registry.Domain, host *registry.Host) *registry.Host
 	} else if next.TransferredAt.After(next.UpdatedAt) {
 		next.UpdatedAt = next.TransferredAt
 	}
-	defer r.asFollowUp()()
+	defer r.asSideEffect()()
 	r.putHost(host, &next)
 	return &next
 }
 
-// followed returns a host that may not have followed its domain yet as it has to be.
-func (r *Context) followed(host *registry.Host) *registry.Host {
+// withInheritedSponsor returns a host that may not have followed its domain yet as it has to be.
+func (r *Context) withInheritedSponsor(host *registry.Host) *registry.Host {
 	if host.Superordinate == "" || !r.Has(registry.LevelHostsFollow) {
 		return host
 	}
 	if d, found := r.tx.Domain(host.Superordinate); found && (!IsUngranted(d) || !r.Has(registry.LevelGate)) {
-		return r.follow(d, host)
+		return r.inheritSponsor(d, host)
 	}
 	return host
 }
 
-// carryOnFollowing carries on with the hosts of one domain.
-func (r *Context) carryOnFollowing() {
+// continueHostSponsors carries on with the hosts of one domain.
+func (r *Context) continueHostSponsors() {
 	task, found := r.tx.FirstTask(store.TaskHostsFollow)
 	if !found {
 		return
@@ -73,5 +73,5 @@ func (r *Context) carryOnFollowing() {
 		return
 	}
 	defer r.actAs(r.causeOfSponsor(d))()
-	r.haveHostsFollow(d, registry.DomainName(task.Cursor))
+	r.passSponsorToHosts(d, registry.DomainName(task.Cursor))
 }

@@ -18,7 +18,7 @@ const fewRemovals, removalShare = 10, 10
 
 // usualRemovals is the limit of the zone's publication, but less for a TLD so small that this would
 // let it be emptied.
-func (f *following) usualRemovals() uint64 {
+func (f *mirror) usualRemovals() uint64 {
 	return min(policy.MaxRemoved(f.tld, f.names), max(fewRemovals, f.names/removalShare))
 }
 
@@ -36,10 +36,10 @@ func (m *importer) isUncertain(kind registry.ObjectKind) bool {
 	return m.damaged[kind] || m.damaged[registry.KindDomain]
 }
 
-// listHeld adds a record for each object that the source ought to have. For a differential deposit
+// listStored adds a record for each object that the source ought to have. For a differential deposit
 // those are the names that time would have changed here.
-func (m *importer) listHeld() error {
-	at, isWhole := m.place("."+string(m.follow.tld.Name), 0), !m.isDifferential()
+func (m *importer) listStored() error {
+	at, isWhole := m.place("."+string(m.sendMirror.tld.Name), 0), !m.isDifferential()
 	for _, held := range []struct {
 		list     followed.List
 		kind     registry.ObjectKind
@@ -85,7 +85,7 @@ func (m *importer) resolveAbsent(records []*record) {
 	switch r.IsRemoved = true; {
 	case r.kind() == registry.KindRegistrar:
 		m.note(r, "the old registry has deleted it; here it stays, with its account")
-	case r.kind() == kindReserved && m.follow.isPattern[r.GetKey()]:
+	case r.kind() == kindReserved && m.sendMirror.isPattern[r.GetKey()]:
 	case r.kind() == registry.KindHost: // a domain may yet have it as an attribute
 		r.role = roleHeld
 		m.keep(m.named.add(r.group(), r))
@@ -95,16 +95,16 @@ func (m *importer) resolveAbsent(records []*record) {
 		if records[at].role == roleHeld && m.isDifferential() {
 			r.IsRemoved, r.IsUnchanged = false, true
 		} else {
-			m.follow.removals++
+			m.sendMirror.removals++
 			m.keep(m.domains.add(r.GetKey(), r.sibling(r.kind(), r.GetKey(), roleHeld))) // for parentCheck
 		}
 		m.keep(m.absentDomains.add(r.GetKey(), r))
 	}
 }
 
-// withoutHeld takes the record of a host that is here out of a group, and queues the host's deletion
+// withoutStored takes the record of a host that is here out of a group, and queues the host's deletion
 // if nothing else is left.
-func (m *importer) withoutHeld(records []*record) []*record {
+func (m *importer) withoutStored(records []*record) []*record {
 	last := len(records) - 1
 	if last < 0 || records[last].role != roleHeld {
 		return records

@@ -5,13 +5,13 @@ import (
 	"cadastre/store"
 )
 
-// followedObjects checks the records of what the source of a TLD has. Those of a live TLD must be on
+// mirroredObjects checks the records of what the source of a TLD has. Those of a live TLD must be on
 // their way out, and each of a following one names an object that is or was here.
-func (o *objectCheck) followedObjects() {
+func (o *objectCheck) mirroredObjects() {
 	for _, tld := range o.tx.TLDs() {
-		isExpected := tld.IsFollowing() || o.hasTask(store.TaskFollowed, tld.Name)
+		isExpected := tld.IsFollowing() || o.hasTask(store.TaskMirrored, tld.Name)
 		for _, kind := range []registry.ObjectKind{registry.KindHost, registry.KindContact} {
-			o.tx.EachFollowed(tld.Name, kind, "", func(name string, f store.Followed) bool {
+			o.tx.EachMirrored(tld.Name, kind, "", func(name string, f store.Mirrored) bool {
 				if object := kind.String() + " " + name; !isExpected {
 					o.problem(MissingReference, object, "it is recorded as part of the source of .%s, which follows no registry", tld.Name)
 				} else if o.tx.LastVersionOf(f.ROID) == nil {

@@ -25,8 +25,8 @@ type Follower interface {
 	Confirm(question string) error
 }
 
-// following is the part of an import that makes a following TLD equal to the source.
-type following struct {
+// mirror is the part of an import that makes a following TLD equal to the source.
+type mirror struct {
 	tld *registry.TLD
 	// continues is the id of the deposit that the source builds on; "" if the source is complete.
 	continues string
@@ -39,12 +39,12 @@ type following struct {
 	newNames map[string]string
 	// untracedHost is one that they may rename, in a TLD whose host attributes have no ROID to tell.
 	untracedHost string
-	// told counts the objects of the source that belong on some of the TLD's lists.
-	told map[followed.List]uint64
+	// inSource counts the objects of the source that belong on some of the TLD's lists.
+	inSource map[followed.List]uint64
 }
 
 // isDifferential reports whether the source has only the changes since the last import.
-func (m *importer) isDifferential() bool { return m.follow != nil && m.follow.continues != "" }
+func (m *importer) isDifferential() bool { return m.sendMirror != nil && m.sendMirror.continues != "" }
 
 // continueLast drops the deposits that a following TLD has taken already from a chain without a full
 // one, and checks that the others continue them. The last may come again as it was. An incremental
@@ -56,7 +56,7 @@ func (m *importer) continueLast(chain []*deposit) []*deposit {
 		return chain
 	}
 	last := tld.Following.Deposit
-	m.follow = &following{tld: tld, continues: last, newNames: map[string]string{}}
+	m.sendMirror = &mirror{tld: tld, continues: last, newNames: map[string]string{}}
 	for _, d := range chain {
 		wasInterrupted := d.watermark.After(tld.Following.AsOf) && !d.watermark.After(tld.Following.RunAsOf)
 		if d.id == last && d.resend != tld.Following.Resend || wasInterrupted && d.resend > 0 {
@@ -74,8 +74,8 @@ func (m *importer) continueLast(chain []*deposit) []*deposit {
 	return chain[max(at, 0):]
 }
 
-// findFollowing finds out whether the files are for a following TLD.
-func (m *importer) findFollowing() error {
+// findMirror finds out whether the files are for a following TLD.
+func (m *importer) findMirror() error {
 	maps.Copy(m.parents, m.tlds)
 	names := slices.Sorted(maps.Keys(m.parents))
 	for _, name := range names {
@@ -97,26 +97,26 @@ func (m *importer) findFollowing() error {
 	case m.asOf.After(m.Now.Add(maxAhead)):
 		m.obstruct("the files are of %s, and registry time is only %s: correct --as-of, or the clock that is wrong", m.asOf.Format(time.RFC3339), m.Now.Format(time.RFC3339))
 	}
-	if m.follow == nil {
-		m.follow = &following{tld: m.TLDs[names[at]]}
+	if m.sendMirror == nil {
+		m.sendMirror = &mirror{tld: m.TLDs[names[at]]}
 	}
-	m.tlds[names[at]], m.follow.isPattern, m.follow.told = true, map[string]bool{}, map[followed.List]uint64{}
+	m.tlds[names[at]], m.sendMirror.isPattern, m.sendMirror.inSource = true, map[string]bool{}, map[followed.List]uint64{}
 	m.summary.Following = &FollowingSummary{TLD: names[at], AsOf: m.asOf}
 	for _, pattern := range m.patterns {
-		m.follow.isPattern[pattern.GetKey()] = true
+		m.sendMirror.isPattern[pattern.GetKey()] = true
 	}
-	return m.listHeld()
+	return m.listStored()
 }
 
 // eachPage calls fn for the pages of one of the TLD's lists.
 func (m *importer) eachPage(request followed.Request, fn func(items []string)) error {
-	request.TLD, request.AsOf = m.follow.tld.Name, m.asOf
+	request.TLD, request.AsOf = m.sendMirror.tld.Name, m.asOf
 	for {
 		page, err := m.Follower.List(m.ctx, &request)
 		if err != nil {
 			return err
 		}
-		m.follow.names = page.Names
+		m.sendMirror.names = page.Names
 		fn(page.Items)
 		if request.After = page.Next; page.Next == "" || m.failed() != nil {
 			return m.failed()
@@ -124,8 +124,8 @@ func (m *importer) eachPage(request followed.Request, fn func(items []string)) e
 	}
 }
 
-// heldHostName returns the name of a host that a differential deposit gives only by its ROID, or "".
-func (m *importer) heldHostName(roid string) (name string) {
+// storedHostName returns the name of a host that a differential deposit gives only by its ROID, or "".
+func (m *importer) storedHostName(roid string) (name string) {
 	m.keep(m.eachPage(followed.Request{List: followed.HostName, ROID: registry.ROID(roid)}, func(names []string) {
 		if len(names) > 0 {
 			name = names[0]
@@ -134,9 +134,9 @@ func (m *importer) heldHostName(roid string) (name string) {
 	return name
 }
 
-// leaveHeldName deletes the name that a host has here, if differential deposits delete or rename the
+// leaveStoredName deletes the name that a host has here, if differential deposits delete or rename the
 // host. records are the host's, the latest first, and name is the one that it has in the end.
-func (m *importer) leaveHeldName(records []*record, name string) {
+func (m *importer) leaveStoredName(records []*record, name string) {
 	first := records[0]
 	for _, r := range records {
 		if m.rank(r) > 0 {
@@ -144,11 +144,11 @@ func (m *importer) leaveHeldName(records []*record, name string) {
 		}
 	}
 	if name != "" && m.mayHideRenaming(first) {
-		m.follow.untracedHost = name
+		m.sendMirror.untracedHost = name
 	}
-	held := m.heldHostName(first.GetRoid())
+	held := m.storedHostName(first.GetRoid())
 	if held != "" && name != "" && name != held {
-		m.follow.newNames[held] = name
+		m.sendMirror.newNames[held] = name
 	}
 	if name != "" && m.rank(first) == 1 {
 		return // no domain of these deposits has its former name, and the registry renames it
@@ -165,7 +165,7 @@ func (m *importer) leaveHeldName(records []*record, name string) {
 
 // beginRun asks about what looks like the wrong files, and then tells the registry that they come.
 func (m *importer) beginRun() error {
-	f := m.follow
+	f := m.sendMirror
 	if f == nil {
 		return nil
 	}
@@ -189,7 +189,7 @@ func (m *importer) beginRun() error {
 }
 
 func (m *importer) endRun() error {
-	f := m.follow
+	f := m.sendMirror
 	if f == nil {
 		return nil
 	}

@@ -6,20 +6,22 @@ import (
 	"sync"
 )
 
-// Turns shares out a few places among parties that wait for one: whoever waits is served in turn
+// Semaphore is a counting semaphore that is fair among parties: whoever waits is served in turn
 // with the other parties, so that one which comes often delays itself.
-type Turns struct {
+type Semaphore struct {
 	mu      sync.Mutex // guards what follows
 	free    int
 	waiting map[string][]chan struct{}
 	order   []string // the parties that wait, next one first
 }
 
-// NewTurns returns so many free places.
-func NewTurns(slots int) *Turns { return &Turns{free: slots, waiting: map[string][]chan struct{}{}} }
+// NewSemaphore returns one with so many free slots.
+func NewSemaphore(slots int) *Semaphore {
+	return &Semaphore{free: slots, waiting: map[string][]chan struct{}{}}
+}
 
-// Take waits for a place, which Release gives back.
-func (t *Turns) Take(ctx context.Context, party string) error {
+// Acquire waits for a place, which Release gives back.
+func (t *Semaphore) Acquire(ctx context.Context, party string) error {
 	t.mu.Lock()
 	if t.free > 0 {
 		t.free--
@@ -44,7 +46,7 @@ func (t *Turns) Take(ctx context.Context, party string) error {
 }
 
 // leave reports whether the party was still waiting for the place.
-func (t *Turns) leave(party string, place chan struct{}) bool {
+func (t *Semaphore) leave(party string, place chan struct{}) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	at := slices.Index(t.waiting[party], place)
@@ -59,7 +61,7 @@ func (t *Turns) leave(party string, place chan struct{}) bool {
 }
 
 // Release hands the place to the next party, or keeps it free.
-func (t *Turns) Release() {
+func (t *Semaphore) Release() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if len(t.order) == 0 {

@@ -13,13 +13,13 @@ import (
 	"cadastre/test/size"
 )
 
-// sameFromMemory requires that a differential deposit is the same with and without a memory, and
-// reports whether the memory was of use.
-func (w *world) sameFromMemory(request escrow.Request, memory *escrow.Memory) bool {
+// sameFromCache requires that a differential deposit is the same with and without a cache, and
+// reports whether the cache was of use.
+func (w *world) sameFromCache(request escrow.Request, cache *escrow.Cache) bool {
 	w.t.Helper()
 	request.TLD, request.Type = "example", escrow.Diff
 	want, wantSummary := w.write(request)
-	request.Memory = memory
+	request.Cache = cache
 	got, summary := w.write(request)
 	wantSummary.IsFromChanges = summary.IsFromChanges
 	if difference := cmp.Diff(want, got) + cmp.Diff(wantSummary, summary); difference != "" {
@@ -36,25 +36,25 @@ func TestDifferentialFromChanges(t *testing.T) {
 			w := newWorld(t, uint64(seed), tlds...)
 			w.day(80)
 			w.pass(w.now.Add(time.Millisecond))
-			var daily, rare escrow.Memory
+			var daily, rare escrow.Cache
 			request := escrow.Request{TLD: "example", Type: escrow.Full, At: w.now, AllRegistrars: seed == 0}
-			for _, request.Memory = range []*escrow.Memory{&daily, &rare} {
+			for _, request.Cache = range []*escrow.Cache{&daily, &rare} {
 				w.write(request)
 			}
-			request.Memory = nil
+			request.Cache = nil
 			w.day(20)
 			for day := range 15 {
 				w.pass(w.now.Add(time.Millisecond))
 				request.At = w.now
 				w.day(30 * (1 - day/9))
-				if !w.sameFromMemory(request, &daily) || day%3 == 2 && !w.sameFromMemory(request, &rare) {
+				if !w.sameFromCache(request, &daily) || day%3 == 2 && !w.sameFromCache(request, &rare) {
 					t.Errorf("the deposit of %v read all objects", request.At)
 				}
 			}
-			if !w.sameFromMemory(request, &daily) {
+			if !w.sameFromCache(request, &daily) {
 				t.Error("a second deposit of a day read all objects")
 			}
-			if request.At = request.At.AddDate(0, 0, -1); w.sameFromMemory(request, &daily) {
+			if request.At = request.At.AddDate(0, 0, -1); w.sameFromCache(request, &daily) {
 				t.Error("a deposit followed from a later one")
 			}
 		})
@@ -65,10 +65,10 @@ func TestDifferentialFromChanges(t *testing.T) {
 // changed.
 func TestDifferentialAfterARegistrarJoins(t *testing.T) {
 	w := newWorld(t, 3, "example")
-	var memory escrow.Memory
+	var cache escrow.Cache
 	next := func() bool {
 		w.pass(w.now.Truncate(24*time.Hour).AddDate(0, 0, 1))
-		return w.sameFromMemory(escrow.Request{At: w.now}, &memory)
+		return w.sameFromCache(escrow.Request{At: w.now}, &cache)
 	}
 	w.day(100)
 	w.day(0)
@@ -78,8 +78,8 @@ func TestDifferentialAfterARegistrarJoins(t *testing.T) {
 	if first, second := next(), next(); first || !second {
 		t.Errorf("from the changes: %v on that day, %v on the next", first, second)
 	}
-	if w.sameFromMemory(escrow.Request{At: w.now, Registrar: registry.RegistrarID("local")}, &memory) || w.sameFromMemory(escrow.Request{}, &memory) {
-		t.Error("the memory was used for a part, or for the present")
+	if w.sameFromCache(escrow.Request{At: w.now, Registrar: registry.RegistrarID("local")}, &cache) || w.sameFromCache(escrow.Request{}, &cache) {
+		t.Error("the cache was used for a part, or for the present")
 	}
 }
 
@@ -94,10 +94,10 @@ func newRememberedWorld(t *testing.T) (w *world, depositAfter func(days int) (is
 		}}})
 	}
 	w.pass(w.now.AddDate(0, 0, 1))
-	var memory escrow.Memory
+	var cache escrow.Cache
 	return w, func(days int) bool {
 		w.pass(w.now.Truncate(24*time.Hour).AddDate(0, 0, days))
-		return w.sameFromMemory(escrow.Request{At: w.now}, &memory)
+		return w.sameFromCache(escrow.Request{At: w.now}, &cache)
 	}
 }
 

@@ -22,15 +22,15 @@ const (
 // each address.
 type lane struct{ kind, party string }
 
-// turns remembers in which order the lanes last sent a mail.
-type turns struct {
+// roundRobin remembers in which order the lanes last sent a mail.
+type roundRobin struct {
 	last  map[lane]int
 	mails int
 }
 
 // order separates the urgent groups from the others. In both lists each lane has its first mail before
 // any has its second, and the lane that has waited longest begins.
-func (t *turns) order(groups []*group) (urgent, bulk []*group) {
+func (t *roundRobin) order(groups []*group) (urgent, bulk []*group) {
 	counts, all := map[lane]int{}, kinds()
 	for _, g := range groups {
 		g.turn = counts[g.lane]
@@ -49,9 +49,9 @@ func (t *turns) order(groups []*group) (urgent, bulk []*group) {
 	return urgent, bulk
 }
 
-// sendInTurns sends the groups, one session after another. It stops early, and reports that some are
+// sendRoundRobin sends the groups, one session after another. It stops early, and reports that some are
 // left, once prompt mail was queued after seen or maxPlanTime is over.
-func (s *Sender) sendInTurns(ctx context.Context, t templates, served *turns, groups []*group, seen time.Time) (areLeft bool, err error) {
+func (s *Sender) sendRoundRobin(ctx context.Context, t templates, served *roundRobin, groups []*group, seen time.Time) (areLeft bool, err error) {
 	end := s.now().Add(maxPlanTime)
 	for urgent, bulk := served.order(groups); ; {
 		first := min(len(urgent), maxMailsOfSession-min(len(bulk), bulkOfSession))

@@ -257,7 +257,7 @@ func TestFinishNeedsASecondPerson(t *testing.T) {
 		c := command("operator", "approval_decide", `"number": %d, "approve": true`, proposal)
 		c.Actor.Id = "second"
 		w.apply(c)
-		w.view(func(tx *store.ReadTx) { follows = tx.IsFollowing("example") })
+		w.view(func(tx *store.ReadTx) { follows = tx.IsMirror("example") })
 		return follows
 	}
 	early := w.do("operator", "import_finish", `"tld": "example"`).GetProposal()

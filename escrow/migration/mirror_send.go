@@ -14,7 +14,7 @@ import (
 // mirror asks the registry about the objects, and then sends only those that differ, so that no
 // others enter the log. It returns results as if all had been sent. Several may run at once.
 func (m *importer) mirror(commands []*fsmpb.ObjectImport) ([]*fsmpb.Result, error) {
-	source := &fsmpb.FollowedSource{Tld: string(m.follow.tld.Name), Run: m.follow.run, AsOfMs: m.asOf.UnixMilli()}
+	source := &fsmpb.FollowedSource{Tld: string(m.sendMirror.tld.Name), Run: m.sendMirror.run, AsOfMs: m.asOf.UnixMilli()}
 	results, err := m.callMirror(commands, source, true)
 	if err != nil || m.DryRun {
 		return results, err
@@ -85,7 +85,7 @@ func mergeResult(check, written *fsmpb.Result) {
 func (m *importer) mirrorReserved(records []*record) error {
 	out := &outbox{importer: m, after: func(*record, core.ImportOutcome) {}}
 	for _, r := range records {
-		r.ReservedClass, r.IsPattern = uint32(cmp.Or(r.reservedClass(), registry.ClassReserved)), m.follow.isPattern[r.GetKey()]
+		r.ReservedClass, r.IsPattern = uint32(cmp.Or(r.reservedClass(), registry.ClassReserved)), m.sendMirror.isPattern[r.GetKey()]
 		if err := out.add(r); err != nil {
 			return err
 		}

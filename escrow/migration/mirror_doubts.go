@@ -11,7 +11,7 @@ import (
 
 // doubts returns a sentence for each sign that the files are wrong or incomplete.
 func (m *importer) doubts() ([]string, error) {
-	f := m.follow
+	f := m.sendMirror
 	var doubts []string
 	if last := f.tld.Following.AsOf; m.asOf.Before(last) {
 		doubts = append(doubts, fmt.Sprintf("The files are of %s, and would take .%s back from %s.", m.asOf.Format(time.RFC3339), f.tld.Name, last.Format(time.RFC3339)))
@@ -31,26 +31,26 @@ func (m *importer) doubts() ([]string, error) {
 	return append(doubts, drops...), err
 }
 
-func (f *following) countTold(r *record) {
+func (f *mirror) countInSource(r *record) {
 	d := r.GetDomain()
 	if len(d.GetNameServers()) > 0 {
-		f.told[followed.WithServers]++
+		f.inSource[followed.WithServers]++
 	}
 	if len(d.GetDs())+len(d.GetKeys()) > 0 {
-		f.told[followed.WithDS]++
+		f.inSource[followed.WithDS]++
 	}
 	if len(r.GetHost().GetAddresses()) > 0 {
-		f.told[followed.WithAddresses]++
+		f.inSource[followed.WithAddresses]++
 	}
-	f.told[followed.WithAddresses] += uint64(len(d.GetHostAttributes()))
+	f.inSource[followed.WithAddresses] += uint64(len(d.GetHostAttributes()))
 	if r.kind() == registry.KindContact {
-		f.told[followed.Contacts]++
+		f.inSource[followed.Contacts]++
 	}
 }
 
 // unusualDrops finds what an empty table or column would take away from the names that stay.
 func (m *importer) unusualDrops() (doubts []string, _ error) {
-	f := m.follow
+	f := m.sendMirror
 	for _, c := range []struct {
 		list followed.List
 		kind registry.ObjectKind
@@ -64,15 +64,15 @@ func (m *importer) unusualDrops() (doubts []string, _ error) {
 		{followed.WithAddresses, registry.KindHost, core.FactAddresses, 0, "hosts with addresses"},
 		{followed.Contacts, registry.KindContact, 0, 0, "contacts"},
 	} {
-		if !m.complete[c.kind] || m.untold[c.kind]&c.fact != 0 {
+		if !m.complete[c.kind] || m.omitted[c.kind]&c.fact != 0 {
 			continue
 		}
 		var held uint64
 		if err := m.eachPage(followed.Request{List: c.list}, func(keys []string) { held += uint64(len(keys)) }); err != nil {
 			return nil, err
 		}
-		if held > f.told[c.list]+c.explained+max(fewRemovals, held/removalShare) {
-			doubts = append(doubts, fmt.Sprintf(".%s has %d %s, and the files have only %d.", f.tld.Name, held, c.what, f.told[c.list]))
+		if held > f.inSource[c.list]+c.explained+max(fewRemovals, held/removalShare) {
+			doubts = append(doubts, fmt.Sprintf(".%s has %d %s, and the files have only %d.", f.tld.Name, held, c.what, f.inSource[c.list]))
 		}
 	}
 	return doubts, nil

@@ -11,17 +11,17 @@ import (
 )
 
 // A following TLD is a copy of one that another registry still runs. This file begins and ends that
-// state. mirror.go makes the copy, and gate_following.go keeps everybody else from changing it.
+// state. mirror.go makes the copy, and gate_mirror.go keeps everybody else from changing it.
 
-// forgetFollowedStep bounds the rows that one tick deletes after a TLD has stopped following.
-const forgetFollowedStep = 2000
+// forgetMirroredStep bounds the rows that one tick deletes after a TLD has stopped following.
+const forgetMirroredStep = 2000
 
 func (r *Context) importFollow(c *fsmpb.ImportFollow) (*fsmpb.Result, error) {
 	tld, err := r.RequireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
 		return nil, err
 	}
-	_, isForgetting := r.tx.Task(store.TaskFollowed, c.GetTld())
+	_, isForgetting := r.tx.Task(store.TaskMirrored, c.GetTld())
 	switch {
 	case tld.IsFollowing():
 		return nil, Refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "the TLD follows another registry already")
@@ -33,12 +33,12 @@ func (r *Context) importFollow(c *fsmpb.ImportFollow) (*fsmpb.Result, error) {
 		return nil, Refuse(registry.CodeAssociationForbids, "tld", c.GetTld(),
 			"only an empty TLD can follow another registry, and this one has names or open applications; see: cadastre domain list --tld %s", tld.Name)
 	}
-	r.putFollowing(tld, &registry.Following{Since: r.now})
+	r.putMirroring(tld, &registry.Following{Since: r.now})
 	r.tldChanged(tld, nil)
 	return OK(), nil
 }
 
-func (r *Context) putFollowing(tld *registry.TLD, state *registry.Following) {
+func (r *Context) putMirroring(tld *registry.TLD, state *registry.Following) {
 	next := *tld
 	if next.Following = state; state == nil {
 		next.FollowedUntil = r.now
@@ -46,8 +46,8 @@ func (r *Context) putFollowing(tld *registry.TLD, state *registry.Following) {
 	r.tx.PutTLD(&next)
 }
 
-// FollowingTLD returns the TLD of the name, or a refusal unless it follows another registry.
-func FollowingTLD(tx *store.ReadTx, name string) (*registry.TLD, error) {
+// MirrorTLD returns the TLD of the name, or a refusal unless it follows another registry.
+func MirrorTLD(tx *store.ReadTx, name string) (*registry.TLD, error) {
 	switch tld, found := tx.TLD(registry.DomainName(name)); {
 	case !found:
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "tld", name, "there is no such TLD")
@@ -64,7 +64,7 @@ func errOtherRun(tld *registry.TLD) error {
 
 // importRun begins or ends an import. One that begins takes the place of any that has not ended.
 func (r *Context) importRun(c *fsmpb.ImportRun) (*fsmpb.Result, error) {
-	tld, err := FollowingTLD(&r.tx.ReadTx, c.GetTld())
+	tld, err := MirrorTLD(&r.tx.ReadTx, c.GetTld())
 	if err != nil {
 		return nil, err
 	}
@@ -81,13 +81,13 @@ func (r *Context) importRun(c *fsmpb.ImportRun) (*fsmpb.Result, error) {
 	default:
 		state.Run, state.RunAsOf, state.Deposit = c.GetRun(), asOf, c.GetContinues()
 	}
-	r.putFollowing(tld, &state)
+	r.putMirroring(tld, &state)
 	return OK(), nil
 }
 
 // importFinish does no work for each name: ticks deal with those that are overdue.
 func (r *Context) importFinish(c *fsmpb.ImportFinish) (*fsmpb.Result, error) {
-	tld, err := FollowingTLD(&r.tx.ReadTx, c.GetTld())
+	tld, err := MirrorTLD(&r.tx.ReadTx, c.GetTld())
 	switch {
 	case err != nil:
 		return nil, err
@@ -97,29 +97,29 @@ func (r *Context) importFinish(c *fsmpb.ImportFinish) (*fsmpb.Result, error) {
 	case !tld.Following.RunAsOf.IsZero():
 		return nil, Refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "the last import has not ended, so the data are partly old: wait for it, or run it again")
 	}
-	r.putFollowing(tld, nil)
-	r.endFollowing(tld)
+	r.putMirroring(tld, nil)
+	r.endMirroring(tld)
 	return OK(), nil
 }
 
-// endFollowing has ticks clear up after a TLD that goes live or is removed.
-func (r *Context) endFollowing(tld *registry.TLD) {
+// endMirroring has ticks clear up after a TLD that goes live or is removed.
+func (r *Context) endMirroring(tld *registry.TLD) {
 	if tld.IsFollowing() {
-		r.tx.PutTask(store.TaskFollowed, string(tld.Name), "")
+		r.tx.PutTask(store.TaskMirrored, string(tld.Name), "")
 		r.tx.PutTask(store.TaskThaw, "", "")
 	}
 }
 
-func (r *Context) forgetFollowed() {
-	task, found := r.tx.FirstTask(store.TaskFollowed)
+func (r *Context) forgetMirrored() {
+	task, found := r.tx.FirstTask(store.TaskMirrored)
 	if !found {
 		return
 	}
-	if cursor := r.tx.ForgetFollowed(registry.DomainName(task.Subject), task.Cursor, r.Bound(forgetFollowedStep)); cursor != "" {
-		r.tx.PutTask(store.TaskFollowed, task.Subject, cursor)
+	if cursor := r.tx.ForgetMirrored(registry.DomainName(task.Subject), task.Cursor, r.Bound(forgetMirroredStep)); cursor != "" {
+		r.tx.PutTask(store.TaskMirrored, task.Subject, cursor)
 		return
 	}
-	r.tx.EndTask(store.TaskFollowed, task.Subject)
+	r.tx.EndTask(store.TaskMirrored, task.Subject)
 }
 
 // takeOverOverdue treats a name that fell due while its TLD followed as if it were imported now, so

@@ -10,14 +10,14 @@ import (
 // Ten that came earlier wait for the one of another party, and whoever gives up delays nobody.
 func TestTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		turns := NewTurns(1)
-		if err := turns.Take(t.Context(), "first"); err != nil {
+		turns := NewSemaphore(1)
+		if err := turns.Acquire(t.Context(), "first"); err != nil {
 			t.Fatal(err)
 		}
 		served := make(chan string, 20)
 		wait := func(ctx context.Context, party string) {
 			go func() {
-				if err := turns.Take(ctx, party); err != nil {
+				if err := turns.Acquire(ctx, party); err != nil {
 					served <- err.Error()
 					return
 				}

@@ -60,19 +60,19 @@ func (s *Summary) followingText() string {
 	return text
 }
 
-// comparesHeldZone reports whether the new zone is read from the registry after the import, rather
+// comparesStoredZone reports whether the new zone is read from the registry after the import, rather
 // than worked out from the files.
-func (m *importer) comparesHeldZone() bool {
-	return m.follow != nil && !m.DryRun && m.summary.Zone != nil && m.summary.Zone.TLD == m.follow.tld.Name
+func (m *importer) comparesStoredZone() bool {
+	return m.sendMirror != nil && !m.DryRun && m.summary.Zone != nil && m.summary.Zone.TLD == m.sendMirror.tld.Name
 }
 
-func (m *importer) readHeldZone() error {
-	if !m.comparesHeldZone() {
+func (m *importer) readStoredZone() error {
+	if !m.comparesStoredZone() {
 		return nil
 	}
 	for _, list := range []followed.List{followed.Delegations, followed.Glue} {
 		err := m.eachPage(followed.Request{List: list}, func(lines []string) {
-			scanner := zone.NewScanner(strings.NewReader(strings.Join(lines, "\n")+"\n"), m.follow.tld.Name)
+			scanner := zone.NewScanner(strings.NewReader(strings.Join(lines, "\n")+"\n"), m.sendMirror.tld.Name)
 			record, err := scanner.Next()
 			for ; err == nil; record, err = scanner.Next() {
 				m.noteZoneRecord(record, inNewZone)

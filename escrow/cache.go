@@ -12,12 +12,12 @@ import (
 	"cadastre/registry/policy"
 )
 
-// Memory keeps the totals of each TLD's latest deposit. With them a differential deposit reads only
+// Cache keeps the totals of each TLD's latest deposit. With them a differential deposit reads only
 // the objects that changed since; without, it has to read all objects to count them. The deposit is
-// the same either way. A Memory is for one state, and its zero value is empty.
-type Memory struct {
+// the same either way. A Cache is for one state, and its zero value is empty.
+type Cache struct {
 	mu     sync.Mutex // guards latest
-	latest map[memoKey]*memo
+	latest map[memoKey]*cachedTotals
 }
 
 type memoKey struct {
@@ -25,8 +25,8 @@ type memoKey struct {
 	allRegistrars bool
 }
 
-// memo is what is kept of a deposit. It never changes.
-type memo struct {
+// cachedTotals is what is kept of a deposit. It never changes.
+type cachedTotals struct {
 	watermark time.Time
 	// applied is the last entry of the state from which the deposit was written.
 	applied   uint64
@@ -35,14 +35,14 @@ type memo struct {
 	timetable *timetable
 }
 
-// isRemembered reports whether the deposit is one of a series. Only a walk over all objects tells
+// isCached reports whether the deposit is one of a series. Only a walk over all objects tells
 // what a deposit of the present says about those that nobody uses.
-func (r *Request) isRemembered() bool {
-	return r.Memory != nil && !r.At.IsZero() && r.scope() == ScopeWhole
+func (r *Request) isCached() bool {
+	return r.Cache != nil && !r.At.IsZero() && r.scope() == ScopeWhole
 }
 
-// recall returns the memo from which the totals of a deposit follow, nil if there is none.
-func (m *Memory) recall(c *content) *memo {
+// get returns the cachedTotals from which the totals of a deposit follow, nil if there is none.
+func (m *Cache) get(c *content) *cachedTotals {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	known := m.latest[memoKey{c.tld.Name, c.request.AllRegistrars}]
@@ -52,15 +52,15 @@ func (m *Memory) recall(c *content) *memo {
 	return known
 }
 
-// remember keeps the totals of a deposit that was written, unless it has those of a later one.
-func (m *Memory) remember(c *content) {
+// put keeps the totals of a deposit that was written, unless it has those of a later one.
+func (m *Cache) put(c *content) {
 	applied, _ := c.tx.Applied()
-	next := &memo{watermark: c.watermark, applied: applied, rules: c.rules(), totals: c.ofObjects, timetable: c.timetable}
+	next := &cachedTotals{watermark: c.watermark, applied: applied, rules: c.rules(), totals: c.ofObjects, timetable: c.timetable}
 	key := memoKey{c.tld.Name, c.request.AllRegistrars}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.latest == nil {
-		m.latest = map[memoKey]*memo{}
+		m.latest = map[memoKey]*cachedTotals{}
 	}
 	if known := m.latest[key]; known == nil || !known.watermark.After(next.watermark) {
 		m.latest[key] = next

@@ -8,30 +8,30 @@ import (
 	"cadastre/store"
 )
 
-func ErrFollowing(tld registry.DomainName) error {
+func ErrMirror(tld registry.DomainName) error {
 	return Refuse(registry.CodeStatusProhibits, "tld", string(tld), "the TLD is a copy that follows another registry: make the change there")
 }
 
-func isAnyFollowing(tx *store.ReadTx) bool {
+func hasMirrorTLD(tx *store.ReadTx) bool {
 	return slices.ContainsFunc(tx.TLDs(), (*registry.TLD).IsFollowing)
 }
 
 // IsDecidedElsewhere reports whether a proposal is the copy of a request that waits in another registry.
 func (rules *Rules) IsDecidedElsewhere(tx *store.ReadTx, p *registry.Proposal) bool {
-	if p.Group != registry.ApproveRegistration || !isAnyFollowing(tx) {
+	if p.Group != registry.ApproveRegistration || !hasMirrorTLD(tx) {
 		return false
 	}
 	tld, _ := tldOf(tx, rules.Proposed(p))
-	return tx.IsFollowing(tld)
+	return tx.IsMirror(tld)
 }
 
 // requireLiveTLD refuses a registrar's command about a following TLD.
 func (r *Context) requireLiveTLD(command Command, from Senders) error {
-	if from&FromSuspended != 0 || !isAnyFollowing(&r.tx.ReadTx) {
+	if from&FromSuspended != 0 || !hasMirrorTLD(&r.tx.ReadTx) {
 		return nil
 	}
-	if tld, _ := r.tldOfCommand(command); r.tx.IsFollowing(tld) {
-		return ErrFollowing(tld)
+	if tld, _ := r.tldOfCommand(command); r.tx.IsMirror(tld) {
+		return ErrMirror(tld)
 	}
 	return nil
 }
@@ -39,7 +39,7 @@ func (r *Context) requireLiveTLD(command Command, from Senders) error {
 // requireNotMirrored refuses a change of what belongs to a following TLD. No differential deposit
 // would take it back.
 func (r *Context) requireNotMirrored(c change) error {
-	if !isAnyFollowing(&r.tx.ReadTx) {
+	if !hasMirrorTLD(&r.tx.ReadTx) {
 		return nil
 	}
 	var tld registry.DomainName
@@ -51,36 +51,36 @@ func (r *Context) requireNotMirrored(c change) error {
 		}
 	case *hostChange:
 		for _, host := range []*registry.Host{c.old, c.next} {
-			if host != nil && r.tx.IsFollowing(host.Superordinate.Parent()) && (r.party != ByImport || c.old != nil) {
-				return ErrFollowing(host.Superordinate.Parent())
+			if host != nil && r.tx.IsMirror(host.Superordinate.Parent()) && (r.party != ByImport || c.old != nil) {
+				return ErrMirror(host.Superordinate.Parent())
 			}
 		}
 		if c.old == nil {
-			tld = r.onlyFollowingTLD()
+			tld = r.onlyMirrorTLD()
 		} else if r.party != ByImport {
 			tld = mirroringTLD(&r.tx.ReadTx, hostLink(c.old), string(c.old.Name), c.old.ROID)
 		}
 	case *contactChange:
 		if c.old == nil {
-			tld = r.onlyFollowingTLD()
+			tld = r.onlyMirrorTLD()
 		} else if r.party == byRegistrar { // staff must be able to erase it
 			tld = ContactsMirroringTLD(&r.tx.ReadTx, c.old)
 		}
 	}
-	if r.tx.IsFollowing(tld) {
-		return ErrFollowing(tld)
+	if r.tx.IsMirror(tld) {
+		return ErrMirror(tld)
 	}
 	return nil
 }
 
-// onlyFollowingTLD returns a TLD of the acting registrar if all of them follow, else "". A host or
+// onlyMirrorTLD returns a TLD of the acting registrar if all of them follow, else "". A host or
 // contact that it created would only take the name from one that the source may bring.
-func (r *Context) onlyFollowingTLD() registry.DomainName {
+func (r *Context) onlyMirrorTLD() registry.DomainName {
 	if r.party != byRegistrar {
 		return ""
 	}
 	registrar, found := r.tx.Registrar(r.RegistrarID())
-	if !found || len(registrar.TLDs) == 0 || slices.ContainsFunc(registrar.TLDs, func(tld registry.DomainName) bool { return !r.tx.IsFollowing(tld) }) {
+	if !found || len(registrar.TLDs) == 0 || slices.ContainsFunc(registrar.TLDs, func(tld registry.DomainName) bool { return !r.tx.IsMirror(tld) }) {
 		return ""
 	}
 	return registrar.TLDs[0]
@@ -111,7 +111,7 @@ func mayHaveLiveUser(tx *store.ReadTx, link registry.ObjectLink) (may bool) {
 	users := 0
 	tx.EachUser(link, func(name registry.DomainName) bool {
 		users++
-		may = users > MaxAffected || !tx.IsFollowing(name.Parent())
+		may = users > MaxAffected || !tx.IsMirror(name.Parent())
 		return !may
 	})
 	return may
