@@ -150,6 +150,10 @@ func bookReversal(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *stor
 	if earlier, isReversed := ctx.Tx().ReversalOf(undone.Number); isReversed {
 		return core.Refuse(registry.CodeObjectExists, "row", value, "the row is already reversed by row %d", earlier)
 	}
+	if _, isKnown := ctx.Tx().PaymentRequest(undone.Request); undone.Request != "" && !isKnown && ctx.Has(registry.LevelReversalNeedsRequest) {
+		return core.Refuse(registry.CodeStatusProhibits, "row", value,
+			"its payment request %s is forgotten, so nothing tells whose money this is; book the amount on a present request of the customer", undone.Request)
+	}
 	switch {
 	case !undone.IsReversible():
 		return core.Refuse(registry.CodeParameterPolicy, "row", value, "only payments, fees, and credits without a credit note can be reversed; correct this %s with a credit or a fee", undone.Kind)

@@ -172,3 +172,18 @@ func TestReturnedPaymentOfACustomerIsNotTheHouseRegistrars(t *testing.T) {
 	check(t, s.staff("billing_decide", assign, request))
 	s.wantRequest(request, "unpaid due 12.10 left -12.10, 10.00+2.10")
 }
+
+func TestNoPaymentOfAForgottenRequestIsReversed(t *testing.T) {
+	s := newShop(t, "one")
+	request := s.asks("one")
+	s.pays(500, request)
+	check(t, s.staff("billing_book", `"registrar": %q, "kind": "payment", "amount_minor": -500`, request))
+	var repayment uint64
+	s.view(func(tx *store.ReadTx) error {
+		repayment = tx.RequestPayments(request)[1].Number
+		return nil
+	})
+	s.goTo("2026-06-01") // the request lapses
+	s.goTo("2029-01-01") // and is forgotten two years later
+	s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": "house", "kind": "reversal", "undoes": %d, "text": "Came back"`, repayment)), "is forgotten")
+}
