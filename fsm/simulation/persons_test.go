@@ -118,6 +118,12 @@ func (b *books) followPersons(e *event) {
 	if c := e.executed.GetContactErase(); c != nil {
 		b.enterErasure(e, c)
 	}
+	repeated := e.executed.GetErasureRepeat().GetErasure()
+	if slices.ContainsFunc(repeated.GetFields(), func(f *fsmpb.ErasedField) bool { return f.GetField() == "name" }) {
+		for _, p := range b.contact(registry.ROID(repeated.GetRoid())).persons { // also the earlier ones lose their names
+			b.persons[p].wasNameless = true
+		}
+	}
 }
 
 // enterErasure finds the persons of whom an erasure leaves no contact.
