@@ -8,5 +8,9 @@
 // package calls; and whether a node is still a member by the replicated state. Membership of the
 // Raft group has one source of truth, the Raft configuration: gossip never changes it.
 //
+// Some admin calls read what the node has. A follower therefore applies what any admin call has changed before it
+// answers, except for the batches of an import (await_applied.go). The leader ranks the voters by priority and
+// measured round trips, and hands over to a better one (placement.go).
+//
 // Start with forward.go.
 package cluster

@@ -24,5 +24,10 @@
 // materialised, as a checkpoint stream, only for a peer that lags behind the log, for a new
 // node, or for a backup.
 //
+// For a linearizable read a node asks the leader for an index, which the leader gives once a majority of the
+// voters have confirmed that they still follow it. A voter that asks counts as one of them (readindex.go). Entries
+// go to a distant node without waiting for earlier answers (pipeline.go). After a failure the voters stand for
+// election in the order in which the leader ranked them (contact.go).
+//
 // Start with node.go.
 package raftnode

@@ -6,6 +6,12 @@
 // times as much; the row cache saves 12 % of a create; the rows that views share give 1.4 to 1.8 times the look-ups,
 // and their shared snapshot 1.4 times.
 //
+// The past is compressed, not shortened. Each day, ticks move versions, postings and changes into blocks
+// (archive_pass.go). Reads and writes of rows find them there (archive.go), so no other code knows of blocks.
+//
+// A backup trusts no list. It reads the rows that a local log names (change_log.go) only if their changes lead
+// from the last backup's state hash to the present one. A write that bypasses the log costs a reading of all rows.
+//
 // Start with store.go.
 package store
 

@@ -55,7 +55,7 @@ test-full: test-program ## Run at their full sizes the tests of the packages tha
 # Which stories: a pattern for what follows TestStory in their names. Like PARTS, it is not taken from the environment.
 STORY := .
 
-# Stories wait half of the time, so four of a package run at once. The packages that take longest begin.
+# Stories also wait, so four of a package run at once. The packages that take longest begin.
 STORIES = -run '^TestStory.*($(STORY))' -parallel 4 ./test/e2e ./console ./api ./query/check ./test/dnslab ./test/faults ./zone/probe $(call packages-with,TestStory)
 
 .PHONY: test-stories

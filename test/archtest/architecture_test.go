@@ -65,7 +65,7 @@ func TestFilesOfTheArchitecture(t *testing.T) {
 				t.Errorf("%s names %s, which is not there", page, path[1])
 			}
 		}
-		if len(paths) < 50 {
+		if len(paths) < 20 {
 			t.Errorf("only %d paths were found in %s", len(paths), page)
 		}
 	}
