@@ -16,8 +16,8 @@ import (
 const (
 	// SaveRows is the number of new rows that are worth a new file: a start reads so many in a second.
 	SaveRows = 100_000
-	// savedFormat changes whenever the sums do. A file of another format is passed over.
-	savedFormat = 1
+	// savedFormat changes whenever the sums or their fields do. A file of another format is passed over.
+	savedFormat = 2
 )
 
 // saved is the content of the file, which follows its SHA-256.

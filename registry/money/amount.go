@@ -127,3 +127,19 @@ func (a Amount) Thousandths() int64 { return registry.InThousandths(a.minor) }
 
 // HundredthsText writes a exactly as a number of hundredths: 125 for 1.250, 125.5 for 1.255.
 func (a Amount) HundredthsText() string { return registry.HundredthsText(a.minor) }
+
+// MarshalText writes HundredthsText, so that an amount is not lost in JSON between processes of one
+// program. What people and clients read is formatted with its currency instead.
+func (a Amount) MarshalText() ([]byte, error) { return []byte(a.HundredthsText()), nil }
+
+// UnmarshalText reads what MarshalText writes.
+func (a *Amount) UnmarshalText(text []byte) (err error) {
+	a.minor, err = registry.ParseHundredths(string(text))
+	return err
+}
+
+// MarshalBinary is MarshalText for encoding/gob.
+func (a Amount) MarshalBinary() ([]byte, error) { return a.MarshalText() }
+
+// UnmarshalBinary is UnmarshalText for encoding/gob.
+func (a *Amount) UnmarshalBinary(data []byte) error { return a.UnmarshalText(data) }

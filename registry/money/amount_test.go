@@ -1,6 +1,7 @@
 package money_test
 
 import (
+	"encoding/json"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -29,6 +30,10 @@ func TestAmountsCalculateAsPlainThousandths(t *testing.T) {
 			if c.got != thousandths(c.want) || c.got.Thousandths() != c.want {
 				t.Errorf("%s gives %d thousandths, want %d", c.name, c.got.Thousandths(), c.want)
 			}
+		}
+		var again struct{ Amount money.Amount }
+		if text, err := json.Marshal(struct{ Amount money.Amount }{a}); err != nil || json.Unmarshal(text, &again) != nil || again.Amount != a {
+			t.Errorf("%d thousandths come back from %s as %d: %v", x, text, again.Amount.Thousandths(), err)
 		}
 		got := [...]bool{a.Less(b), a.Greater(b), a.IsZero(), a.IsPositive(), a.IsNegative(), a.Fits(registry.Hundredths), a.IsBetween(b.Neg(), b)}
 		if want := [...]bool{x < y, x > y, x == 0, x > 0, x < 0, x%10 == 0, -y <= x && x <= y}; got != want {
