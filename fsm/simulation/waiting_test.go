@@ -51,7 +51,8 @@ func (b *books) gainsWhatWasSeen(e *event, t *touch, seen *state) {
 		if slices.Contains(had.NameServerNames(), server) || !namesInCommand(e, string(server)) {
 			continue
 		}
-		if then, now := seen.host(server), e.was.host(server); then != nil && now != nil {
+		// A TLD with host attributes delegates to names, whichever host objects of other TLDs have them.
+		if then, now := seen.host(server), e.was.host(server); then != nil && now != nil && !e.is.policyOf(t.next.Name).HostAttributes {
 			b.require(e, then.ROID == now.ROID && slices.Equal(then.Addresses, now.Addresses), versions, "%s leads elsewhere than was proposed", server)
 		}
 		if then, now := seen.above(server), e.was.above(server); then != nil && now != nil {
