@@ -250,6 +250,10 @@ func keysInSource(t *testing.T, prefix, tag, path string) (lines []string) {
 			add(n.Key)
 		case *ast.IndexExpr:
 			add(n.Index)
+		case *ast.SelectorExpr:
+			if n.Sel.Name == "CommitAndPrint" { // which adds its own keys to the document
+				lines = append(lines, keysInSource(t, prefix, tag, "cli/commit.go")...)
+			}
 		}
 		return true
 	})

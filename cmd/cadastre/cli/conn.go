@@ -230,19 +230,6 @@ func Call[Request, Response any](cmd *cobra.Command, f *ConnFlags,
 	return response, err
 }
 
-// CommitAndPrint connects, commits the command and prints the text, or for --json the document, to
-// which it adds "raft_index".
-func (f *ConnFlags) CommitAndPrint(a *App, cmd *cobra.Command, command *fsmpb.Command, document map[string]any, text string) error {
-	return f.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
-		result, err := client.Commit(ctx, command)
-		if err != nil {
-			return err
-		}
-		document["raft_index"] = result.GetIndex()
-		return a.PrintResult(document, text)
-	})
-}
-
 // NextChunk returns the next piece of an answer whose last piece says that it is the last.
 func NextChunk[T any](stream grpc.ServerStreamingClient[T]) (*T, error) {
 	chunk, err := stream.Recv()
