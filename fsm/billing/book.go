@@ -150,10 +150,6 @@ func bookReversal(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *stor
 	if earlier, isReversed := ctx.Tx().ReversalOf(undone.Number); isReversed {
 		return core.Refuse(registry.CodeObjectExists, "row", value, "the row is already reversed by row %d", earlier)
 	}
-	if _, isKnown := ctx.Tx().PaymentRequest(undone.Request); undone.Request != "" && !isKnown && ctx.Has(registry.LevelReversalNeedsRequest) {
-		return core.Refuse(registry.CodeStatusProhibits, "row", value,
-			"its payment request %s is forgotten, so nothing tells whose money this is; book the amount on a present request of the customer", undone.Request)
-	}
 	switch {
 	case !undone.IsReversible():
 		return core.Refuse(registry.CodeParameterPolicy, "row", value, "only payments, fees, and credits without a credit note can be reversed; correct this %s with a credit or a fee", undone.Kind)
@@ -162,6 +158,10 @@ func bookReversal(ctx *core.Context, from payer, c *fsmpb.BillingBook, row *stor
 	case c.GetCurrency() != "" && c.GetCurrency() != undone.Currency, c.GetAmountMinor() != 0 && money.Of(c.GetAmountMinor()) != undone.Amount:
 		return core.Refuse(registry.CodeParameterPolicy, "amount", registry.FormatAmount(c.GetAmountMinor(), undone.Currency),
 			"a reversal undoes the whole row, which is of %s %s", undone.Amount.Format(undone.Currency), undone.Currency)
+	}
+	if _, isKnown := ctx.Tx().PaymentRequest(undone.Request); undone.Request != "" && !isKnown && ctx.Has(registry.LevelReversalNeedsRequest) {
+		return core.Refuse(registry.CodeStatusProhibits, "row", value,
+			"its payment request %s is forgotten, so nothing tells whose money this is; book the amount on a present request of the customer", undone.Request)
 	}
 	if undone.Kind == store.LedgerFee {
 		left, invoice := ctx.Tx().Unreturned(registry.RegistrarID(c.GetRegistrar()), undone.Currency, ctx.Tx().Calendar().MonthOf(undone.At))
