@@ -38,8 +38,8 @@ func (r *Context) domainCreate(c *fsmpb.DomainCreate, paid *Paid) (*fsmpb.Result
 	r.queueLordn(domain, time.Time{})
 	r.spendToken(o.token, domain.Name)
 	r.setDelegation(nil, domain)
-	if tld.Policy.SacrificialDomain != "" {
-		r.returnHosts(domain) // only below feature level 5
+	if !r.Has(registry.LevelHostReturnByOrder) && tld.Policy.SacrificialDomain != "" {
+		r.returnHosts(domain)
 	}
 	r.adoptHosts(domain)
 	result := r.createdResult(domain.ROID)

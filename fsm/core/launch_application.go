@@ -164,7 +164,7 @@ func (r *Context) allocate(a *registry.Application) error {
 	r.countAdd(&domain)
 	r.queueLordn(&domain, a.Domain.CreatedAt)
 	r.setDelegation(nil, &domain)
-	if tld.Policy.SacrificialDomain != "" {
+	if !r.Has(registry.LevelHostReturnByOrder) && tld.Policy.SacrificialDomain != "" {
 		r.returnHosts(&domain)
 	}
 	r.adoptHosts(&domain)

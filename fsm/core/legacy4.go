@@ -16,9 +16,6 @@ import (
 // returnHosts has the hosts of a domain come back that its registrar left behind when the
 // domain was purged, below registry.LevelHostReturnByOrder.
 func (r *Context) returnHosts(d *registry.Domain) {
-	if r.Has(registry.LevelHostReturnByOrder) {
-		return
-	}
 	for _, name := range r.tx.MovedHosts(d.Name) {
 		if host, found := r.tx.Host(name); found && host.Sponsor == d.Sponsor {
 			r.tx.PutTask(store.TaskHostReturn, string(name), "")
