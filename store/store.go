@@ -1,16 +1,18 @@
-// Package store is the on-disk state of a node: typed tables and indexes over Pebble. The
-// Raft log is the durable log, so commits here are not synced; every batch carries the
-// applied index, and a crash leaves a prefix of the applied batches. Only fsm writes.
+// Package store is the on-disk state of a node: typed tables and indexes over Pebble. The Raft log
+// is the durable log, so commits here are not synced; every batch carries the applied index, and a
+// crash leaves a prefix of the applied batches. Only fsm writes.
 //
-// What is kept in memory, with its measured gain in processor time: without the filter of keys a create among 400 000 names costs four
-// times as much; the row cache saves 12 % of a create; the rows that views share give 1.4 to 1.8 times the look-ups,
-// and their shared snapshot 1.4 times.
+// What is kept in memory, with its measured gain in processor time: without the filter of keys a
+// create among 400 000 names costs four times as much; the row cache saves 12 % of a create; the
+// rows that views share give 1.4 to 1.8 times the look-ups, and their shared snapshot 1.4 times.
 //
-// The past is compressed, not shortened. Each day, ticks move versions, postings and changes into blocks
-// (archive_pass.go). Reads and writes of rows find them there (archive.go), so no other code knows of blocks.
+// The past is compressed, not shortened. Each day, ticks move versions, postings and changes into
+// blocks (archive_pass.go). Reads and writes of rows find them there (archive.go), so no other code
+// knows of blocks.
 //
-// A backup trusts no list. It reads the rows that a local log names (change_log.go) only if their changes lead
-// from the last backup's state hash to the present one. A write that bypasses the log costs a reading of all rows.
+// A backup trusts no list. It reads the rows that a local log names (change_log.go) only if their
+// changes lead from the last backup's state hash to the present one. A write that bypasses the log
+// costs a reading of all rows.
 //
 // Start with store.go.
 package store

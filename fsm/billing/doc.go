@@ -1,28 +1,33 @@
-// Package billing keeps the books: payments, bank statements, the closing of months, tax and invoices.
+// Package billing keeps the books: payments, bank statements, the closing of months, tax and
+// invoices.
 //
-// The core charges for names and posts those rows to the ledger. This package owns all else about money:
+// The core charges for names and posts those rows to the ledger. This package owns all else about
+// money:
 //
-//   - book.go: what staff book by hand, which is a payment, a fee, a credit or a reversal. by_hand.go compares it
-//     with what statements have brought.
-//   - bank.go: the import of a statement, and the payments that wait for a person. bank_twins.go finds a payment
-//     that may be booked already.
+//   - book.go: what staff book by hand, which is a payment, a fee, a credit or a reversal.
+//     by_hand.go compares it with what statements have brought.
+//   - bank.go: the import of a statement, and the payments that wait for a person. bank_twins.go
+//     finds a payment that may be booked already.
 //   - close.go: the closing of a month, which is this package's job. tax.go works out its tax.
 //   - invoice.go: numbers, credit notes, and the documents that a restore has lost.
-//   - settings.go and calendar.go: the registry's own details, and the days and months of the books.
+//   - settings.go and calendar.go: the registry's own details, and the days and months of the
+//     books.
 //
-// Tax belongs to the sale. A closing records what is left of a month's sales at each rate, and an undoing takes
-// the difference of the rounded tax on that, so the parts add up exactly. The books have their own calendar: its
-// offsets come with the settings, and a change of the time zone moves no past instant.
+// Tax belongs to the sale. A closing records what is left of a month's sales at each rate, and an
+// undoing takes the difference of the rounded tax on that, so the parts add up exactly. The books
+// have their own calendar: its offsets come with the settings, and a change of the time zone moves
+// no past instant.
 //
-// It uses the hooks RegistrarChanged, to book a deposit that comes with a registrar's details, Restored, to stop
-// invoices until staff have confirmed their numbers, and LevelRaised. What concerns a direct customer it leaves to
-// [Customers] (payer.go).
+// It uses the hooks RegistrarChanged, to book a deposit that comes with a registrar's details and
+// to let a closing go on that waits for them, Restored, to stop invoices until staff have confirmed
+// their numbers, and LevelRaised. What concerns a direct customer it leaves to [Customers]
+// (payer.go).
 //
-// To add a rule, find the command's row in commands.go. The first function there checks what can be said without
-// the state, and the second applies the command and returns core.Refuse to refuse it. Old logs must replay as they
-// did, so give the rule a constant in registry/feature_level8.go and apply it only if ctx.Has that level. The
-// tests send commands through the whole machine: see fsm/billing_test.go, and run go test -short -run Billing
-// ./fsm.
+// To add a rule, find the command's row in commands.go. The first function there checks what can be
+// said without the state, and the second applies the command and returns core.Refuse to refuse it.
+// Old logs must replay as they did, so give the rule a constant in registry/feature_level8.go and
+// apply it only if ctx.Has that level. The tests send commands through the whole machine: add yours
+// to fsm/billing_test.go, and run it with go test -run NAME ./fsm.
 //
 // Start with book.go.
 package billing

@@ -10,7 +10,7 @@ import (
 type Hooks struct {
 	// PolicyChanging may refuse the next policy of a TLD, before the core looks at its currency and its own names.
 	PolicyChanging func(ctx *Context, old, next *registry.TLD) error
-	// TLDChanging is the last that may refuse a TLD. old is nil for a new one, and next is nil if staff begin to remove it with its names.
+	// TLDChanging may refuse a TLD that is about to be written. old is nil for a new one, and next is nil if staff begin to remove it with its names.
 	TLDChanging func(ctx *Context, old, next *registry.TLD) error
 	// TLDChanged comes after a TLD is written. old is nil for a new one, and next is nil if the registry no longer runs it:
 	// it is removed, or mirrors another registry from now on.
@@ -36,10 +36,10 @@ type Hooks struct {
 	Restored func(ctx *Context)
 	// LevelRaised comes as soon as the new feature level holds.
 	LevelRaised func(ctx *Context, formerLevel uint32)
-	// KeepName is asked before time deletes a name or ends its redemption period. It changes nothing, and
+	// KeepName is asked before time deletes a name or ends its redemption period. It writes nothing, and
 	// returns nil or what the core does instead.
 	KeepName func(ctx *Context, tld *registry.TLD, d *registry.Domain) func()
-	// ContactOrder is asked whether a contact may give a command for the house registrar. It changes nothing, and returns
+	// ContactOrder is asked whether a contact may give a command for the house registrar. It writes nothing, and returns
 	// nil for no, or what the core calls once the command has succeeded.
 	ContactOrder func(ctx *Context, house *registry.Registrar, by registry.ContactID, command Command) func(*fsmpb.Result)
 }

@@ -129,7 +129,7 @@ func rules() []rule {
 		{"admin/diagnose", with(machine, "zone", "registry/policy/document", "cluster/clusterpb", "query/disclose", "query/namestate"), "a name has the same explanation on the command line and in the console"},
 		{"admin/plans", with(machine, "cluster/clusterpb"), "a plan reads the same on the command line, in the console and in the API"},
 		{"admin/jsondoc", with(machine, "admin/plans", "cluster/clusterpb", "admin/diagnose", "query/events", "query/history"), "programs get the same shapes from the command line and from the API"},
-		{"admin/calendar", []string{"registry"}, "the console shows a rehearsal's report without bringing the rehearsal along"},
+		{"admin/calendar", []string{"registry", "registry/money"}, "the console shows a rehearsal's report without bringing the rehearsal along"},
 		{
 			"admin/rehearsal",
 			with(machine, "raftnode", "zone", "zone/dnssec", "zone/publisher", "query/check", "registry/policy/document", "admin/calendar",

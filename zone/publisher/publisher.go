@@ -1,10 +1,10 @@
-// Package publisher holds the leader's loops: one turns names whose publication is
-// outdated into zone publications, the other lets time-driven work happen by ticks. Both
-// go on from the replicated state, so a new leader needs nothing from the old one.
+// Package publisher holds the leader's loops: one turns names whose publication is outdated into
+// zone publications, the other lets time-driven work happen by ticks. Both go on from the
+// replicated state, so a new leader needs nothing from the old one.
 //
-// While registrars send changes, the leader times its ticks, spreads each over as many entries as one budget for
-// all jobs requires, and rests between them (tick_budget.go). The entries name their part, so Apply reads no
-// clock.
+// While registrars send changes, the leader times its ticks, spreads each over as many entries as
+// one budget for all jobs requires, and rests between them (tick_budget.go). The entries name their
+// part, so Apply reads no clock.
 //
 // Start with publisher.go.
 package publisher
