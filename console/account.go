@@ -176,7 +176,7 @@ func (page *accountView) readNames(req *request, tx *store.ReadTx) (sum uint64) 
 
 // accountMessages returns the balance and how long it will last, as text.
 func (req *request) accountMessages(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) (title, subtitle string) {
-	title, subtitle = formatMoney(money.Of(a.BalanceMinor), r.Currency), "Nothing was spent lately."
+	title, subtitle = formatMoney(a.Balance, r.Currency), "Nothing was spent lately."
 	account, _ := r.Account(r.Currency)
 	left, tax := tx.Spendable(r, account, money.Amount{})
 	dailySpend := a.DailySpend(req.now)

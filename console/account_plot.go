@@ -43,7 +43,7 @@ func plotBalance(r *registry.Registrar, a *ledger.Account, spendable money.Amoun
 	if dailySpend.IsPositive() {
 		ahead = min(ahead, daysCovered(spendable.AtLeastZero(), dailySpend))
 	}
-	expected := money.Of(a.BalanceMinor).Minus(dailySpend.Times(ahead))
+	expected := a.Balance.Minus(dailySpend.Times(ahead))
 	least, most := money.Min(balances[0], balances...), money.Max(balances[0], balances...)
 	low := -roundBalanceUp(-money.Min(money.Amount{}, least, expected).Hundredths())
 	high := roundBalanceUp(money.Max(money.Of(100_00), most, money.Of(r.LowBalanceMinor)).Hundredths())
@@ -54,7 +54,7 @@ func plotBalance(r *registry.Registrar, a *ledger.Account, spendable money.Amoun
 	short := func(amount money.Amount) string { return shortAmount(amount, r.Currency) }
 	p := &balancePlot{
 		Label: fmt.Sprintf("Balance since %s: between %s and %s %s, %s now",
-			formatDay(first), short(least), short(most), r.Currency, short(money.Of(a.BalanceMinor))),
+			formatDay(first), short(least), short(most), r.Currency, short(a.Balance)),
 		Today: x(balancePastDays), Weeks: table{Label: "Balance by week", Columns: []column{{Label: "Day"}, {Label: "Balance", Right: true}}},
 	}
 	var points []string

@@ -33,7 +33,7 @@ func (a *Account) Closing(day time.Time) money.Amount {
 			return d.Opening
 		}
 	}
-	return money.Of(a.BalanceMinor)
+	return a.Balance
 }
 
 // DailySpend returns the average spending per day; for a younger account, since its first
@@ -71,7 +71,7 @@ func (a *Account) After(tx *store.ReadTx, number uint64, fn func(*report.Entry) 
 // false. With a kind other than 0 it leaves out the stretches that have none of it.
 func (a *Account) Before(tx *store.ReadTx, number uint64, kind store.LedgerKind, fn func(*report.Entry) bool) {
 	for i, goOn := a.markAfter(number), true; i >= 0 && goOn; i-- {
-		from, end := mark{a.Last, money.Of(a.BalanceMinor), a.kinds}, uint64(0)
+		from, end := mark{a.Last, a.Balance, a.kinds}, uint64(0)
 		if i < len(a.marks) {
 			from = a.marks[i]
 		}

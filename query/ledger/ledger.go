@@ -61,13 +61,13 @@ type accountKey struct {
 // Account is a registrar's account as of its row Last.
 type Account struct {
 	accountKey
-	Last         uint64
-	BalanceMinor int64
-	Months       []Month
-	Days         []Day
-	marks        []mark
-	rows         int
-	kinds        uint64 // since the last mark
+	Last    uint64
+	Balance money.Amount
+	Months  []Month
+	Days    []Day
+	marks   []mark
+	rows    int
+	kinds   uint64 // since the last mark
 }
 
 // Ledger holds the accounts of all registrars. The zero value has read nothing.
@@ -177,14 +177,14 @@ func (a *Account) change(row *store.LedgerRow) money.Amount {
 
 func (a *Account) add(row *store.LedgerRow, in registry.Month) {
 	if day := row.At.Truncate(24 * time.Hour); len(a.Days) == 0 || day.After(a.Days[len(a.Days)-1].Begin) {
-		a.Days = append(a.Days[max(0, len(a.Days)+1-RetainedDays):], Day{Begin: day, Opening: money.Of(a.BalanceMinor)})
+		a.Days = append(a.Days[max(0, len(a.Days)+1-RetainedDays):], Day{Begin: day, Opening: a.Balance})
 	}
 	if len(a.Months) == 0 || in > a.Months[len(a.Months)-1].Month {
-		a.Months = append(a.Months, Month{Month: in, After: a.Last, Opening: money.Of(a.BalanceMinor)})
+		a.Months = append(a.Months, Month{Month: in, After: a.Last, Opening: a.Balance})
 	}
 	change, day, month := a.change(row), &a.Days[len(a.Days)-1], &a.Months[len(a.Months)-1]
-	a.Last, a.BalanceMinor = row.Number, money.Of(a.BalanceMinor).Plus(change).Minor()
-	day.Closing, month.Closing, month.Last = money.Of(a.BalanceMinor), money.Of(a.BalanceMinor), a.Last
+	a.Last, a.Balance = row.Number, a.Balance.Plus(change)
+	day.Closing, month.Closing, month.Last = a.Balance, a.Balance, a.Last
 	if !row.IsPayment() {
 		day.Spent = day.Spent.Minus(change)
 	}
@@ -195,6 +195,6 @@ func (a *Account) add(row *store.LedgerRow, in registry.Month) {
 	month.ByKind[row.Kind].Amount = month.ByKind[row.Kind].Amount.Plus(change)
 	a.kinds |= 1 << row.Kind
 	if a.rows++; a.rows%rowsPerMark == 0 {
-		a.marks, a.kinds = append(a.marks, mark{a.Last, money.Of(a.BalanceMinor), a.kinds}), 0
+		a.marks, a.kinds = append(a.marks, mark{a.Last, a.Balance, a.kinds}), 0
 	}
 }
