@@ -38,10 +38,11 @@ func (p *dueCursor) format(name registry.DomainName) string {
 // eachDue calls fn for the domains of all registrars to which something happens until a time, until
 // it returns false.
 func (req *request) eachDue(after string, until time.Time, fn func(*store.ReadTx, *registry.Domain, *dueCursor) bool) error {
-	p := &dueCursor{}
-	if _, err := fmt.Sscanf(cmp.Or(after, p.String()), "%d,%d,%d,%q", &p.atMs, &p.passed, &p.sum, &p.name); err != nil {
+	p, sumMinor := &dueCursor{}, int64(0)
+	if _, err := fmt.Sscanf(cmp.Or(after, p.String()), "%d,%d,%d,%q", &p.atMs, &p.passed, &sumMinor, &p.name); err != nil {
 		return invalid("after", "The address names no place in this list")
 	}
+	p.sum = money.Of(sumMinor)
 	skip, read := p.passed, 0
 	return req.view(func(tx *store.ReadTx) (stop error) {
 		tx.EachDueDomain(time.UnixMilli(p.atMs), p.name, func(at time.Time, name registry.DomainName) bool {
