@@ -183,7 +183,7 @@ func TestNoPaymentOfAForgottenRequestIsReversed(t *testing.T) {
 		repayment = tx.RequestPayments(request)[1].Number
 		return nil
 	})
-	s.goTo("2026-06-01") // the request lapses
-	s.goTo("2029-01-01") // and is forgotten two years later
+	s.goTo("2026-06-01", "2027-06-01", "2028-06-01") // the name is gone, and the request with it
+	s.goTo("2031-01-01")                             // it is forgotten two years later
 	s.wantIn(fmt.Sprint(s.staff("billing_book", `"registrar": "house", "kind": "reversal", "undoes": %d, "text": "Came back"`, repayment)), "is forgotten")
 }
