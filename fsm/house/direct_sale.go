@@ -96,9 +96,11 @@ func checkRequest(ctx *core.Context, p *registry.PaymentRequest) (hasSold bool) 
 		tellCustomer(ctx, p, registry.NoticePayment, p.Reference, commandPlace(ctx))
 	case p.BalanceMinor() < 0 && ctx.Now().Before(DebtDueAt(ctx.Read(), p)) && !IsOfFormerPerson(ctx.Read(), p):
 		tellCustomer(ctx, p, registry.NoticePayment, p.Reference, commandPlace(ctx))
-	case !isOpen && p.SpendableMinor() > 0 && !offerCredit(ctx, p) && (isPaid || wasOpen):
-		tellCustomer(ctx, p, registry.NoticeCredit, p.Reference, commandPlace(ctx))
-		offerRestores(ctx, p)
+	case !isOpen && p.SpendableMinor() > 0:
+		if isUsed := offerCredit(ctx, p); !isUsed && (isPaid || wasOpen) {
+			tellCustomer(ctx, p, registry.NoticeCredit, p.Reference, commandPlace(ctx))
+			offerRestores(ctx, p)
+		}
 	}
 	return hasSold
 }

@@ -205,8 +205,11 @@ func expirePortal(ctx *core.Context) bool {
 	now := ctx.Tx().LeaderNow()
 	ended := ctx.Tx().EndedPortalRequests(now, tickPortalLimit)
 	for _, request := range ended {
-		switch {
-		case postponeSiteRequest(ctx, request):
+		switch extra := postponement(ctx, request); {
+		case extra != 0:
+			next := *request
+			next.EndsAt = now.Add(extra) // it goes by the leader's clock, and freezes by registry time
+			ctx.Tx().PutPortalRequest(request, &next)
 		case request.State == registry.RequestWaiting:
 			endPortalRequest(ctx, request, registry.RequestLapsed, request.Contact)
 		default:
@@ -279,25 +282,19 @@ func checkPortalVerify(k *core.Checker, c *fsmpb.PortalVerify) {
 	checkSessionKey(k, c.GetSession())
 }
 
-// postponeSiteRequest keeps an application or an offer whose time is over from ending while nobody
-// can register or change its name, and for as long afterwards as a name could be renewed. It reports
-// whether it did. An applicant can follow the link at any time.
-func postponeSiteRequest(ctx *core.Context, request *registry.PortalRequest) bool {
+// postponement returns how much longer an application or an offer lasts whose time is over: while nobody
+// can register or change its name, and for as long afterwards as a name could be renewed. An applicant
+// can follow the link at any time.
+func postponement(ctx *core.Context, request *registry.PortalRequest) time.Duration {
 	needsRegistrar := request.Kind == registry.RequestApplication && request.State == registry.RequestWaiting ||
 		request.Kind == registry.RequestHandover && request.IsOpen()
 	if !needsRegistrar || !ctx.Has(registry.LevelSiteRequestsWait) {
-		return false
+		return 0
 	}
 	tld := request.Name.Parent()
 	extra := ctx.RenewableUntil(tld, ctx.Now()).Sub(ctx.Now())
 	if ctx.StandsStill(core.AllPeriods, &registry.Domain{TLD: tld}) {
 		extra = max(extra, core.Day)
 	}
-	if extra == 0 {
-		return false
-	}
-	next := *request
-	next.EndsAt = ctx.Tx().LeaderNow().Add(extra) // it goes by the leader's clock, and freezes by registry time
-	ctx.Tx().PutPortalRequest(request, &next)
-	return true
+	return extra
 }
