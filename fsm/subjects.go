@@ -11,7 +11,8 @@ import (
 	"cadastre/fsm/zone"
 )
 
-// allRules has the subjects in the order in which their hooks and jobs run. That order is part of the state machine.
+// allRules has the subjects in the order in which their hooks and jobs run. That order is part of
+// the state machine.
 var allRules = core.NewRules(
 	house.Subject(),
 	privacy.Subject(house.Customers{}),
@@ -21,7 +22,8 @@ var allRules = core.NewRules(
 	zone.Subject(),
 )
 
-// Rules returns the core with all subjects. Front ends ask it what they need to know of commands and jobs.
+// Rules returns the core with all subjects. Front ends ask it what they need to know of commands
+// and jobs.
 func Rules() *core.Rules { return allRules }
 
 // Lookup returns a command with what the state machine knows about its kind.

@@ -8,13 +8,16 @@ import (
 	"cadastre/store"
 )
 
-// Customers is what the books need to know of direct customers, whose money is on the house registrar's account.
+// Customers is what the books need to know of direct customers, whose money is on the house
+// registrar's account.
 type Customers interface {
 	// Repayable returns how much of a request's money can be paid back.
 	Repayable(tx *store.ReadTx, p *registry.PaymentRequest) money.Amount
-	// JoinsFormerMoney reports whether a new payment would lie on a request beside money of a former person.
+	// JoinsFormerMoney reports whether a new payment would lie on a request beside money of a former
+	// person.
 	JoinsFormerMoney(tx *store.ReadTx, p *registry.PaymentRequest, amount money.Amount) bool
-	// CountPayment adds a payment that is about to be posted to its request. isUndoing is set if it undoes another.
+	// CountPayment adds a payment that is about to be posted to its request. isUndoing is set if it
+	// undoes another.
 	CountPayment(ctx *core.Context, row *store.LedgerRow, isUndoing bool)
 	// Credit completes and issues the credit note for a customer's invoice, and the row that books it.
 	Credit(ctx *core.Context, books *store.Books, invoice, note *store.Invoice, row *store.LedgerRow) error
@@ -22,7 +25,8 @@ type Customers interface {
 	Recover(ctx *core.Context, books *store.Books, invoice *store.Invoice, c *fsmpb.RecoveredInvoice)
 }
 
-// payer is whose money a payment is: a registrar's, or that of a direct customer on the house registrar's account.
+// payer is whose money a payment is: a registrar's, or that of a direct customer on the house
+// registrar's account.
 type payer struct {
 	*registry.Registrar
 	// request is nil for a registrar's own money.
@@ -31,7 +35,8 @@ type payer struct {
 	customers Customers
 }
 
-// payerNamed finds a payer by the id of a registrar or by the reference of a request, which is too long for an id.
+// payerNamed finds a payer by the id of a registrar or by the reference of a request, which is too
+// long for an id.
 func payerNamed(tx *store.ReadTx, customers Customers, name string) (payer, error) {
 	id := registry.RegistrarID(name)
 	request, isRequest := tx.PaymentRequest(name)
@@ -63,7 +68,8 @@ func (p payer) name() registry.RegistrarID {
 	return registry.RegistrarID(p.request.Reference)
 }
 
-// requireAccount returns the account that takes the payer's money in a currency, which may be left out.
+// requireAccount returns the account that takes the payer's money in a currency, which may be left
+// out.
 func (p payer) requireAccount(currency string) (registry.Account, error) {
 	if p.request == nil {
 		return p.RequireAccount(currency)

@@ -9,7 +9,8 @@ import (
 
 // Subjects read the fields of the context through these methods, and cannot set them.
 
-// Tx returns the transaction. Domains, hosts and contacts are written through the gate instead, as by PutContact.
+// Tx returns the transaction. Domains, hosts and contacts are written through the gate instead, as
+// by PutContact.
 func (r *Context) Tx() *store.Tx { return r.tx }
 
 // Read returns the transaction for functions that only read.

@@ -8,18 +8,22 @@ import (
 // Hooks are the only way in which the core calls a subject. Each may be nil. They run in the order of
 // the subjects, up to the first that returns an error or an answer.
 type Hooks struct {
-	// PolicyChanging may refuse the next policy of a TLD, before the core looks at its currency and its own names.
+	// PolicyChanging may refuse the next policy of a TLD, before the core looks at its currency and
+	// its own names.
 	PolicyChanging func(ctx *Context, old, next *registry.TLD) error
-	// TLDChanging may refuse a TLD that is about to be written. old is nil for a new one, and next is nil if staff begin to remove it with its names.
+	// TLDChanging may refuse a TLD that is about to be written. old is nil for a new one, and next is
+	// nil if staff begin to remove it with its names.
 	TLDChanging func(ctx *Context, old, next *registry.TLD) error
-	// TLDChanged comes after a TLD is written. old is nil for a new one, and next is nil if the registry no longer runs it:
-	// it is removed, or mirrors another registry from now on.
+	// TLDChanged comes after a TLD is written. old is nil for a new one, and next is nil if the
+	// registry no longer runs it: it is removed, or mirrors another registry from now on.
 	TLDChanged func(ctx *Context, old, next *registry.TLD)
 	// RegistrarChanging may refuse an update of a registrar.
 	RegistrarChanging func(ctx *Context, old, next *registry.Registrar) error
-	// RegistrarChanged comes after a registrar is written, and may still refuse. For a new one, the update has only its first deposit.
+	// RegistrarChanged comes after a registrar is written, and may still refuse. For a new one, the
+	// update has only its first deposit.
 	RegistrarChanged func(ctx *Context, next *registry.Registrar, update *fsmpb.RegistrarUpdate) error
-	// DomainChanged comes after each write of a domain. old is nil for a new one, and next is nil for one that is removed.
+	// DomainChanged comes after each write of a domain. old is nil for a new one, and next is nil for
+	// one that is removed.
 	DomainChanged func(ctx *Context, old, next *registry.Domain, on Occasion)
 	// ContactChanged comes after an update of a contact, unless an import or an erasure made it.
 	ContactChanged func(ctx *Context, old, next *registry.Contact)
@@ -27,10 +31,11 @@ type Hooks struct {
 	ReviewEnded func(ctx *Context, d *registry.Domain, isGranted bool)
 	// OfferEnded comes before the core deletes a holder's offer of her name that has become void.
 	OfferEnded func(ctx *Context, offer *registry.PortalRequest)
-	// Polled comes before a message goes into a registrar's queue. d is set for the events in the life of a name.
+	// Polled comes before a message goes into a registrar's queue. d is set for the events in the life
+	// of a name.
 	Polled func(ctx *Context, m *registry.PollMessage, d *registry.Domain)
-	// TellHolder comes for what the holder of d should learn whatever the registrars are told: a deadline for her
-	// verification, and a new sponsor.
+	// TellHolder comes for what the holder of d should learn whatever the registrars are told: a
+	// deadline for her verification, and a new sponsor.
 	TellHolder func(ctx *Context, d *registry.Domain, kind string, event registry.NoticeEvent)
 	// Restored comes once after a restore, which may have lost changes that others have seen.
 	Restored func(ctx *Context)
@@ -39,8 +44,8 @@ type Hooks struct {
 	// KeepName is asked before time deletes a name or ends its redemption period. It writes nothing, and
 	// returns nil or what the core does instead.
 	KeepName func(ctx *Context, tld *registry.TLD, d *registry.Domain) func()
-	// ContactOrder is asked whether a contact may give a command for the house registrar. It writes nothing, and returns
-	// nil for no, or what the core calls once the command has succeeded.
+	// ContactOrder is asked whether a contact may give a command for the house registrar. It writes
+	// nothing, and returns nil for no, or what the core calls once the command has succeeded.
 	ContactOrder func(ctx *Context, house *registry.Registrar, by registry.ContactID, command Command) func(*fsmpb.Result)
 }
 

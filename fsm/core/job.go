@@ -28,7 +28,8 @@ type Job struct {
 	Routine string
 	// changesNoAnswer marks work that no reader of the state can notice.
 	changesNoAnswer bool
-	// PrecedesDue marks pending work that must be done before anything else falls due. Whoever leaves some calls Context.StopClock.
+	// PrecedesDue marks pending work that must be done before anything else falls due. Whoever leaves
+	// some calls Context.StopClock.
 	PrecedesDue bool
 	// InEveryPart marks a job that runs in each part of a divided tick, and takes its bounds from
 	// Context.Share. Any other job does its whole step in one of the parts.
@@ -79,7 +80,8 @@ func Batch(run func(*Context) (more bool)) func(*Tick) {
 	return func(t *Tick) { t.more = run(t.Context) || t.more }
 }
 
-// Exclusive is Job.Run for a job that reports whether the other jobs must wait for the next tick, which then follows at once.
+// Exclusive is Job.Run for a job that reports whether the other jobs must wait for the next tick,
+// which then follows at once.
 func Exclusive(run func(*Context) (endsTick bool)) func(*Tick) {
 	return func(t *Tick) {
 		if run(t.Context) {

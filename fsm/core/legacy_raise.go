@@ -6,7 +6,8 @@ import (
 	"cadastre/store"
 )
 
-// What a state needs that is raised from a level below 7. Most of it is backfills, which ticks do afterwards.
+// What a state needs that is raised from a level below 7. Most of it is backfills, which ticks do
+// afterwards.
 
 // beforeRaiseFromOlder still runs under the rules of the former level.
 func (r *Context) beforeRaiseFromOlder(next uint32) {

@@ -8,7 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// The state machine sends no mail. It queues notices, as it queues poll messages, and package outbox/mail turns them into mail.
+// The state machine sends no mail. It queues notices, as it queues poll messages, and package
+// outbox/mail turns them into mail.
 
 // MaxNoticeKeyBytes is above a domain name with a date.
 const MaxNoticeKeyBytes = 300
@@ -25,7 +26,8 @@ func (r *Context) QueueNotice(n *registry.Notice, at time.Time) {
 }
 
 // eventOf returns the event of a notice that is being queued. It is nil for a notice with a link,
-// which proves the address that the contact has when it is followed, and for one with its present data.
+// which proves the address that the contact has when it is followed, and for one with its present
+// data.
 func (r *Context) eventOf(n *registry.Notice) *registry.NoticeEvent {
 	kind, id := n.Recipient.Parts()
 	if n.Kind == registry.NoticePayment || n.Kind == registry.NoticeCredit || n.Kind == registry.NoticeReceipt {

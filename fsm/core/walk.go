@@ -5,11 +5,13 @@ import (
 	"cadastre/store"
 )
 
-// List calls fn for the items after a place, in order, until fn returns false. It needs no more than most of them.
+// List calls fn for the items after a place, in order, until fn returns false. It needs no more
+// than most of them.
 type List[T any] func(after string, most int, fn func(place string, item T) bool)
 
-// Walk does one step of a task that goes through a list: it visits the next items after the task's cursor, up to
-// most. If visit reports false, the next step begins with that item. The task ends with the list.
+// Walk does one step of a task that goes through a list: it visits the next items after the task's
+// cursor, up to most. If visit reports false, the next step begins with that item. The task ends
+// with the list.
 func Walk[T any](r *Context, kind store.TaskKind, task store.Task, most int, list List[T], visit func(T) (isDone bool)) {
 	var places []string
 	var items []T

@@ -27,7 +27,8 @@ func Subject(customers Payers) core.Subject {
 	}
 }
 
-// Payers are the holders who pay the registry themselves. They get a request to pay in place of a notice of expiry.
+// Payers are the holders who pay the registry themselves. They get a request to pay in place of a
+// notice of expiry.
 type Payers interface {
 	// IsPayable reports whether its holder can pay to keep the name.
 	IsPayable(tx *store.ReadTx, name registry.DomainName) bool

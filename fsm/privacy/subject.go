@@ -29,8 +29,8 @@ func Subject(site SiteRequests) core.Subject {
 	}
 }
 
-// SiteRequests is the part of an erasure that concerns what people have asked for on the site for registrants.
-// The methods that take a function call it for each request that has to go.
+// SiteRequests is the part of an erasure that concerns what people have asked for on the site for
+// registrants. The methods that take a function call it for each request that has to go.
 type SiteRequests interface {
 	// EraseOfContact finds the requests of a contact that was always the same person's.
 	EraseOfContact(ctx *core.Context, contact registry.ROID, erase func(*registry.PortalRequest))

@@ -1,8 +1,9 @@
 // Package money has the type in which amounts are calculated.
 //
-// The log, the store's rows and the released Go types have an amount as an int64 whose name ends in Minor.
-// That is no plain number: 1.250 is 125, and 1.255 is 7000000000000001255 (see registry/amount.go). So such a field is
-// only copied, compared with 0, or converted with [Of], and [Amount.Minor] converts back.
+// The log, the store's rows and the released Go types have an amount as an int64 whose name ends in
+// Minor. That is no plain number: 1.250 is 125, and 1.255 is 7000000000000001255 (see
+// registry/amount.go). So such a field is only copied, compared with 0, or converted with [Of], and
+// [Amount.Minor] converts back.
 package money
 
 import (
@@ -39,8 +40,8 @@ func (a Amount) AtLeastZero() Amount { return Amount{max(0, a.minor)} }
 // Times multiplies by a plain number.
 func (a Amount) Times(factor int64) Amount { return Amount{registry.Times(a.minor, factor)} }
 
-// Share returns a × numerator ÷ denominator, rounded once to the unit, with halves away from zero. The
-// numerator is not negative, and the denominator is positive.
+// Share returns a × numerator ÷ denominator, rounded once to the unit, with halves away from zero.
+// The numerator is not negative, and the denominator is positive.
 func (a Amount) Share(numerator, denominator int64, unit registry.Unit) Amount {
 	return Amount{unit.Share(a.minor, numerator, denominator)}
 }
