@@ -8,7 +8,6 @@ package money
 
 import (
 	"cmp"
-	"slices"
 
 	"cadastre/registry"
 )
@@ -97,16 +96,24 @@ func (a Amount) Less(b Amount) bool { return a.Compare(b) < 0 }
 func (a Amount) Greater(b Amount) bool { return a.Compare(b) > 0 }
 
 // IsBetween reports whether low ≤ a ≤ high.
-func (a Amount) IsBetween(low, high Amount) bool { return !a.Less(low) && !a.Greater(high) }
+func (a Amount) IsBetween(low, high Amount) bool {
+	return registry.IsBetween(a.minor, low.minor, high.minor)
+}
 
 // Min is min for amounts.
 func Min(first Amount, others ...Amount) Amount {
-	return slices.MinFunc(append([]Amount{first}, others...), Amount.Compare)
+	for _, other := range others {
+		first.minor = registry.Least(first.minor, other.minor)
+	}
+	return first
 }
 
 // Max is max for amounts.
 func Max(first Amount, others ...Amount) Amount {
-	return slices.MaxFunc(append([]Amount{first}, others...), Amount.Compare)
+	for _, other := range others {
+		first.minor = registry.Most(first.minor, other.minor)
+	}
+	return first
 }
 
 // Format writes a as its currency has it: 1357 for yen, 13.57 for euros, 1.255 for dinars.
