@@ -217,12 +217,14 @@ model: ## Random commands against the plain model, MODEL_COMMANDS for each of it
 
 # How long each fuzz target runs.
 FUZZ_TIME ?= 20s
+# Before 1.27, Go sometimes reports the end of that time as a failure (go.dev/issue/75804). A real one names its input.
+ONLY_TIME_WAS_UP = { grep -qx '    context deadline exceeded' <<<"$$out" && ! grep -q 'Failing input\|seed corpus\|panic' <<<"$$out"; }
 
 .PHONY: fuzz-short
 fuzz-short: ## Run every fuzz target for FUZZ_TIME each.
 	@status=0; for pkg in $(call packages-with,Fuzz); do \
 	  for target in $$(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*/\1/p' $$pkg/*_test.go); do echo "$$pkg $$target"; \
-	    out=$$($(COMPILE) test -vet=off -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZ_TIME) $$pkg 2>&1) || { echo "$$out"; status=1; }; \
+	    out=$$($(COMPILE) test -vet=off -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZ_TIME) $$pkg 2>&1) || $(ONLY_TIME_WAS_UP) || { echo "$$out"; status=1; }; \
 	  done; done; exit $$status
 
 MUTATIONS ?= 200000000
