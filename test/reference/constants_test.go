@@ -6,6 +6,7 @@ import (
 	"go/constant"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -34,7 +35,7 @@ func TestConstantsReference(t *testing.T) {
 			if constants[part[3]] == nil {
 				constants[part[3]] = constantsOf(t, part[3])
 			}
-			value, isKnown := constant.Int64Val(constant.ToInt(evaluate(constants[part[3]], ast.NewIdent(part[4]))))
+			value, isKnown := constant.Int64Val(constant.ToInt(evaluate(t, constants[part[3]], ast.NewIdent(part[4]))))
 			if !isKnown {
 				t.Errorf("%s names %s.%s, which is not a numeric constant", name, part[3], part[4])
 				return line
@@ -77,19 +78,22 @@ func constantsOf(t *testing.T, pkg string) map[string]ast.Expr {
 	return constants
 }
 
-// evaluate computes arithmetic on literals, the package's constants and units of time.
-func evaluate(constants map[string]ast.Expr, expr ast.Expr) constant.Value {
+// evaluate computes arithmetic on literals, the constants of the package and of fsm/core, and units of time.
+func evaluate(t *testing.T, constants map[string]ast.Expr, expr ast.Expr) constant.Value {
 	switch e := expr.(type) {
 	case *ast.BasicLit:
 		return constant.MakeFromLiteral(e.Value, e.Kind, 0)
 	case *ast.Ident:
-		return evaluate(constants, constants[e.Name])
+		return evaluate(t, constants, constants[e.Name])
 	case *ast.SelectorExpr:
 		if unit, ok := map[string]time.Duration{"Second": time.Second, "Minute": time.Minute, "Hour": time.Hour}[e.Sel.Name]; ok {
 			return constant.MakeInt64(int64(unit))
 		}
+		if types.ExprString(e.X) == "core" {
+			return evaluate(t, constantsOf(t, "fsm/core"), e.Sel)
+		}
 	case *ast.BinaryExpr:
-		x, y := evaluate(constants, e.X), evaluate(constants, e.Y)
+		x, y := evaluate(t, constants, e.X), evaluate(t, constants, e.Y)
 		if bits, ok := constant.Uint64Val(y); e.Op == token.SHL && ok {
 			return constant.Shift(x, e.Op, uint(bits))
 		}
