@@ -66,7 +66,7 @@ func (r *Context) changeSecurity(tld *registry.TLD, domain *registry.Domain, c *
 	return r.addSecurity(tld, domain, c.GetAddDs(), c.GetAddKeys())
 }
 
-// ChangesSecurity says whether the command touches DS records, keys or their wishes.
+// ChangesSecurity reports whether the command touches DS records, keys or their wishes.
 func ChangesSecurity(c *fsmpb.DomainUpdate) bool {
 	return c.GetRemoveAllDs() || c.MaxSigLifeSeconds != nil ||
 		len(c.GetRemoveDs())+len(c.GetRemoveKeys())+len(c.GetAddDs())+len(c.GetAddKeys()) > 0

@@ -66,7 +66,7 @@ func (r *Context) passTo(at time.Time) {
 	r.tx.SetCauseTime(at)
 }
 
-// HasVersion says whether this tick made a version of the object already, so that the next
+// HasVersion reports whether this tick made a version of the object already, so that the next
 // change has to wait for the next tick: history keeps one version of each for a command.
 func (r *Context) HasVersion(roid registry.ROID) bool {
 	return r.tx.IsChanged(roid)

@@ -265,7 +265,7 @@ func (k *Checker) tldPut(c *fsmpb.TLDPut) {
 	k.Count("drop_fees", len(p.GetDropFees()), policy.MaxDropFees)
 }
 
-// IsLine says whether the text is something to read, in one line, so that no record looks like two.
+// IsLine reports whether the text is something to read, in one line, so that no record looks like two.
 func IsLine(s string) bool {
 	return strings.TrimFunc(s, unicode15.IsSpace) != "" && !strings.ContainsFunc(s, registry.IsDeceptive)
 }

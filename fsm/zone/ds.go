@@ -66,7 +66,7 @@ func hasPublishedDS(ctx *core.Context, parent, tld *registry.TLD) bool {
 	return store.IsSecure(rrs)
 }
 
-// checkSigningChange says whether a zone can be signed in another way from now on. Resolvers that have the parent's DS
+// checkSigningChange refuses a change of signing that would break validation. Resolvers that have the parent's DS
 // record expect signatures, so that they may end only after it has left caches.
 func checkSigningChange(ctx *core.Context, old, next *registry.TLD) error {
 	if err := keepImportedLayout(ctx, old, next); err != nil {
@@ -176,7 +176,7 @@ func resumeSigning(ctx *core.Context, tld *registry.TLD) {
 	}
 }
 
-// forgetDSGone takes back that the parent points to no key and says whether it was so.
+// forgetDSGone takes back that the parent points to no key and reports whether it was so.
 func forgetDSGone(ctx *core.Context, tld *registry.TLD) bool {
 	guard := ctx.Tx().ZoneGuard(tld.Name)
 	if guard.DSGoneAt.IsZero() {
