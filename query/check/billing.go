@@ -80,7 +80,7 @@ func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.A
 	want.Month, want.Registrar, want.Currency, want.Invoice = month, id, k.currency, have.Invoice
 	if want.Customer = have.Customer; have != want || lines != want.Charges {
 		c.problem(WrongLedger, object, "its recorded balances or lines differ from its ledger rows, which charge %s and end at %s",
-			formatMoney(want.Charges, k.currency), formatMoney(want.Closing, k.currency))
+			want.Charges.FormatWithCurrency(k.currency), want.Closing.FormatWithCurrency(k.currency))
 	}
 	if booked := c.tx.TaxedMonth(id, k.currency, month).Booked; len(booked) > 0 {
 		c.bookedSums(object, &want, booked)
@@ -95,14 +95,14 @@ func (c *checker) closedAccount(month registry.Month, k balanceKey, want store.A
 		invoiced = invoiced.Plus(invoice.Net)
 	}
 	if !found || invoice.Registrar != id || invoiced != want.Charges {
-		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", formatMoney(want.Charges, k.currency), formatMoney(invoiced, k.currency))
+		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", want.Charges.FormatWithCurrency(k.currency), invoiced.FormatWithCurrency(k.currency))
 	}
 }
 
 // bookedSums checks that a closing has booked all charges, and that its documents say what it booked.
 func (c *checker) bookedSums(object string, a *store.AccountMonth, booked store.TaxedSums) {
 	if net, _ := booked.Total(); net.Plus(a.RecoveredAmount) != a.Charges {
-		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", formatMoney(a.Charges, a.Currency), formatMoney(net.Plus(a.RecoveredAmount), a.Currency))
+		c.problem(WrongLedger, object, "it was charged %s, but invoiced %s", a.Charges.FormatWithCurrency(a.Currency), net.Plus(a.RecoveredAmount).FormatWithCurrency(a.Currency))
 	}
 	for _, s := range booked {
 		i, found := c.tx.InvoiceAt(s.Invoice)
@@ -152,7 +152,7 @@ func (c *checker) invoices() {
 	}
 	for _, currency := range slices.Sorted(maps.Keys(tax)) {
 		if booked := c.tx.AccountBalance(store.AccountTax, currency); booked != tax[currency] && c.err == nil {
-			c.problem(WrongLedger, "account "+string(store.AccountTax), "its balance is %s, but the invoices charge %s", formatMoney(booked, currency), formatMoney(tax[currency], currency))
+			c.problem(WrongLedger, "account "+string(store.AccountTax), "its balance is %s, but the invoices charge %s", booked.FormatWithCurrency(currency), tax[currency].FormatWithCurrency(currency))
 		}
 	}
 }

@@ -11,10 +11,6 @@ import (
 	"cadastre/store"
 )
 
-func formatMoney(amount money.Amount, currency string) string {
-	return amount.FormatWithCurrency(currency)
-}
-
 // reservation checks and counts the ledger row by which a registrar set a price aside. The number
 // is 0 where nothing was, as for what an import brought along.
 func (o *objectCheck) reservation(object string, number uint64, name registry.DomainName, payer registry.RegistrarID) {
@@ -50,11 +46,11 @@ func (o *objectCheck) reservedMoney() {
 	for _, row := range o.strandedReservations() {
 		surplus[row.Currency] = surplus[row.Currency].Minus(row.Amount)
 		o.repairable(StrandedReservation, domainObject(registry.DomainName(row.Object)), "%s from %s are still set aside (ledger row %d), but nothing is pending",
-			formatMoney(row.Amount, row.Currency), row.From, row.Number)
+			row.Amount.FormatWithCurrency(row.Currency), row.From, row.Number)
 	}
 	for _, currency := range slices.Sorted(maps.Keys(surplus)) {
 		if !surplus[currency].IsZero() {
-			o.problem(WrongLedger, "account "+string(store.AccountReserved), "its balance differs by %s from the prices of what is pending", formatMoney(surplus[currency], currency))
+			o.problem(WrongLedger, "account "+string(store.AccountReserved), "its balance differs by %s from the prices of what is pending", surplus[currency].FormatWithCurrency(currency))
 		}
 	}
 }
@@ -109,7 +105,7 @@ func (c *checker) ledger() {
 	})
 	for _, k := range slices.SortedFunc(maps.Keys(sums), compareAccounts) {
 		if balance := c.tx.AccountBalance(k.account, k.currency); balance != sums[k] {
-			c.problem(WrongLedger, "account "+string(k.account), "its balance is %s, but its rows add up to %s", formatMoney(balance, k.currency), formatMoney(sums[k], k.currency))
+			c.problem(WrongLedger, "account "+string(k.account), "its balance is %s, but its rows add up to %s", balance.FormatWithCurrency(k.currency), sums[k].FormatWithCurrency(k.currency))
 		}
 	}
 	c.tx.EachUnindexedAccount(c.next, func(account store.Account) {

@@ -20,7 +20,7 @@ func (c *checker) paymentRequests() {
 			}
 		}
 		if paid != money.Of(p.PaidMinor) {
-			c.problem(WrongLedger, object, "it counts %s as paid, but its ledger rows have %s", formatMoney(money.Of(p.PaidMinor), p.Currency), formatMoney(paid, p.Currency))
+			c.problem(WrongLedger, object, "it counts %s as paid, but its ledger rows have %s", money.Of(p.PaidMinor).FormatWithCurrency(p.Currency), paid.FormatWithCurrency(p.Currency))
 		}
 		for _, item := range p.Items {
 			isSame := func(line registry.PaymentItem) bool {

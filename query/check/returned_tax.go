@@ -39,7 +39,7 @@ func (c *checker) returnedTax() {
 			left := sales.left.Of(k.month, s.Tax)
 			if sales.isCorrected && !sales.isRecovered && len(i.Sums) > 0 && s.TaxAmount.IsNegative() && left.Net.IsNegative() && left.TaxAmount.IsNegative() {
 				c.problem(WrongLedger, "invoice "+i.Number, "with it, %s more tax was given back than was invoiced for %s",
-					formatMoney(left.TaxAmount.Neg(), i.Currency), k.month)
+					left.TaxAmount.Neg().FormatWithCurrency(i.Currency), k.month)
 			}
 		}
 		all[k] = sales

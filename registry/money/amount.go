@@ -86,7 +86,7 @@ func (a Amount) Sign() int { return cmp.Compare(a.minor, 0) }
 // Compare is cmp.Compare for amounts.
 func (a Amount) Compare(b Amount) int { return registry.CompareAmounts(a.minor, b.minor) }
 
-// Equal reports whether a == b.
+// Equal reports whether a == b. With it, go-cmp can compare rows that have amounts.
 func (a Amount) Equal(b Amount) bool { return a == b }
 
 // Less reports whether a < b.
